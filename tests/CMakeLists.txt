@@ -98,6 +98,7 @@ faultline_tests(fuzz faultline_fuzzed)
 
 add_test(NAME cli COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli.sh $<TARGET_FILE:faultline>)
 add_test(NAME output COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/output.sh $<TARGET_FILE:faultline>)
+add_test(NAME bad_input COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_input.sh $<TARGET_FILE:faultline>)
 # A sample of scenarios, each twice: random faults, sessions that wait, data types that merge,
 # chains, entries that expire at random.
 foreach(scenario cap/quorum-ap replication/old-leader multi_leader/merging chain_replication/craq

@@ -82,15 +82,6 @@ std::vector<std::string_view> parts_of(std::string_view text) {
   return parts;
 }
 
-Axis::Value json_or_text(std::string_view text) {
-  try {
-    return parse_json(text).root;
-  } catch (const JsonError& error) {
-    if (text.find_first_of("{[\"") == 0) throw BadValue(error.what());
-    return std::string(text);
-  }
-}
-
 }  // namespace
 
 Axis::Axis(std::string pointer, const Value& written) : pointer_(std::move(pointer)) {

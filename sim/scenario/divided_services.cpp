@@ -87,13 +87,11 @@ std::vector<std::string> settle_keys(const Reading& reading, ServiceSettings& se
   return {fmt::format("keys: {}, as many as workloads ask for", asked)};
 }
 
-void refuse_different_maps(Reading& reading, const std::string& pointer,
-                           const std::vector<bool>& settled) {
+void refuse_different_maps(Reading& reading, const std::string& pointer) {
   const auto& services = reading.scenario.services;
   std::vector<const ServiceSettings*> earlier;
-  for (std::size_t i = 0; i < services.size(); ++i) {
-    const ServiceSettings& service = services[i];
-    if (!settled[i] || !service.model->finds_copies()) continue;
+  for (const ServiceSettings& service : services) {
+    if (!service.model->finds_copies()) continue;
     for (const ServiceSettings* other : earlier) {
       const auto& behind = service.upstreams;
       const auto shared = std::find_first_of(behind.begin(), behind.end(), other->upstreams.begin(),

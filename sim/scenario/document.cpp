@@ -1,8 +1,8 @@
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -75,21 +75,6 @@ std::optional<std::size_t> child_of(const Json& container, const std::string& st
   return static_cast<std::size_t>(found - members.begin());
 }
 
-/// Puts something that no parameter takes in the place of a word that is no JSON value (NaN, 5ms),
-/// so that reading goes on behind it. Nothing else moves. False if there is no word.
-bool blank_word(std::string& text, std::size_t begin) {
-  std::size_t end = begin;
-  while (end < text.size() && (std::isalnum(static_cast<unsigned char>(text[end])) != 0 ||
-                               std::string_view("_+-.%").find(text[end]) != std::string::npos)) {
-    ++end;
-  }
-  const std::size_t length = end - begin;
-  if (length == 0 || begin == text.find_first_not_of(" \t\r\n")) return false;
-  const std::string_view instead = length >= 4 ? "null" : length >= 2 ? "[]" : "0";
-  text.replace(begin, length, std::string(instead) + std::string(length - instead.size(), ' '));
-  return true;
-}
-
 }  // namespace
 
 std::string Problem::text() const {
@@ -141,38 +126,48 @@ Document Document::read(const std::string& path) {
 }
 
 Document Document::parse(std::string text, const std::string& name) {
+  if (text.size() > most_json_bytes) {
+    throw cannot_read(name, fmt::format("is larger than {} MiB", most_json_bytes >> 20U));
+  }
   Document document;
   document.name_ = name;
   document.text_ = std::move(text);
-  if (document.text_.size() > most_json_bytes) {
-    throw cannot_read(name, fmt::format("is larger than {} MiB", most_json_bytes >> 20U));
+  document.read_text(std::numeric_limits<std::size_t>::max());
+  return document;
+}
+
+void Document::read_text(std::size_t counting) {
+  ParsedJson parsed = parse_json(text_, counting);
+  for (JsonProblem& each : parsed.problems) {
+    problems_.push_back(at_offset(each.offset, each.pointer, std::move(each.message)));
   }
-  std::string readable = document.text_;
-  std::size_t reread = 0;
-  for (std::optional<std::size_t> last;;) {
-    try {
-      ParsedJson parsed = parse_json(readable);
-      document.root_ = std::move(parsed.root);
-      document.places_ = std::move(parsed.places);
-      for (const auto& [offset, pointer] : parsed.duplicates) {
-        document.problems_.push_back(document.at_offset(
-            offset, pointer, "the key stands twice in this object (keep one of them)"));
-      }
-      return document;
-    } catch (const JsonError& error) {
-      // A word that another one does not mend is not the one at fault.
-      const bool mended = last != error.offset();
-      if (mended) {
-        document.problems_.push_back(document.at_offset(error.offset(), "", error.what()));
-      }
-      last = error.offset();
-      reread += readable.size();
-      if (!mended || document.problems_.size() == most_problems || reread > most_json_bytes ||
-          !blank_word(readable, error.offset())) {
-        throw BadInput(std::move(document.problems_));
-      }
-    }
+  if (!parsed.complete) throw BadInput(std::move(problems_));
+  root_ = std::move(parsed.root);
+  places_ = std::move(parsed.places);
+  most_repeats_ = parsed.most_repeats;
+}
+
+std::optional<Document> Document::other_reading(std::size_t counting) const {
+  if (counting >= most_repeats_) return std::nullopt;
+  Document other;
+  other.name_ = name_;
+  other.text_ = text_;
+  other.read_text(counting);
+  try {
+    for (const auto& [pointer, text] : overrides_) other.set(pointer, text);
+  } catch (const BadInput&) {
+    return std::nullopt;  // they were meant for the last values
   }
+  return other;
+}
+
+bool Document::unread(const std::string& pointer) const {
+  if (problems_.empty()) return false;
+  const Json::json_pointer at(pointer);
+  if (root_.contains(at) && root_.at(at).is_discarded()) return true;
+  const Problem here = problem(pointer, "");
+  return std::any_of(problems_.begin(), problems_.end(),
+                     [&](const Problem& problem) { return problem.stands_with(here); });
 }
 
 Problem Document::at_offset(std::size_t offset, const std::string& pointer,
@@ -196,18 +191,19 @@ std::pair<const JsonPlace*, bool> Document::find_place(const std::string& pointe
 }
 
 std::optional<std::string> Document::find_override(const std::string& pointer) const {
-  const auto words = [](const auto& entry) { return entry.first + "=" + entry.second; };
-  std::string at = pointer;
-  for (;;) {
-    if (const auto found = overrides_.find(at); found != overrides_.end()) return words(*found);
+  const auto find = [&](auto fits) -> std::optional<std::string> {
+    const auto found = std::find_if(overrides_.begin(), overrides_.end(),
+                                    [&](const auto& entry) { return fits(entry.first); });
+    if (found == overrides_.end()) return std::nullopt;
+    return found->first + "=" + found->second;
+  };
+  for (std::string at = pointer;; at.resize(at.rfind('/'))) {
+    if (auto found = find([&](const auto& set) { return set == at; })) return found;
     if (at.empty()) break;
-    at.resize(at.rfind('/'));
   }
   // An object that only an override below it brought into being.
-  const auto below = overrides_.lower_bound(pointer + "/");
-  const bool made_it = below != overrides_.end() && below->first.starts_with(pointer + "/") &&
-                       !find_place(pointer).second;
-  return made_it ? std::optional(words(*below)) : std::nullopt;
+  if (find_place(pointer).second) return std::nullopt;
+  return find([&](const auto& set) { return set.starts_with(pointer + "/"); });
 }
 
 Problem Document::problem(const std::string& pointer, std::string message,
@@ -234,22 +230,6 @@ Problem Document::problem_at_key(const std::string& object, const std::string& k
 }
 
 namespace {
-
-/// A value from the command line: JSON if it looks like JSON, else a text.
-Json value_of(const std::string& text) {
-  const bool structured =
-      !text.empty() && std::string_view("{[\"").find(text.front()) != std::string_view::npos;
-  try {
-    ParsedJson parsed = parse_json(text);
-    if (!parsed.duplicates.empty()) {
-      throw BadValue(fmt::format("the key {} stands twice", parsed.duplicates.front().second));
-    }
-    return std::move(parsed.root);
-  } catch (const JsonError& error) {
-    if (structured) throw BadValue(error.what());
-    return text;
-  }
-}
 
 /// Goes one step down, making what is not there; throws BadValue if there is no way.
 Json& step_into(Json& from, const std::string& step, const std::string& pointer) {
@@ -279,7 +259,7 @@ void Document::set(const std::string& pointer, const std::string& text) {
     if (steps->size() > most_json_depth) {
       throw BadValue(fmt::format("more than {} levels deep", most_json_depth));
     }
-    Json value = value_of(text);
+    Json value = json_or_text(text);
     Json changed = root_;
     Json* at = &changed;
     std::string reached;
@@ -292,9 +272,9 @@ void Document::set(const std::string& pointer, const std::string& text) {
     *at = std::move(value);
     root_ = std::move(changed);
     std::erase_if(overrides_, [&](const auto& entry) {  // what this one replaces
-      return entry.first.starts_with(reached + "/");
+      return (entry.first + "/").starts_with(reached + "/");
     });
-    overrides_[reached] = text;
+    overrides_.emplace_back(reached, text);
   } catch (const BadValue& error) {
     throw BadInput({Problem{"--set " + pointer + "=" + text, 0, 0, "", error.what()}});
   }

@@ -144,6 +144,7 @@ double parse_bound(std::string_view text, const std::string& metric) {
     throw BadValue(fmt::format("{} is no bound on {}, which is {}", text, metric,
                                unit == Unit::none ? "a plain number" : example_of(unit)));
   }
+  if (value < 0) throw BadValue(fmt::format("{} is below zero, and {} never is", text, metric));
   if (unit == Unit::fraction && value > 1) {
     throw BadValue(fmt::format("{} is more than all (99 % is 0.99 or \"99%\")", text));
   }

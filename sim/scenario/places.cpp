@@ -1,4 +1,6 @@
 // What names of places mean: the part of Reading that knows regions, zones, hosts and nodes.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include <faultline/scenario/reading.hpp>
@@ -38,9 +40,18 @@ std::vector<std::string> Reading::regions_with_hosts() const {
   return result;
 }
 
+bool Reading::hosts_in_doubt(const std::string& place) const {
+  const auto is_in = [](const std::string& inner, const std::string& outer) {
+    return outer.empty() || (inner + "/").starts_with(outer + "/");
+  };
+  return std::any_of(places_in_doubt_.begin(), places_in_doubt_.end(), [&](const auto& doubtful) {
+    return is_in(place, doubtful) || is_in(doubtful, place);
+  });
+}
+
 std::optional<std::uint32_t> Reading::region(const std::string& name, const std::string& pointer) {
   if (const auto found = regions_.find(name); found != regions_.end()) return found->second;
-  if (hosts_in_doubt) return std::nullopt;
+  if (hosts_in_doubt(name)) return std::nullopt;
   problem(pointer, fmt::format("there is no region \"{}\" ({})", name,
                                hint(name, scenario.topology.regions)));
   return std::nullopt;
@@ -83,7 +94,7 @@ std::optional<NodeRef> Reading::node(const std::string& name, const std::string&
     if (*copy < service.copies && number && *number < nodes) {
       return NodeRef{i, static_cast<std::uint32_t>(*copy * nodes + *number)};
     }
-    if (nodes > 0 && !hosts_in_doubt) {  // otherwise others are at fault, which has been said
+    if (nodes > 0) {  // otherwise others are at fault, which has been said
       problem(pointer,
               fmt::format("there is no node \"{}\" ({} has {} to {})", name, service.name,
                           service.node_name(0), service.node_name(service.copies * nodes - 1)));
@@ -102,7 +113,7 @@ std::vector<HostId> Reading::hosts(const std::string& place, const std::string& 
               fmt::format("services and faults name more than {} hosts in all", most_named_hosts));
       return {};
     }
-    if (found->empty() && !hosts_in_doubt) {
+    if (found->empty() && !hosts_in_doubt(place)) {
       problem(pointer, fmt::format("\"{}\" has no hosts (give it some in the topology)", place));
     }
     return *found;
@@ -113,20 +124,19 @@ std::vector<HostId> Reading::hosts(const std::string& place, const std::string& 
     if (count() == before && !hosts.empty()) return {hosts[found->number]};
     return {};
   }
-  if (hosts_in_doubt) return {};
+  if (hosts_in_doubt(place)) return {};
   std::vector<std::string> known = scenario.topology.regions;
-  if (count() < most_problems) {
+  if (!full()) {
     for (const Zone& zone : scenario.topology.zones) known.push_back(zone.name);
     for (const ServiceSettings& service : scenario.services) {
-      if (service.hosts.empty()) continue;
-      known.push_back(service.node_name(0));
+      known.push_back(service.hosts.empty() ? service.name + "/0" : service.node_name(0));
       if (service.name != place) continue;
       problem(pointer, fmt::format("\"{}\" is a service (name its nodes, such as \"{}\")", place,
-                                   service.node_name(0)));
+                                   known.back()));
       return {};
     }
   }
-  const auto near = count() < most_problems ? nearest(place, known) : std::nullopt;
+  const auto near = full() ? std::nullopt : nearest(place, known);
   problem(pointer, fmt::format("there is no region, zone, host or node \"{}\" ({})", place,
                                near ? "did you mean \"" + *near + "\"?"
                                     : fmt::format("regions: {}",

@@ -27,15 +27,16 @@ std::optional<double> bound(Reading& reading, const Located& at, const std::stri
   return result;
 }
 
-/// A name out of a list.
-void check_known(Reading& reading, const char* what, const std::string& name,
+/// Whether a name is out of a list.
+bool check_known(Reading& reading, const char* what, const std::string& name,
                  const std::vector<std::string>& known, const std::string& pointer) {
-  if (std::find(known.begin(), known.end(), name) != known.end()) return;
+  if (std::find(known.begin(), known.end(), name) != known.end()) return true;
   reading.problem(pointer, fmt::format("there is no {} {} ({})", what, describe(name),
                                        reading.hint(name, known)));
+  return false;
 }
 
-/// The names of the run's phases, which follow from the faults. Precondition: no problems so far.
+/// The names of the run's phases, which follow from the faults. Precondition: !phases_in_doubt.
 std::vector<std::string> phase_names(const Scenario& scenario) {
   const Time end{scenario.duration};
   const auto spans =
@@ -63,8 +64,10 @@ class ExpectationReader {
     read_subject(object, expectation);
     if (object.has("metric") == object.has("check")) {
       reading_.problem(at.pointer, "an expectation is about either a \"metric\" or a \"check\"");
-    }
-    if (object.has("check")) {
+      for (const char* key : {"phase", "above", "below", "verdict", "versions", "within"}) {
+        object.take(key);
+      }
+    } else if (object.has("check")) {
       read_check(object, expectation);
     } else {
       read_metric(object, expectation);
@@ -105,10 +108,11 @@ class ExpectationReader {
       }
       return names;
     }();
-    if (!expectation.check.empty()) {
-      check_known(reading_, "check", expectation.check, checks, object.at("check"));
+    if (!expectation.check.empty() &&
+        check_known(reading_, "check", expectation.check, checks, object.at("check")) &&
+        is_settled(expectation.of)) {
+      check_judged(object, expectation);
     }
-    if (reading_.clean()) check_judged(object, expectation);
     if (!object.has("verdict")) {
       reading_.fill(object.at("verdict"), expectation.verdict);
     } else if (take_text(object, "verdict", expectation.verdict)) {
@@ -117,6 +121,14 @@ class ExpectationReader {
     expectation.text = fmt::format("{} of {}", expectation.check, expectation.of);
     if (expectation.check == "bounded_staleness") read_staleness(object, expectation);
     expectation.text += ": " + expectation.verdict;
+  }
+
+  /// Whether it is known what a service, or the one that a workload asks, does with data.
+  bool is_settled(const std::string& subject) const {
+    const auto& workloads = reading_.scenario.workloads;
+    const auto asks = std::find_if(workloads.begin(), workloads.end(),
+                                   [&](const auto& workload) { return workload.name == subject; });
+    return reading_.is_settled(asks == workloads.end() ? subject : asks->target);
   }
 
   /// Whether what is expected of somebody is what he is judged by.
@@ -223,7 +235,7 @@ void read_expectations(Reading& reading, ObjectReader& root) {
   const auto at = root.take("expect");
   if (!at || !reading.is_list(*at, "a list of expectations")) return;
   std::optional<std::vector<std::string>> phases;
-  if (reading.clean()) phases = phase_names(reading.scenario);
+  if (!reading.phases_in_doubt) phases = phase_names(reading.scenario);
   const ExpectationReader reader(reading, std::move(phases));
   for (std::size_t i = 0; i < at->value->size(); ++i) {
     const Located here{&(*at->value)[i], pointer_to(at->pointer, i)};

@@ -14,6 +14,7 @@ namespace faultline {
 namespace {
 
 constexpr std::size_t most_faults = 10'000;
+constexpr std::size_t most_spans = 1'000'000;  // of all of them
 
 /// The kinds of faults, in the order in which messages name them.
 const std::vector<std::string> fault_kinds{"crash",         "pause", "slow",  "partition",
@@ -23,9 +24,12 @@ class FaultReader {
  public:
   FaultReader(Reading& reading, FaultSettings& fault) : reading_(reading), fault_(fault) {}
 
-  void read(ObjectReader& object) {
+  /// Whether it is known when the fault strikes, and what it is called.
+  bool read(ObjectReader& object) {
+    const std::size_t before = reading_.count();
     object.table(tables::fault(), &fault_);
     read_times(object);
+    const bool known = before == reading_.count();
     for (const std::string& kind : fault_kinds) {
       const auto at = object.take(kind);
       if (!at) continue;
@@ -38,10 +42,10 @@ class FaultReader {
       fault_.kind = kind;
       read_kind(kind, *at, object);
     }
-    if (fault_.kind.empty()) {
-      reading_.problem(object.pointer(), fmt::format("the fault has no kind (one of {})",
-                                                     fmt::join(fault_kinds, ", ")));
-    }
+    if (!fault_.kind.empty()) return known;
+    reading_.problem(object.pointer(), fmt::format("the fault has no kind (one of {})",
+                                                   fmt::join(fault_kinds, ", ")));
+    return false;
   }
 
  private:
@@ -191,7 +195,7 @@ class FaultReader {
 
   /// Refuses a fault that does not say what changes. It may say that nothing does (a loss of 0):
   /// sweeps begin there.
-  void expect_change(const ObjectReader& object, const ParameterList& changes) const {
+  void expect_change(ObjectReader& object, const ParameterList& changes) const {
     std::vector<std::string> names = changes.names();
     std::erase(names, "one_way");
     if (std::any_of(names.begin(), names.end(), [&](const auto& name) { return object.has(name); }))
@@ -326,50 +330,72 @@ class Labels {
   std::map<std::string, int> numbers_;
 };
 
-/// A fault that strikes too often is found by writing its repetitions out.
-void check_repetitions(Reading& reading, const std::string& pointer) {
-  if (!reading.clean()) return;
-  const Scenario& scenario = reading.scenario;
-  const Time end{scenario.duration + scenario.settle};
-  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-    try {
-      unfold(std::span(scenario.faults).subspan(i, 1), end, scenario.seed);
-    } catch (const std::length_error&) {
-      reading.problem(pointer_to(pointer, i),
-                      fmt::format("the fault strikes more than {} times (make it rarer, or the run "
-                                  "shorter)",
-                                  most_spans_per_fault));
-    }
+/// Whether it is known when the fault strikes, and what it is called.
+bool read_fault(Reading& reading, const Located& at, Labels& labels, FaultSettings& fault) {
+  bool known = false;
+  std::size_t before = 0;
+  {
+    ObjectReader object(reading, at);
+    known = FaultReader(reading, fault).read(object);
+    before = reading.count();
   }
+  if (fault.label.empty()) {
+    fault.label = labels.make(fault);
+    reading.fill(pointer_to(at.pointer, "label"), fault.label);
+  }
+  return known && before == reading.count();  // a key that nobody knows may be one of these
+}
+
+/// How often a fault strikes, found by writing its repetitions out; nothing if that is too often.
+std::optional<std::size_t> repetitions(Reading& reading, const FaultSettings& fault,
+                                       const std::string& pointer) {
+  const Scenario& scenario = reading.scenario;
+  try {
+    return unfold({&fault, 1}, Time{scenario.duration + scenario.settle}, scenario.seed).size();
+  } catch (const std::length_error&) {
+    reading.problem(pointer, fmt::format("the fault strikes more than {} times (make it rarer, or "
+                                         "the run shorter)",
+                                         most_spans_per_fault));
+    return std::nullopt;
+  }
+}
+
+/// Whether it is known when all of them strike, and what they are called.
+bool read_list(Reading& reading, const Located& at) {
+  if (!reading.is_list(at, "a list of faults")) return false;
+  if (at.value->size() > most_faults) {
+    reading.problem(at.pointer, fmt::format("more than {} faults", most_faults));
+    return false;
+  }
+  Labels labels(reading);
+  labels.note_given(at);
+  std::size_t total = 0;
+  bool all_known = true;
+  for (std::size_t i = 0; i < at.value->size(); ++i) {
+    const Located here{&(*at.value)[i], pointer_to(at.pointer, i)};
+    FaultSettings fault;
+    std::optional<std::size_t> times;
+    if (reading.is_object(here, "a fault (as in {\"at\": \"20s\", \"crash\": \"store/0\"})") &&
+        read_fault(reading, here, labels, fault) && !reading.phases_in_doubt && !reading.full() &&
+        total <= most_spans) {
+      times = repetitions(reading, fault, here.pointer);
+    }
+    all_known &= times.has_value();
+    total += times.value_or(0);
+    reading.scenario.faults.push_back(std::move(fault));
+  }
+  if (total <= most_spans) return all_known;
+  reading.problem(at.pointer, fmt::format("the faults strike more than {} times in all (make them "
+                                          "rarer, or the run shorter)",
+                                          most_spans));
+  return false;
 }
 
 }  // namespace
 
 void read_faults(Reading& reading, ObjectReader& root) {
   const auto at = root.take("faults");
-  if (!at || !reading.is_list(*at, "a list of faults")) return;
-  if (at->value->size() > most_faults) {
-    reading.problem(at->pointer, fmt::format("more than {} faults", most_faults));
-    return;
-  }
-  Labels labels(reading);
-  labels.note_given(*at);
-  for (std::size_t i = 0; i < at->value->size(); ++i) {
-    const Located here{&(*at->value)[i], pointer_to(at->pointer, i)};
-    if (!reading.is_object(here, "a fault (as in {\"at\": \"20s\", \"crash\": \"store/0\"})"))
-      continue;
-    FaultSettings fault;
-    {
-      ObjectReader object(reading, here);
-      FaultReader(reading, fault).read(object);
-    }
-    if (fault.label.empty()) {
-      fault.label = labels.make(fault);
-      reading.fill(pointer_to(here.pointer, "label"), fault.label);
-    }
-    reading.scenario.faults.push_back(std::move(fault));
-  }
-  check_repetitions(reading, at->pointer);
+  if (at && !read_list(reading, *at)) reading.phases_in_doubt = true;
 }
 
 }  // namespace faultline

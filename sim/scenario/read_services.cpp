@@ -27,33 +27,44 @@ class Placement {
  public:
   explicit Placement(Reading& reading) : reading_(reading) {}
 
-  /// Fills in hosts and copies of `service`.
+  /// Fills in hosts and copies of `service`; no hosts if it is not known which there are.
   void read(ObjectReader& object, ServiceSettings& service) {
+    const std::size_t before = reading_.count();
     read_places(object);
+    const bool known = !in_doubt_ && before == reading_.count();
     std::size_t most = 0;
     for (const auto& hosts : places_) most += hosts.size();
     const auto nodes = object.take("nodes");
     const auto copies = object.take("copies");
-    if (most == 0) return;  // the places are at fault
-    const std::size_t times =
-        copies ? reading_.whole_number(*copies, 1, most_copies).value_or(1) : 1;
-    std::size_t each = std::max<std::size_t>(most / times, 1);
-    if (nodes) each = reading_.whole_number(*nodes, 1, most).value_or(each);
-    if (times * each > most) {
+    if (known && most == 0) {
+      reading_.problem(object.pointer(), "there is no host for the service (give its region some)");
+    }
+    const bool counted = known && most > 0;
+    std::optional<std::size_t> copy_count = 1;
+    if (copies) copy_count = reading_.whole_number(*copies, 1, most_copies);
+    std::optional<std::size_t> each = std::max<std::size_t>(most / copy_count.value_or(1), 1);
+    if (nodes) each = reading_.whole_number(*nodes, 1, counted ? most : most_nodes);
+    if (!counted || !copy_count || !each) return;
+    const std::size_t total = *copy_count * *each;
+    if (total > most) {
       reading_.problem(
           copies->pointer,
           fmt::format("{} copies of {} nodes need {} hosts, and there are {} (give the "
                       "topology more, or at most {} copies)",
-                      times, each, times * each, most, most / each));
+                      *copy_count, *each, total, most, most / *each));
       return;
     }
-    service.hosts = take_in_turn(times * each);
-    // Else a host was named twice, which has been said.
-    if (service.hosts.size() == times * each) service.copies = static_cast<std::uint32_t>(times);
+    service.hosts = take_in_turn(total);
+    if (service.hosts.size() == total) {
+      service.copies = static_cast<std::uint32_t>(*copy_count);
+    } else {
+      service.hosts.clear();  // one was named twice, which has been said
+    }
   }
 
  private:
   static constexpr std::size_t most_copies = 1'000'000;
+  static constexpr std::size_t most_nodes = 200'000;  // where it is not known how many hosts
 
   void read_places(ObjectReader& object) {
     pointer_ = object.pointer();
@@ -61,9 +72,11 @@ class Placement {
       pointer_ = on->pointer;
       for (const auto& [name, pointer] : reading_.texts(*on, "a place")) {
         places_.push_back(reading_.hosts(name, pointer, false));
+        in_doubt_ |= places_.back().empty() || reading_.hosts_in_doubt(name);
       }
       return;
     }
+    in_doubt_ = reading_.hosts_in_doubt();
     Json all = Json::array();
     for (const std::string& region : reading_.regions_with_hosts()) {
       places_.push_back(reading_.hosts(region, pointer_, false));
@@ -95,6 +108,7 @@ class Placement {
   Reading& reading_;
   std::string pointer_;
   std::vector<std::vector<HostId>> places_;
+  bool in_doubt_ = false;
 };
 
 /// Nodes before there are any: their numbers stand for them.
@@ -151,6 +165,7 @@ void refuse_weak_map(Reading& reading, const ServiceSettings& service, const std
     }
     if (asks_for_clients) continue;
     const ServiceSettings& map = reading.scenario.services[service.upstreams[place]];
+    if (reading.is_at_fault(pointer_to("/services", map.name))) continue;
     const Claims claims = map.model->claims(map.parameters.get(), preview(reading, map));
     if (map.model->keeps_data() && claims.on_partition == Claims::Partition::consistency &&
         claims.otherwise == Claims::Else::consistency) {
@@ -164,16 +179,57 @@ void refuse_weak_map(Reading& reading, const ServiceSettings& service, const std
   }
 }
 
+/// What the model says to its parameters. If it is not known on how many hosts: what it finds wrong
+/// with few as well as with many.
+Settlement ask_model(const Reading& reading, ServiceSettings& service) {
+  const auto ask = [&] {
+    Settlement settlement;
+    service.model->settle(service.parameters.get(), preview(reading, service), settlement);
+    return settlement;
+  };
+  if (!service.hosts.empty()) return ask();
+  const auto ask_with = [&](std::size_t nodes) {
+    const auto& some = reading.scenario.client_hosts;
+    while (service.hosts.size() < nodes) {
+      service.hosts.push_back(some[service.hosts.size() % some.size()]);
+    }
+    return ask();
+  };
+  Settlement with_few = ask_with(3);
+  const Settlement with_many = ask_with(16);
+  service.hosts.clear();
+  std::erase_if(with_few.problems, [&](const Settlement::Problem& problem) {
+    return std::none_of(with_many.problems.begin(), with_many.problems.end(),
+                        [&](const auto& other) { return other.message == problem.message; });
+  });
+  return with_few;
+}
+
+/// Whether a parameter has part in the problem that could not be read, as has been said: the
+/// default that stands in its place is nobody's fault.
+bool is_doubtful(const Reading& reading, const ServiceSettings& service, const std::string& pointer,
+                 const Settlement::Problem& problem) {
+  if (reading.is_at_fault(pointer_to(pointer, problem.parameter))) return true;
+  if (problem.parameter == "upstream") return false;
+  const auto names = service.model->parameters().names();
+  return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
+    return problem.message.find(name) != std::string::npos &&
+           reading.is_at_fault(pointer_to(pointer, name));
+  });
+}
+
 void settle(Reading& reading, ServiceSettings& service, const std::string& pointer) {
-  Settlement settlement;
   std::vector<std::string> notes = settle_keys(reading, service, pointer);
-  service.model->settle(service.parameters.get(), preview(reading, service), settlement);
+  Settlement settlement = ask_model(reading, service);
   service.notes = std::move(notes);
   service.notes.insert(service.notes.end(), settlement.notes.begin(), settlement.notes.end());
+  std::erase_if(settlement.problems, [&](const Settlement::Problem& problem) {
+    return is_doubtful(reading, service, pointer, problem);
+  });
   for (const Settlement::Problem& problem : settlement.problems) {
     reading.problem(pointer_to(pointer, problem.parameter), problem.message);
   }
-  if (settlement.problems.empty()) refuse_weak_map(reading, service, pointer);
+  if (!reading.is_at_fault(pointer)) refuse_weak_map(reading, service, pointer);
   const ParameterList& list = service.model->parameters();
   for (const ParameterInfo& info : list.info()) {
     const ParameterValue value = list.read(service.parameters.get(), info.name);
@@ -220,7 +276,7 @@ void read_misspelt(Reading& reading, ServiceSettings& service, const Located& at
 
 /// What to say of a service without a model.
 std::string without_model(const Reading& reading, const std::string& service) {
-  if (reading.count() >= most_problems) return "";  // nobody will see it
+  if (reading.full()) return "";
   std::vector<std::string> models;
   for (const Model* known : reading.catalog) models.emplace_back(known->name());
   std::vector<std::string> others;
@@ -233,33 +289,23 @@ std::string without_model(const Reading& reading, const std::string& service) {
                      fmt::join(models, ", "));
 }
 
-/// Reads all but what is behind the service. Whether its model can settle it.
-bool read_service(Reading& reading, ServiceSettings& service, const Located& at) {
-  if (!reading.is_object(at, "a service (an object with a \"model\")")) return false;
+/// Reads all but what is behind the service. What cannot be read keeps its default.
+void read_service(Reading& reading, ServiceSettings& service, const Located& at) {
+  if (!reading.is_object(at, "a service (an object with a \"model\")")) return;
   const auto model = at.value->find("model");
   if (model == at.value->end()) {
     reading.problem(at.pointer, without_model(reading, service.name));
-    return false;
+    return;
   }
   service.model = find_model(reading, {&*model, pointer_to(at.pointer, "model")});
-  if (service.model == nullptr) return false;
+  if (service.model == nullptr) return;
   service.parameters = service.model->make_parameters();
-  const std::size_t before = reading.count();
-  bool sound = true;
-  {
-    ObjectReader object(reading, at);
-    object.take("model");
-    object.take("upstream");
-    Placement(reading).read(object, service);
-    read_parameters(reading, service, object);
-    read_misspelt(reading, service, at);
-    sound = before == reading.count();
-  }  // which reports the keys that nobody knows
-  if (!sound) return false;
-  if (service.hosts.empty() && !reading.hosts_in_doubt) {
-    reading.problem(at.pointer, "there is no host for the service (give its region some)");
-  }
-  return !service.hosts.empty();
+  ObjectReader object(reading, at);
+  object.take("model");
+  object.take("upstream");
+  Placement(reading).read(object, service);
+  read_parameters(reading, service, object);
+  read_misspelt(reading, service, at);
 }
 
 /// The copies of a service have names of their own, which must not be those of others.
@@ -292,13 +338,11 @@ const ServiceSettings* looked_after_by(const Reading& reading, const ServiceSett
   return nullptr;
 }
 
-/// Whether what is behind the service is known.
-bool read_upstreams(Reading& reading, ServiceSettings& service, const Located& at) {
-  if (!at.value->is_object()) return false;
+void read_upstreams(Reading& reading, ServiceSettings& service, const Located& at) {
+  if (!at.value->is_object()) return;
   const auto upstream = at.value->find("upstream");
-  if (upstream == at.value->end()) return true;
+  if (upstream == at.value->end()) return;
   const Located here{&*upstream, pointer_to(at.pointer, "upstream")};
-  const std::size_t before = reading.count();
   for (const auto& [name, pointer] : reading.texts(here, "a service")) {
     const auto position = reading.service(name, pointer);
     if (!position) continue;
@@ -324,7 +368,6 @@ bool read_upstreams(Reading& reading, ServiceSettings& service, const Located& a
                                 "\"upstream\" out)",
                                 service.model->name()));
   }
-  return before == reading.count();
 }
 
 /// Whether a node of another service asks this one, by its name perhaps. Precondition: no service
@@ -356,46 +399,45 @@ void refuse_unheeded_windows(Reading& reading, const std::string& pointer) {
 /// Settles services from the back to the front: what a model derives may depend on what is behind.
 class Settling {
  public:
-  /// `sound`: which services can be settled as far as they have been read.
-  Settling(Reading& reading, std::string pointer, std::vector<bool> sound)
+  Settling(Reading& reading, std::string pointer)
       : reading_(reading),
         pointer_(std::move(pointer)),
-        state_(sound.size(), State::waiting),
-        sound_(std::move(sound)) {}
+        state_(reading.scenario.services.size(), State::waiting) {
+    reading.settled.assign(state_.size(), false);
+  }
 
   void all() {
     for (std::uint32_t i = 0; i < state_.size(); ++i) settled(i);
-    refuse_different_maps(reading_, pointer_, sound_);
   }
 
  private:
   enum class State { waiting, under_way, done };
 
-  /// Whether the service could be settled.
+  /// Whether the service could be settled, and all that is behind it.
   bool settled(std::uint32_t position) {
     ServiceSettings& service = reading_.scenario.services[position];
-    if (state_[position] == State::done) return sound_[position];
+    const std::string pointer = pointer_to(pointer_, service.name);
+    const std::string upstream = pointer_to(pointer, "upstream");
+    if (state_[position] == State::done) return reading_.settled[position];
     if (state_[position] == State::under_way) {
-      reading_.problem(pointer_to(pointer_to(pointer_, service.name), "upstream"),
+      reading_.problem(upstream,
                        "the service stands upstream of itself (requests would go in a circle)");
       return false;
     }
     state_[position] = State::under_way;
+    bool known = service.model != nullptr;
     for (const std::uint32_t behind : service.upstreams) {
-      if (!settled(behind)) sound_[position] = false;
+      known &= settled(behind) && !reading_.scenario.services[behind].hosts.empty();
     }
     state_[position] = State::done;
-    if (!sound_[position]) return false;
-    const std::size_t before = reading_.count();
-    settle(reading_, service, pointer_to(pointer_, service.name));
-    sound_[position] = before == reading_.count();
-    return sound_[position];
+    if (known) settle(reading_, service, pointer);
+    reading_.settled[position] = known && !reading_.is_at_fault(upstream);
+    return reading_.settled[position];
   }
 
   Reading& reading_;
   std::string pointer_;
   std::vector<State> state_;
-  std::vector<bool> sound_;
 };
 
 }  // namespace
@@ -460,7 +502,6 @@ void read_services(Reading& reading, ObjectReader& root) {
   }
   const auto& regions = reading.scenario.topology.regions;
   auto& services = reading.scenario.services;
-  std::vector<bool> sound;
   for (const auto& [name, value] : at->value->items()) {
     reading.check_name("service", name, at->pointer);
     if (std::find(regions.begin(), regions.end(), name) != regions.end()) {
@@ -470,18 +511,18 @@ void read_services(Reading& reading, ObjectReader& root) {
                                          name, name));
     }
     services.emplace_back().name = name;
-    sound.push_back(
-        read_service(reading, services.back(), {&value, pointer_to(at->pointer, name)}));
+    read_service(reading, services.back(), {&value, pointer_to(at->pointer, name)});
   }
   for (const ServiceSettings& service : services) refuse_names_of_copies(reading, service, *at);
   std::size_t position = 0;
   for (const auto& [name, value] : at->value->items()) {
-    const Located here{&value, pointer_to(at->pointer, name)};
-    if (!read_upstreams(reading, services[position], here)) sound[position] = false;
-    ++position;
+    read_upstreams(reading, services[position++], {&value, pointer_to(at->pointer, name)});
   }
-  Settling(reading, at->pointer, std::move(sound)).all();
-  if (reading.clean()) refuse_unheeded_windows(reading, at->pointer);
+  Settling(reading, at->pointer).all();
+  const auto& settled = reading.settled;
+  if (std::find(settled.begin(), settled.end(), false) != settled.end()) return;
+  if (!reading.is_at_fault(at->pointer)) refuse_different_maps(reading, at->pointer);
+  refuse_unheeded_windows(reading, at->pointer);
 }
 
 }  // namespace faultline

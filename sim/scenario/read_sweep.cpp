@@ -1,8 +1,10 @@
 // The "sweep" object: which parameters a sweep varies, by which plan, how often each point is run.
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 
+#include <faultline/core/text.hpp>
 #include <faultline/scenario/reader.hpp>
 #include <faultline/scenario/reading.hpp>
 #include <faultline/scenario/tables.hpp>
@@ -20,6 +22,20 @@ bool can_stand(const std::string& pointer, const std::vector<std::string>& known
   return stands(pointer) || (!parent.empty() && stands(parent));
 }
 
+/// Of the pointers in `known` those that stand beside `pointer`, or beside the nearest above it
+/// that has any there.
+std::vector<std::string> beside(std::string pointer, const std::vector<std::string>& known) {
+  std::vector<std::string> found;
+  while (found.empty() && !pointer.empty()) {
+    pointer.resize(pointer.rfind('/'));
+    std::copy_if(known.begin(), known.end(), std::back_inserter(found), [&](const auto& each) {
+      return each.rfind('/') == pointer.size() && each.starts_with(pointer) &&
+             std::find(found.begin(), found.end(), each) == found.end();
+    });
+  }
+  return found;
+}
+
 /// What is wrong with varying what stands at `pointer`; nothing if nothing is.
 std::string wrong_with(const Reading& reading, const std::string& pointer,
                        const std::vector<std::string>& known, const std::vector<Axis>& others) {
@@ -35,8 +51,9 @@ std::string wrong_with(const Reading& reading, const std::string& pointer,
     return fmt::format("lies on the way of {}, which is varied too", other.pointer());
   }
   if (can_stand(pointer, known)) return "";
-  return fmt::format("there is nothing at {} in the scenario ({})", pointer,
-                     reading.hint(pointer, known));
+  return fmt::format(
+      "there is nothing at {} in the scenario ({})", pointer,
+      reading.hint(pointer, nearest(pointer, known) ? known : beside(pointer, known)));
 }
 
 /// Whether the reader of a point would not know the key at `pointer`, which does not stand in the

@@ -15,6 +15,27 @@ namespace {
 /// SimGrid joins every pair of zones, and every pair of regions has a link.
 constexpr std::size_t most_zones = 1'000;
 constexpr std::size_t most_hosts = 200'000;
+constexpr Duration longest_latency = std::chrono::hours(1);
+
+/// Clients of a region ask from one host of their own, in the region's first zone. It never queues:
+/// clients are many machines, and what is simulated is the service. If no region is known, there is
+/// one without a name, so that services are judged all the same.
+void add_client_hosts(Scenario& scenario) {
+  Topology& topology = scenario.topology;
+  if (topology.regions.empty()) topology.regions.emplace_back();
+  HostSettings settings;
+  settings.cores = 1024;
+  settings.uplink = 1e12;
+  for (std::uint32_t region = 0; region < topology.regions.size(); ++region) {
+    const std::string& name = topology.regions[region];
+    auto zone = std::find_if(topology.zones.begin(), topology.zones.end(),
+                             [&](const Zone& z) { return z.region == region; });
+    if (zone == topology.zones.end()) zone = topology.zones.insert(zone, {name, region});
+    scenario.client_hosts.push_back(static_cast<HostId>(topology.hosts.size()));
+    topology.hosts.push_back({"clients@" + name, region,
+                              static_cast<std::uint32_t>(zone - topology.zones.begin()), settings});
+  }
+}
 
 class TopologyReader {
  public:
@@ -41,7 +62,7 @@ class TopologyReader {
     } else {
       read_by_hand(object);
     }
-    add_client_hosts();
+    add_client_hosts(reading_.scenario);
     reading_.index_places();
     check_links(object);
   }
@@ -49,21 +70,26 @@ class TopologyReader {
  private:
   /// SimGrid, and whoever looks for the nearest, need to know how far away a place is.
   void expect_mean(const PathSettings& path, const std::string& pointer) const {
-    if (std::isfinite(path.latency.mean())) return;
-    reading_.problem(pointer_to(pointer, "latency"),
-                     "the latency has no finite mean (a Pareto's shape must be above 1)");
+    const double mean = path.latency.mean();
+    if (mean <= seconds(longest_latency)) return;
+    reading_.problem(
+        pointer_to(pointer, "latency"),
+        std::isfinite(mean)
+            ? fmt::format("{} in the mean is out of range (at most {})",
+                          print_quantity(mean, Unit::duration), print_duration(longest_latency))
+            : "the latency has no finite mean (a Pareto's shape must be above 1)");
   }
 
   void read_by_hand(ObjectReader& object) {
-    if (const auto regions = object.take("regions")) {
-      if (reading_.is_object(*regions, "an object of regions (as in {\"here\": {\"hosts\": 3}})")) {
-        read_regions(*regions);
-      }
-    } else {
-      reading_.hosts_in_doubt = true;
+    const auto regions = object.take("regions");
+    if (!regions) {
       reading_.problem(object.pointer(),
                        "the topology has no \"regions\" (as in {\"here\": {\"hosts\": 3}})");
+    } else if (reading_.is_object(*regions,
+                                  "an object of regions (as in {\"here\": {\"hosts\": 3}})")) {
+      return read_regions(*regions);
     }
+    reading_.doubt_hosts();
   }
 
   void read_platform(const Located& at, ObjectReader& object) {
@@ -74,7 +100,7 @@ class TopologyReader {
       }
     }
     const auto name = reading_.text(at);
-    reading_.hosts_in_doubt = !name || !reading_.attempt(at.pointer, [&] {
+    const bool known = name && reading_.attempt(at.pointer, [&] {
       topology_.platform_file = reading_.path_of(*name);
       const auto hosts = hosts_of_platform_file(*topology_.platform_file);
       if (hosts.size() > most_hosts) {
@@ -82,6 +108,7 @@ class TopologyReader {
       }
       faultline::add_hosts(topology_, hosts, defaults_);
     });
+    if (!known) reading_.doubt_hosts();
   }
 
   void read_host_settings(ObjectReader& object, HostSettings& settings) {
@@ -103,6 +130,7 @@ class TopologyReader {
   void read_regions(const Located& regions) {
     if (regions.value->empty()) {
       reading_.problem(regions.pointer, "there is no region (at least one is needed)");
+      reading_.doubt_hosts();
     }
     for (const auto& [name, value] : regions.value->items()) {
       reading_.check_name("region", name, regions.pointer);
@@ -111,7 +139,7 @@ class TopologyReader {
       if (topology_.zones.size() > most_zones) {
         reading_.problem(regions.pointer,
                          fmt::format("more than {} regions and zones", most_zones));
-        return;
+        return reading_.doubt_hosts();
       }
     }
   }
@@ -124,8 +152,7 @@ class TopologyReader {
       return;
     }
     if (!reading_.is_object(at, "a number of hosts or an object (such as {\"hosts\": 3})")) {
-      reading_.hosts_in_doubt = true;
-      return;
+      return reading_.doubt_hosts(name);
     }
     ObjectReader object(reading_, at);
     HostSettings settings = defaults_;
@@ -143,17 +170,17 @@ class TopologyReader {
     } else {
       reading_.problem(at.pointer, "the region has no \"hosts\" (a number) and no \"zones\"");
     }
-    reading_.hosts_in_doubt |= !zones == !hosts;
+    if (!zones == !hosts) reading_.doubt_hosts(name);
   }
 
   void read_zones(const Located& zones, const std::string& region_name, std::uint32_t region,
                   const HostSettings& settings) {
     if (!reading_.is_object(zones, "an object of zones (as in {\"a\": 2, \"b\": 2})")) {
-      reading_.hosts_in_doubt = true;
-      return;
+      return reading_.doubt_hosts(region_name);
     }
     if (zones.value->empty()) {
       reading_.problem(zones.pointer, "there is no zone (as in {\"a\": 2, \"b\": 2})");
+      reading_.doubt_hosts(region_name);
     }
     for (const auto& [zone, count] : zones.value->items()) {
       reading_.check_name("zone", zone, zones.pointer);
@@ -174,7 +201,7 @@ class TopologyReader {
     if (const auto hosts = object.take("hosts")) {
       add_hosts(*hosts, prefix, region, settings);
     } else {
-      reading_.hosts_in_doubt = true;
+      reading_.doubt_hosts(prefix);
       reading_.problem(at.pointer, "the zone has no \"hosts\" (a number)");
     }
   }
@@ -182,13 +209,10 @@ class TopologyReader {
   void add_hosts(const Located& count, const std::string& prefix, std::uint32_t region,
                  const HostSettings& settings) {
     const auto hosts = reading_.whole_number(count, 0, most_hosts);
-    if (!hosts) {
-      reading_.hosts_in_doubt = true;
-      return;
-    }
+    if (!hosts) return reading_.doubt_hosts(prefix);
     if (topology_.hosts.size() + *hosts > most_hosts) {
       reading_.problem(count.pointer, fmt::format("more than {} hosts in all", most_hosts));
-      return;
+      return reading_.doubt_hosts(prefix);
     }
     const auto zone = static_cast<std::uint32_t>(topology_.zones.size() - 1);
     for (std::size_t i = 0; i < *hosts; ++i) {
@@ -304,23 +328,6 @@ class TopologyReader {
     reading_.fill(object.at("links") + "/-", std::move(note));
   }
 
-  /// Clients of a region ask from one host of their own, in the region's first zone. It never
-  /// queues: clients are many machines, and what is simulated is the service.
-  void add_client_hosts() {
-    HostSettings settings;
-    settings.cores = 1024;
-    settings.uplink = 1e12;
-    for (std::uint32_t region = 0; region < topology_.regions.size(); ++region) {
-      const auto zone = std::find_if(topology_.zones.begin(), topology_.zones.end(),
-                                     [&](const Zone& z) { return z.region == region; });
-      if (zone == topology_.zones.end()) continue;
-      reading_.scenario.client_hosts.push_back(static_cast<HostId>(topology_.hosts.size()));
-      topology_.hosts.push_back({"clients@" + topology_.regions[region], region,
-                                 static_cast<std::uint32_t>(zone - topology_.zones.begin()),
-                                 settings});
-    }
-  }
-
   Reading& reading_;
   Topology& topology_;
   HostSettings defaults_;
@@ -337,8 +344,9 @@ void read_topology(Reading& reading, ObjectReader& root) {
     reading.problem("", "the scenario has no \"topology\" (an object with \"regions\")");
   }
   if (!at || !reading.is_object(*at, "an object with \"regions\"")) {
-    reading.hosts_in_doubt = true;
-    return;
+    reading.doubt_hosts();
+    add_client_hosts(reading.scenario);
+    return reading.index_places();
   }
   ObjectReader object(reading, *at);
   TopologyReader(reading).read(object);

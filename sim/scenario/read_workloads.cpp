@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -422,9 +423,9 @@ class WorkloadReader {
     const double length = settings_.scan_length.quantile(0.99);
     if (!asks_for(OperationKind::scan) || length < longest_scan + 0.5) return;
     reading_.problem(object.at("scan_length"),
-                     fmt::format("a scan of {:.0f} keys is too long (at most {}; more are several "
+                     fmt::format("a scan of {} keys is too long (at most {}; more are several "
                                  "pages)",
-                                 length, longest_scan));
+                                 std::round(length), longest_scan));
   }
 
   /// "page": {"number": 50, "by": "offset"}; said of workloads that turn pages.
@@ -439,9 +440,9 @@ class WorkloadReader {
     // The last pages count, not the mean one: who asks for more than a scan reads, gets nothing.
     const double read = page.number.quantile(0.99) * settings_.scan_length.mean();
     if (page.by == PageSettings::By::offset && read > longest_scan) {
-      reading_.problem(pointer, fmt::format("to count up to there is to read {:.0f} keys, and a "
+      reading_.problem(pointer, fmt::format("to count up to there is to read {} keys, and a "
                                             "scan reads at most {} (an earlier page, or by cursor)",
-                                            read, longest_scan));
+                                            std::round(read), longest_scan));
     }
   }
 
@@ -463,7 +464,7 @@ class WorkloadReader {
     const auto target = std::find_if(services.begin(), services.end(), [this](const auto& service) {
       return service.name == settings_.target;
     });
-    if (target == services.end() || target->model == nullptr || reading_.count() > 0) return;
+    if (!reading_.is_settled(settings_.target)) return;
     const auto serves = [&](OperationKind kind) {
       const ServiceSettings& asked = who_answers(*target, kind);
       return asked.model->serves(asked.parameters.get(), kind);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -12,6 +13,19 @@ namespace faultline {
 namespace {
 
 constexpr Duration::rep most_points = 100'000;  // of a time series
+constexpr std::size_t most_readings = 8;        // beside the first
+
+/// Of the time series: a readable span near a 120th of the duration, 1, 2 or 5 times a power of
+/// ten.
+Duration usual_interval(const Scenario& scenario) {
+  const double least = 2 * seconds(scenario.duration + scenario.settle) / most_points;
+  const double wanted = std::max(seconds(scenario.duration) / 120, least);
+  const double decade = std::pow(10, std::floor(std::log10(wanted)));
+  for (const double step : {1.0, 2.0, 5.0}) {
+    if (step * decade >= wanted * 0.999) return from_seconds(step * decade);
+  }
+  return from_seconds(10 * decade);
+}
 
 void read_folder(Reading& reading, ObjectReader& root) {
   const auto at = root.take("folder");
@@ -25,6 +39,22 @@ bool is_diurnal(const WorkloadSettings& workload) {
   return std::holds_alternative<DiurnalArrivals>(workload.arrivals);
 }
 
+/// For how long the workloads ask, and the run goes on after them.
+void read_length(Reading& reading) {
+  Scenario& scenario = reading.scenario;
+  if (reading.is_at_fault("/duration") || reading.is_at_fault("/settle")) {
+    reading.phases_in_doubt = true;
+    scenario.duration = std::chrono::hours(8760);  // nobody is told that the run is over by then
+  } else if (scenario.interval == Duration::zero()) {
+    scenario.interval = usual_interval(scenario);
+    reading.fill("/interval", print_duration(scenario.interval));
+  } else if ((scenario.duration + scenario.settle) / scenario.interval > most_points) {
+    reading.problem("/interval", fmt::format("gives time series more than {} points (make it "
+                                             "longer)",
+                                             most_points));
+  }
+}
+
 void read_warmup(Reading& reading, ObjectReader& root) {
   Scenario& scenario = reading.scenario;
   const auto at = root.take("warmup");
@@ -32,11 +62,12 @@ void read_warmup(Reading& reading, ObjectReader& root) {
   scenario.detect_warmup = *at->value == "detect";
   if (scenario.detect_warmup) return;
   const auto span = reading.span(*at);
-  if (!span) return;
-  scenario.warmup = *span;
-  if (scenario.warmup >= scenario.duration) {
-    reading.problem("/warmup", "the warm-up is as long as the run (make it shorter)");
+  if (span && *span < scenario.duration) {
+    scenario.warmup = *span;
+    return;
   }
+  reading.phases_in_doubt = true;
+  if (span) reading.problem("/warmup", "the warm-up is as long as the run (make it shorter)");
 }
 
 /// What never settles has no warm-up that could be found.
@@ -63,13 +94,8 @@ void read_all(Reading& reading, const Located& whole) {
         [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }, '?');
     reading.fill("/name", scenario.name);
   }
+  read_length(reading);
   read_warmup(reading, root);
-  if (scenario.interval > Duration::zero() &&
-      (scenario.duration + scenario.settle) / scenario.interval > most_points) {
-    reading.problem("/interval", fmt::format("gives time series more than {} points (make it "
-                                             "longer)",
-                                             most_points));
-  }
   read_topology(reading, root);
   read_services(reading, root);
   read_workloads(reading, root);
@@ -79,15 +105,28 @@ void read_all(Reading& reading, const Located& whole) {
   read_sweep(reading, root);
 }
 
+void read_whole(Reading& reading) {
+  const Located whole{&reading.document.root(), ""};
+  if (reading.is_object(whole, "a scenario (an object in curly brackets)")) {
+    read_all(reading, whole);
+  }
+}
+
 }  // namespace
 
 Scenario read_scenario(const Document& document, const Catalog& catalog,
                        const std::string& folder) {
   Scenario scenario;
   Reading reading(document, catalog, folder, scenario);
-  const Located whole{&document.root(), ""};
-  if (reading.is_object(whole, "a scenario (an object in curly brackets)")) {
-    read_all(reading, whole);
+  read_whole(reading);
+  // All values of a key that stands several times are judged, not the last alone.
+  for (std::size_t counting = 0; counting < most_readings; ++counting) {
+    const auto other = document.other_reading(counting);
+    if (!other) break;
+    Scenario its_scenario;
+    Reading its(*other, catalog, folder, its_scenario);
+    read_whole(its);
+    reading.compare_problems(its);
   }
   if (!reading.clean()) throw BadInput(reading.take_problems());
   reading.finish();

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <iterator>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -65,14 +66,6 @@ ParameterValue value_for(const ParameterInfo& info, const Json& json) {
   return to_parameter_value(json);
 }
 
-/// Whether a word that is no JSON stands there, which was said when the file was read.
-bool was_said(const Document& document, const Problem& problem) {
-  const auto& known = document.problems();
-  return std::any_of(known.begin(), known.end(), [&](const Problem& each) {
-    return each.pointer.empty() && each.line == problem.line && each.column == problem.column;
-  });
-}
-
 }  // namespace
 
 Json to_json(const ParameterValue& value) {
@@ -111,38 +104,73 @@ Reading::Reading(const Document& d, const Catalog& c, std::string f, Scenario& s
 
 void Reading::problem(const std::string& pointer, std::string message,
                       std::optional<std::size_t> offset) {
-  if (count_ >= most_problems) {
-    ++count_;  // nobody will see it
-    return;
-  }
-  Problem found = document.problem(pointer, std::move(message), offset);
-  if (was_said(document, found)) return;
-  ++count_;
-  problems_.push_back(std::move(found));
+  list([&]() -> std::optional<Problem> {
+    if (document.unread(pointer)) return std::nullopt;  // why was said when the file was read
+    return document.problem(pointer, std::move(message), offset);
+  });
 }
 
 void Reading::problem_at_key(const std::string& object, const std::string& key,
                              std::string message) {
-  if (++count_ > most_problems) return;
-  problems_.push_back(document.problem_at_key(object, key, std::move(message)));
+  list([&] { return std::optional(document.problem_at_key(object, key, std::move(message))); });
+}
+
+template <class Make>
+void Reading::list(Make make) {
+  ++count_;
+  if (full()) {
+    ++unlisted_;
+    return;
+  }
+  std::optional<Problem> problem = make();
+  if (!problem || std::find(problems_.begin(), problems_.end(), *problem) != problems_.end())
+    return;
+  problems_.push_back(*std::move(problem));
+}
+
+bool Reading::is_at_fault(const std::string& pointer) const {
+  return full() || std::any_of(problems_.begin(), problems_.end(), [&](const Problem& problem) {
+           return (problem.pointer + "/").starts_with(pointer + "/");
+         });
+}
+
+bool Reading::is_settled(const std::string& service) const {
+  const auto& all = scenario.services;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i].name == service) return settled[i];
+  }
+  return false;
+}
+
+void Reading::compare_problems(const Reading& other) {
+  const auto is_elsewhere = [&](const Problem& problem) {
+    return !document.agrees(other.document, problem.pointer);
+  };
+  std::erase_if(problems_, [&](const Problem& problem) {
+    return !is_elsewhere(problem) && !other.full() &&
+           std::none_of(other.problems_.begin(), other.problems_.end(),
+                        [&](const auto& its) { return its.stands_with(problem); });
+  });
+  std::copy_if(other.problems_.begin(), other.problems_.end(), std::back_inserter(elsewhere_),
+               is_elsewhere);
 }
 
 std::vector<Problem> Reading::take_problems() {
+  for (const Problem& problem : elsewhere_) list([&] { return std::optional(problem); });
   std::stable_sort(problems_.begin(), problems_.end(), [](const Problem& a, const Problem& b) {
     return std::tie(a.line, a.column) < std::tie(b.line, b.column);
   });
-  if (count_ > problems_.size()) {
-    const std::size_t more = count_ - problems_.size();
+  if (unlisted_ > 0) {
     problems_.push_back({document.name(), 0, 0, "",
-                         fmt::format("and {} more {} (mend these first)", more,
-                                     more == 1 ? "problem" : "problems")});
+                         fmt::format("and {} more {} (mend these first)", unlisted_,
+                                     unlisted_ == 1 ? "problem" : "problems")});
   }
   return std::move(problems_);
 }
 
 std::string Reading::hint(std::string_view word, std::span<const std::string> candidates) const {
   if (candidates.empty()) return "there are none";
-  if (count_ >= most_problems) return "";  // nobody will see it
+  if (full()) return "";
   return suggestion(word, candidates);
 }
 
@@ -202,6 +230,12 @@ void Reading::finish() {
 
 namespace {
 
+/// Whether something in it could not be read, which has been said.
+bool has_unread(const Json& value) {
+  return value.is_discarded() ||
+         (value.is_structured() && std::any_of(value.begin(), value.end(), has_unread));
+}
+
 /// FILE of each "empirical(FILE, COLUMN)" in it.
 std::vector<std::string> files_of_distribution(std::string_view text) {
   constexpr std::string_view family = "empirical";
@@ -218,6 +252,10 @@ std::vector<std::string> files_of_distribution(std::string_view text) {
 
 bool Reading::assign(const ParameterList& list, void* settings, const ParameterInfo& info,
                      const Located& at) {
+  if (has_unread(*at.value)) {
+    ++count_;
+    return false;
+  }
   return attempt(at.pointer, [&] {
     const ParameterValue value = value_for(info, *at.value);
     list.assign(settings, info.name, value, folder);

@@ -39,10 +39,19 @@ class Reading {
   void problem(const std::string& pointer, std::string message,
                std::optional<std::size_t> offset = std::nullopt);
   void problem_at_key(const std::string& object, const std::string& key, std::string message);
+  /// Another reading of the document counts other values of keys that stand several times. Takes
+  /// over what it has found wrong with them; drops what is wrong elsewhere only if ours count.
+  void compare_problems(const Reading& other);
   /// The problems in order of place; the last says how many more there are than are listed.
   std::vector<Problem> take_problems();
   bool clean() const { return count_ == 0; }
+  /// How often something was found wrong, whether or not it is worth telling.
   std::size_t count() const { return count_; }
+  /// Whether something is wrong at `pointer`, or within what stands there. If the list of problems
+  /// is full, it may be.
+  bool is_at_fault(const std::string& pointer) const;
+  /// Nobody will see further problems.
+  bool full() const { return problems_.size() >= most_problems; }
   /// "did you mean ...", "known: ..." for a message.
   std::string hint(std::string_view word, std::span<const std::string> candidates) const;
 
@@ -89,9 +98,15 @@ class Reading {
   /// A name that may stand in file names, tables and "NAME/number".
   void check_name(const char* whose, const std::string& name, const std::string& object);
 
-  /// Part of the topology could not be read, which has been said: nobody is blamed for naming what
-  /// may stand in it.
-  bool hosts_in_doubt = false;
+  /// Which hosts there are at a place could not be read, which has been said: nobody is blamed for
+  /// naming what may stand there. Without a name: which places there are.
+  void doubt_hosts(const std::string& place = "") { places_in_doubt_.push_back(place); }
+  bool hosts_in_doubt(const std::string& place = "") const;
+  /// The same of the times of faults and of the run: nobody is blamed for naming a phase.
+  bool phases_in_doubt = false;
+  /// Which services have met their models, and so have all that are behind them.
+  std::vector<bool> settled;
+  bool is_settled(const std::string& service) const;
   /// Looks up everything by name from now on. Call when the topology is complete.
   void index_places();
   /// The regions that have hosts, clients' apart.
@@ -114,11 +129,18 @@ class Reading {
 
  private:
   std::optional<std::vector<HostId>> find_hosts(const std::string& place, bool with_clients) const;
+  /// Lists the problem that `make` gives, if it does, once; if nobody would see it, it is only
+  /// counted.
+  template <class Make>
+  void list(Make make);
 
   std::vector<Problem> problems_;
+  std::vector<Problem> elsewhere_;  ///< in values that count in other readings
   std::size_t count_;
+  std::size_t unlisted_ = 0;
   std::vector<std::pair<std::string, Json>> fills_;
   std::size_t named_hosts_ = 0;
+  std::vector<std::string> places_in_doubt_;
   // The index of places; hosts without those of clients.
   std::unordered_map<std::string, std::uint32_t> regions_;
   std::unordered_map<std::string, std::uint32_t> zones_;
@@ -140,7 +162,10 @@ class ObjectReader {
   void table(const ParameterList& list, void* settings);
   /// The value of `key`, or nothing.
   std::optional<Located> take(const std::string& key);
-  bool has(const std::string& key) const { return object_.contains(key); }
+  bool has(const std::string& key) {
+    known_.insert(key);
+    return object_.contains(key);
+  }
   const std::string& pointer() const { return at_.pointer; }
   /// The pointer of a member.
   std::string at(std::string_view key) const { return pointer_to(at_.pointer, key); }
@@ -163,10 +188,9 @@ Json written(const ParameterList& list, const void* settings);
 std::vector<std::string> settle_keys(const Reading& reading, ServiceSettings& service,
                                      const std::string& pointer);
 /// Who divides keys among copies knows which has a key. Two who think otherwise of the same copies,
-/// or keep their maps under the same keys, undo each other's work. `pointer`: of all services.
-/// `settled`: which of them are.
-void refuse_different_maps(Reading& reading, const std::string& pointer,
-                           const std::vector<bool>& settled);
+/// or keep their maps under the same keys, undo each other's work. `pointer`: of all services,
+/// which are settled.
+void refuse_different_maps(Reading& reading, const std::string& pointer);
 
 // The parts, in the order in which they depend on each other.
 void read_topology(Reading& reading, ObjectReader& root);

@@ -79,7 +79,7 @@ struct Scenario {
   /// How long the run goes on after the workloads have ended, so that what is in flight can arrive
   /// and replicas can converge.
   Duration settle = std::chrono::seconds(10);
-  Duration interval{0};  ///< of the time series; zero: duration / 120, rounded to a readable span
+  Duration interval{0};  ///< of the time series; a readable span near duration / 120 unless given
   Topology topology;
   /// The host from which a region's clients ask, by region; it is one of topology.hosts.
   std::vector<HostId> client_hosts;

@@ -286,9 +286,11 @@ const ParameterTable<FaultSettings>& fault() {
           .above(0ns),
       duration("every", &FaultSettings::every, "comes back after this span").above(0ns),
       distribution("mtbf", &FaultSettings::between_failures, Unit::duration,
-                   "from a repair to the next failure, at random; a plain span is the mean"),
+                   "from a repair to the next failure, at random; a plain span is the mean")
+          .above(0ns),
       distribution("mttr", &FaultSettings::to_repair, Unit::duration,
-                   "from a failure to its repair, at random; a plain span is the mean"),
+                   "from a failure to its repair, at random; a plain span is the mean")
+          .above(0ns),
   };
   return table;
 }

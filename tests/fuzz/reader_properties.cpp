@@ -12,23 +12,26 @@
 namespace faultline::testing {
 namespace {
 
-/// Limits that nlohmann::json does not have.
-bool beyond_limits(std::string_view message) { return message.find("more than ") != message.npos; }
+/// What nlohmann::json takes: it has no limits, and a key may stand twice.
+bool is_strict(std::string_view message) {
+  return message.find("more than ") != message.npos || message.find("twice") != message.npos;
+}
 
 std::string broken_json(const std::string& text) {
   // There a zero byte ends the text.
   if (text.find('\0') != text.npos) return "";
   const auto reference = nlohmann::ordered_json::parse(text, nullptr, false);
-  try {
-    const ParsedJson parsed = parse_json(text);
+  const ParsedJson parsed = parse_json(text);
+  if (parsed.problems.empty()) {
     if (reference.is_discarded()) return "takes what is not JSON";
-    if (parsed.root != reference)
-      return "reads " + parsed.root.dump() + ", not " + reference.dump();
-  } catch (const JsonError& error) {
-    if (!reference.is_discarded() && !beyond_limits(error.what())) {
-      return fmt::format("refuses JSON: {}", error.what());
+    if (parsed.root == reference) return "";
+    return "reads " + parsed.root.dump() + ", not " + reference.dump();
+  }
+  for (const JsonProblem& problem : parsed.problems) {
+    if (!reference.is_discarded() && !is_strict(problem.message)) {
+      return fmt::format("refuses JSON: {}", problem.message);
     }
-    if (error.offset() > text.size()) return "complains of what is behind the end";
+    if (problem.offset > text.size()) return "complains of what is behind the end";
   }
   return "";
 }

@@ -139,36 +139,36 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
   const std::pair<const char*, const char*> cases[] = {
       {"", "1:1: the file is empty (a scenario is a JSON object)"},
       {" \n", "1:1: the file is empty (a scenario is a JSON object)"},
-      {"{\"a\": [1, 2", "1:12: the text ends before the list opened at 1:7 is closed (add ])"},
+      {"{\"a\": [1, 2", "1:12: /a: the text ends before the list opened at 1:7 is closed (add ])"},
       {"{\"a\": 1,\n", "2:1: the text ends before the object opened at 1:1 is closed (add })"},
-      {"{\"a\":", "1:6: the text ends before the object opened at 1:1 is closed (add })"},
+      {"{\"a\":", "1:6: /a: the text ends before the object opened at 1:1 is closed (add })"},
       {"{\"a\": 1]", "1:8: ] cannot close the object opened at 1:1 (close that with })"},
       {"[1}", "1:3: } cannot close the list opened at 1:1 (close that with ])"},
       {"{\"a\": 1,}", "1:8: a comma before a closing bracket (remove it)"},
       {"[1 2]", "1:4: a comma or the closing ] of the list is missing before this"},
-      {"[,1]", "1:2: a value is missing before this"},
-      {"{\"a\" 1}", "1:6: a colon is missing between the key \"a\" and this"},
+      {"[,1]", "1:2: /0: a value is missing before this"},
+      {"{\"a\" 1}", "1:6: /a: a colon is missing between the key \"a\" and this"},
       {"{a: 1}", "1:2: a key stands in double quotation marks (\"a\")"},
       {"{1: 1}", "1:2: a key stands in double quotation marks (\"1\")"},
       {"{: 1}", "1:2: a key in double quotation marks is missing before this"},
       {"{} {}", "1:4: something follows the end of the JSON value (remove it)"},
-      {"[\"abc]\n", "1:2: the closing quotation mark is missing on this line"},
-      {"[\"abc", "1:2: the closing quotation mark is missing on this line"},
-      {"[\"a\tb\"]", "1:4: a control character in a text (write \\t for a tab)"},
-      {"[\"a\\x\"]", "1:5: an escape that JSON does not have (such as \\n, \\\" or \\u00e4)"},
-      {"[\"\xff\"]", "1:3: a byte that is not UTF-8 (save the file as UTF-8)"},
-      {"['a']", "1:2: a text stands in double quotation marks"},
-      {"[abc]", "1:2: a text stands in double quotation marks (\"abc\")"},
-      {"[10ms]", "1:2: a number with a unit stands in quotation marks (\"10ms\")"},
-      {"[01]", "1:2: 01 is not a JSON number (such as 0.5, -3 or 2e6)"},
-      {"[+1]", "1:2: +1 is not a JSON number (such as 0.5, -3 or 2e6)"},
-      {"[1.]", "1:2: 1. is not a JSON number (such as 0.5, -3 or 2e6)"},
-      {"[-]", "1:2: - is not a JSON number (such as 0.5, -3 or 2e6)"},
-      {"[NaN]", "1:2: NaN is not a JSON number (numbers are finite)"},
-      {"[-Infinity]", "1:2: -Infinity is not a JSON number (numbers are finite)"},
-      {"[1e400]", "1:2: 1e400 is too large for a number"},
-      {"[True]", "1:2: True is written in small letters (true)"},
-      {"[1] // so", "1:5: something follows the end of the JSON value (remove it)"},
+      {"[\"abc]\n", "1:2: /0: the closing quotation mark is missing on this line"},
+      {"[\"abc", "1:2: /0: the closing quotation mark is missing on this line"},
+      {"[\"a\tb\"]", "1:4: /0: a control character in a text (write \\t for a tab)"},
+      {"[\"a\\x\"]", "1:5: /0: an escape that JSON does not have (such as \\n, \\\" or \\u00e4)"},
+      {"[\"\xff\"]", "1:3: /0: a byte that is not UTF-8 (save the file as UTF-8)"},
+      {"['a']", "1:2: /0: a text stands in double quotation marks"},
+      {"[abc]", "1:2: /0: a text stands in double quotation marks (\"abc\")"},
+      {"[10ms]", "1:2: /0: a number with a unit stands in quotation marks (\"10ms\")"},
+      {"[01]", "1:2: /0: 01 is not a JSON number (such as 0.5, -3 or 2e6)"},
+      {"[+1]", "1:2: /0: +1 is not a JSON number (such as 0.5, -3 or 2e6)"},
+      {"[1.]", "1:2: /0: 1. is not a JSON number (such as 0.5, -3 or 2e6)"},
+      {"[-]", "1:2: /0: - is not a JSON number (such as 0.5, -3 or 2e6)"},
+      {"[NaN]", "1:2: /0: NaN is not a JSON number (numbers are finite)"},
+      {"[-Infinity]", "1:2: /0: -Infinity is not a JSON number (numbers are finite)"},
+      {"[1e400]", "1:2: /0: 1e400 is too large for a number"},
+      {"[True]", "1:2: /0: True is written in small letters (true)"},
+      {"[1] // so", "1:5: JSON has no comments (remove it)"},
       {"[ // so\n1]", "1:3: JSON has no comments (remove it)"},
       {"\xff\xfe{", "1:1: a value is missing before this"},
   };
@@ -176,6 +176,44 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
     CAPTURE(text);
     CHECK(fault_of(text) == "x.json:" + std::string(message));
   }
+}
+
+TEST_CASE("what is wrong with one value does not hide what is wrong with others") {
+  CHECK(fault_of("{\"a\": NaN, // so\n"
+                 " \"b\": [10ms, \"\\x\", , 60 s, 9/s, {\"c\": 5%,}],\n"
+                 " d: hello world\n"
+                 " \"e\": 1e999}") ==
+        "x.json:1:7: /a: NaN is not a JSON number (numbers are finite)\n"
+        "x.json:1:12: JSON has no comments (remove it)\n"
+        "x.json:2:8: /b/0: a number with a unit stands in quotation marks (\"10ms\")\n"
+        "x.json:2:16: /b/1: an escape that JSON does not have (such as \\n, \\\" or \\u00e4)\n"
+        "x.json:2:20: /b/2: a value is missing before this\n"
+        "x.json:2:22: /b/3: a number with a unit stands in quotation marks (\"60 s\")\n"
+        "x.json:2:28: /b/4: a number with a unit stands in quotation marks (\"9/s\")\n"
+        "x.json:2:39: /b/5/c: a number with a unit stands in quotation marks (\"5%\")\n"
+        "x.json:2:41: /b/5: a comma before a closing bracket (remove it)\n"
+        "x.json:3:2: a key stands in double quotation marks (\"d\")\n"
+        "x.json:3:5: /d: a text stands in double quotation marks (\"hello world\")\n"
+        "x.json:4:2: a comma or the closing } of the object is missing before this\n"
+        "x.json:4:7: /e: 1e999 is too large for a number");
+  const std::string deep = std::string(70, '[') + "\"]\"" + std::string(70, ']');
+  CHECK(fault_of("{\"a\": " + deep + ", \"b\": nan}")
+            .ends_with("x.json:1:157: /b: nan is not a JSON number (numbers are finite)"));
+}
+
+TEST_CASE("each value of a key that stands several times can count") {
+  Document document =
+      Document::parse(R"({"a": {"b": 1}, "a": {"c": 2}, "d": 0, "a": 3})", "x.json");
+  document.set("/d", "5");
+  CHECK(document.root() == Json::parse(R"({"a": 3, "d": 5})"));
+  REQUIRE(document.other_reading(0));
+  const Document first = *document.other_reading(0);
+  CHECK(first.root() == Json::parse(R"({"a": {"b": 1}, "d": 5})"));
+  CHECK(place(first, "/a/b") == "1:13");
+  CHECK_FALSE(document.agrees(first, "/a/b"));
+  CHECK(document.agrees(first, "/d"));
+  CHECK(document.other_reading(1)->root() == Json::parse(R"({"a": {"c": 2}, "d": 5})"));
+  CHECK_FALSE(document.other_reading(2).has_value());
 }
 
 TEST_CASE("a problem is one line of bearable length, whatever the file holds") {
@@ -190,14 +228,16 @@ TEST_CASE("a problem is one line of bearable length, whatever the file holds") {
 TEST_CASE("depth, size and keys have limits, and within them time is short") {
   const auto brackets = [](std::size_t n) { return std::string(n, '['); };
   CHECK(fault_of(brackets(64) + std::string(64, ']')) == "fine");
-  CHECK(fault_of(brackets(65) + std::string(65, ']')) ==
-        "x.json:1:65: nested more than 64 levels deep");
-  CHECK(fault_of(brackets(10'000'000)) == "x.json:1:65: nested more than 64 levels deep");
+  std::string first;
+  for (int i = 0; i < 64; ++i) first += "/0";
+  const std::string too_deep = "x.json:1:65: " + first + ": nested more than 64 levels deep";
+  CHECK(fault_of(brackets(65) + std::string(65, ']')) == too_deep);
+  CHECK(fault_of(brackets(10'000'000)) == too_deep);
   CHECK(fault_of(std::string(most_json_bytes + 1, ' ')) == "x.json: is larger than 16 MiB");
 
   std::string many = "{";
   for (int i = 0; i <= 10'000; ++i) many += "\"" + std::to_string(i) + "\":0,\n";
-  CHECK(fault_of(many) == "x.json:10001:1: more than 10000 keys in one object");
+  CHECK(fault_of(many) == "x.json:10001:1: /10000: more than 10000 keys in one object");
 
   std::string flat = "[0";
   for (int i = 0; i < 3'000'000; ++i) flat += ",1";
@@ -253,8 +293,9 @@ TEST_CASE("an override that cannot be is refused, and nothing is changed") {
        "/a/b is a list with the positions 0 to 2 (\"-\" adds one)"},
       {"/a/b/0/c", "1", "/a/b/0 is neither an object nor a list"},
       {"/t/x/y", "1", "/t is neither an object nor a list"},
-      {"/a/c", "{\"x\": }", "a value is missing before this"},
-      {"/a/c", "{\"x\": 1, \"x\": 2}", "the key /x stands twice"},
+      {"/a/c", "{\"x\": }", "/x: a value is missing before this"},
+      {"/a/c", "{\"x\": 1, \"x\": 2}",
+       "/x: the key stands twice in this object (keep one of them)"},
       {"/a/c", "[1, 2", "the text ends before the list opened at 1:1 is closed (add ])"},
   };
   for (const auto& [pointer, text, message] : cases) {

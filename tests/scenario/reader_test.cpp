@@ -288,6 +288,23 @@ TEST_CASE("the scenario as run, with all defaults") {
   check_golden(folder / "as_run.txt", read_text(small("\"warmup\": \"1s\"")).as_run.dump(1) + "\n");
 }
 
+TEST_CASE("the interval of the time series follows from the length of the run") {
+  const auto interval = [](const std::string& length) {
+    const Scenario scenario = read_text(small(length));
+    const Json& written = scenario.as_run["interval"];
+    CHECK(written == print_duration(scenario.interval));
+    CHECK(read_text(scenario.as_run.dump()).as_run == scenario.as_run);
+    return scenario.interval;
+  };
+  CHECK(interval(R"("duration": "60s")") == 500ms);
+  CHECK(interval(R"("duration": "120s", "interval": "0s")") == 1s);
+  CHECK(interval(R"("duration": "100s")") == 1s);
+  CHECK(interval(R"("duration": "8760h")") == 500'000s);
+  CHECK(interval(R"("duration": "1ms")") == 200us);  // and ten seconds for replicas to converge
+  CHECK(interval(R"("duration": "1ms", "settle": "0s")") == 10us);
+  CHECK(interval(R"("duration": "60s", "interval": "7s")") == 7s);
+}
+
 TEST_CASE("regions of public clouds need no links") {
   const auto text = [](const std::string& topology) {
     return R"({"topology": {"regions": {"us-east-1": 1, "eu-west-1": 1, "us-west-2": 1})" +
