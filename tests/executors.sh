@@ -142,6 +142,15 @@ printf '#!/bin/sh\necho HYDRA build details\n' > other/mpirun
 chmod +x other/mpirun
 PATH=$work/other:$PATH expect 2 "${by_mpi[@]}" --out never
 warns "mpirun is not Open MPI's, but says: HYDRA build details"
+# What mpirun does not take is refused in a line, with what it says itself.
+expect 2 "${sweep[@]}" --executor mpi --executor-options --nonsense --out never
+warns 'mpirun starts nothing: mpirun: Error: unknown option "--nonsense" (`mpirun --nonsense -n 1'
+(( $(wc -l < err) == 1 )) || complain "mpirun does not start, and it says: $(< err)"
+if (( $(id -u) == 0 )); then
+  OMPI_ALLOW_RUN_AS_ROOT=0 expect 2 "${by_mpi[@]}" --out never
+  warns "mpirun has detected an attempt to run as root"
+  warns "--executor-options --allow-run-as-root"
+fi
 for name in 'sp%j' 'back\slash'; do
   expect 2 "${by_slurm[@]}" --out "$name"
   warns "Slurm reads % and \\ in the path $work/$name as something else"
@@ -202,10 +211,11 @@ echo "$sweeping" > sweeping
 until_true is_running
 grep -q -- '--array=0-2$' slurm/tasks/slurm.sh || complain "not as many tasks as an array may have"
 job=$(squeue --noheader --format=%F | sort -u)
-expect 2 "${sweep[@]}" --resume --out slurm
+expect 2 "${sweep[@]}" --resume --executor local --out slurm
 warns "job $job of Slurm's still runs this sweep"
 scontrol requeue "${job}_0" || complain "nothing to requeue"
-expect 0 "${by_slurm[@]}" --resume --out slurm
+# It needs no more words: whoever began it by Slurm goes on so.
+expect 0 sweep --resume --no-report --out slurm
 warns "job $job of this sweep still goes on"
 scontrol show job "${job}_0" | grep -q 'Restarts=1' || complain "no task was requeued"
 same_as_local slurm
@@ -248,8 +258,17 @@ expect 0 "${by_mpi[@]}" --out mpi
 same_as_local mpi
 # A rank is killed, and Open MPI ends the others.
 killed_worker rank "${by_mpi[@]}"
-expect 0 "${by_mpi[@]}" --resume --out rank
+cp -r rank others
+grep -qF '"options":"--oversubscribe","jobs":2}' rank/tasks/executor.json ||
+  complain "how a sweep is run is not noted"
+expect 0 sweep --resume --no-report --out rank
 same_as_local rank
+if (( $(id -u) == 0 )); then  # what somebody else has noted may be any command
+  echo '{"executor": "mpi", "options": "touch taken"}' > others/tasks/executor.json
+  chown 65534 others/tasks/executor.json
+  expect 0 sweep --resume --no-report --out others
+  [[ ! -e taken ]] || complain "a command of somebody else's was carried out"
+fi
 # Ctrl-C, which a terminal sends to all that it has started, ends the ranks, too.
 setsid env --default-signal=INT "$faultline" "${by_mpi[@]}" --set /duration=20000s --out ended \
   > out 2> err &

@@ -71,6 +71,8 @@ node -e '
   const [{ summary }] = JSON.parse(require("fs").readFileSync("out"));
   const all = typeof summary === "string" ? JSON.parse(summary) : summary;
   const alone = JSON.parse(require("fs").readFileSync("alone.json"));
+  for (const origin of ["digests", "engine", "as_run"]) delete alone[origin];
+  for (const workload of Object.values(alone.workloads)) delete workload.latency_distribution;
   if (JSON.stringify(all) !== JSON.stringify(alone)) process.exit(1);
 ' || complain "the summary of a point is not that of its trials alone"
 expect 0 sweep "${quorums[@]}" --no-report --out one-job
@@ -286,8 +288,9 @@ status=0
   exec "$faultline" sweep "${longer[@]}" --out full
 ) > out 2> err || status=$?
 (( status == 2 )) || complain "a full disk, and the exit status is $status"
-warns "cannot be written"
+warns "full: cannot be written: File too large (make room"
 warns "go on with --resume"
+(( $(wc -l < err) == 1 )) || complain "a full disk, and it says: $(< err)"
 expect 0 sweep "${longer[@]}" --out full --resume
 dump full | cmp -s - undisturbed.txt || complain "a full disk has lost something"
 cp -r dying closed
@@ -322,8 +325,20 @@ warns "the text ends before the list"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..3 --points 5 --out never
 warns "--points 5: is for a Latin hypercube alone"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..4 --out never
-warns "point 4 (read_quorum=4): /services/store/read_quorum: 4 of 3 replicas"
+warns "--vary /services/store/read_quorum=1..4: /services/store/read_quorum: 4 of 3 replicas"
+warns "[point 4: read_quorum=4]"
 warns "--skip-invalid"
+sed 's/"1..3"/[1, "two", 5]/' own.json > wrong.json
+expect 2 sweep wrong.json --vary /services/store/read_quorum=1,two --out never
+warns '--vary /services/store/read_quorum=1,two: /services/store/read_quorum: "two" is not'
+expect 2 sweep wrong.json --out never
+warns 'wrong.json:3:57: /services/store/read_quorum: "two" is not'
+warns "wrong.json:3:64: /services/store/read_quorum: 5 of 3 replicas"
+# Many are read in parts, and what is wrong with them is said together.
+expect 2 sweep small.json --vary /seed=1..1000 --vary /services/store/read_quorum=3,4 --out never \
+  --trials 1
+warns "[1000 points, first point 2: seed=1, read_quorum=4]"
+warns "1000 of 2000 points are no valid scenarios"
 expect 2 sweep small.json --vary /services/store/read_quorum=4..5 --skip-invalid --out never
 warns "no point is a valid scenario"
 expect 2 sweep small.json --vary /seed=1..1000000000 --set /warmup=detect --out never

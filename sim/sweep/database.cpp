@@ -3,13 +3,19 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
-#include <faultline/experiment/write.hpp>
 #include <faultline/sweep/database.hpp>
 
 namespace faultline {
 namespace {
 
 constexpr int patience_ms = 10'000;  // with another process that is in the middle of something
+
+/// The middle of "FILE: cannot be written: WHY (REMEDY)", which write_file says.
+std::string why_in(const std::string& said) {
+  const std::size_t what = said.find(": cannot ") + 1;
+  const std::size_t why = said.find(": ", what) + 2;
+  return said.substr(why, said.rfind(" (") - why);
+}
 
 /// Throws what a failed call amounts to.
 [[noreturn]] void fail(sqlite3* database, const std::string& file) {
@@ -30,16 +36,22 @@ constexpr int patience_ms = 10'000;  // with another process that is in the midd
       if (sqlite3_db_readonly(database, "main") == 1) {
         throw DatabaseError(fmt::format("{}: cannot be read: {}", file, why));
       }
-      throw CannotWrite(fmt::format(
-          "{}: cannot be written: {} (make room, or let it be written; all finished runs are kept: "
-          "go on with --resume)",
-          file, why));
+      throw CannotWriteSweep(file, why);
     default:
       throw DatabaseError(fmt::format("{}: {}", file, why));
   }
 }
 
 }  // namespace
+
+CannotWriteSweep::CannotWriteSweep(const std::string& place, std::string why)
+    : CannotWrite(fmt::format("{}: cannot be written: {} (make room, or let it be written; all "
+                              "finished runs are kept: go on with --resume)",
+                              place, why)),
+      why_(std::move(why)) {}
+
+CannotWriteSweep::CannotWriteSweep(const std::string& place, const CannotWrite& error)
+    : CannotWriteSweep(place, why_in(error.what())) {}
 
 void Statement::Finalise::operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include <faultline/scenario/document.hpp>
+#include <faultline/experiment/write.hpp>
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -18,6 +18,19 @@ namespace faultline {
 class DatabaseError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
+};
+
+/// What a sweep cannot write: a full disk, or one that may not be written to. Says what to do then,
+/// which is more than for a single run.
+class CannotWriteSweep : public CannotWrite {
+ public:
+  CannotWriteSweep(const std::string& place, std::string why);
+  /// The same of a file's own error, said of `place` instead.
+  CannotWriteSweep(const std::string& place, const CannotWrite& error);
+  const std::string& why() const { return why_; }  ///< "No space left on device"
+
+ private:
+  std::string why_;
 };
 
 /// One SQL statement, bound and stepped through. Binding counts from 1, columns from 0.

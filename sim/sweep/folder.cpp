@@ -26,6 +26,29 @@ bool SweepFolder::holds_sweep() const {
   return fs::exists(plan_file(), error);
 }
 
+void SweepFolder::write_task_file(const std::string& name,
+                                  const std::function<void(std::ostream&)>& write) const {
+  try {
+    write_file(tasks_folder() + "/" + name, write);
+  } catch (const CannotWrite& error) {
+    throw CannotWriteSweep(path_, error);
+  }
+}
+
+bool SweepFolder::leave_word(const std::string& why) const {
+  const std::string place = tasks_folder() + "/stopped";
+  return symlink(why.c_str(), place.c_str()) == 0 || errno == EEXIST;  // all say the same
+}
+
+std::optional<std::string> SweepFolder::take_word() const {
+  const fs::path place = tasks_folder() + "/stopped";
+  std::error_code error;
+  const std::string why = fs::read_symlink(place, error);
+  if (error) return std::nullopt;
+  fs::remove(place, error);
+  return why;
+}
+
 SweepLock::SweepLock(const SweepFolder& folder) {
   const std::string path = folder.path() + "/lock";
   file_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
@@ -64,10 +87,14 @@ void carry_out(const SweepPlan& plan, const SweepTask& task, const SweepFolder& 
   job.seed = seed_of_trial(scenario.seed, task.trial);
   job.file = beside;
   job.label = digest_of(plan.json().dump());
-  simulate_trial(job);
+  try {
+    simulate_trial(job);
+  } catch (const CannotWrite& error) {  // of a file that nobody knows by its name
+    throw CannotWriteSweep(folder.path(), error);
+  }
   std::error_code error;
   fs::rename(beside, place, error);
-  if (error) throw CannotWrite(fmt::format("{}: cannot be written: {}", place, error.message()));
+  if (error) throw CannotWriteSweep(folder.path(), error.message());
 }
 
 std::optional<Trial> SweepCollector::left_by(std::uint64_t number) const {

@@ -4,6 +4,10 @@
 //   lock           whoever runs the sweep holds it; it goes when the process does
 //   tasks/NUMBER   what a finished task has left (experiment/trial_file.hpp), written beside and
 //                  renamed; it goes when all of its point is summarised
+//   tasks/executor.json   where tasks are carried out, and how many at the same time: a plan is the
+//                  same wherever that is
+//   tasks/stopped  why a task could not write: a link that leads nowhere, whose name for its target
+//                  says so, since a full disk has room for a link and not for a file
 //   sweep.sqlite   the results (tables.hpp)
 //   sweep.json, sweep.csv   the points' summaries, written at the end (results.hpp)
 //
@@ -40,6 +44,14 @@ class SweepFolder {
   std::string task_file(std::uint64_t number) const;
   bool holds_sweep() const;
 
+  /// Writes a file into tasks/ as write_file does. Throws CannotWriteSweep.
+  void write_task_file(const std::string& name,
+                       const std::function<void(std::ostream&)>& write) const;
+  /// Leaves word for whoever runs the sweep, from any machine; false if that cannot be done either.
+  bool leave_word(const std::string& why) const;
+  /// The first word that was left since this was last asked.
+  std::optional<std::string> take_word() const;
+
  private:
   std::string path_;
 };
@@ -58,7 +70,7 @@ class SweepLock {
 };
 
 /// Simulates one task and leaves its file. One simulation in a process. Throws BadInput if the
-/// point is no scenario, CannotWrite.
+/// point is no scenario, CannotWriteSweep.
 void carry_out(const SweepPlan& plan, const SweepTask& task, const SweepFolder& folder);
 
 /// Moves what tasks have left into the tables. Everything may be called again, with the same effect

@@ -265,13 +265,16 @@ std::string SweepPlan::words(std::uint64_t point) const {
   return text;
 }
 
+bool SweepPlan::varies(std::size_t axis, const std::vector<Json>& values) const {
+  // What the base leaves to be derived stays so.
+  return settings().plan != SweepPlanKind::one_at_a_time || values[axis] != base_values_[axis];
+}
+
 Scenario SweepPlan::scenario(std::uint64_t point) const {
   const std::vector<Json> all = values(point);
   Document document = bare_;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    // What the base leaves to be derived stays so.
-    if (settings().plan == SweepPlanKind::one_at_a_time && all[i] == base_values_[i]) continue;
-    document.set(settings().axes[i].pointer(), all[i].dump());
+    if (varies(i, all)) document.set(settings().axes[i].pointer(), all[i].dump());
   }
   Scenario scenario = read(std::move(document));
   if (scenario.detect_warmup && !wants_warmup()) {
@@ -280,6 +283,22 @@ Scenario SweepPlan::scenario(std::uint64_t point) const {
                             "\"detect\")"}});
   }
   return scenario;
+}
+
+Problem SweepPlan::problem(const Problem& of_scenario, std::uint64_t point) const {
+  const std::vector<Json> all = values(point);
+  std::string place = of_scenario.pointer;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const std::string& varied = settings().axes[i].pointer();
+    if (!varies(i, all) || !(of_scenario.pointer + "/").starts_with(varied + "/")) continue;
+    place = pointer_to("/sweep/vary", varied);
+    const Json& written = document_.root()["sweep"]["vary"][varied];
+    if (!written.is_array()) continue;  // a range
+    const auto value = std::find(written.begin(), written.end(), all[i]) - written.begin();
+    place = pointer_to(place, static_cast<std::size_t>(value)) +
+            of_scenario.pointer.substr(varied.size());
+  }
+  return document_.problem(place, of_scenario.message);
 }
 
 }  // namespace faultline

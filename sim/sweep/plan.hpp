@@ -76,8 +76,13 @@ class SweepPlan {
   const std::vector<std::string>& names() const { return names_; }
   /// A point as a scenario. Throws BadInput if it is none.
   Scenario scenario(std::uint64_t point) const;
+  /// One of the problems with that, where it can be mended: in "sweep", at the value that does not
+  /// fit, or at what the scenario itself says.
+  Problem problem(const Problem& of_scenario, std::uint64_t point) const;
 
  private:
+  /// Whether a point has a value in the place of what the scenario says.
+  bool varies(std::size_t axis, const std::vector<Json>& values) const;
   void settle_warmup(Json warmup);
   Scenario read(Document document) const;
   void count_points();

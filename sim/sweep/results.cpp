@@ -165,24 +165,36 @@ void write_sweep_csv(const SweepPlan& plan, const SweepTables& tables, std::ostr
   }
 }
 
-void write_sweep(const SweepPlan& plan, const SweepTables& tables, const std::string& folder) {
-  write_file(folder + "/sweep.csv", [&](std::ostream& out) { write_sweep_csv(plan, tables, out); });
-  write_file(folder + "/sweep.json", [&](std::ostream& out) {
-    // One point after the other: all together may be more than memory holds.
-    const std::string head = sweep_head(plan).dump(1, ' ', false, Json::error_handler_t::replace);
-    out << head.substr(0, head.rfind('\n')) << ",\n \"points\": [";
-    const char* separator = "\n";
-    tables.each_point([&](const SweepPoint& point) {
-      if (point.status == "left out") return;
-      const Json json = {{"point", point.point},
-                         {"values", values_by_pointer(plan, point.point)},
-                         {"status", point.status},
-                         {"summary", for_charts(point.summary)}};
-      out << separator << json.dump(-1, ' ', false, Json::error_handler_t::replace);
-      separator = ",\n";
-    });
-    out << "\n ]\n}\n";
+namespace {
+
+void write_sweep_json(const SweepPlan& plan, const SweepTables& tables, std::ostream& out) {
+  // One point after the other: all together may be more than memory holds.
+  const std::string head = sweep_head(plan).dump(1, ' ', false, Json::error_handler_t::replace);
+  out << head.substr(0, head.rfind('\n')) << ",\n \"points\": [";
+  const char* separator = "\n";
+  tables.each_point([&](const SweepPoint& point) {
+    if (point.status == "left out") return;
+    const Json json = {{"point", point.point},
+                       {"values", values_by_pointer(plan, point.point)},
+                       {"status", point.status},
+                       {"summary", for_charts(point.summary)}};
+    out << separator << json.dump(-1, ' ', false, Json::error_handler_t::replace);
+    separator = ",\n";
   });
+  out << "\n ]\n}\n";
+}
+
+}  // namespace
+
+void write_sweep(const SweepPlan& plan, const SweepTables& tables, const std::string& folder) {
+  try {
+    write_file(folder + "/sweep.csv",
+               [&](std::ostream& out) { write_sweep_csv(plan, tables, out); });
+    write_file(folder + "/sweep.json",
+               [&](std::ostream& out) { write_sweep_json(plan, tables, out); });
+  } catch (const CannotWrite& error) {
+    throw CannotWriteSweep(folder, error);
+  }
 }
 
 }  // namespace faultline

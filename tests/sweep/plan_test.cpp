@@ -145,6 +145,33 @@ TEST_CASE("one warm-up serves all points that ask for it, and comes back with th
   CHECK_THROWS_AS(plan.set_warmup({3s, {}}), BadInput);  // longer than a run
 }
 
+/// Where the only problem of a point stands in its plan: "2:10: /pointer".
+std::string place_of_problem(const std::string& sweep, std::uint64_t point) {
+  const SweepPlan plan = made_up_plan(sweep);
+  try {
+    plan.scenario(point);
+    return "nothing is wrong";
+  } catch (const BadInput& error) {
+    REQUIRE(error.problems().size() == 1);
+    const Problem found = plan.problem(error.problems().front(), point);
+    return fmt::format("{}:{}: {}", found.line, found.column, found.pointer);
+  }
+}
+
+TEST_CASE("what is wrong with a point is pointed at where it was written") {
+  // In the plan, "sweep" begins in the sixth line.
+  CHECK(place_of_problem(R"({"vary": {
+          "/services/store/timeout": ["1s", "soon"], "/seed": [1, 2]}})",
+                         4) == "7:45: /sweep/vary/~1services~1store~1timeout/1");
+  CHECK(place_of_problem(R"({"vary": {
+          "/services/store/read_quorum": "1..9"}})",
+                         7) == "7:42: /sweep/vary/~1services~1store~1read_quorum");
+  // It is what the scenario says itself that does not go with the value.
+  CHECK(place_of_problem(R"({"vary": {"/duration": ["2s", "1s"]}},
+        "warmup": "1500ms")",
+                         2) == "7:19: /warmup");
+}
+
 std::string refusal(const std::string& sweep) {
   try {
     made_up_plan(sweep);

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <sstream>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -16,6 +18,15 @@
 
 namespace faultline {
 namespace {
+
+/// The first line that has words: mpirun frames what it says.
+std::string first_words(const std::string& said) {
+  std::istringstream lines(said);
+  std::string line;
+  while (std::getline(lines, line) && line.find_first_not_of("- ") == std::string::npos) {
+  }
+  return line;
+}
 
 void read_nothing() {
   const int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -37,8 +48,9 @@ class MpiExecutor : public Executor {
     if (answer.said.find("Open MPI") == std::string::npos) {
       refuse("--executor mpi",
              fmt::format("mpirun is not Open MPI's, but says: {} (put Open MPI's bin on the PATH)",
-                         answer.said.substr(0, answer.said.find('\n'))));
+                         first_words(answer.said)));
     }
+    rehearse();
   }
 
   /// A mpirun ends with the sweep that has started it.
@@ -66,10 +78,24 @@ class MpiExecutor : public Executor {
           return exit_internal;
         },
         poll);
-    return status == exit_ok;  // else it has said why
+    constexpr int by_signal = 128;  // and its number: a rank had begun, and was killed
+    return status == exit_ok || status > by_signal;  // else it has said why
   }
 
  private:
+  /// Refuses what mpirun does not take before anything is written for it.
+  void rehearse() const {
+    std::vector<std::string> command{"mpirun"};
+    command.insert(command.end(), words_.begin(), words_.end());
+    command.insert(command.end(), {"-n", "1", "true"});
+    const CommandResult answer = call_command(command, patience_seconds);
+    if (answer.status == 0) return;
+    refuse("--executor mpi",
+           fmt::format("mpirun starts nothing: {} (`{}` says more and must work first; as root it "
+                       "takes --executor-options --allow-run-as-root)",
+                       first_words(answer.said), fmt::join(command, " ")));
+  }
+
   static constexpr int patience_seconds = 60;
 
   ExecutorOptions options_;

@@ -19,7 +19,7 @@
 namespace faultline {
 
 struct ExecutorOptions {
-  std::string name = "local";
+  std::string name;                      ///< empty = as before, or local
   std::string words;                     ///< for the engine's command, quoted as in a shell
   std::optional<std::uint64_t> workers;  ///< the most at the same time; nothing = as it likes
   std::vector<std::string> plugins;      ///< what workers have to load, too

@@ -15,6 +15,7 @@
 #include "last_word.hpp"
 #include "refuse.hpp"
 #include "run_options.hpp"
+#include "sweep/points.hpp"
 #include "sweep/runner.hpp"
 #include "terminal.hpp"
 #include "trial_summary.hpp"
@@ -172,12 +173,8 @@ class Frontier {
     }
     std::size_t begun = 0;
     std::size_t ended = 0;
-    SweepRunner runner{plan_,
-                       sweep_.folder(),
-                       sweep_.tables(),
-                       sweep_.collector(),
-                       static_cast<std::size_t>(options_.jobs),
-                       executor_};
+    SweepRunner runner{plan_,    sweep_.folder(), sweep_.tables(), sweep_.collector(),
+                       options_, executor_};
     return runner.run(
         [&]() -> std::optional<std::uint64_t> {
           if (begun == missing.size()) return std::nullopt;
@@ -408,7 +405,7 @@ CLI::App* add_frontier_command(CLI::App& app, FrontierOptions& options) {
   return command;
 }
 
-int frontier_command(const FrontierOptions& options) {
+int frontier_command(FrontierOptions options) {
   const auto executor = executor_of(options);
   constexpr std::uint64_t most = 100'000;
   if (options.first_trials < 2 || options.most_trials < options.first_trials ||
@@ -419,7 +416,6 @@ int frontier_command(const FrontierOptions& options) {
   if (options.resume && options.out.empty()) refuse("--resume", "needs the --out of before");
   std::optional<ScratchFolder> scratch;
   if (options.out.empty()) scratch.emplace();
-  FrontierOptions settled = options;
   SweepOptions planned = options;
   planned.trials = options.most_trials;
   SweepPlan plan = plan_of(planned);
@@ -429,10 +425,10 @@ int frontier_command(const FrontierOptions& options) {
                      {"first_trials", options.first_trials},
                      {"most_trials", options.most_trials}});
   const std::string out = scratch ? scratch->path() : options.out;
-  settled.resume = options.resume && SweepFolder(out).holds_sweep();
-  if (!settled.resume) ask_whether_so_many(plan, options, options.first_trials);
+  options.resume = options.resume && SweepFolder(out).holds_sweep();
+  if (!options.resume) ask_whether_so_many(plan, options, options.first_trials);
   std::set<std::uint64_t> left_out;
-  if (const int status = settle_points(plan, settled, left_out); status != exit_ok) return status;
+  if (const int status = settle_points(plan, options, left_out); status != exit_ok) return status;
   std::vector<std::uint64_t> points;
   for (std::uint64_t point = 1; point <= plan.points(); ++point) {
     if (left_out.count(point) == 0) points.push_back(point);
@@ -443,7 +439,14 @@ int frontier_command(const FrontierOptions& options) {
       static_cast<double>(question.bounds.size() + (question.measured_cost() != nullptr ? 1 : 0)) *
       static_cast<double>(question.looks.size());
   question.confidence = 1 - (1 - usual_confidence) / statements;
-  return Frontier(plan, std::move(question), settled, out, std::move(points), executor.get()).run();
+  try {
+    return Frontier(plan, std::move(question), options, out, std::move(points), executor.get())
+        .run();
+  } catch (const CannotWriteSweep& error) {
+    if (!scratch) throw;
+    refuse(out, "cannot be written: " + error.why() +
+                    " (make room, or name another folder: --out lets --resume go on, too)");
+  }
 }
 
 }  // namespace faultline

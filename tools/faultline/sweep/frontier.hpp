@@ -22,6 +22,6 @@ CLI::App* add_frontier_command(CLI::App& app, FrontierOptions& options);
 
 /// The exit status: ok if there is an answer, unmet if all points surely fail, undecided if none
 /// surely keeps the bounds but some may.
-int frontier_command(const FrontierOptions& options);
+int frontier_command(FrontierOptions options);
 
 }  // namespace faultline

@@ -1,12 +1,13 @@
 #include "sweep/options.hpp"
 
 #include <filesystem>
+#include <fstream>
 #include <iostream>
-#include <map>
-#include <thread>
+#include <set>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <faultline/models/catalog.hpp>
@@ -16,15 +17,12 @@
 #include "refuse.hpp"
 #include "run_options.hpp"
 #include "sweep/runner.hpp"
-#include "terminal.hpp"
-#include "warmups.hpp"
 
 namespace faultline {
 namespace {
 
 constexpr std::uint64_t many_runs = 10'000;       // above that, nobody minds being asked
 constexpr std::int64_t most_workers = 1'000'000;  // more cores than any cluster has
-constexpr std::uint64_t most_piloted = 5;         // of three by three: the corners and the middle
 
 void put_axes(Document& document, const std::vector<std::string>& vary) {
   document.set("/sweep/vary", "{}");  // instead of the scenario's own
@@ -80,7 +78,7 @@ void add_varying_options(CLI::App& command, SweepOptions& options) {
       .add_option("--executor", options.executor.name,
                   "where: local (-j processes), slurm (a job array of -j tasks; as many as runs, "
                   "unless told otherwise) or mpi (-j ranks; as many as slots)")
-      ->capture_default_str();
+      ->default_str("local");
   command.add_option("--executor-options", options.executor.words,
                      "for sbatch or mpirun, quoted as in a shell");
   command.add_option("--out", options.out, "folder for results; runs can go on there");
@@ -88,7 +86,21 @@ void add_varying_options(CLI::App& command, SweepOptions& options) {
                    "leaves out points that are no valid scenario (such as R > N)");
   command.add_flag("--yes", options.yes, "starts even very many runs without asking");
   command.add_flag("--resume", options.resume,
-                   "goes on with what --out holds, if it holds anything");
+                   "goes on with what --out holds, if it holds anything; where and with -j as many "
+                   "as before, unless told otherwise");
+}
+
+Problem of_option(Problem problem, const SweepOptions& options) {
+  for (const std::string& each : options.vary) {
+    const std::string pointer = pointer_to("/sweep/vary", each.substr(0, each.find('=')));
+    if (problem.pointer == pointer || problem.pointer.starts_with(pointer + "/")) {
+      return {"--vary " + each, 0, 0, "", problem.message};
+    }
+  }
+  if (problem.pointer == "/sweep/plan" && !options.plan.empty()) problem.file = "--plan";
+  if (problem.pointer == "/sweep/points" && options.points) problem.file = "--points";
+  if (problem.pointer == "/sweep/trials" && options.trials) problem.file = "--trials";
+  return problem;
 }
 
 namespace {
@@ -100,18 +112,6 @@ void apply_options(Document& document, const SweepOptions& options) {
   if (!options.plan.empty()) document.set("/sweep/plan", Json(options.plan).dump());
   if (options.points) document.set("/sweep/points", std::to_string(*options.points));
   if (options.trials) document.set("/sweep/trials", std::to_string(*options.trials));
-}
-
-/// A problem with what an option has put into the scenario is one with the option.
-Problem of_option(Problem problem, const SweepOptions& options) {
-  for (const std::string& each : options.vary) {
-    const std::string pointer = pointer_to("/sweep/vary", each.substr(0, each.find('=')));
-    if (problem.pointer == pointer) return {"--vary " + each, 0, 0, "", problem.message};
-  }
-  if (problem.pointer == "/sweep/plan" && !options.plan.empty()) problem.file = "--plan";
-  if (problem.pointer == "/sweep/points" && options.points) problem.file = "--points";
-  if (problem.pointer == "/sweep/trials" && options.trials) problem.file = "--trials";
-  return problem;
 }
 
 /// The plan of `document`, whose paths are relative to `folder`, with what the options change.
@@ -172,52 +172,46 @@ void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std
   if (answer != "y" && answer != "yes") refuse(options.scenario, "not started");
 }
 
-std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const SweepOptions& options) {
-  struct Complaint {
-    Problem problem;  ///< with the first point that has it
-    std::uint64_t points = 0;
-  };
-  std::map<std::pair<std::string, std::string>, std::size_t> known;
-  std::vector<Complaint> complaints;
-  std::set<std::uint64_t> invalid;
-  terminal::Progress bar("reading the points");
-  for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    bar.show(static_cast<double>(point - 1) / static_cast<double>(plan.points()));
-    try {
-      plan.scenario(point);
-    } catch (const BadInput& error) {
-      invalid.insert(point);
-      for (const Problem& problem : error.problems()) {
-        const auto [at, first] =
-            known.try_emplace({problem.pointer, problem.message}, complaints.size());
-        if (first && complaints.size() < most_problems) {
-          complaints.push_back({{fmt::format("point {} ({})", point, plan.words(point)), 0, 0,
-                                 problem.pointer, problem.message},
-                                0});
-        }
-        if (at->second < complaints.size()) ++complaints[at->second].points;
-      }
-    }
-  }
-  const bool none_left = invalid.size() == plan.points();
-  if (invalid.empty() || (options.skip_invalid && !none_left)) return invalid;
-  std::vector<Problem> problems;
-  for (Complaint& complaint : complaints) {
-    if (complaint.points > 1) {
-      complaint.problem.message += fmt::format(" [so in {} points]", complaint.points);
-    }
-    problems.push_back(std::move(complaint.problem));
-  }
-  problems.push_back({options.scenario, 0, 0, "",
-                      none_left ? std::string("no point is a valid scenario (mend what is said "
-                                              "above)")
-                                : fmt::format("{} of {} points are no valid scenarios "
-                                              "(--skip-invalid leaves them out)",
-                                              invalid.size(), plan.points())});
-  throw BadInput(std::move(problems));
+namespace {
+
+constexpr const char* executor_name = "executor.json";
+
+std::string executor_file(const SweepFolder& folder) {
+  return folder.tasks_folder() + "/" + executor_name;
 }
 
-std::unique_ptr<Executor> executor_of(const SweepOptions& options) {
+/// What the options leave open is as they said before.
+void recall_executor(SweepOptions& options) {
+  const std::string path = executor_file(SweepFolder(options.out));
+  struct stat file {};
+  // What somebody else has written there would be a command that nobody here has chosen.
+  if (stat(path.c_str(), &file) != 0 || file.st_uid != geteuid()) return;
+  const Json before = Document::read(path).root();
+  const auto name = before.value("executor", "local");
+  if (!options.executor.name.empty() && options.executor.name != name) return;
+  options.executor.name = name;
+  if (options.executor.words.empty()) options.executor.words = before.value("options", "");
+  if (options.jobs_given || !before.contains("jobs")) return;
+  options.jobs = before.value("jobs", options.jobs);
+  options.jobs_given = true;
+}
+
+}  // namespace
+
+void note_executor(const SweepOptions& options, const SweepFolder& folder) {
+  Json now = {{"executor", options.executor.name}, {"options", options.executor.words}};
+  if (options.jobs_given) now["jobs"] = options.jobs;
+  folder.write_task_file(executor_name, [&](std::ostream& out) { out << now; });
+}
+
+void forget_executor(const SweepFolder& folder) {
+  std::error_code error;
+  std::filesystem::remove(executor_file(folder), error);
+}
+
+std::unique_ptr<Executor> executor_of(SweepOptions& options) {
+  if (options.resume) recall_executor(options);
+  if (options.executor.name.empty()) options.executor.name = "local";
   ExecutorOptions wanted = options.executor;
   if (wanted.name == "local") {
     check_jobs(options.jobs);
@@ -227,69 +221,6 @@ std::unique_ptr<Executor> executor_of(const SweepOptions& options) {
   if (options.jobs_given) wanted.workers = static_cast<std::uint64_t>(options.jobs);
   wanted.plugins = loaded_plugins();
   return find_executor(wanted, options.out);
-}
-
-namespace {
-
-/// Spread evenly over the plan, the first and the last among them.
-std::set<std::uint64_t> piloted_points(const SweepPlan& plan,
-                                       const std::set<std::uint64_t>& left_out) {
-  std::set<std::uint64_t> chosen;
-  const std::uint64_t wanted = std::min(plan.points(), most_piloted);
-  for (std::uint64_t i = 0; i < wanted; ++i) {
-    const double place = static_cast<double>(i) / static_cast<double>(std::max(wanted, 2UL) - 1);
-    auto point = 1 + static_cast<std::uint64_t>(place * static_cast<double>(plan.points() - 1));
-    while (left_out.count(point) > 0) point = point % plan.points() + 1;
-    chosen.insert(point);
-  }
-  return chosen;
-}
-
-/// The longest time until a workload of the scenario has settled.
-double longest_in(const Scenario& scenario) {
-  double longest = 0;
-  for (const auto& [name, end] : scenario.warmup_detection["workloads"].items()) {
-    longest = std::max(longest, end.get<double>());
-  }
-  return longest;
-}
-
-int find_common_warmup(SweepPlan& plan, const SweepOptions& options,
-                       const std::set<std::uint64_t>& left_out) {
-  std::vector<Scenario> scenarios;
-  std::vector<std::string> names;
-  for (const std::uint64_t point : piloted_points(plan, left_out)) {
-    Scenario scenario = plan.scenario(point);
-    if (!scenario.detect_warmup) continue;  // a warm-up of its own
-    scenarios.push_back(std::move(scenario));
-    names.push_back(fmt::format("point {} ({})", point, plan.words(point)));
-  }
-  // Pilots are few, and run here whoever runs the sweep.
-  const std::int64_t jobs =
-      options.executor.name == "local" ? options.jobs : std::thread::hardware_concurrency();
-  const int status = find_warmups(scenarios, names, std::max<std::int64_t>(jobs, 1), true);
-  if (status != exit_ok || scenarios.empty()) return status;
-  const auto longest = std::max_element(
-      scenarios.begin(), scenarios.end(),
-      [](const Scenario& a, const Scenario& b) { return longest_in(a) < longest_in(b); });
-  Json detection = longest->warmup_detection;
-  detection.erase("common");
-  detection["points"] = scenarios.size();
-  plan.set_warmup({longest->warmup, std::move(detection)});
-  return status;
-}
-
-}  // namespace
-
-int settle_points(SweepPlan& plan, const SweepOptions& options, std::set<std::uint64_t>& left_out) {
-  if (plan.wants_warmup() && options.resume) plan.take_warmup(load_plan(options.out));
-  left_out = invalid_points(plan, options);
-  if (!plan.wants_warmup()) return exit_ok;
-  if (const int status = find_common_warmup(plan, options, left_out); status != exit_ok) {
-    return status;
-  }
-  left_out = invalid_points(plan, options);  // some may be shorter than their warm-up
-  return exit_ok;
 }
 
 }  // namespace faultline

@@ -1,14 +1,13 @@
-// What the commands that vary a scenario's parameters share: their options, the plan that these
-// amount to, and which of its points can be run.
+// What the commands that vary a scenario's parameters share: their options, and the plan that these
+// amount to.
 #pragma once
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include <faultline/sweep/plan.hpp>
+#include <faultline/sweep/folder.hpp>
 
 #include "sweep/executor.hpp"
 
@@ -44,21 +43,20 @@ SweepPlan plan_of(const SweepOptions& options);
 /// finds out and refuses. Throws BadInput.
 SweepPlan plan_as_begun(const SweepOptions& options);
 
+/// A problem with what an option has put into the scenario is one with the option.
+Problem of_option(Problem problem, const SweepOptions& options);
+
 /// Asks on a terminal before more runs than anybody starts by mistake, each point `trials` times;
 /// throws BadInput if there is none, or the answer is no.
 void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std::uint64_t trials);
 
-/// Who runs the tasks; nothing: processes of this machine. Throws BadInput if the engine is not
-/// there, or -j cannot be.
-std::unique_ptr<Executor> executor_of(const SweepOptions& options);
-
-/// Reads every point before anything runs. The points that are no scenario; throws BadInput with
-/// what is wrong with them unless they may be skipped, or if none is left.
-std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const SweepOptions& options);
-
-/// The same, and gives the plan the warm-up that serves all points, if one is to be found: the
-/// longest of some of them, spread over the plan; when a sweep is resumed, that of before. An exit
-/// status above unmet if a pilot fails.
-int settle_points(SweepPlan& plan, const SweepOptions& options, std::set<std::uint64_t>& left_out);
+/// Who runs the tasks; nothing: processes of this machine. What the options leave open of that is
+/// settled in them: as it was, if a sweep is resumed. Throws BadInput if the engine is not there,
+/// or -j cannot be.
+std::unique_ptr<Executor> executor_of(SweepOptions& options);
+/// Notes that in the sweep's folder, for whoever resumes. Throws CannotWriteSweep.
+void note_executor(const SweepOptions& options, const SweepFolder& folder);
+/// Nor is it to be tried again, if the engine has taken no work that way.
+void forget_executor(const SweepFolder& folder);
 
 }  // namespace faultline

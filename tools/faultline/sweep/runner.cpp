@@ -21,8 +21,13 @@ SweepFolder checked(const std::string& path, bool resume) {
   if (!resume && folder.holds_sweep()) {
     refuse("--out " + path, "holds a sweep already (--resume goes on with it; or name another)");
   }
-  prepare_folder(path);
-  prepare_folder(folder.tasks_folder());
+  try {
+    prepare_folder(path);
+    prepare_folder(folder.tasks_folder());
+  } catch (const CannotWrite& error) {
+    if (resume) throw CannotWriteSweep(path, error);
+    throw;
+  }
   return folder;
 }
 
@@ -58,7 +63,12 @@ OpenSweep::OpenSweep(const SweepPlan& plan, const std::string& path, bool resume
       collector_(plan, folder_, tables_) {}
 
 int SweepRunner::run(const Next& next, const Finished& finished) {
+  folder.take_word();  // of an earlier time
   return executor != nullptr ? run_elsewhere(next, finished) : run_here(next, finished);
+}
+
+void SweepRunner::heed_word() const {
+  if (const auto why = folder.take_word()) throw CannotWriteSweep(folder.path(), *why);
 }
 
 /// What has been left by the end counts, whatever became of who should leave it.
@@ -82,14 +92,20 @@ int SweepRunner::run_elsewhere(const Next& next, const Finished& finished) {
   }
   if (pending.empty()) return exit_ok;
   write_pending(folder, pending);
+  note_executor(options, folder);
   const bool taken = executor->run(pending.size(), poll);
   // What a network file system remembers of a folder, it forgets with a change of one's own.
   prepare_folder(folder.tasks_folder());
   take_in();
   const auto done = std::count_if(pending.begin(), pending.end(), is_done);
-  if (!taken && done == 0) return exit_bad_input;  // nothing was begun
+  if (!taken && done == 0) {  // nothing was begun
+    forget_executor(folder);
+    fmt::print(stderr, "{}\n", what_is_kept);
+    return exit_bad_input;
+  }
   const std::size_t missing = pending.size() - static_cast<std::size_t>(done);
   if (missing == 0) return exit_ok;
+  heed_word();
   fmt::print(stderr, "{} of {} runs have left no result (--resume runs them again)\n", missing,
              pending.size());
   return exit_internal;
@@ -97,15 +113,13 @@ int SweepRunner::run_elsewhere(const Next& next, const Finished& finished) {
 
 int SweepRunner::run_here(const Next& next, const Finished& finished) {
   refuse_beside_slurm(folder.path());
+  note_executor(options, folder);
   int worst = exit_ok;
   bool stopped = false;
   collector.begin_batch();
   run_in_processes(
-      {jobs, next,
-       [&](std::uint64_t number) {
-         carry_out(plan, plan.task(number), folder);
-         return exit_ok;
-       },
+      {static_cast<std::size_t>(options.jobs), next,
+       [&](std::uint64_t number) { return carry_out_alone(plan, number, folder); },
        [&](std::uint64_t number, const ProcessEnd& end) {
          const SweepTask task = plan.task(number);
          worst = std::max(worst, end.status);
@@ -114,7 +128,7 @@ int SweepRunner::run_here(const Next& next, const Finished& finished) {
            collector.write_batch();
            return true;
          }
-         stopped |= end.status == exit_bad_input;  // a full disk, which was said
+         stopped |= end.status == exit_bad_input;  // as on a full disk
          if (stopped) return false;
          worst = exit_internal;
          const std::uint64_t seed = seed_of_trial(plan.scenario(task.point).seed, task.trial);
@@ -124,7 +138,8 @@ int SweepRunner::run_here(const Next& next, const Finished& finished) {
          collector.write_batch();
          return true;
        }});
-  if (stopped) return exit_bad_input;  // what is not written yet is in tasks/
+  heed_word();  // what is not in the tables yet is in tasks/
+  if (stopped) return exit_bad_input;
   collector.end_batch();
   return worst;
 }

@@ -8,7 +8,7 @@
 #include <faultline/sweep/folder.hpp>
 
 #include "jobs.hpp"
-#include "sweep/executor.hpp"
+#include "sweep/options.hpp"
 
 namespace faultline {
 
@@ -20,17 +20,20 @@ struct SweepRunner {
   const SweepFolder& folder;
   SweepTables& tables;
   SweepCollector& collector;
-  std::size_t jobs = 1;
+  const SweepOptions& options;
   Executor* executor = nullptr;  ///< nothing: processes of this machine
 
   /// Runs the tasks that `next` gives until it gives no more, and calls `finished` after each that
   /// has ended well, when it is in the tables. A task that leaves nothing is said on standard
   /// error; the others go on. exit_bad_input if it had to stop, else the largest exit status.
+  /// Throws CannotWriteSweep.
   int run(const Next& next, const Finished& finished);
 
  private:
   int run_here(const Next& next, const Finished& finished);
   int run_elsewhere(const Next& next, const Finished& finished);
+  /// Throws CannotWriteSweep if a task has left word that it could not write.
+  void heed_word() const;
 };
 
 /// What to say of a sweep that ends before its time.

@@ -13,7 +13,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <faultline/experiment/write.hpp>
 #include <faultline/sweep/folder.hpp>
 
 #include "command.hpp"
@@ -56,7 +55,9 @@ std::string clusters_in(const std::vector<std::string>& words) {
   return named == nullptr ? "" : named;
 }
 
-std::string job_file(const std::string& tasks) { return tasks + "/slurm.job"; }
+constexpr const char* job_name = "slurm.job";
+
+std::string job_file(const std::string& tasks) { return tasks + "/" + job_name; }
 
 /// It has ended, so that nobody need ask Slurm any more.
 void forget_job(const std::string& tasks) {
@@ -164,7 +165,8 @@ bool SlurmExecutor::run(std::uint64_t pending, const std::function<void()>& poll
   command.insert(command.end(), words_.begin(), words_.end());
   command.push_back(tasks_ + "/slurm.sh");
   // Before there is a job, or it could be there and nobody know.
-  write_file(job_file(tasks_), [&](std::ostream& out) { out << clusters_in(words_) << "\n"; });
+  SweepFolder(folder_).write_task_file(
+      job_name, [&](std::ostream& out) { out << clusters_in(words_) << "\n"; });
   const CommandResult answer = call_command(command, patience_seconds);
   if (answer.status != 0) {
     fmt::print(stderr, "--executor slurm: {}\n", answer.said);
@@ -179,7 +181,7 @@ void SlurmExecutor::write_script(std::uint64_t workers) const {
   for (const std::string& word : worker_command(options_, folder_)) {
     command += quoted_for_shell(word) + " ";
   }
-  write_file(tasks_ + "/slurm.sh", [&](std::ostream& out) {
+  SweepFolder(folder_).write_task_file("slurm.sh", [&](std::ostream& out) {
     out << "#!/bin/sh\n"
            "# Runs of a sweep: each task of this array carries out its share of those pending.\n"
            "#SBATCH --job-name=faultline\n"

@@ -12,6 +12,7 @@
 #include "last_word.hpp"
 #include "refuse.hpp"
 #include "run_options.hpp"
+#include "sweep/points.hpp"
 #include "sweep/runner.hpp"
 #include "sweep/summary.hpp"
 #include "terminal.hpp"
@@ -65,10 +66,7 @@ class Sweep {
       return exit_ok;
     }
     const int status = run_missing();
-    if (status == exit_bad_input) {
-      fmt::print(stderr, "{}\n", what_is_kept);
-      return status;
-    }
+    if (status == exit_bad_input) return status;
     write_sweep(plan_, sweep_.tables(), options_.out);
     if (sweep_.tables().count_done() == runs_) sweep_.collector().remove_tasks();
     say();
@@ -83,12 +81,8 @@ class Sweep {
     const LastWord word(what_is_kept);
     MissingTasks missing(plan_, sweep_.tables(), left_out_);
     terminal::Progress bar(fmt::format("{}, {} runs", plan_.base().name, runs_));
-    SweepRunner runner{plan_,
-                       sweep_.folder(),
-                       sweep_.tables(),
-                       sweep_.collector(),
-                       static_cast<std::size_t>(options_.jobs),
-                       executor_.get()};
+    SweepRunner runner{plan_,    sweep_.folder(), sweep_.tables(), sweep_.collector(),
+                       options_, executor_.get()};
     return runner.run([&] { return missing.next(); },
                       [&](const SweepTask& task) {
                         sweep_.collector().summarise_if_complete(task.point);

@@ -9,8 +9,6 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/experiment/write.hpp>
-
 #include "jobs.hpp"
 #include "refuse.hpp"
 #include "run_options.hpp"
@@ -24,7 +22,11 @@ struct Share {
   std::uint64_t of = 1;
 };
 
-std::string pending_file(const SweepFolder& folder) { return folder.tasks_folder() + "/pending"; }
+constexpr const char* pending = "pending";
+
+std::string pending_file(const SweepFolder& folder) {
+  return folder.tasks_folder() + "/" + pending;
+}
 
 Share read_share(const std::string& text) {
   Share share;
@@ -94,13 +96,10 @@ int sweep_worker_command(const SweepWorkerOptions& options) {
                       if (next == mine.end()) return std::nullopt;
                       return *next++;
                     },
-                    [&](std::uint64_t number) {
-                      carry_out(plan, plan.task(number), folder);
-                      return exit_ok;
-                    },
+                    [&](std::uint64_t number) { return carry_out_alone(plan, number, folder); },
                     [&](std::uint64_t number, const ProcessEnd& end) {
                       worst = std::max(worst, end.status);
-                      if (end.status == exit_bad_input) return false;  // a full disk: was said
+                      if (end.status == exit_bad_input) return false;  // as on a full disk
                       if (end.status != exit_ok) {
                         fmt::print(stderr, "run {}: {}\n", number, words_of(end));
                       }
@@ -109,8 +108,18 @@ int sweep_worker_command(const SweepWorkerOptions& options) {
   return is_rank ? exit_ok : worst;  // mpirun ends the other ranks of one that fails
 }
 
+int carry_out_alone(const SweepPlan& plan, std::uint64_t number, const SweepFolder& folder) {
+  try {
+    carry_out(plan, plan.task(number), folder);
+    return exit_ok;
+  } catch (const CannotWriteSweep& error) {
+    if (!folder.leave_word(error.why())) throw;  // and so says it here
+    return exit_bad_input;
+  }
+}
+
 void write_pending(const SweepFolder& folder, const std::vector<std::uint64_t>& numbers) {
-  write_file(pending_file(folder), [&](std::ostream& out) {
+  folder.write_task_file(pending, [&](std::ostream& out) {
     for (const std::uint64_t number : numbers) out << number << "\n";
   });
 }

@@ -1,0 +1,229 @@
+#include "sweep/points.hpp"
+
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+#include <thread>
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+
+#include "jobs.hpp"
+#include "sweep/runner.hpp"
+#include "terminal.hpp"
+#include "warmups.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr std::uint64_t most_piloted = 5;  // of three by three: the corners and the middle
+/// Points are read in so many parts, if they are many: a part is a percent on the bar.
+constexpr std::uint64_t most_parts = 100;
+constexpr std::uint64_t least_part = 200;  // takes longer than to start a process for it
+
+/// What is wrong with some points: "points", their numbers, and "problems", what they have between
+/// them: by its text each with the fields of a Problem, the "first" point that has it and how
+/// "many" do. As JSON, since processes hand it on.
+class Flaws {
+ public:
+  void add(std::uint64_t point, const std::vector<Problem>& problems) {
+    found_["points"].push_back(point);
+    for (const Problem& problem : problems) {
+      add({{"file", problem.file},
+           {"line", problem.line},
+           {"column", problem.column},
+           {"pointer", problem.pointer},
+           {"message", problem.message},
+           {"first", point},
+           {"many", 1U}},
+          problem.text());
+    }
+  }
+  /// Those of points behind these.
+  void add(const Json& others) {
+    for (const Json& point : others["points"]) found_["points"].push_back(point);
+    for (const auto& [text, flaw] : others["problems"].items()) add(flaw, text);
+  }
+  const Json& found() const { return found_; }
+
+ private:
+  void add(const Json& flaw, const std::string& text) {
+    Json& known = found_["problems"][text];
+    if (known.is_null()) {
+      known = flaw;
+    } else {
+      known["many"] = known["many"].get<std::uint64_t>() + flaw["many"].get<std::uint64_t>();
+    }
+  }
+
+  Json found_ = {{"points", Json::array()}, {"problems", Json::object()}};
+};
+
+/// Memory in which a process leaves something for the one that has started it.
+class Handover {
+ public:
+  void leave(const Json& json) const {
+    const std::string text = json.dump();
+    if (memory_) std::fwrite(text.data(), 1, text.size(), memory_.get());
+  }
+  /// Discarded if nothing was left, or not all of it.
+  Json take() const {
+    if (!memory_) return Json::value_t::discarded;
+    std::rewind(memory_.get());
+    return Json::parse(memory_.get(), nullptr, false);
+  }
+
+ private:
+  struct Close {
+    void operator()(std::FILE* file) const { std::fclose(file); }
+  };
+  std::unique_ptr<std::FILE, Close> memory_{fdopen(memfd_create("handover", MFD_CLOEXEC), "w+")};
+};
+
+/// Of the points from `first` to `last`.
+Flaws flaws_among(std::uint64_t first, std::uint64_t last, const SweepPlan& plan,
+                  const SweepOptions& options) {
+  Flaws flaws;
+  for (std::uint64_t point = first; point <= last; ++point) {
+    try {
+      plan.scenario(point);
+    } catch (const BadInput& error) {
+      std::vector<Problem> problems;
+      for (const Problem& problem : error.problems()) {
+        problems.push_back(of_option(plan.problem(problem, point), options));
+        problems.back().pointer = problem.pointer;
+      }
+      flaws.add(point, problems);
+    }
+  }
+  return flaws;
+}
+
+/// Reads the points on all processors that there are: to read one takes 0.1 ms, and there may be a
+/// million.
+Flaws flaws_of(const SweepPlan& plan, const SweepOptions& options) {
+  const std::uint64_t size = std::max(least_part, (plan.points() - 1) / most_parts + 1);
+  const std::uint64_t parts = (plan.points() - 1) / size + 1;
+  const auto read = [&](std::uint64_t part) {
+    return flaws_among(part * size + 1, std::min((part + 1) * size, plan.points()), plan, options);
+  };
+  const std::vector<Handover> found(parts);
+  terminal::Progress bar(fmt::format("{}, reading the points", plan.base().name));
+  std::uint64_t begun = 0;
+  std::uint64_t ended = 0;
+  run_in_processes({std::max(std::thread::hardware_concurrency(), 1U),
+                    [&]() -> std::optional<std::uint64_t> {
+                      if (begun == parts) return std::nullopt;
+                      return begun++;
+                    },
+                    [&](std::uint64_t part) {
+                      found[part].leave(read(part).found());
+                      return exit_ok;
+                    },
+                    [&](std::uint64_t, const ProcessEnd&) {
+                      bar.show(static_cast<double>(++ended) / static_cast<double>(parts));
+                      return true;
+                    }});
+  Flaws all;
+  for (std::uint64_t part = 0; part < parts; ++part) {
+    const Json there = found[part].take();
+    // What a process could not find, or not leave, is found here.
+    all.add(there.is_discarded() ? read(part).found() : there);
+  }
+  return all;
+}
+
+/// "[point 4: read_quorum=4]"
+std::string who_has(const Json& flaw, const SweepPlan& plan) {
+  const auto first = flaw["first"].get<std::uint64_t>();
+  const auto many = flaw["many"].get<std::uint64_t>();
+  return fmt::format(" [{}point {}: {}]", many > 1 ? fmt::format("{} points, first ", many) : "",
+                     first, plan.words(first));
+}
+
+}  // namespace
+
+std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const SweepOptions& options) {
+  const Flaws flaws = flaws_of(plan, options);
+  const auto invalid = flaws.found()["points"].get<std::set<std::uint64_t>>();
+  const bool none_left = invalid.size() == plan.points();
+  if (invalid.empty() || (options.skip_invalid && !none_left)) return invalid;
+  std::vector<Problem> problems;
+  for (const Json& flaw : flaws.found()["problems"]) {
+    if (problems.size() == most_problems) break;
+    problems.push_back({flaw["file"], flaw["line"], flaw["column"], flaw["pointer"],
+                        flaw["message"].get<std::string>() + who_has(flaw, plan)});
+  }
+  problems.push_back({options.scenario, 0, 0, "",
+                      none_left ? std::string("no point is a valid scenario (mend what is said "
+                                              "above)")
+                                : fmt::format("{} of {} points are no valid scenarios "
+                                              "(--skip-invalid leaves them out)",
+                                              invalid.size(), plan.points())});
+  throw BadInput(std::move(problems));
+}
+
+namespace {
+
+/// Spread evenly over the plan, the first and the last among them.
+std::set<std::uint64_t> piloted_points(const SweepPlan& plan,
+                                       const std::set<std::uint64_t>& left_out) {
+  std::set<std::uint64_t> chosen;
+  const std::uint64_t wanted = std::min(plan.points(), most_piloted);
+  for (std::uint64_t i = 0; i < wanted; ++i) {
+    const double place = static_cast<double>(i) / static_cast<double>(std::max(wanted, 2UL) - 1);
+    auto point = 1 + static_cast<std::uint64_t>(place * static_cast<double>(plan.points() - 1));
+    while (left_out.count(point) > 0) point = point % plan.points() + 1;
+    chosen.insert(point);
+  }
+  return chosen;
+}
+
+/// The longest time until a workload of the scenario has settled.
+double longest_in(const Scenario& scenario) {
+  double longest = 0;
+  for (const auto& [name, end] : scenario.warmup_detection["workloads"].items()) {
+    longest = std::max(longest, end.get<double>());
+  }
+  return longest;
+}
+
+int find_common_warmup(SweepPlan& plan, const SweepOptions& options,
+                       const std::set<std::uint64_t>& left_out) {
+  std::vector<Scenario> scenarios;
+  std::vector<std::string> names;
+  for (const std::uint64_t point : piloted_points(plan, left_out)) {
+    Scenario scenario = plan.scenario(point);
+    if (!scenario.detect_warmup) continue;  // a warm-up of its own
+    scenarios.push_back(std::move(scenario));
+    names.push_back(fmt::format("point {} ({})", point, plan.words(point)));
+  }
+  // Pilots are few, and run here whoever runs the sweep.
+  const std::int64_t jobs =
+      options.executor.name == "local" ? options.jobs : std::thread::hardware_concurrency();
+  const int status = find_warmups(scenarios, names, std::max<std::int64_t>(jobs, 1), true);
+  if (status != exit_ok || scenarios.empty()) return status;
+  const auto longest = std::max_element(
+      scenarios.begin(), scenarios.end(),
+      [](const Scenario& a, const Scenario& b) { return longest_in(a) < longest_in(b); });
+  Json detection = longest->warmup_detection;
+  detection.erase("common");
+  detection["points"] = scenarios.size();
+  plan.set_warmup({longest->warmup, std::move(detection)});
+  return status;
+}
+
+}  // namespace
+
+int settle_points(SweepPlan& plan, const SweepOptions& options, std::set<std::uint64_t>& left_out) {
+  if (plan.wants_warmup() && options.resume) plan.take_warmup(load_plan(options.out));
+  left_out = invalid_points(plan, options);
+  if (!plan.wants_warmup()) return exit_ok;
+  if (const int status = find_common_warmup(plan, options, left_out); status != exit_ok) {
+    return status;
+  }
+  left_out = invalid_points(plan, options);  // some may be shorter than their warm-up
+  return exit_ok;
+}
+
+}  // namespace faultline
