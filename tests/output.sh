@@ -57,6 +57,64 @@ full schema
 full --help
 full --version
 
+# ---- a full disk behind results ------------------------------------------------------------------
+# No file may grow beyond a bound, which histories alone exceed: as on a full disk, writing fails in
+# the middle. cramped WORDS...: one line says so, and no file is left by half.
+cramped() {
+  local status=0
+  rm -rf cramped
+  (trap '' XFSZ; ulimit -f 300; exec "$faultline" "$@" --out cramped) > out 2> err || status=$?
+  sed -i '/ASan is ignoring/,/sanitizers\/issues/d' err
+  if (( status != 2 )) || [[ $(wc -l < err) != 1 ]]; then
+    complain "a full disk, faultline $*: exit status $status; $(head -c 600 err)"
+  fi
+  warns "history.jsonl: cannot be written: File too large (make room, or write elsewhere: --out"
+  [[ -z $(find cramped -name '*.partial' -o -name history.jsonl) ]] ||
+    complain "a full disk, faultline $*: half a file is left: $(ls -R cramped)"
+}
+# kept FILE...
+kept() {
+  local file
+  for file in "$@"; do
+    [[ -s cramped/$file ]] || complain "a full disk loses $file, too: $(ls -R cramped)"
+  done
+}
+sed 's|200/s|2000/s|' small.json > busy.json
+cramped run busy.json
+says "met   availability of clients"
+says "results cramped/result.json"
+kept result.json scenario.json timeseries.csv
+cramped run busy.json --trials 3 -j 2
+says "(3 trials, "
+says "results cramped/trials.json"
+kept result.json scenario.json timeseries.csv trials.json trials_timeseries.csv
+cramped compare busy.json busy.json
+says "seed 4, one trial each"
+kept comparison.json busy/result.json busy-2/result.json
+cramped compare busy.json busy.json --trials 2
+says "Paired differences of 2 trials"
+kept comparison.json busy/trials.json busy-2/trials.json
+
+# Where there is no more room for what trials measure, those that have ended are what counts.
+mkdir temporary
+TMPDIR=$work/temporary "$faultline" run busy.json --set /duration=60s --trials 5 --out stopped \
+  --no-report > out 2> err &
+running=$!
+until place=$(compgen -G "temporary/faultline-*") || ! kill -0 "$running"; do sleep 0.01; done
+mkdir "$place/3.partial"  # where its file is to be written
+status=0
+wait "$running" || status=$?
+(( status == 2 )) || complain "no room for the third trial, and the exit status is $status"
+warns "/3: cannot be written: "
+warns "TMPDIR where temporary files do"
+says "(2 trials, "
+says "results stopped/trials.json"
+[[ -s stopped/result.json && -z $(ls temporary) ]] ||
+  complain "no room for the third trial: $(ls -R stopped temporary)"
+rm -r stopped
+expect 0 run busy.json --trials 2 --out stopped --no-report
+expect 0 reproduce stopped
+
 # ---- a reader who has gone -----------------------------------------------------------------------
 for words in "run small.json --json" "models" "schema" "query swept --csv"; do
   # shellcheck disable=SC2086

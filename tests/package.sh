@@ -1,48 +1,92 @@
 #!/bin/bash
-# The Debian package: builds it, looks at what it depends on and holds, unpacks it, and runs a
-# scenario from there, report included. Prints what is wrong, and fails if anything is.
+# The Debian package: builds it, lets dpkg install it where nothing else is but what it depends on,
+# runs scenarios there, a report included, and removes it again. This machine's own packages and
+# their list stay as they are. Prints what is wrong, and fails if anything is.
 #
 #   tests/package.sh BUILD-FOLDER
 set -uo pipefail
 build=$(readlink -f "${1:?usage: tests/package.sh BUILD-FOLDER}")
+if (( $(id -u) != 0 )); then  # only root installs packages, and makes folders the root of a program
+  if ! unshare --map-root-user true; then
+    echo "package: this user may not act as root in a namespace of its own: run this as root"
+    exit 1
+  fi
+  exec unshare --map-root-user "$0" "$build"
+fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work" || exit 2
+PATH=$PATH:/usr/sbin:/sbin
 
 problems=0
 complain() {
   printf 'package: %s\n' "$*"
   problems=$((problems + 1))
 }
+# needed_by NAME...: the installed packages of these names, and all that they depend on.
+needed_by() {
+  local -A known
+  local name
+  while (( $# > 0 )); do
+    name=$1
+    shift
+    if [[ ${known[$name]:-} ]] || ! dpkg-query --status "$name" > /dev/null 2>&1; then continue; fi
+    known[$name]=yes
+    # shellcheck disable=SC2046
+    set -- "$@" $(dpkg-query --show --showformat='${Depends},${Pre-Depends}' "$name" | names)
+  done
+  printf '%s\n' "${!known[@]}"
+}
+# Of "libc6 (>= 2.34), debconf | cdebconf": all, in case that they are there.
+names() { tr ',|' '\n' | sed 's/[(:].*//'; }
 
 cpack -G DEB --config "$build/CPackConfig.cmake" -B "$work" > log 2>&1 ||
   { cat log; complain "cpack fails"; exit 1; }
 package=$(echo "$work"/*.deb)
 [[ $package == "$work"/faultline_*_$(dpkg --print-architecture).deb ]] || complain "is $package"
-
-# Every shared library that the program needs comes from a package that this one depends on.
-depends=$(dpkg-deb -f "$package" Depends)
-for library in libsimgrid libfmt libstdc++6 libc6; do
-  [[ $depends == *"$library"* ]] || complain "does not depend on $library, but on: $depends"
-done
 [[ $(dpkg-deb -f "$package" Recommends) == *nodejs* ]] || complain "does not recommend nodejs"
 
-dpkg-deb -x "$package" root || complain "cannot be unpacked"
+# A Debian of its own: what the package says that it needs, a shell and ldconfig for its scripts.
+mkdir -p root/{etc,tmp,proc/self} root/var/lib/dpkg/{info,updates}
+ln -s /usr/bin/faultline root/proc/self/exe  # from which programs find what lies beside them
+# shellcheck disable=SC2046
+mapfile -t needed < <(needed_by dash libc-bin $(dpkg-deb -f "$package" Depends | names))
+dpkg-query --status "${needed[@]}" > root/var/lib/dpkg/status
+dpkg-query --listfiles "${needed[@]}" | grep -oP '^/\K(s?bin|lib|lib64|usr)/.*' | sort -u |
+  tar -C / -c --no-recursion -T - | tar -C root -x --no-same-owner
+
+installed=(dpkg --root="$work/root")
+"${installed[@]}" --install "$package" > log 2>&1 ||
+  { grep -v '^dpkg: warning' log; complain "cannot be installed"; exit 1; }
 for file in bin/faultline include/faultline/{plugin/plugin.hpp,headers_digest.hpp} \
             share/faultline/{docs/scenarios.md,scenarios/README.md} \
             share/faultline/report/{report.mjs,node_modules/vega/LICENSE}; do
   [[ -s root/usr/$file ]] || complain "has no /usr/$file"
 done
-find root -name faultlineConfig.cmake | grep -q . || complain "has no package for CMake"
-if find root ! -type d ! -path 'root/usr/*' | grep .; then complain "puts files outside of /usr"; fi
-if find root -perm /022 ! -type l | grep .; then complain "has files that anybody may write"; fi
-if find root -type l ! -exec test -e {} \; -print | grep .; then complain "has dangling links"; fi
+"${installed[@]}" --listfiles faultline > files 2> log
+grep -q '/faultlineConfig.cmake$' files || complain "has no package for CMake"
+if grep -vE '^/([.]|usr(/.*)?)$' files; then complain "puts files outside of /usr"; fi
+mapfile -t its < <(sed -n 's,^/usr/,root/usr/,p' files)
+if find "${its[@]}" -maxdepth 0 -perm /022 ! -type l | grep .; then
+  complain "has files that anybody may write"
+fi
+if find "${its[@]}" -maxdepth 0 -xtype l | grep .; then complain "has dangling links"; fi
 
-root/usr/bin/faultline run root/usr/share/faultline/scenarios/cap/quorum-ap.json --out result \
-  > log 2>&1 || complain "its program fails: $(< log)"
+# Without transfers, and with some, for which it loads SimGrid.
+scenario=/usr/share/faultline/scenarios/cap/quorum-ap.json
+for threshold in 1MB 1KB; do
+  chroot root faultline run $scenario --set /network/bulk_threshold=$threshold > log 2>&1 ||
+    complain "its program fails with what the package depends on: $(< log)"
+done
+# Reports are drawn by node, which this machine has.
+root/usr/bin/faultline run root$scenario --out result > log 2>&1 ||
+  complain "its program fails: $(< log)"
 [[ -s result/report.html ]] || complain "its program draws no report"
-root/usr/bin/faultline run root/usr/share/faultline/scenarios/cap/quorum-ap.json \
-  --set /network/bulk_threshold=1KB > log 2>&1 || complain "its program finds no SimGrid: $(< log)"
+
+"${installed[@]}" --purge faultline > log 2>&1 || complain "cannot be removed: $(< log)"
+if find "${its[@]}" -maxdepth 0 ! -type d 2> /dev/null | grep .; then
+  complain "leaves files when it is removed"
+fi
 
 if (( problems > 0 )); then
   echo "package: $problems problems"
