@@ -1,11 +1,14 @@
 """How speed changes with size: what tools/bench/run measures for `--only scaling`, and its charts.
 
-Each series takes one size through powers of ten and leaves all else alone. Time an event may grow
-with it only as far as caches explain: by a power of the size below GROWTH_LIMIT, taken over the
-whole series (0: not at all; 0.25: less than twofold for a tenfold size; 1: an event looks at
-everything). Of transfers that share links that is not asked: to share bandwidth fairly among all
-that are connected is work for each of them whenever one begins or ends. Those apart are linear but
-for one list of SimGrid's (sim/engine/simgrid/transfers.hpp).
+Each series takes one size through powers of ten and leaves all else alone. Where the work is
+linear, an event is as many instructions at the last size as at the first. So it may take no longer,
+but that it waits for memory where a cache had all that it needed before: once for each line of
+memory which it needs and few others do. That is all, however far a series goes: an event that looks
+at a part of everything is beyond it sooner or later.
+
+Of transfers that share links this is not asked: to share bandwidth fairly among all that are
+connected is work for each of them whenever one begins or ends. Those apart are linear but for a
+list of SimGrid's, which it reads through whenever one ends (sim/engine/simgrid/transfers.hpp).
 """
 
 import json
@@ -19,10 +22,14 @@ from pathlib import Path
 from process import run_process
 
 EVENTS = "events_per_second"
-GROWTH_LIMIT = 0.25
+# What could be done during a wait for memory: 150 ns, in which it also looks up the page.
+INSTRUCTIONS_A_WAIT = 1200
+# SimGrid's list has a line for each of 1,000 transfers; most are in the second cache, 5 ns away.
+SIMGRID_LIST = 1000 * 5 / 150
 
-# sizes; the command for a size; whether the work is linear.
-Series = namedtuple("Series", "name what sizes command linear")
+# sizes; the command for a size; instructions of an event (docs/speed.md), without that list; how
+# often it may come to wait for memory, None: as it likes.
+Series = namedtuple("Series", "name what sizes command instructions waits")
 
 
 def powers(low, high):
@@ -33,15 +40,15 @@ def all_series(programs):
     hop, quorum = programs / "faultline_hop", programs / "faultline_quorum"
     return [
         Series("hosts", "hosts, 1,000 messages in flight", powers(1, 5),
-               lambda size: [hop, 1_000_000, 1000, size, "messages"], True),
+               lambda size: [hop, 1_000_000, 1000, size, "messages"], 820, 1),  # the host
         Series("messages in flight", "messages in flight, 100 hosts", powers(1, 6),
-               lambda size: [hop, 3_000_000, size, 100, "messages"], True),
+               lambda size: [hop, 3_000_000, size, 100, "messages"], 820, 3),
         Series("keys", "keys, quorum of 3 nodes, judged and measured", powers(3, 7),
-               lambda size: [quorum, 200_000, size], True),
+               lambda size: [quorum, 200_000, size], 1900, 3),
         Series("transfers apart", "transfers at a time, hardly two through one link", powers(0, 3),
-               lambda size: [hop, 20_000, size, 10_000, "flows"], True),
+               lambda size: [hop, 20_000, size, 10_000, "flows"], 15_000, 3 + SIMGRID_LIST),
         Series("transfers sharing links", "transfers at a time, 100 hosts", powers(0, 3),
-               lambda size: [hop, 5_000, size, 100, "flows"], False),
+               lambda size: [hop, 5_000, size, 100, "flows"], 15_000, None),
     ]
 
 
@@ -64,8 +71,16 @@ def seconds_per_event(results, series):
 
 
 def growth(series, times):
-    """The power of the size that time an event grows by, from the first size to the last."""
+    """The power of the size that time an event grows by, from the first size to the last: so charts
+    say it."""
     return math.log(times[-1] / times[0]) / math.log(series.sizes[-1] / series.sizes[0])
+
+
+def most_times_as_long(series):
+    """How an event at the last size may compare with one at the first; None: as it likes."""
+    if series.waits is None:
+        return None
+    return 1 + series.waits * INSTRUCTIONS_A_WAIT / series.instructions
 
 
 def judge(results, programs):
@@ -73,12 +88,13 @@ def judge(results, programs):
     rows = []
     for series in all_series(programs):
         times = seconds_per_event(results, series)
-        wanted = f"< {GROWTH_LIMIT}" if series.linear else ""
-        row = [f"{series.name}: growth of time an event", "", wanted, "not built"]
+        most = most_times_as_long(series)
+        row = [f"{series.name}: time an event, last / first", "",
+               "" if most is None else f"< {most:.1f}", "not built"]
         if times is not None:
-            value = growth(series, times)
-            row[1] = f"{value:.2f}"
-            row[3] = "pass" if value < GROWTH_LIMIT or not series.linear else "MISS"
+            ratio = times[-1] / times[0]
+            row[1] = f"{ratio:.1f}"
+            row[3] = "pass" if most is None or ratio < most else "MISS"
         rows.append(row)
     return rows
 
