@@ -159,6 +159,9 @@ Task<Noted> AtomicCommit::on(EndpointId, Decide decide) {
   } else if (find(decide.transaction)) {
     note_outcome(decide.transaction, false);
     drop(decide.transaction);
+  } else {
+    // It may have overtaken the order to execute, whose locks nobody would release.
+    executions_.first(decide.transaction.number);
   }
   co_return Noted{};
 }

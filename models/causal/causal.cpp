@@ -97,7 +97,10 @@ Task<Response> Causal::scan(Request request) {
 }
 
 Task<Response> Causal::on(EndpointId, Forwarded forwarded) {
-  if (!forwarded_.first(forwarded.number)) co_return undecided(Error::indeterminate);
+  if (!forwarded_.first(forwarded.number)) {
+    co_await sleep(Forwarded::forgotten_after);  // the first copy is answered
+    co_return undecided(Error::indeterminate);
+  }
   Response answer = co_await carry_out(forwarded.request);
   answer.with_value = forwarded.request.with_value;
   co_return answer;

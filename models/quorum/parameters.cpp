@@ -224,7 +224,7 @@ void Quorum::settle(Parameters& parameters, const ServiceView& service, Settleme
   if (reasons.empty()) {
     out.notes.push_back(std::string("linearizable, as long as no replica loses its disk") +
                         (parameters.durability == Durability::fsync ? "" : " or its power") +
-                        " and clients do not retry writes");
+                        " and no write comes twice (retries, duplication)");
   } else if (parameters.on_partition == OnPartition::consistency &&
              parameters.otherwise == Else::consistency) {
     for (const std::string& reason : reasons) out.notes.push_back("not linearizable: " + reason);

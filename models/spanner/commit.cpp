@@ -83,6 +83,8 @@ Task<> Spanner::see_through(Transaction transaction, Duration patience) {
 
 Task<Noted> Spanner::on(EndpointId, Decide decide) {
   if (!in_office()) co_return co_await pass_on(decide);
+  // An abort may have overtaken the order to execute, whose locks nobody would release.
+  executions_.first(decide.transaction.number);
   const bool done = co_await end(decide.transaction, decide.commit);
   co_return Noted{done};
 }

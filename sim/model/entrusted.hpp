@@ -8,6 +8,7 @@
 // crashes remember anything, which is harmless as long as a restart takes longer than a message.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string_view>
 #include <unordered_map>
@@ -69,6 +70,8 @@ class Entrusted {
 struct Forwarded {
   static constexpr std::string_view name = "forward";
   using Reply = Response;
+  /// Nobody waits for its answer any more.
+  static constexpr Duration forgotten_after = std::chrono::minutes(1);
   Forwarded(const Request& of, std::uint64_t serial) : request(of), number(serial), key(of.key) {}
   Bytes bytes() const { return request.bytes() + 8; }
   Request request;

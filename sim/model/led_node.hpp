@@ -24,7 +24,10 @@ class LedNode : public ModelNode<Self> {
   virtual bool leading() const = 0;
 
   Task<Response> on(EndpointId, Forwarded forwarded) {
-    if (!forwarded_.first(forwarded.number)) co_return undecided(Error::indeterminate);
+    if (!forwarded_.first(forwarded.number)) {
+      co_await this->sleep(Forwarded::forgotten_after);  // the first copy is answered
+      co_return undecided(Error::indeterminate);
+    }
     if (!leading()) co_return refuse(forwarded.request, Error::not_leader);
     Response answer = co_await lead(forwarded.request);
     answer.with_value = forwarded.request.with_value;
