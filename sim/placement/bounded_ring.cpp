@@ -25,7 +25,8 @@ std::uint64_t fewest_partitions(double bound, std::uint64_t keys, std::uint64_t 
 std::uint64_t load_limit(double bound, std::uint64_t things, std::uint64_t buckets) {
   const double exact = bound * static_cast<double>(things) / static_cast<double>(buckets);
   constexpr double rounding = 1e-12;  // 1.1 is a little more than 11/10: 1.1 * 50 must be 55
-  return static_cast<std::uint64_t>(std::ceil(exact * (1 - rounding)));
+  constexpr double boundless = 0x1p63;
+  return static_cast<std::uint64_t>(std::min(boundless, std::ceil(exact * (1 - rounding))));
 }
 
 BoundedRing::BoundedRing(std::vector<Bucket> buckets, std::uint32_t virtual_nodes, double bound,

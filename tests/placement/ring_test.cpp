@@ -144,6 +144,7 @@ TEST_CASE("the bound of loads is ceil(c m/n) of the bound as it is written") {
   CHECK(load_limit(1.1, 50, 1) == 55);  // 1.1 in binary is a little more
   CHECK(load_limit(1.1, 500, 10) == 55);
   CHECK(load_limit(1.25, 100, 3) == 42);  // 41.67
+  CHECK(load_limit(1e20, 100, 10) >= 100);
   CHECK(load_limit(1.5, 100, 10) == 15);
 }
 
