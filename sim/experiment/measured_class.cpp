@@ -23,16 +23,22 @@ bool during_partition(const Run& run, std::size_t phase) {
   });
 }
 
+bool writes(OperationKind kind) {
+  return kind != OperationKind::get && kind != OperationKind::scan && kind != OperationKind::query;
+}
+
 /// The least share of a region's operations during partitions that the service has done. A default
 /// that somebody in front of it made do with is no sign that data could be had.
 std::optional<double> worst_region_availability(const Run& run,
-                                                const std::vector<std::uint16_t>& workloads) {
+                                                const std::vector<std::uint16_t>& workloads,
+                                                bool of_writes) {
   std::vector<bool> cut;
   for (std::size_t i = 0; i < run.phases().size(); ++i) cut.push_back(during_partition(run, i));
   if (std::find(cut.begin(), cut.end(), true) == cut.end()) return std::nullopt;
   std::map<std::uint32_t, std::pair<std::uint64_t, std::uint64_t>> regions;  // done, asked for
   for (const Operation& operation : run.history().operations) {
     if (operation.part || !contains(workloads, operation.workload)) continue;
+    if (of_writes && !writes(operation.kind)) continue;
     const auto phase = phase_at(run.phases(), operation.intended);
     if (!phase || !cut[*phase]) continue;
     auto& [done, all] = regions[operation.region];
@@ -54,10 +60,6 @@ bool spans_regions(const Run& run, std::size_t service) {
   return std::any_of(own.begin(), own.end(), [&](HostId host) {
     return hosts[index_of(host)].region != hosts[index_of(own.front())].region;
   });
-}
-
-bool writes(OperationKind kind) {
-  return kind != OperationKind::get && kind != OperationKind::scan && kind != OperationKind::query;
 }
 
 double nearest_region_round_trip(const Run& run) {
@@ -102,7 +104,8 @@ Json measured_class(const Run& run, std::size_t service,
       evidence.partitioned = true;
     }
   }
-  evidence.worst_region_availability = worst_region_availability(run, workloads);
+  evidence.worst_region_availability = worst_region_availability(run, workloads, false);
+  evidence.worst_region_write_availability = worst_region_availability(run, workloads, true);
   evidence.stale_fraction_during = during.fraction().value_or(0);
   evidence.stale_fraction_otherwise = otherwise.fraction().value_or(0);
   evidence.median_latency_otherwise = summarise(latencies).p50;

@@ -199,11 +199,21 @@ class Analyst {
     for (const std::uint16_t workload : workloads) {
       for (PhaseTally& tally : tallies_[workload]) tally.staleness.reads = tally.answered_gets;
     }
+    std::vector<OperationId> stale;
     for (const ReadStaleness& read : stale_reads) {
+      stale.push_back(read.read);
       const Operation& operation = history_.operations[read.read];
       series_[operation.workload].add_stale(operation, read.behind, read.versions);
       for_each_tally_of(
           read.read, [&](PhaseTally& tally) { tally.staleness.add(read.behind, read.versions); });
+    }
+    const Phase& first = run_.phases().front();
+    if (!is_undisturbed(first)) return;
+    for (const std::uint16_t workload : workloads) {
+      const StalenessTally& tally = tallies_[workload].front().staleness;
+      if (tally.reads == 0) continue;
+      const RunFigure figure = stale_fraction_of_run(history_, workload, first, stale, tally);
+      intervals_[workload][first.name][figure.metric] = interval_json(figure);
     }
   }
 

@@ -10,7 +10,11 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
     result.why.emplace_back("no partition happened while clients asked");
     return;
   }
-  const double worst = *evidence.worst_region_availability;
+  const double of_all = *evidence.worst_region_availability;
+  const double of_writes = evidence.worst_region_write_availability.value_or(1);
+  const bool only_reads = of_all >= served && of_writes < writable;
+  const double worst = only_reads ? of_writes : of_all;
+  const char* const what = only_reads ? "writes" : "operations";
   if (worst >= served && evidence.linearizable) {
     result.why.push_back(fmt::format(
         "the partition made nobody choose: at the worst {:.1f} % of a region's operations went "
@@ -25,15 +29,15 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
   } else if (evidence.linearizable) {
     result.partition = "C";
     result.why.push_back(fmt::format(
-        "during the partition a region got only {:.1f} % of its operations answered well, and what "
+        "during the partition a region got only {:.1f} % of its {} answered well, and what "
         "was answered stayed linearizable",
-        100 * worst));
+        100 * worst, what));
   } else {
     result.partition = "-";
     result.why.push_back(fmt::format(
-        "during the partition a region got only {:.1f} % of its operations answered well, and yet "
+        "during the partition a region got only {:.1f} % of its {} answered well, and yet "
         "the history was not found to be linearizable: neither A nor C",
-        100 * worst));
+        100 * worst, what));
   }
 }
 

@@ -17,6 +17,8 @@ struct PacelcEvidence {
   bool partitioned = false;  ///< whether there was a partition at all
   /// Of the workload's regions, the least share of operations that were answered well during it.
   std::optional<double> worst_region_availability;
+  /// The same of writes alone: where nearly all are reads, these hide that nobody can write.
+  std::optional<double> worst_region_write_availability;
   bool linearizable = false;  ///< the history of the service, as judged
   double stale_fraction_during = 0;
   double stale_fraction_otherwise = 0;
@@ -40,6 +42,8 @@ struct PacelcClass {
 
 /// During a partition a region counts as served if at least this share of its operations went well.
 inline constexpr double served = 0.9;
+/// And at least this share of its writes, some of which may fail until it has a leader of its own.
+inline constexpr double writable = 0.5;
 
 PacelcClass classify(const PacelcEvidence& evidence);
 

@@ -49,6 +49,14 @@ std::vector<Duration> values_of_quantiles(std::span<const Duration> sorted) {
   return values;
 }
 
+/// In which an operation was to begin; `short_stretches` if it is of another workload or phase.
+std::size_t stretch_of(const Operation& operation, std::uint16_t workload, const Phase& phase) {
+  const bool within = operation.intended >= phase.from && operation.intended < phase.to;
+  if (operation.workload != workload || !within) return short_stretches;
+  const double share = seconds(operation.intended - phase.from) / seconds(phase.to - phase.from);
+  return std::min(static_cast<std::size_t>(share * short_stretches), short_stretches - 1);
+}
+
 Sums sums_of(const History& history, std::uint16_t workload, const Phase& phase,
              std::span<const Duration> values) {
   Sums sums;
@@ -57,10 +65,8 @@ Sums sums_of(const History& history, std::uint16_t workload, const Phase& phase,
     sums.throughput[i].whole = sums.goodput[i].whole = seconds(length) / short_stretches;
   }
   for (const Operation& operation : history.operations) {
-    if (operation.workload != workload || operation.part) continue;
-    if (operation.intended < phase.from || operation.intended >= phase.to) continue;
-    const double share = seconds(operation.intended - phase.from) / seconds(length);
-    const auto i = std::min(static_cast<std::size_t>(share * short_stretches), short_stretches - 1);
+    const std::size_t i = stretch_of(operation, workload, phase);
+    if (operation.part || i == short_stretches) continue;
     const bool ok = operation.answered();
     sums.operations[i].whole += 1;
     sums.attempts[i].whole += 1;
@@ -92,10 +98,11 @@ RunFigure figure(const char* metric, const Stretches& stretches) {
 
 /// At least as wide as so many operations leave open, were they independent: a share of 1 in the
 /// whole run is not surely 1.
-RunFigure availability(const Stretches& stretches, const Tally& tally) {
-  RunFigure share = figure("availability", stretches);
+RunFigure share_of(const char* metric, const Stretches& stretches, std::uint64_t part,
+                   std::uint64_t whole) {
+  RunFigure share = figure(metric, stretches);
   if (!share.estimate) return share;
-  const Estimate counted = proportion_interval(tally.answered(), tally.operations);
+  const Estimate counted = proportion_interval(part, whole);
   share.estimate->low = std::min(share.estimate->low, counted.low);
   share.estimate->high = std::min(std::max(share.estimate->high, counted.high), 1.0);
   return share;
@@ -147,13 +154,32 @@ std::vector<RunFigure> intervals_of_run(const History& history, std::uint16_t wo
       figures.push_back({metric, std::nullopt, too_few(tally.operations, least_operations)});
     }
   } else {
-    figures.push_back(availability(sums.operations, tally));
+    figures.push_back(
+        share_of("availability", sums.operations, tally.answered(), tally.operations));
     figures.push_back(figure("throughput", sums.throughput));
     figures.push_back(figure("goodput", sums.goodput));
     figures.push_back(figure("attempts", sums.attempts));
   }
   add_latencies(figures, sums, tally);
   return figures;
+}
+
+RunFigure stale_fraction_of_run(const History& history, std::uint16_t workload, const Phase& phase,
+                                std::span<const OperationId> stale, const StalenessTally& tally) {
+  constexpr const char* metric = "stale_fraction";
+  if (tally.reads < least_operations) {
+    return {metric, std::nullopt,
+            fmt::format("{} reads are too few, {} would do", tally.reads, least_operations)};
+  }
+  Stretches reads(short_stretches + 1);  // the last for all that do not count
+  for (const Operation& operation : history.operations) {
+    if (!operation.reads() || operation.outcome != Outcome::ok) continue;
+    reads[stretch_of(operation, workload, phase)].whole += 1;
+  }
+  for (const OperationId read : stale)
+    reads[stretch_of(history.operations[read], workload, phase)].part += 1;
+  reads.pop_back();
+  return share_of(metric, reads, tally.stale, tally.reads);
 }
 
 }  // namespace faultline

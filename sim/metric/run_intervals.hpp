@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,5 +27,10 @@ bool is_undisturbed(const Phase& phase);
 /// that of the workload in the phase, latencies ascending.
 std::vector<RunFigure> intervals_of_run(const History& history, std::uint16_t workload,
                                         const Phase& phase, const Tally& tally);
+
+/// The share of reads that were `stale`, which only a judge of the history knows. Those of other
+/// workloads and phases are passed over; `tally` is that of the workload in the phase.
+RunFigure stale_fraction_of_run(const History& history, std::uint16_t workload, const Phase& phase,
+                                std::span<const OperationId> stale, const StalenessTally& tally);
 
 }  // namespace faultline

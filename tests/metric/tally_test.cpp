@@ -117,6 +117,9 @@ TEST_CASE("the measured PACELC class follows from what clients saw") {
   evidence.nearest_region_round_trip = 0.06;
   CHECK(classify(evidence).partition == "A");
   CHECK(classify(evidence).otherwise == "L");
+  evidence.worst_region_write_availability = 0;
+  CHECK(classify(evidence).partition == "-");  // however few they are
+  evidence.worst_region_write_availability = 0.8;
   evidence.linearizable = true;
   CHECK_FALSE(classify(evidence).partition);  // both: it was too short for a choice
   evidence.linearizable = false;

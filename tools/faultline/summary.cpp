@@ -64,13 +64,14 @@ constexpr SureFigure sure_figures[] = {
     {"ok", "/availability", as_percent, terminal::percent},
     {"goodput", "/goodput", as_count, terminal::count},
     {"p50", "/latency/p50", as_milliseconds, terminal::milliseconds},
-    {"p99", "/latency/p99", as_milliseconds, terminal::milliseconds}};
+    {"p99", "/latency/p99", as_milliseconds, terminal::milliseconds},
+    {"stale", "/stale_fraction", as_percent, terminal::percent}};
 
 /// "12.3 ms ± 0.4" where this one run tells how sure it is.
 std::string sure_cell(const Json& workload, const std::string& phase, const SureFigure& figure) {
   const Json::json_pointer at(figure.path);
   const Json& intervals = workload["intervals"];
-  if (intervals.contains(phase) && intervals[phase][at].contains("value")) {
+  if (intervals.contains(phase) && intervals[phase].contains(at / "value")) {
     return plus_minus(intervals[phase][at], figure.style);
   }
   return shown(workload["phases"][phase][at], figure.alone);
@@ -80,20 +81,20 @@ std::string sure_cell(const Json& workload, const std::string& phase, const Sure
 /// is too short for any is no news.
 std::string about_intervals(const Json& of_phase, bool before_a_fault) {
   std::vector<std::pair<std::string, std::vector<std::string>>> without;  // why, which
-  std::size_t missing = 0;
+  bool any = false;
   for (const SureFigure& figure : sure_figures) {
-    const Json& interval = of_phase[Json::json_pointer(figure.path)];
+    const Json interval = of_phase.value(Json::json_pointer(figure.path), Json());
+    any |= interval.contains("value");
     if (!interval.contains("why")) continue;
-    ++missing;
     const auto why = interval["why"].get<std::string>();
     auto found = std::find_if(without.begin(), without.end(),
                               [&](const auto& reason) { return reason.first == why; });
     if (found == without.end()) found = without.insert(found, {why, {}});
     found->second.emplace_back(figure.name);
   }
-  if (before_a_fault && missing == std::size(sure_figures)) return {};
+  if (before_a_fault && !any) return {};
   std::string text;
-  if (missing < std::size(sure_figures)) {
+  if (any) {
     text += terminal::paragraph(
         "± is half of a 95 % interval, from stretches of this run; what chance decides once, at "
         "its "
@@ -175,7 +176,7 @@ void add_workload(std::string& text, const std::string& name, const Json& worklo
                                    sure_cell(workload, phase, sure_figures[2]),
                                    sure_cell(workload, phase, sure_figures[3]),
                                    shown(p["latency"]["max"], terminal::milliseconds),
-                                   shown(p["stale_fraction"], terminal::percent),
+                                   sure_cell(workload, phase, sure_figures[4]),
                                    shown(p["lost_updates"], terminal::count)};
     if (degraded) cells.push_back(shown(p["degraded_fraction"], terminal::percent));
     table.add(std::move(cells));

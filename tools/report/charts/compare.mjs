@@ -258,7 +258,6 @@ export function pacelcPartition(runs) {
     }),
     corners: [
       {text: 'available (A)', x: 8, y: 40, align: 'left'},
-      {text: 'both: impossible', x: 'width', dx: -8, y: 40, align: 'right'},
       {text: 'consistent (C)', x: 'width', dx: -8, y: 240, align: 'right'},
     ],
   });
