@@ -325,6 +325,10 @@ expect 2 run small.json --precision 2% --metric latency.p9
 warns 'did you mean "latency.p90"?'
 # A trial whose process is killed is named, and the others are kept; the first one's result, which
 # reports show, is then that of the next.
+# Of a comparison all scenarios go without that seed, in their whole results, too.
+expect_killed compare small.json small.json --set /duration=2000s --trials 3 --no-report \
+  --out unpaired --set /workloads/clients/arrivals/poisson=20/s
+expect 0 reproduce unpaired
 expect_killed run small.json --set /duration=2000s --trials 3 --no-report --out lost \
   --set /workloads/clients/arrivals/poisson=20/s
 warns "small: trial 1 (seed 4) is lost: ended by signal 9 (Killed)"

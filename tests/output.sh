@@ -115,6 +115,22 @@ rm -r stopped
 expect 0 run busy.json --trials 2 --out stopped --no-report
 expect 0 reproduce stopped
 
+# ---- files of others -----------------------------------------------------------------------------
+mkdir own
+cp small.json own/scenario.json
+echo mine > own/trace.json
+expect 2 run own/scenario.json --out own
+warns "own/scenario.json: no run has written this"
+cmp -s small.json own/scenario.json || complain "a run has overwritten its scenario"
+rm own/scenario.json
+expect 0 run small.json --out own --no-report --seed 010
+says "(seed 10)"
+[[ -s own/trace.json ]] || complain "a run has removed what no run has written"
+expect 0 run small.json busy.json --out several --no-report
+expect 0 reproduce several
+expect 2 run small.json --set $'/name=\xff'
+warns "not UTF-8"
+
 # ---- a reader who has gone -----------------------------------------------------------------------
 for words in "run small.json --json" "models" "schema" "query swept --csv"; do
   # shellcheck disable=SC2086

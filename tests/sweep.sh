@@ -291,13 +291,14 @@ status=0
 warns "full: cannot be written: File too large (make room"
 warns "go on with --resume"
 (( $(wc -l < err) == 1 )) || complain "a full disk, and it says: $(< err)"
+: > full/tasks/executor.json  # as a power failure may leave it
 expect 0 sweep "${longer[@]}" --out full --resume
 dump full | cmp -s - undisturbed.txt || complain "a full disk has lost something"
 cp -r dying closed
 chmod a-w closed/sweep.sqlite
 if [[ $(id -u) != 0 ]]; then
   expect 2 sweep --resume --no-report --out closed
-  warns "closed/sweep.sqlite: is read-only"
+  warns "closed/sweep.sqlite: cannot be written: it is read-only"
 else  # root may write everywhere: let somebody else try, if the program lies where they may go
   chmod 755 .
   chmod a+rwx closed
@@ -306,7 +307,7 @@ else  # root may write everywhere: let somebody else try, if the program lies wh
   if "${nobody[@]}" --version > /dev/null 2>&1; then
     "${nobody[@]}" sweep --resume --no-report --out closed > out 2> err &&
       complain "a database that may not be written is no trouble"
-    warns "closed/sweep.sqlite: is read-only"
+    warns "closed/sweep.sqlite: cannot be written: it is read-only"
   fi
 fi
 

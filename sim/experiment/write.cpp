@@ -21,22 +21,24 @@ namespace fs = std::filesystem;
 namespace {
 
 [[noreturn]] void refuse_to_write(const std::string& path, const std::string& why) {
-  throw CannotWrite(
-      fmt::format("{}: cannot be written: {} (make room, or write elsewhere: --out says where "
-                  "results go, TMPDIR where temporary files do)",
-                  path, why));
+  throw CannotWrite(path, "cannot be written", why,
+                    "make room, or write elsewhere: --out says where results go, TMPDIR where "
+                    "temporary files do");
 }
 
 }  // namespace
+
+CannotWrite::CannotWrite(const std::string& place, std::string_view what, std::string why,
+                         std::string_view remedy)
+    : std::runtime_error(fmt::format("{}: {}: {} ({})", place, what, why, remedy)),
+      why_(std::move(why)) {}
 
 void prepare_folder(const std::string& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
   if (error || !fs::is_directory(folder)) {
-    throw CannotWrite(
-        fmt::format("{}: cannot be made a folder for results: {} (name another with "
-                    "--out)",
-                    folder, error ? error.message() : "a file stands there"));
+    throw CannotWrite(folder, "cannot be made a folder for results",
+                      error ? error.message() : "a file stands there", "name another with --out");
   }
   // Permissions alone do not tell (read-only mounts, full disks): try.
   const std::string trial = folder + "/.trial";
@@ -46,6 +48,14 @@ void prepare_folder(const std::string& folder) {
   const int why = errno;
   fs::remove(trial, error);
   if (!out) refuse_to_write(folder, std::strerror(why));
+}
+
+bool holds_result(const std::string& folder) {
+  std::error_code error;
+  for (const char* name : {"/result.json", "/history.jsonl", "/timeseries.csv", "/trials.json"}) {
+    if (fs::exists(folder + name, error)) return true;
+  }
+  return false;
 }
 
 void write_file(const std::string& path, const std::function<void(std::ostream&)>& write) {
@@ -117,7 +127,7 @@ void forget_result(const fs::path& folder) {
 }  // namespace
 
 void write_result(const Run& run, const Analysis& analysis, const std::string& folder) {
-  forget_result(folder);
+  if (holds_result(folder)) forget_result(folder);
   std::optional<CannotWrite> first_lost;
   const auto keep = [&](const std::string& name, const auto& write, const auto& content) {
     try {

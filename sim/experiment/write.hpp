@@ -14,11 +14,20 @@ namespace faultline {
 /// A folder or file that cannot be written; the message names it and the remedy.
 class CannotWrite : public std::runtime_error {
  public:
-  using std::runtime_error::runtime_error;
+  /// "PLACE: WHAT: WHY (REMEDY)"
+  CannotWrite(const std::string& place, std::string_view what, std::string why,
+              std::string_view remedy);
+  const std::string& why() const { return why_; }  ///< "No space left on device"
+
+ private:
+  std::string why_;
 };
 
 /// Creates `folder` if need be and makes sure that files can be written in it. Throws CannotWrite.
 void prepare_folder(const std::string& folder);
+
+/// Whether a run has written into `folder`, if only a part of its files.
+bool holds_result(const std::string& folder);
 
 /// Writes a file through `write`, beside its place, then renames it. Throws CannotWrite.
 void write_file(const std::string& path, const std::function<void(std::ostream&)>& write);

@@ -10,22 +10,14 @@ namespace {
 
 constexpr int patience_ms = 10'000;  // with another process that is in the middle of something
 
-/// The middle of "FILE: cannot be written: WHY (REMEDY)", which write_file says.
-std::string why_in(const std::string& said) {
-  const std::size_t what = said.find(": cannot ") + 1;
-  const std::size_t why = said.find(": ", what) + 2;
-  return said.substr(why, said.rfind(" (") - why);
-}
-
 /// Throws what a failed call amounts to.
 [[noreturn]] void fail(sqlite3* database, const std::string& file) {
   const int code = sqlite3_errcode(database) & 0xFF;
   const std::string why = sqlite3_errmsg(database);
   if (code == SQLITE_BUSY || code == SQLITE_LOCKED) {
     throw CannotWrite(
-        fmt::format("{}: another process keeps it ({}; end that process, such as a query "
-                    "that waits for its terminal, and go on with --resume)",
-                    file, why));
+        file, "another process keeps it", why,
+        "end that process, such as a query that waits for its terminal, and go on with --resume");
   }
   switch (code) {
     case SQLITE_FULL:
@@ -45,13 +37,9 @@ std::string why_in(const std::string& said) {
 }  // namespace
 
 CannotWriteSweep::CannotWriteSweep(const std::string& place, std::string why)
-    : CannotWrite(fmt::format("{}: cannot be written: {} (make room, or let it be written; all "
-                              "finished runs are kept: go on with --resume)",
-                              place, why)),
-      why_(std::move(why)) {}
-
-CannotWriteSweep::CannotWriteSweep(const std::string& place, const CannotWrite& error)
-    : CannotWriteSweep(place, why_in(error.what())) {}
+    : CannotWrite(
+          place, "cannot be written", std::move(why),
+          "make room, or let it be written; all finished runs are kept: go on with --resume") {}
 
 void Statement::Finalise::operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 
@@ -170,14 +158,13 @@ void Database::open(Access access) {
     if (access == Access::read) {
       throw BadInput({Problem{path_, 0, 0, "", fmt::format("cannot be opened: {}", why)}});
     }
-    throw CannotWrite(fmt::format("{}: cannot be opened: {}", path_, why));
+    throw CannotWrite(path_, "cannot be opened", why,
+                      "see to the permissions of it and its folder");
   }
   // SQLite opens for reading what it may not write.
   if (access != Access::read && sqlite3_db_readonly(opened, "main") == 1) {
-    throw CannotWrite(
-        fmt::format("{}: is read-only (let it be written; all finished runs are kept: "
-                    "go on with --resume)",
-                    path_));
+    throw CannotWrite(path_, "cannot be written", "it is read-only",
+                      "let it be written; all finished runs are kept: go on with --resume");
   }
   sqlite3_busy_timeout(opened, patience_ms);
   sqlite3_extended_result_codes(opened, 1);

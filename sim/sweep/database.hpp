@@ -25,12 +25,6 @@ class DatabaseError : public std::runtime_error {
 class CannotWriteSweep : public CannotWrite {
  public:
   CannotWriteSweep(const std::string& place, std::string why);
-  /// The same of a file's own error, said of `place` instead.
-  CannotWriteSweep(const std::string& place, const CannotWrite& error);
-  const std::string& why() const { return why_; }  ///< "No space left on device"
-
- private:
-  std::string why_;
 };
 
 /// One SQL statement, bound and stepped through. Binding counts from 1, columns from 0.

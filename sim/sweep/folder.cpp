@@ -31,7 +31,7 @@ void SweepFolder::write_task_file(const std::string& name,
   try {
     write_file(tasks_folder() + "/" + name, write);
   } catch (const CannotWrite& error) {
-    throw CannotWriteSweep(path_, error);
+    throw CannotWriteSweep(path_, error.why());
   }
 }
 
@@ -53,7 +53,7 @@ SweepLock::SweepLock(const SweepFolder& folder) {
   const std::string path = folder.path() + "/lock";
   file_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
   if (file_ < 0) {
-    throw CannotWrite(fmt::format("{}: cannot be written: {}", path, std::strerror(errno)));
+    throw CannotWriteSweep(path, std::strerror(errno));
   }
   // Not flock(): children would inherit it, and hold it after their parent has been killed.
   struct flock whole {};
@@ -63,10 +63,8 @@ SweepLock::SweepLock(const SweepFolder& folder) {
   const int why = errno;
   close(file_);
   if (why != EACCES && why != EAGAIN) {
-    throw CannotWrite(
-        fmt::format("{}: cannot be locked: {} (use a folder on a file system with "
-                    "locks)",
-                    path, std::strerror(why)));
+    throw CannotWrite(path, "cannot be locked", std::strerror(why),
+                      "use a folder on a file system with locks");
   }
   throw BadInput({Problem{folder.path(), 0, 0, "",
                           "another process is running a sweep here (wait for it, or name another "
@@ -90,7 +88,7 @@ void carry_out(const SweepPlan& plan, const SweepTask& task, const SweepFolder& 
   try {
     simulate_trial(job);
   } catch (const CannotWrite& error) {  // of a file that nobody knows by its name
-    throw CannotWriteSweep(folder.path(), error);
+    throw CannotWriteSweep(folder.path(), error.why());
   }
   std::error_code error;
   fs::rename(beside, place, error);

@@ -193,7 +193,7 @@ void write_sweep(const SweepPlan& plan, const SweepTables& tables, const std::st
     write_file(folder + "/sweep.json",
                [&](std::ostream& out) { write_sweep_json(plan, tables, out); });
   } catch (const CannotWrite& error) {
-    throw CannotWriteSweep(folder, error);
+    throw CannotWriteSweep(folder, error.why());
   }
 }
 

@@ -150,6 +150,7 @@ int compare_command(RunOptions options) {
     // Common random numbers: all run with the seed of the first.
     RunOptions first = options;
     first.scenarios.resize(1);
+    first.out.clear();
     options.seed = read_all(first).front().seed;
   }
   std::vector<Scenario> scenarios = read_all(options);

@@ -317,13 +317,11 @@ int work_on(const TrialJob& job) {
   return simulate_trial(job, say_what_trace_lacks) ? exit_ok : exit_unmet;
 }
 
-/// Films the violation in the whole result that a job was to leave. If its trial is lost, the first
-/// that is not takes its place.
-int settle_result(const std::vector<TrialJob>& jobs, std::size_t position,
-                  const std::set<std::size_t>& left) {
-  TrialJob job = jobs[position];
-  if (left.count(position) == 0) {
-    job.seed = jobs[*left.begin()].seed;
+}  // namespace
+
+int settle_result(TrialJob job, std::uint64_t seed) {
+  if (job.seed != seed) {
+    job.seed = seed;
     job.file.clear();
     job.series.clear();
     if (const int status = in_child([&] { return work_on(job); }, {}); status > exit_unmet) {
@@ -333,11 +331,11 @@ int settle_result(const std::vector<TrialJob>& jobs, std::size_t position,
   return film_into(with_seed(*job.scenario, job.seed), job.folder);
 }
 
-}  // namespace
-
 TrialsEnd run_trials(const std::vector<TrialJob>& jobs, std::size_t at_once,
                      const std::function<void(std::size_t)>& finished) {
   TrialsEnd all;
+  std::map<const Scenario*, std::size_t> lost;
+  std::map<const Scenario*, std::size_t> left;
   std::size_t next = 0;
   run_in_processes({at_once,
                     [&]() -> std::optional<std::uint64_t> {
@@ -346,24 +344,23 @@ TrialsEnd run_trials(const std::vector<TrialJob>& jobs, std::size_t at_once,
                     },
                     [&](std::uint64_t number) { return work_on(jobs[number]); },
                     [&](std::uint64_t number, const ProcessEnd& end) {
+                      const Scenario* const scenario = jobs[number].scenario;
                       all.status = std::max(all.status, end.status);
                       if (end.status == exit_internal) {
                         all.lost[number] = end;
+                        ++lost[scenario];
                       } else if (std::filesystem::exists(jobs[number].file)) {
                         all.left.insert(number);
+                        ++left[scenario];
                         finished(all.left.size());
                         return true;
                       }
                       // No room for what trials measure; or what strikes most of them and would
                       // strike the others.
-                      all.complete &= end.status == exit_internal &&
-                                      all.lost.size() <= all.left.size() + at_once;
+                      all.complete &=
+                          end.status == exit_internal && lost[scenario] <= left[scenario] + at_once;
                       return all.complete;
                     }});
-  for (std::size_t i = 0; i < jobs.size() && !all.left.empty(); ++i) {
-    if (jobs[i].folder.empty()) continue;
-    all.status = std::max(all.status, settle_result(jobs, i, all.left));
-  }
   return all;
 }
 

@@ -85,6 +85,10 @@ struct TrialsEnd {
 TrialsEnd run_trials(const std::vector<TrialJob>& jobs, std::size_t at_once,
                      const std::function<void(std::size_t)>& finished);
 
+/// Films the violation in the whole result that `job` was to leave. If `seed`, of the first trial
+/// that counts, is not its own, that trial takes its place. The exit status.
+int settle_result(TrialJob job, std::uint64_t seed);
+
 /// Simulates all of `scenarios` at the same time and says how each kept a claim, the name of a
 /// check: exit_ok valid, exit_unmet invalid, exit_undecided unknown, exit_bad_input if no run can
 /// be judged by it. Writes nothing.

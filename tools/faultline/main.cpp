@@ -242,11 +242,29 @@ std::string no_path(const std::string& text) {
   return text.empty() ? "is empty (name a folder or a file)" : "";
 }
 
+std::string no_text(const std::string& text) {
+  try {
+    static_cast<void>(Json(text).dump());
+    return "";
+  } catch (const Json::type_error&) {
+    return "has a byte that is not UTF-8 (set the terminal to UTF-8)";
+  }
+}
+
+/// "010" is ten, which CLI11 would read as octal.
+std::string without_leading_zeros(std::string number) {
+  while (number.size() > 1 && number[0] == '0' && number[1] >= '0' && number[1] <= '9')
+    number.erase(0, 1);
+  return number;
+}
+
 /// Lets all commands refuse what none of them can use.
 void check_values(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands({})) {
     for (CLI::Option* option : command->get_options()) {
       if (option->get_type_name() == "UINT") option->check(no_whole_number);
+      if (option->get_type_name().ends_with("INT")) option->transform(without_leading_zeros);
+      if (option->check_name("--set") || option->check_name("--vary")) option->check(no_text);
       if (option->check_name("--out")) option->check(no_path);
     }
   }

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 #include <sstream>
 
 #include <CLI/CLI.hpp>
@@ -276,7 +277,15 @@ std::vector<Original> runs_of_file(const fs::path& path) {
 std::vector<Original> runs_at(const std::string& path) {
   std::error_code error;
   if (fs::is_regular_file(path, error)) return runs_of_file(path);
-  return {fs::exists(path + "/comparison.json", error) ? comparison_in(path) : run_in(path)};
+  if (fs::exists(path + "/comparison.json", error)) return {comparison_in(path)};
+  std::set<std::string> below;  // several scenarios have a folder each
+  for (const auto& entry : fs::directory_iterator(path, error)) {
+    if (holds_result(entry.path())) below.insert(entry.path());
+  }
+  if (holds_result(path) || below.empty()) return {run_in(path)};
+  std::vector<Original> all;
+  for (const std::string& folder : below) all.push_back(run_in(folder));
+  return all;
 }
 
 /// Runs each scenario again, once. The exit status; only ok leaves all results in `now`.

@@ -55,6 +55,21 @@ void check_jobs(std::int64_t jobs) {
   check_range("--jobs", jobs, most);
 }
 
+namespace {
+
+/// Scenarios that somebody has written where a run would put its own scenario.json.
+void add_endangered(const RunOptions& options, std::vector<Problem>& problems) {
+  for (const fs::path folder : folders_for(options, options.out, false)) {
+    std::error_code error;
+    if (!fs::exists(folder / "scenario.json", error) || holds_result(folder)) continue;
+    problems.push_back({folder / "scenario.json", 0, 0, "",
+                        "no run has written this, and it would be overwritten (name another --out, "
+                        "or remove it)"});
+  }
+}
+
+}  // namespace
+
 std::vector<Scenario> read_all(const RunOptions& options) {
   std::vector<Scenario> scenarios;
   std::vector<Problem> problems;
@@ -69,6 +84,7 @@ std::vector<Scenario> read_all(const RunOptions& options) {
       problems.insert(problems.end(), error.problems().begin(), error.problems().end());
     }
   }
+  if (!options.out.empty()) add_endangered(options, problems);
   if (!problems.empty()) throw BadInput(std::move(problems));
   return scenarios;
 }
@@ -126,10 +142,9 @@ ScratchFolder::ScratchFolder() {
   std::string pattern = (place / "faultline-XXXXXX").string();
   if (error || mkdtemp(pattern.data()) == nullptr) {
     const char* named = std::getenv("TMPDIR");
-    throw CannotWrite(fmt::format(
-        "{}: cannot make a temporary folder there: {} (set TMPDIR to a "
-        "folder that can be written)",
-        named != nullptr ? named : "/tmp", error ? error.message() : std::strerror(errno)));
+    throw CannotWrite(named != nullptr ? named : "/tmp", "cannot make a temporary folder there",
+                      error ? error.message() : std::strerror(errno),
+                      "set TMPDIR to a folder that can be written");
   }
   path_ = pattern;
 }

@@ -44,42 +44,24 @@ std::optional<Precision> precision_of(const RunOptions& options) {
   return precision;
 }
 
-/// Trials of one scenario, begun where the last have ended.
+/// Trials of one scenario.
 class TrialRunner {
  public:
   TrialRunner(const Scenario& scenario, const RunOptions& options, const TrialFolders& folders)
       : scenario_(scenario), options_(options), folders_(folders) {}
 
-  /// Runs trials until so many have been begun, takes in what they leave, and says which are lost.
-  TrialsEnd run_until(std::size_t number) {
-    std::vector<TrialJob> jobs;
-    for (std::size_t trial = begun_ + 1; trial <= number; ++trial) {
-      const std::string file = fmt::format("{}/{}", folders_.scratch, trial);
-      const bool over_time = !folders_.result.empty() && trial <= SeriesOfTrials::most;
-      jobs.push_back({&scenario_,
-                      options_.seeds.empty() ? seed_of_trial(scenario_.seed, trial)
-                                             : options_.seeds.at(trial - 1),
-                      file,
-                      trial == 1 ? folders_.result : "",
-                      trial == 1 && options_.trace,
-                      {},
-                      over_time ? file + ".csv" : ""});
-    }
-    terminal::Progress bar(fmt::format("{}, {} trials", scenario_.name, number));
-    const TrialsEnd end =
-        run_trials(jobs, static_cast<std::size_t>(options_.jobs), [&](std::size_t ended) {
-          bar.show(static_cast<double>(begun_ + ended) / static_cast<double>(number));
-        });
-    for (const auto& [position, how] : end.lost) {
-      fmt::print(stderr, "{}: trial {} (seed {}) is lost: {}\n", scenario_.name,
-                 begun_ + position + 1, jobs[position].seed, words_of(how));
-    }
-    for (const std::size_t position : end.left) {
-      trials_.push_back(read_trial(jobs[position].file));
-      trials_.back().series = jobs[position].series;
-    }
-    begun_ = number;
-    return end;
+  /// `trial` counts from 1.
+  TrialJob job(std::size_t trial) const {
+    const std::string file = fmt::format("{}/{}", folders_.scratch, trial);
+    const bool over_time = !folders_.result.empty() && trial <= SeriesOfTrials::most;
+    return {&scenario_,
+            options_.seeds.empty() ? seed_of_trial(scenario_.seed, trial)
+                                   : options_.seeds.at(trial - 1),
+            file,
+            trial == 1 ? folders_.result : "",
+            trial == 1 && options_.trace,
+            {},
+            over_time ? file + ".csv" : ""};
   }
 
   /// What the trials that are left measured over time.
@@ -99,8 +81,35 @@ class TrialRunner {
   const Scenario& scenario_;
   const RunOptions& options_;
   const TrialFolders& folders_;
-  std::size_t begun_ = 0;
 };
+
+/// Runs the trials behind `begun` up to `number`, takes in what they leave, and says which are
+/// lost. Scenarios take turns: wherever it has to stop, there are pairs to compare.
+TrialsEnd run_in_turns(std::vector<TrialRunner>& runners, std::size_t begun, std::size_t number,
+                       const RunOptions& options) {
+  const std::size_t many = runners.size();
+  std::vector<TrialJob> jobs;
+  for (std::size_t trial = begun + 1; trial <= number; ++trial) {
+    for (const TrialRunner& runner : runners) jobs.push_back(runner.job(trial));
+  }
+  const std::string what =
+      many == 1 ? jobs.front().scenario->name : fmt::format("{} scenarios", many);
+  terminal::Progress bar(fmt::format("{}, {} trials", what, number));
+  const TrialsEnd end =
+      run_trials(jobs, static_cast<std::size_t>(options.jobs), [&](std::size_t ended) {
+        bar.show(static_cast<double>(begun * many + ended) / static_cast<double>(number * many));
+      });
+  for (const auto& [position, how] : end.lost) {
+    fmt::print(stderr, "{}: trial {} (seed {}) is lost: {}\n", jobs[position].scenario->name,
+               begun + position / many + 1, jobs[position].seed, words_of(how));
+  }
+  for (const std::size_t position : end.left) {
+    std::vector<Trial>& trials = runners[position % many].trials_;
+    trials.push_back(read_trial(jobs[position].file));
+    trials.back().series = jobs[position].series;
+  }
+  return end;
+}
 
 /// Scenarios are compared by pairs of trials: what is lost of one is left out of all.
 void keep_pairs(std::vector<TrialRunner>& runners) {
@@ -167,22 +176,27 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Run
   TrialSets all;
   bool complete = true;
   std::int64_t number = first_trials(options);
-  while (true) {
+  for (std::size_t begun = 0;;) {
+    const TrialsEnd end = run_in_turns(runners, begun, static_cast<std::size_t>(number), options);
+    begun = static_cast<std::size_t>(number);
+    keep_pairs(runners);
+    all.status = std::max(all.status, end.status);
+    complete = end.complete && !runners.front().trials_.empty();
+    if (!precision || !complete) break;
     bool reached = true;
-    for (std::size_t i = 0; i < runners.size() && complete; ++i) {
-      const TrialsEnd end = runners[i].run_until(static_cast<std::size_t>(number));
-      all.status = std::max(all.status, end.status);
-      complete = end.complete && !runners[i].trials_.empty();
-      if (!precision || !complete) continue;
+    for (std::size_t i = 0; i < runners.size(); ++i) {
       judged[i] = judge_precision(*scenarios[i], runners[i].trials_, *precision);
       reached &= judged[i]["reached"].get<bool>();
     }
-    if (!precision || !complete || reached || number >= options.most_trials) break;
+    if (reached || number >= options.most_trials) break;
     number = std::min(options.most_trials, number + number / 4 + 1);
   }
-  keep_pairs(runners);
   if (runners.front().trials_.empty()) return all;
   for (std::size_t i = 0; i < runners.size(); ++i) {
+    if (!folders[i].result.empty()) {
+      const int settled = settle_result(runners[i].job(1), runners[i].trials_.front().seed);
+      all.status = std::max(all.status, settled);
+    }
     const std::string series = folders[i].result.empty() ? "" : runners[i].series();
     TrialSet set{std::move(runners[i].trials_), {}, series};
     set.summary = summarise_trials(*scenarios[i], set.trials);

@@ -153,8 +153,9 @@ SweepPlan plan_as_begun(const SweepOptions& options) {
 void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std::uint64_t trials) {
   const std::uint64_t runs = plan.points() * trials;
   if (runs <= many_runs || options.yes) return;
-  std::string words = fmt::format("{} points with {} trials each are {} runs",
-                                  in_groups(plan.points()), in_groups(trials), in_groups(runs));
+  std::string words =
+      fmt::format("{} points with {} {} each are {} runs", in_groups(plan.points()),
+                  in_groups(trials), trials == 1 ? "trial" : "trials", in_groups(runs));
   if (const auto seconds = seconds_of_run(plan.base())) {
     const double all = *seconds * static_cast<double>(runs);
     words +=
@@ -186,12 +187,15 @@ void recall_executor(SweepOptions& options) {
   struct stat file {};
   // What somebody else has written there would be a command that nobody here has chosen.
   if (stat(path.c_str(), &file) != 0 || file.st_uid != geteuid()) return;
-  const Json before = Document::read(path).root();
+  Json before = Json::parse(std::ifstream(path), nullptr, false);
+  // A power failure may have cut it short, and no result depends on it.
+  if (!before.is_object() || !before["executor"].is_string() || !before["options"].is_string())
+    return;
   const auto name = before.value("executor", "local");
   if (!options.executor.name.empty() && options.executor.name != name) return;
   options.executor.name = name;
   if (options.executor.words.empty()) options.executor.words = before.value("options", "");
-  if (options.jobs_given || !before.contains("jobs")) return;
+  if (options.jobs_given || !before["jobs"].is_number_integer()) return;
   options.jobs = before.value("jobs", options.jobs);
   options.jobs_given = true;
 }

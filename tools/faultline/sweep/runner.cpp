@@ -25,7 +25,7 @@ SweepFolder checked(const std::string& path, bool resume) {
     prepare_folder(path);
     prepare_folder(folder.tasks_folder());
   } catch (const CannotWrite& error) {
-    if (resume) throw CannotWriteSweep(path, error);
+    if (resume) throw CannotWriteSweep(path, error.why());
     throw;
   }
   return folder;

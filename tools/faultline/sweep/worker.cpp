@@ -105,6 +105,11 @@ int sweep_worker_command(const SweepWorkerOptions& options) {
                       }
                       return true;
                     }});
+  if (worst == exit_bad_input && !is_rank) {  // ranks print where the sweep says it for all
+    fmt::print(stderr,
+               "{}: stopped, as results cannot be written (make room, and run this again)\n",
+               options.folder);
+  }
   return is_rank ? exit_ok : worst;  // mpirun ends the other ranks of one that fails
 }
 
