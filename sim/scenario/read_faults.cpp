@@ -42,7 +42,8 @@ class FaultReader {
       fault_.kind = kind;
       read_kind(kind, *at, object);
     }
-    if (!fault_.kind.empty()) return known;
+    // Without a label it is called by what it strikes.
+    if (!fault_.kind.empty()) return fault_.label.empty() ? before == reading_.count() : known;
     reading_.problem(object.pointer(), fmt::format("the fault has no kind (one of {})",
                                                    fmt::join(fault_kinds, ", ")));
     return false;

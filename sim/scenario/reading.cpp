@@ -162,7 +162,7 @@ std::vector<Problem> Reading::take_problems() {
   });
   if (unlisted_ > 0) {
     problems_.push_back({document.name(), 0, 0, "",
-                         fmt::format("and {} more {} (mend these first)", unlisted_,
+                         fmt::format("and {} more {} at least (mend these first)", unlisted_,
                                      unlisted_ == 1 ? "problem" : "problems")});
   }
   return std::move(problems_);

@@ -154,7 +154,7 @@ TEST_CASE("problems are in order of place, and their number is bounded") {
     CHECK(std::is_sorted(problems.begin(), problems.end() - 1, [](const auto& a, const auto& b) {
       return std::tie(a.line, a.column) < std::tie(b.line, b.column);
     }));
-    CHECK(problems.back().text() == "x.json: and 14902 more problems (mend these first)");
+    CHECK(problems.back().text() == "x.json: and 14902 more problems at least (mend these first)");
   }
 }
 
@@ -172,10 +172,10 @@ TEST_CASE("ten megabytes of problems are told in no time") {
   // Unknown keys, in as many objects as fit; unknown names; a list that is far too long.
   CHECK(problems_of(repeated(small("\"expect\": [").substr(0, small("\"expect\": [").size() - 1),
                              R"({"chekc": 1, "fo": "w", "phsae": "x"},)", 250'000, "{}]}"))
-            .ends_with(" more problems (mend these first)\n"));
+            .ends_with(" more problems at least (mend these first)\n"));
   CHECK(problems_of(repeated(small("\"faults\": [").substr(0, small("\"faults\": [").size() - 1),
                              R"({"at": "1s", "crash": "s/99"},)", 9'000, "{}]}"))
-            .ends_with(" more problems (mend these first)\n"));
+            .ends_with(" more problems at least (mend these first)\n"));
   CHECK(problems_of(small("\"faults\": [" + repeated("", "0,", 4'000'000, "0]")))
             .ends_with("/faults: more than 10000 faults\n"));
   CHECK(
@@ -183,7 +183,7 @@ TEST_CASE("ten megabytes of problems are told in no time") {
           .find("/topology/regions: more than 1000 regions and zones") != std::string::npos);
   CHECK(problems_of(repeated(R"({"topology": {"regions": {"a": 1}}, "services": {)",
                              "\"s#\": {\"modle\": 1},\n", 9'999, R"("z": 1}})"))
-            .ends_with(" more problems (mend these first)\n"));
+            .ends_with(" more problems at least (mend these first)\n"));
 }
 
 TEST_CASE("many hosts, places and nodes are within their limits or refused") {
