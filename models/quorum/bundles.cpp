@@ -38,6 +38,12 @@ Task<std::optional<Quorum::Newest>> Quorum::read_many(FetchRows wanted, bool wit
   const Duration patience =
       parameters_.timeout + (with_values ? time_to_send(wanted.most) : Duration::zero());
   if (!co_await replies.until(enough, patience)) co_return std::nullopt;
+  if (with_values && read_quorum_ + write_quorum_ <= replicas_) {
+    // What a client may miss for a while would be left behind for good: so one of any W is waited
+    // for, if it comes.
+    co_await replies.until(nodes().size() - write_quorum_ + 1,
+                           std::min(patience, wanted.patience / 4));
+  }
   Newest newest;
   for (const auto& [from, fetched] : replies) {
     newest.end = std::min(newest.end, fetched.end);

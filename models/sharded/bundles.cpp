@@ -15,6 +15,18 @@ namespace faultline::sharded {
 
 /// All keys that are under way at `step`, or only what is left of them at the source.
 Task<> Mover::carry_all(Step step, bool names_only) {
+  if (parameters_.row_size) co_return co_await carry_every_key(step, names_only);
+  Parcels parcels;
+  for (const auto& [source, keys] : written_keys_under_way(step)) {
+    for (const Key key : keys) {
+      parcels[{source, names_only ? source : course().place_of(key, step).shard}].add(key);
+    }
+  }
+  co_await carry(std::move(parcels), names_only);
+}
+
+/// The same of a full store, in which those have a row, too, that nobody has written.
+Task<> Mover::carry_every_key(Step step, bool names_only) {
   constexpr std::uint64_t most_keys = 1U << 20U;  // one bit each, for every source
   for (std::uint64_t number = 0;;) {
     Parcels parcels;

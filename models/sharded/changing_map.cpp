@@ -114,10 +114,13 @@ Shared<UnwrittenRows> Sharded::unwritten_at(std::uint32_t shard, const Request& 
 }
 
 Task<Response> Sharded::route_by_step(Request request) {
-  // A value weighs something, so that a scan shows the mover that it is there.
+  // A value weighs something, so that the mover can tell it from an orphan that was emptied.
   if (!request.reads()) {
     request.size = std::max<Bytes>(request.size, 1);
     end_ = std::max(end_, request.key + 1);
+    if (!parameters_.row_size) {
+      context_.service().upstreams.front().written_keys->insert(request.key);
+    }
   }
   // Who is redirected asks elsewhere again, and is counted there.
   if (parameters_.balancing.by && !has_lost_its_way(request)) {

@@ -183,6 +183,7 @@ Task<> Mover::close(Step step) {
   co_await replies.all(moving().map_lease);
   co_await in_office();
   for (const auto& [from, known] : replies) end_ = std::max(end_, known.end);
+  closed_at_ = context_.elapsed();
 }
 
 /// When all has arrived, it is also still there where it comes from: orphans, which no map leads
@@ -199,69 +200,66 @@ Task<> Mover::clear_up(Step step) {
 /// Does something with each key that is under way at `step`.
 Task<> Mover::for_each_key(Step step, Work work) {
   if (moving().in_bundles) co_return co_await carry_all(step, work == &Mover::empty_orphan);
-  for (std::uint64_t number = 0;; ++number) {
-    const Course::Stretch stretch = course().stretch(step, number);
-    if (stretch.empty()) break;
-    const bool some = co_await for_each_key_in(stretch, step, work);
-    // A router that is silent may know of keys that nobody else does, but hardly of one far away.
-    if (!some && stretch.first >= end_) break;
-  }
+  const KeysBySource all = written_keys_under_way(step);
+  for (const auto& [source, keys] : all) co_await for_each_key_of(source, keys, step, work);
   // A write that is late must not come upon one of a client.
   if (std::exchange(in_doubt_, false)) co_await sleep(aftermath());
 }
 
-/// One scan of each source tells whether anything is there at all: of the keys of a large store
-/// most may never have been written. If that cannot be told at once, each key is asked for. Whether
-/// there was something.
-Task<bool> Mover::for_each_key_in(Course::Stretch stretch, Step step, Work work) {
-  std::map<std::uint32_t, std::vector<Key>> by_source;
-  for (Key key = stretch.first; key < stretch.last; ++key) {
-    if (course().may_move(key, step) && course().place_of(key, step).under_way) {
-      by_source[course().source_of(key, step)].push_back(key);
-    }
-  }
-  Request scan;
-  scan.kind = OperationKind::scan;
-  scan.key = stretch.first;
-  scan.length = static_cast<std::uint32_t>(stretch.last - stretch.first);
-  scan.with_value = false;
-  bool some = false;
-  for (const auto& [source, keys] : by_source) {
-    CameAlong what = CameAlong::lost;
-    if (!lost_.contains(source)) {
-      const Response there = co_await shards_[source].call(scan);
-      co_await in_office();
-      if (!there.accepted() && has_left(source)) continue;
-      const bool nothing = there.accepted() && there.size == 0;
-      what = nothing ? CameAlong::nothing : CameAlong::all;
-    }
-    if (what != CameAlong::all) {
-      const bool moves = work != &Mover::empty_orphan;
-      for (const Key key : keys) {
-        if (moves) move_name(key, step, what);
-      }
-      continue;
-    }
-    some = true;
-    for (std::size_t next = 0; next < keys.size();) {
-      std::vector<Task<Bytes>> several;
-      while (next < keys.size() && several.size() < moving().at_once) {
-        several.push_back((this->*work)(keys[next++], step));
-      }
-      const std::vector<Bytes> sizes = co_await together(context_.endpoint(), std::move(several));
-      const Bytes moved = std::accumulate(sizes.begin(), sizes.end(), Bytes{0});
-      if (moving().rate) {
-        co_await sleep(from_seconds(static_cast<double>(moved) / *moving().rate));
+/// Of the keys of a large store most may never have been written: nobody looks for those.
+Mover::KeysBySource Mover::written_keys_under_way(Step step) const {
+  const std::set<Key>& written = *data_behind_.written_keys;
+  KeysBySource keys;
+  for (std::uint64_t number = 0;; ++number) {
+    const Course::Stretch stretch = course().stretch(step, number);
+    auto key = written.lower_bound(stretch.first);
+    if (stretch.empty() || key == written.end()) return keys;
+    for (; key != written.end() && *key < stretch.last; ++key) {
+      if (course().place_of(*key, step).under_way) {
+        keys[course().source_of(*key, step)].push_back(*key);
       }
     }
   }
-  co_return some;
+}
+
+/// A few at a time, no faster than allowed. What is left when the source is lost, is lost with it.
+Task<> Mover::for_each_key_of(std::uint32_t source, std::span<const Key> keys, Step step,
+                              Work work) {
+  if (has_left(source) && !lost_.contains(source)) {  // it may have been switched off since
+    const Shards::Signs signs = co_await shards_.signs_of(source, parameters_.call.timeout);
+    co_await in_office();
+    if (!signs.answers) co_return;
+  }
+  while (!keys.empty() && !lost_.contains(source)) {
+    std::vector<Task<Bytes>> several;
+    for (; !keys.empty() && several.size() < moving().at_once; keys = keys.subspan(1)) {
+      several.push_back((this->*work)(keys.front(), step));
+    }
+    const std::vector<Bytes> sizes = co_await together(context_.endpoint(), std::move(several));
+    const Bytes moved = std::accumulate(sizes.begin(), sizes.end(), Bytes{0});
+    if (moving().rate) co_await sleep(from_seconds(static_cast<double>(moved) / *moving().rate));
+  }
+  if (work == &Mover::empty_orphan) co_return;
+  for (const Key key : keys) move_name(key, step, CameAlong::lost);
+}
+
+/// Whoever reads a replica that lags leaves the last writes behind, for good. Those that are
+/// silent, or still differ after ten timeouts, are not waited for.
+Task<> Mover::let_converge(std::uint32_t shard, Key key) {
+  const Duration timeout = parameters_.call.timeout;
+  const Time over = closed_at_ + 10 * timeout;
+  while (context_.elapsed() < over) {
+    if (co_await shards_.agrees_on(shard, key, timeout)) break;
+    co_await sleep(timeout / 10);
+  }
 }
 
 /// How much has moved: nothing if the key was never written.
 Task<Bytes> Mover::move_key(Key key, Step step) {
+  if (moving().reads_lag) co_await let_converge(course().source_of(key, step), key);
   Request request;
   request.key = key;
+  request.bulk = true;
   const Response found = co_await insist(shards_[course().source_of(key, step)], request);
   if (found.size == 0) {
     move_name(key, step, found.accepted() ? CameAlong::nothing : CameAlong::lost);

@@ -49,6 +49,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -124,7 +125,10 @@ class Mover {
   /// What is done with a key: how much that has moved.
   using Work = Task<Bytes> (Mover::*)(Key key, Step step);
   Task<> for_each_key(Step step, Work work);
-  Task<bool> for_each_key_in(Course::Stretch stretch, Step step, Work work);
+  using KeysBySource = std::map<std::uint32_t, std::vector<Key>>;
+  KeysBySource written_keys_under_way(Step step) const;
+  Task<> for_each_key_of(std::uint32_t source, std::span<const Key> keys, Step step, Work work);
+  Task<> let_converge(std::uint32_t shard, Key key);
   Task<Bytes> move_key(Key key, Step step);
   Task<Bytes> empty_orphan(Key key, Step step);
   Task<Response> insist(Caller& service, Request request);
@@ -133,6 +137,7 @@ class Mover {
   /// Keys, by the shard that has them and the one that is to have them.
   using Parcels = std::map<std::pair<std::uint32_t, std::uint32_t>, KeySet>;
   Task<> carry_all(Step step, bool names_only);
+  Task<> carry_every_key(Step step, bool names_only);
   Task<bool> carry(Parcels parcels, bool names_only);
   Task<std::uint64_t> carry_parcel(std::uint32_t source, std::uint32_t target, KeySet keys,
                                    bool names_only);
@@ -163,6 +168,7 @@ class Mover {
   Key end_;                ///< whoever knows of a key knows of none from here on
   bool in_doubt_ = false;  ///< something may have happened, or may yet
   Time last_doubt_ = Time::min();
+  Time closed_at_{};  ///< since then nobody writes what is under way
   ArrivedKeys arrived_;
   std::set<std::uint32_t> lost_;     ///< shards of which nobody hears any more
   std::set<std::uint32_t> drained_;  ///< those that have lost machines

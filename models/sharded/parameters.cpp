@@ -370,6 +370,7 @@ void Sharded::settle(Parameters& parameters, const ServiceView& service, Settlem
   if (auto problem = idle(parameters)) out.problems.push_back(std::move(*problem));
   const Upstream& shard = service.upstreams.front();
   parameters.moving.in_bundles = moves_in_bundles(parameters.moving, shard);
+  parameters.moving.reads_lag = shard.reads_lag && shard.nodes.size() > shard.copies;
   if (auto problem = stays_unseen(parameters, shard)) out.problems.push_back(std::move(*problem));
   if (shard.copies == 1) {
     out.notes.push_back(

@@ -48,6 +48,7 @@ struct Moving {
   // Made by settle().
   std::vector<Duration> changes_at;  ///< ascending
   bool in_bundles = false;           ///< the shards take many rows at once
+  bool reads_lag = false;            ///< derived: a shard's node may tell an old value
 
   /// Whom requests for a key are sent to. While it is under way that is who will have it; or who
   /// has had it so far, if it stays open.

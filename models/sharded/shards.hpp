@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
+#include <span>
 #include <vector>
 
 #include <faultline/calling/caller.hpp>
@@ -62,6 +64,21 @@ class Shards {
     signs.answers = served.accepted() > 0;
     signs.whole = there.size() == one.nodes.size();
     co_return signs;
+  }
+
+  /// Whether all its nodes that answer in time say the same of `key`.
+  Task<bool> agrees_on(std::uint32_t shard, Key key, Duration patience) {
+    Request read;
+    read.key = key;
+    read.with_value = false;
+    const auto nodes = std::span(behind_.nodes).subspan(nodes_each() * shard, nodes_each());
+    Replies<Response> all = ask<Node>(context_.endpoint(), nodes, read);
+    co_await all.all(patience);
+    std::set<std::set<Value>> views;
+    for (const auto& [from, answer] : all) {
+      if (answer.accepted()) views.emplace(answer.values.begin(), answer.values.end());
+    }
+    co_return views.size() <= 1;
   }
 
   /// One of its nodes; another one each `turn`.

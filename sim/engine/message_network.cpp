@@ -5,6 +5,10 @@
 namespace faultline {
 namespace {
 
+/// So many small messages travel beside bulk data at a time; others stay events. On a link that is
+/// overloaded they pile up, and each one more is work for SimGrid whenever any begins or ends.
+constexpr std::size_t most_beside_bulk = 256;
+
 /// Of two independent chances, that at least one strikes.
 double either(double a, double b) { return 1 - (1 - a) * (1 - b); }
 
@@ -17,8 +21,10 @@ MessageNetwork::MessageNetwork(EventQueue& queue, const Topology& topology, cons
       paths_(paths),
       at_work_(at_work),
       bulk_(std::move(bulk)),
+      busy_(topology),
       regions_(topology.regions.size()),
-      sent_(regions_ * regions_) {
+      sent_(regions_ * regions_),
+      links_(topology.platform_file ? 0 : sent_.size()) {
   uplinks_.reserve(topology.hosts.size());
   for (const Host& host : topology.hosts) {
     uplinks_.push_back({host.settings.uplink});
@@ -53,9 +59,12 @@ MessageNetwork::~MessageNetwork() {
     lose(packet);
     return;
   }
-  count(packet.from, packet.to, size);
+  sent_[regions_of(packet)] += size;
   at_work_.add(packet.from);
-  if (size > settings_.bulk_threshold || settings_.fidelity == NetworkSettings::Fidelity::flow) {
+  if (size > settings_.bulk_threshold) packet.bulk = true;
+  const bool meets_bulk = busy_.any_between(packet.from, packet.to) && last == nullptr &&
+                          small_transfers_ < most_beside_bulk;
+  if (packet.bulk || meets_bulk || settings_.fidelity == NetworkSettings::Fidelity::flow) {
     send_bulk(packet, random, last, size);
     return;
   }
@@ -74,20 +83,30 @@ MessageNetwork::~MessageNetwork() {
   queue_.at(arrival(sent, path, now, random, last), on_event, &packet, self);
 }
 
-/// With flow fidelity a small message is a datagram still.
+/// A small message is a datagram still.
 void MessageNetwork::send_bulk(Packet& packet, RandomStream& random, Time* last, Bytes size) {
   Uplink& uplink = uplinks_[index_of(packet.from)];
   uplink.busy += from_seconds(static_cast<double>(size) / uplink.bandwidth);
   const PathSettings& path = paths_.between(packet.from, packet.to);
   Conditions now = conditions(packet.from, packet.to, path);
   if (size > settings_.bulk_threshold) now.loss = now.duplication = now.reordering = 0;
+  if (!packet.bulk && !links_.empty()) {  // events that come later find the link taken, too
+    links_[regions_of(packet)].pass(queue_.now(), static_cast<double>(size), path.bandwidth,
+                                    path.bandwidth * now.bandwidth_factor);
+  }
   if (random.chance(now.loss)) {
     lose(packet);
     return;
   }
   packet.size = size;
   const auto set_out = [&] {
-    const Time first_byte = arrival(queue_.now(), path, now, random, last);
+    const Time first_byte =
+        arrival(std::max(queue_.now(), uplink.line.free), path, now, random, last);
+    if (packet.bulk) {
+      busy_.occupy(packet.from, packet.to);
+    } else {
+      ++small_transfers_;
+    }
     bulk_(packet, {first_byte - queue_.now(), now.bandwidth_factor});
   };
   if (random.chance(now.duplication)) {
@@ -96,6 +115,15 @@ void MessageNetwork::send_bulk(Packet& packet, RandomStream& random, Time* last,
     set_out();
   }
   set_out();
+}
+
+void MessageNetwork::carried(Packet& packet) {
+  if (packet.bulk) {
+    busy_.release(packet.from, packet.to);
+  } else {
+    --small_transfers_;
+  }
+  on_arrival(this, packet);
 }
 
 void MessageNetwork::lose(Packet& packet) {
@@ -118,19 +146,35 @@ MessageNetwork::Conditions MessageNetwork::conditions(HostId from, HostId to,
   return result;
 }
 
-/// When the last byte has left for the receiver. The slowest of sender's uplink, path and
-/// receiver's link sets the pace, the first two for the messages behind this one too.
+Time MessageNetwork::Line::pass(Time now, double bytes, Bandwidth bandwidth, Bandwidth pace) {
+  free = std::max(free, now) + from_seconds(bytes / std::max(bandwidth, pace));
+  if (pace >= bandwidth) return free;
+  auto lane = std::ranges::find(lanes, pace, &std::pair<Bandwidth, Time>::first);
+  if (lane == lanes.end()) lane = lanes.emplace(lane, pace, now);
+  lane->second = std::max(lane->second, now) + from_seconds(bytes / pace);
+  return std::max(free, lane->second);
+}
+
+/// When the last byte has left for the receiver. Bytes flow through all links at once, so the
+/// slowest sets the pace.
 Time MessageNetwork::transmit(const Packet& packet, Bytes size, const PathSettings& path,
                               double factor) {
   Uplink& uplink = uplinks_[index_of(packet.from)];
   const double bytes = static_cast<double>(size);
   const Bandwidth rate = std::min(uplink.bandwidth, path.bandwidth) * factor;
-  const Duration takes = from_seconds(bytes / rate);
-  uplink.free = std::max(uplink.free, queue_.now()) + takes;
-  uplink.busy += takes;
+  const bool abroad =
+      region_[index_of(packet.from)] != region_[index_of(packet.to)] && !links_.empty();
+  const Bandwidth at_sender = abroad ? uplink.bandwidth * factor : rate;
+  const Time free = std::max(uplink.line.free, queue_.now());
+  Time sent = uplink.line.pass(queue_.now(), bytes, uplink.bandwidth, at_sender);
+  uplink.busy += uplink.line.free - free;
+  if (abroad) {
+    Line& link = links_[regions_of(packet)];
+    sent = std::max(sent, link.pass(queue_.now(), bytes, path.bandwidth, path.bandwidth * factor));
+  }
   const Bandwidth at_receiver = uplinks_[index_of(packet.to)].bandwidth;
-  if (at_receiver >= rate) return uplink.free;
-  return uplink.free + from_seconds(bytes / at_receiver - bytes / rate);
+  if (at_receiver >= rate) return sent;
+  return sent + from_seconds(bytes / at_receiver - bytes / rate);
 }
 
 Time MessageNetwork::arrival(Time sent, const PathSettings& path, const Conditions& conditions,
@@ -181,15 +225,6 @@ bool MessageNetwork::cut(HostId from, HostId to) const {
     return active.impairment.cut && active.impairment.from.contains(from) &&
            active.impairment.to.contains(to);
   });
-}
-
-TransferPath MessageNetwork::transfer_path(HostId from, HostId to) const {
-  if (from == to) return {};
-  const PathSettings& path = paths_.between(from, to);
-  const double latency = std::max(0.0, path.latency.mean());  // a normal one may have less
-  if (impairments_.empty()) return {from_seconds(latency), 1};
-  const Conditions now = conditions(from, to, path);
-  return {from_seconds(latency * now.latency_factor) + now.extra_latency, now.bandwidth_factor};
 }
 
 }  // namespace faultline

@@ -1,19 +1,28 @@
 // The message-level carrier: every small message is one event. Private to sim/engine.
 //
-// On its way a message waits for the sender's uplink, first come first served; then for one sample
-// of its path's latency. Samples are independent, so messages between two hosts may overtake each
-// other, as datagrams do; those of one flow only if the path reorders. A cut path loses what is
-// sent into it and what is still under way when it would arrive.
+// On its way a message waits for the sender's uplink and the link between two regions, each first
+// come first served; then for one sample of its path's latency. Samples are independent, so
+// messages between two hosts may overtake each other, as datagrams do; those of one flow only if
+// the path reorders. A cut path loses what is sent into it and what is still under way when it
+// would arrive.
 //
 // Messages above the bulk threshold, and all messages if the scenario asks for flows, meet their
 // sample of latency first; then SimGrid carries their data, which shares bandwidth, under what
 // impaired the path when they were sent. Above the threshold nothing is lost, doubled or held back:
-// a transport would see to that.
+// a transport would see to that. As long as their latencies are equal transfers get equal shares,
+// else shares in inverse proportion to latency, as TCP flows do (Casanova and Marchal, "A network
+// model for simulation of Grid applications", LIP 2002-40).
+//
+// A small message travels so, too, if bulk data is on one of its links when it is sent: each takes
+// bandwidth from the other. Packets that are sent in order stay events: as transfers they would
+// overtake each other, and their connection would get a share for each.
 #pragma once
 
 #include <functional>
+#include <utility>
 #include <vector>
 
+#include <faultline/engine/busy_links.hpp>
 #include <faultline/engine/carrier.hpp>
 #include <faultline/engine/hosts_at_work.hpp>
 #include <faultline/engine/network.hpp>
@@ -35,14 +44,12 @@ class MessageNetwork final : public Network {
   void send_in_order(Packet& packet, RandomStream& random, Time& last) override {
     carry(packet, random, &last);
   }
-  /// A bulk message has come through.
-  void carried(Packet& packet) { on_arrival(this, packet); }
+  /// A message has come through as a transfer.
+  void carried(Packet& packet);
 
   ImpairmentId impair(Impairment impairment);
   void repair(ImpairmentId id);
   bool cut(HostId from, HostId to) const;
-  /// What a transfer meets now: the mean latency.
-  TransferPath transfer_path(HostId from, HostId to) const;
 
   const TrafficCounters& traffic() const { return traffic_; }
   Duration uplink_busy(HostId host) const { return uplinks_[index_of(host)].busy; }
@@ -50,15 +57,19 @@ class MessageNetwork final : public Network {
   Bytes sent_between(std::uint32_t from, std::uint32_t to) const {
     return sent_[from * regions_ + to];
   }
-  /// Counts what is sent past the network's own messages: a transfer.
-  void count(HostId from, HostId to, Bytes size) {
-    sent_[region_[index_of(from)] * regions_ + region_[index_of(to)]] += size;
-  }
 
  private:
+  /// One direction of a link. What a fault or a narrow path slows down also waits in a lane, for
+  /// those that are as slow, and holds up nobody else by that.
+  struct Line {
+    Time free{};
+    std::vector<std::pair<Bandwidth, Time>> lanes{};  ///< by pace, when each is free
+    /// When a message is through a link of `bandwidth`, if it goes at `pace` itself.
+    Time pass(Time now, double bytes, Bandwidth bandwidth, Bandwidth pace);
+  };
   struct Uplink {
     Bandwidth bandwidth;
-    Time free{};
+    Line line{};
     Duration busy{0};
   };
   /// What all impairments of a path come to, together with its own settings.
@@ -71,6 +82,9 @@ class MessageNetwork final : public Network {
     double bandwidth_factor = 1;
   };
 
+  std::size_t regions_of(const Packet& packet) const {
+    return region_[index_of(packet.from)] * regions_ + region_[index_of(packet.to)];
+  }
   Conditions conditions(HostId from, HostId to, const PathSettings& path) const;
   void carry(Packet& packet, RandomStream& random, Time* last);
   void lose(Packet& packet);
@@ -86,7 +100,9 @@ class MessageNetwork final : public Network {
   const Paths& paths_;
   HostsAtWork& at_work_;
   Bulk bulk_;
-  std::vector<Uplink> uplinks_;  ///< by host
+  BusyLinks busy_;
+  std::size_t small_transfers_ = 0;  ///< under way, and no bulk data
+  std::vector<Uplink> uplinks_;      ///< by host
   struct Active {
     ImpairmentId id;
     Impairment impairment;
@@ -98,6 +114,7 @@ class MessageNetwork final : public Network {
   const std::size_t regions_;
   std::vector<std::uint32_t> region_;  ///< by host
   std::vector<Bytes> sent_;            ///< by region of the sender, then of the receiver
+  std::vector<Line> links_;            ///< likewise; none where a platform file has the links
 };
 
 }  // namespace faultline

@@ -28,6 +28,7 @@ struct Packet {
   /// May be called before it arrives: a chance to fetch into the cache what that will need.
   void (*expect)(const Packet&) = nullptr;
   std::uint32_t holders = 1;  ///< copies in flight, and receivers that are not done with it
+  bool bulk = false;          ///< part of much data: it is a transfer, however small
 };
 
 inline void hold(Packet& packet) { ++packet.holders; }

@@ -72,19 +72,6 @@ class Simulation::Implementation {
     return hosts;
   }
 
-  void transfer(const Cargo& cargo) {
-    if (network_.cut(cargo.from, cargo.to)) {
-      cut_off_.push_back(cargo);
-    } else {
-      network_.count(cargo.from, cargo.to, cargo.size);
-      carrier().begin(cargo, network_.transfer_path(cargo.from, cargo.to));
-    }
-  }
-  void repair(ImpairmentId id) {
-    network_.repair(id);
-    for (const Cargo& waiting : std::exchange(cut_off_, {})) transfer(waiting);
-  }
-
   void run(Time end);
 
   /// SimGrid, from the first time on that something needs it.
@@ -119,7 +106,6 @@ class Simulation::Implementation {
   }
 
   std::vector<std::unique_ptr<Machine>> machines_;  ///< by host; null for those not in use
-  std::vector<Cargo> cut_off_;                      ///< until their paths heal
   bool ran_ = false;
 };
 
@@ -152,15 +138,10 @@ Duration Simulation::typical_latency(HostId from, HostId to) const {
   return from_seconds(implementation_->paths_.between(from, to).latency.mean());
 }
 
-void Simulation::transfer(HostId from, HostId to, Bytes size, EventHandler done, void* target,
-                          std::uint64_t argument) {
-  implementation_->transfer({from, to, size, done, target, argument});
-}
-
 ImpairmentId Simulation::impair(Impairment impairment) {
   return implementation_->network_.impair(std::move(impairment));
 }
-void Simulation::repair(ImpairmentId impairment) { implementation_->repair(impairment); }
+void Simulation::repair(ImpairmentId impairment) { implementation_->network_.repair(impairment); }
 bool Simulation::cut(HostId from, HostId to) const {
   return implementation_->network_.cut(from, to);
 }

@@ -50,18 +50,6 @@ class Simulation {
   /// The mean one-way latency a message meets (the path's distribution): what `nearest` means.
   Duration typical_latency(HostId from, HostId to) const;
 
-  /// Moves `size` bytes as a SimGrid communication; `done(target, argument)` runs when all has
-  /// arrived. It meets the mean latency of its path and shares the bandwidth of links with other
-  /// transfers: as long as their latencies are equal they get equal shares, else shares in inverse
-  /// proportion to latency, as TCP flows do (Casanova and Marchal, "A network model for simulation
-  /// of Grid applications", LIP 2002-40). Messages take nothing from transfers, nor the reverse.
-  ///
-  /// Impairments of latency and bandwidth count as they are when it starts. A cut keeps it from
-  /// starting until the path heals, and does not stop one under way. Loss only costs a transport
-  /// time, which is left out.
-  void transfer(HostId from, HostId to, Bytes size, EventHandler done, void* target,
-                std::uint64_t argument = 0);
-
   ImpairmentId impair(Impairment impairment);
   void repair(ImpairmentId impairment);
   /// Whether a cut separates the two at this instant.

@@ -74,8 +74,8 @@ struct RegionLink {
 };
 
 struct NetworkSettings {
-  /// `message`: small messages are events, transfers above `bulk_threshold` SimGrid communications.
-  /// `flow`: everything is a SimGrid communication.
+  /// `message`: only bulk data, and what meets it, is a SimGrid communication
+  /// (message_network.hpp). `flow`: everything is a SimGrid communication.
   enum class Fidelity { message, flow };
   Fidelity fidelity = Fidelity::message;
   Bytes bulk_threshold = 1'000'000;

@@ -25,13 +25,14 @@ Task<RowsCopied> Node::copy_rows(CopyRows order) {
   RowsCopied copied;
   const Duration left = order.deadline - context_.elapsed();
   if (!may_take_in() || left <= Duration::zero()) co_return copied;
+  order.wanted.patience = left * 3 / 4;
   std::optional<Bundle> fetched;
   if (order.source == context_.self()) {
     fetched = co_await hand_out(order.wanted);
   } else {
     const FetchRows wanted = order.wanted;
     fetched =
-        co_await call_while_alive<Node>(context_.endpoint(), order.source, wanted, left * 3 / 4);
+        co_await call_while_alive<Node>(context_.endpoint(), order.source, wanted, wanted.patience);
   }
   copied.ending = fetched ? Ending::withheld : Ending::silent;
   if (!fetched || !fetched->accepted()) co_return copied;

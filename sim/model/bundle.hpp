@@ -3,7 +3,7 @@
 //   whoever moves keys  -- CopyRows -->  the store that will have them  -- FetchRows -->  the one
 //                      <-- RowsCopied --                               <-- Bundle    --  that has
 //
-// The rows themselves go straight from node to node. A bundle of some size is a transfer, which
+// The rows themselves go straight from node to node. A bundle is a transfer, which
 // shares links with others (engine/message_network.hpp), and the new store takes it in by one
 // write. Real ones do the same: a shard of MongoDB clones chunks from another in batches,
 // CockroachDB and TiKV take a file of sorted rows as one command of the log (AddSSTable,
@@ -49,6 +49,7 @@ struct Bundle;
 struct FetchRows {
   static constexpr std::string_view name = "fetch rows";
   using Reply = Bundle;
+  static constexpr bool bulk = true;
   FetchRows(Shared<KeySet> of, FirstRows there) : keys(std::move(of)), first_rows(there) {}
   Bytes bytes() const { return 64; }  // keys move by ranges, of themselves or of their hashes
 
@@ -57,6 +58,7 @@ struct FetchRows {
   Key key = 0;                                     ///< those before it are done,
   Key before = std::numeric_limits<Key>::max();    ///< and those from here on are not wanted
   Bytes most = std::numeric_limits<Bytes>::max();  ///< ends with the row with which it has as much
+  Duration patience{0};                            ///< of whoever asks
 };
 
 struct Rows {

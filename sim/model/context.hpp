@@ -5,6 +5,7 @@
 #include <coroutine>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -44,12 +45,17 @@ struct Upstream {
   bool finds_rows = false;
   /// Whether many of its rows can move at once (bundle.hpp). For settle(), too.
   bool takes_bundles = false;
+  /// Of several copies: whether they may tell an old value without a fault. For settle(), too.
+  bool reads_lag = false;
   /// Requests that each node in front may have at one of its nodes at once; any number if nothing.
   std::optional<std::int64_t> window{};
   /// For whoever operates it. Null before there are nodes, and for several copies.
   Deployment* deployment = nullptr;
   /// For whoever divides keys among its copies. Null before there are nodes.
   DividedRows* first_rows = nullptr;
+  /// For the same, who fills it: under which keys its copies may have rows. A real store goes
+  /// through those that it has, and spends no time on all others. Null before there are nodes.
+  std::set<Key>* written_keys = nullptr;
 
   /// One of them by itself.
   Upstream copy(std::uint32_t number) const;

@@ -62,6 +62,16 @@ Key key_of(const Message& message) {
   }
 }
 
+/// Whether a message says that it and its reply are part of much data (Packet::bulk).
+template <class Message>
+bool is_bulk(const Message& message) {
+  if constexpr (requires { message.bulk; }) {
+    return message.bulk;
+  } else {
+    return false;
+  }
+}
+
 /// Whether a reply counts towards a quorum: a refusal says `accepted() == false`.
 template <class Reply>
 bool counts(const Reply& reply) {
@@ -151,10 +161,11 @@ struct ReplyPacket final : MessagePacket {
 
 template <class Reply>
 void send_reply(const MessagePacket& question, Endpoint& from, const Reply& reply,
-                ExchangeRef<Reply> exchange, Key key) {
+                ExchangeRef<Reply> exchange, Key key, bool bulk) {
   auto* packet = new ReplyPacket<Reply>(reply, std::move(exchange));
   packet->asker = &from.world().endpoint(question.sender);
   packet->trace = question.trace;
+  packet->bulk = bulk;
   from.send(*packet, question.sender, bytes_of(reply), Reply::name, key, question.by.get());
 }
 
@@ -174,6 +185,7 @@ template <class Receiver, class Message>
 struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
   AskPacket(const Message& content, ExchangeOf<Message> of, World& in)
       : message(content), exchange(std::move(of)), world(in) {
+    bulk = is_bulk(content);
     arrive = [](Packet& packet) { static_cast<AskPacket&>(packet).on_arrival(); };
     release = [](Packet& packet) { delete &static_cast<AskPacket&>(packet); };
     if constexpr (requires { content.key; }) {
@@ -217,7 +229,7 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
 
   template <class Reply>
   void answer(const Reply& reply) {
-    send_reply(*this, world.endpoint(receiver), reply, exchange, key_of(message));
+    send_reply(*this, world.endpoint(receiver), reply, exchange, key_of(message), is_bulk(message));
   }
 
   Message message;

@@ -159,6 +159,7 @@ struct Request {
   OperationKind kind = OperationKind::get;
   Criticality criticality = Criticality::critical;
   bool with_value = true;  ///< else a read wants to know only how much there is
+  bool bulk = false;       ///< one of many rows that move: they travel as transfers
 
   /// Every message copies its request: what few have is kept apart.
   const Particulars& particulars() const { return particulars_ ? *particulars_ : no_particulars; }

@@ -149,6 +149,7 @@ Upstream Service::as_upstream() {
   upstream.copies = copies();
   if (copies() == 1) upstream.deployment = deployment_.get();
   upstream.first_rows = &first_rows_;
+  upstream.written_keys = &written_keys_;
   upstream.resolver = resolver();
   upstream.window = settings_.model->window(settings_.parameters.get());
   for (const ServiceView& view : views_) {

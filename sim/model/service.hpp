@@ -6,6 +6,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -119,6 +120,7 @@ class Service {
   Settings settings_;
   std::vector<ServiceView> views_;  ///< by copy
   DividedRows first_rows_;          ///< of all copies
+  std::set<Key> written_keys_;      ///< see Upstream
   const Service* keeper_ = this;
   std::vector<std::unique_ptr<Instance>> nodes_;
   std::unique_ptr<Deployment> deployment_;

@@ -85,7 +85,7 @@ const ParameterTable<NetworkSettings>& network() {
   static const ParameterTable<NetworkSettings> table{
       choice("fidelity", &NetworkSettings::fidelity, "how messages are simulated",
              {{"message", Fidelity::message,
-               "small messages as events, bulk transfers as SimGrid communications"},
+               "small messages as events, bulk data and what meets it as SimGrid communications"},
               {"flow", Fidelity::flow, "everything as SimGrid communications"}}),
       number("bulk_threshold", &NetworkSettings::bulk_threshold, Unit::size,
              "messages above this size share bandwidth as transfers"),

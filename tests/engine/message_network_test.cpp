@@ -114,6 +114,44 @@ TEST_CASE("a sender's uplink serves one message after the other") {
   CHECK(simulation.uplink_busy(host(0)) == 20ms);
 }
 
+TEST_CASE("all senders share the link between two regions, which holds up nobody else") {
+  Topology topology = two_regions();
+  for (Host& each : topology.hosts) each.settings.uplink = 1e9;
+  topology.links[0].path.bandwidth = 1e5;
+  topology.network.overhead = 0;
+  Simulation simulation(std::move(topology));
+  NotedPacket first(simulation.queue(), host(0), host(4), 10'000);
+  NotedPacket second(simulation.queue(), host(2), host(5), 10'000);
+  NotedPacket back(simulation.queue(), host(4), host(0), 10'000);
+  NotedPacket local(simulation.queue(), host(0), host(1), 10'000);
+  for (auto* packet : {&first, &second, &back, &local}) simulation.network().send(*packet, chance);
+  simulation.run(Time{1s});
+  CHECK(first.arrivals.at(0) == Time{100ms + 40ms});
+  CHECK(second.arrivals.at(0) == Time{200ms + 40ms});
+  CHECK(back.arrivals.at(0) == Time{100ms + 40ms});
+  CHECK(local.arrivals.at(0) == Time{20us + 250us});
+  CHECK(simulation.uplink_busy(host(0)) == 20us);
+}
+
+TEST_CASE("a path that a fault makes narrow holds up only those who take it") {
+  Topology topology = two_regions();
+  topology.network.overhead = 0;
+  Simulation simulation(std::move(topology));
+  Impairment narrow = impairment_between({host(0)}, {host(4)});
+  narrow.bandwidth_factor = 0.001;
+  simulation.impair(narrow);
+  Impairment milder = impairment_between({host(0)}, {host(5)});
+  milder.bandwidth_factor = 0.9;
+  simulation.impair(milder);
+  NotedPacket first(simulation.queue(), host(0), host(4), 12'500);
+  NotedPacket second(simulation.queue(), host(0), host(4), 12'500);
+  NotedPacket other(simulation.queue(), host(0), host(5), 12'500);
+  for (auto* packet : {&first, &second, &other}) simulation.network().send(*packet, chance);
+  simulation.run(Time{1s});
+  CHECK(second.arrivals.at(0) == Time{200ms + 40ms});
+  CHECK(other.arrivals.at(0) == Time{300us + 40ms});
+}
+
 TEST_CASE("a one-way cut loses what is sent into it and what is under way, and nothing else") {
   Simulation simulation(two_regions());
   EventQueue& queue = simulation.queue();

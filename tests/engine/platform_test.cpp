@@ -28,12 +28,12 @@ TEST_CASE("SimGrid's routes add up to the topology's latencies (LV08 would multi
   CHECK(simulation.route(host(0), host(4)).latency == 40ms);
   CHECK(simulation.route(host(0), host(4)).bandwidth == 125e6);
   CHECK(simulation.typical_latency(host(4), host(0)) == 40ms);
-  // A small transfer meets the latency too: 1 byte in 40 ms, not in 520.
+  // A small transfer meets the latency too: its overhead in 40 ms, not in 520.
   Instants done(simulation.queue());
-  simulation.transfer(host(0), host(4), 1, Instants::note, &done);
+  transfer(simulation, host(0), host(4), 1, Instants::note, &done);
   simulation.run(Time{1s});
   REQUIRE(done.at.size() == 1);
-  CHECK(seconds(done.at[0]) == close_to(0.040, 1e-6));
+  CHECK(seconds(done.at[0]) == close_to(0.040 + 64 / 125e6, 1e-6));
 }
 
 TEST_CASE("ten thousand hosts have routes without a table of them") {
@@ -186,15 +186,21 @@ TEST_CASE("hosts that stand on one of a platform file have impairments of their 
   topology.platform_file = file.path();
   add_hosts(topology, hosts_of_platform_file(file.path()), HostSettings{});
   topology.hosts.push_back({"clients@south", 1, 1, HostSettings{}});
+  topology.network.overhead = 0;
   Simulation simulation(std::move(topology));
   Impairment slow = impairment_between({host(4)}, {host(0)});
   slow.latency_factor = 2;
   simulation.impair(slow);
   Instants clients(simulation.queue());
   Instants neighbour(simulation.queue());
-  simulation.transfer(host(4), host(0), 1, Instants::note, &clients);
-  simulation.transfer(host(2), host(1), 1, Instants::note, &neighbour);
+  transfer(simulation, host(4), host(0), 1, Instants::note, &clients);
+  transfer(simulation, host(2), host(1), 1, Instants::note, &neighbour);
+  Instants same_host(simulation.queue());
+  transfer(simulation, host(4), host(2), 100'000, Instants::note, &same_host);
   simulation.run(Time{1s});
+  const PathSettings& within = simulation.topology().within_zone;
+  CHECK(seconds(same_host.at.at(0)) ==
+        close_to(within.latency.mean() + 1e5 / within.bandwidth, 1e-5));
   CHECK(seconds(clients.at.at(0)) == close_to(2 * 0.02005, 1e-5));
   CHECK(seconds(neighbour.at.at(0)) == close_to(0.02005, 1e-5));
 }

@@ -28,7 +28,7 @@ TEST_CASE("a transfer starts when it was asked for, however far events have run 
   for (int i = 1; i <= 9999; ++i) simulation.queue().at(Time{i * 1ms}, Instants::note, &ticks);
   Instants done(simulation.queue());
   Action later(simulation.queue(), 7777777777ns,
-               [&] { simulation.transfer(host(0), host(4), 12'500'000, Instants::note, &done); });
+               [&] { transfer(simulation, host(0), host(4), 12'500'000, Instants::note, &done); });
   simulation.run(Time{10s});
   REQUIRE(done.at.size() == 1);
   CHECK(seconds(done.at[0]) == close_to(7.777777777 + 0.140, 1e-9));
@@ -48,7 +48,7 @@ TEST_CASE("what a finished transfer starts is not late: a chain of transfers add
     static void next(void* chain, std::uint64_t) {
       auto& self = *static_cast<Chain*>(chain);
       self.end = self.simulation.queue().now();
-      if (self.left-- > 0) self.simulation.transfer(host(0), host(4), 1'250'000, next, chain);
+      if (self.left-- > 0) transfer(self.simulation, host(0), host(4), 1'250'000, next, chain);
     }
   } chain{simulation};
   simulation.queue().at(Time{0s}, Chain::next, &chain);
@@ -62,7 +62,7 @@ TEST_CASE("the run ends at its end, transfers under way or not") {
   Instants done(simulation.queue());
   Instants at_end(simulation.queue());
   Instants beyond(simulation.queue());
-  simulation.transfer(host(0), host(4), 100'000'000'000, Instants::note, &done);
+  transfer(simulation, host(0), host(4), 100'000'000'000, Instants::note, &done);
   simulation.queue().at(Time{2s}, Instants::note, &at_end);
   simulation.queue().at(Time{2s + 1ns}, Instants::note, &beyond);
   simulation.run(Time{2s});
@@ -89,7 +89,7 @@ TEST_CASE(
     }
   } order{simulation, {}};
   Instants done(simulation.queue());
-  simulation.transfer(host(0), host(4), 125'000'000, Instants::note, &done);  // 1.04 s
+  transfer(simulation, host(0), host(4), 125'000'000, Instants::note, &done);  // 1.04 s
   std::vector<std::uint64_t> expected;
   for (const Duration when : {500'000'001ns, 2'000'000'001ns}) {
     for (std::uint64_t i = 0; i < 100; ++i) {
@@ -109,7 +109,7 @@ TEST_CASE("a transfer is not through early because something else happens shortl
   Instants ticks(simulation.queue());
   Instants done(simulation.queue());
   for (int i = 1; i < 1000; ++i) simulation.queue().at(Time{i * 1us}, Instants::note, &ticks);
-  simulation.transfer(host(0), host(1), 125'000, Instants::note, &done);  // 250 us + 100 us
+  transfer(simulation, host(0), host(1), 125'000, Instants::note, &done);  // 250 us + 100 us
   simulation.run(Time{1s});
   REQUIRE(done.at.size() == 1);
   CHECK(std::abs((done.at[0] - Time{350us}).count()) <= 1);
@@ -125,7 +125,7 @@ TEST_CASE("clocks agree to the nanosecond after a day of events, and end where t
     static void ask(void* day, std::uint64_t) {
       auto& self = *static_cast<Day*>(day);
       self.started = self.simulation.queue().now();
-      self.simulation.transfer(host(0), host(4), 1'250'000, through, day);
+      transfer(self.simulation, host(0), host(4), 1'250'000, through, day);
     }
     static void through(void* day, std::uint64_t) {
       auto& self = *static_cast<Day*>(day);
@@ -145,7 +145,7 @@ TEST_CASE("clocks agree to the nanosecond after a day of events, and end where t
 TEST_CASE("what an event throws comes out of run()") {
   Simulation simulation(two_regions());
   Instants done(simulation.queue());
-  simulation.transfer(host(0), host(4), 125'000'000, Instants::note, &done);
+  transfer(simulation, host(0), host(4), 125'000'000, Instants::note, &done);
   Action fails(simulation.queue(), 100ms, [] { throw std::runtime_error("a model's mistake"); });
   CHECK_THROWS_WITH_AS(simulation.run(Time{1s}), "a model's mistake", std::runtime_error);
 }

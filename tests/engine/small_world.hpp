@@ -1,6 +1,7 @@
 // Topologies and packets for the tests of the engine.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <vector>
@@ -51,6 +52,25 @@ struct NotedPacket : Packet {
   std::vector<Time> arrivals;
   bool released = false;
 };
+
+/// Sends bulk data that is `size` bytes on the wire, or the overhead alone if that is more.
+/// `done(target, 0)` runs when it has arrived.
+inline void transfer(Simulation& simulation, HostId from, HostId to, Bytes size, EventHandler done,
+                     void* target) {
+  struct Data : Packet {
+    EventHandler done;
+    void* target;
+  };
+  auto* data = new Data{{from, to}, done, target};
+  data->size = size - std::min(size, simulation.topology().network.overhead);
+  data->bulk = true;
+  data->arrive = [](Packet& packet) {
+    const auto& self = static_cast<Data&>(packet);
+    self.done(self.target, 0);
+  };
+  data->release = [](Packet& packet) { delete &static_cast<Data&>(packet); };
+  simulation.network().send(*data, chance);
+}
 
 /// Notes the instants at which its events run.
 struct Instants {

@@ -1,4 +1,5 @@
 // Transfers: SimGrid's bandwidth sharing against shares worked out by hand.
+#include <deque>
 #include <memory>
 
 #include <doctest/doctest.h>
@@ -19,7 +20,7 @@ class Together {
   explicit Together(Topology topology) : simulation_(std::move(topology)) {}
   void add(std::uint32_t from, std::uint32_t to, Bytes size) {
     done_.push_back(std::make_unique<Instants>(simulation_.queue()));
-    simulation_.transfer(host(from), host(to), size, Instants::note, done_.back().get());
+    transfer(simulation_, host(from), host(to), size, Instants::note, done_.back().get());
   }
   std::vector<double> run() {
     simulation_.run(Time{1h});
@@ -37,7 +38,7 @@ class Together {
 TEST_CASE("100 MB alone take size over bandwidth plus latency") {
   Simulation simulation(two_regions());
   Instants done(simulation.queue());
-  simulation.transfer(host(0), host(4), 100'000'000, Instants::note, &done);
+  transfer(simulation, host(0), host(4), 100'000'000, Instants::note, &done);
   simulation.run(Time{10s});
   REQUIRE(done.at.size() == 1);
   CHECK(seconds(done.at[0]) == close_to(100e6 / 125e6 + 0.040, 1e-6));
@@ -50,8 +51,8 @@ TEST_CASE("transfers over one bottleneck share it until the last has it to itsel
   Simulation simulation(two_regions());
   Instants large(simulation.queue());
   Instants small(simulation.queue());
-  simulation.transfer(host(0), host(4), 100'000'000, Instants::note, &large);
-  simulation.transfer(host(1), host(5), 50'000'000, Instants::note, &small);
+  transfer(simulation, host(0), host(4), 100'000'000, Instants::note, &large);
+  transfer(simulation, host(1), host(5), 50'000'000, Instants::note, &small);
   simulation.run(Time{10s});
   REQUIRE(large.at.size() == 1);
   REQUIRE(small.at.size() == 1);
@@ -59,15 +60,42 @@ TEST_CASE("transfers over one bottleneck share it until the last has it to itsel
   CHECK(seconds(large.at[0]) == close_to(1.2 + 0.040, 1e-6));
 }
 
-TEST_CASE("a transfer waits for its path to heal") {
-  Simulation simulation(two_regions());
-  const ImpairmentId id = simulation.impair(cut_between({host(0)}, {host(4)}));
-  Instants done(simulation.queue());
-  simulation.transfer(host(0), host(4), 12'500'000, Instants::note, &done);
-  Action heal(simulation.queue(), 3s, [&] { simulation.repair(id); });
-  simulation.run(Time{10s});
-  REQUIRE(done.at.size() == 1);
-  CHECK(seconds(done.at[0]) == close_to(3.140, 1e-6));
+TEST_CASE("a small message and a transfer take bandwidth from each other") {
+  // Half of 125 MB/s for the 500 kB; the link has to carry both before the transfer is through.
+  Together transfers(two_regions());
+  Simulation& simulation = transfers.simulation();
+  transfers.add(0, 4, 100'000'000);
+  const Bytes size = 500'000 - simulation.topology().network.overhead;
+  NotedPacket meanwhile(simulation.queue(), host(2), host(5), size);
+  NotedPacket later(simulation.queue(), host(2), host(5), size);
+  Action first(simulation.queue(), 100ms, [&] { simulation.network().send(meanwhile, chance); });
+  Action second(simulation.queue(), 2s, [&] { simulation.network().send(later, chance); });
+  CHECK(transfers.run().at(0) == close_to(100.5e6 / 125e6 + 0.040, 1e-6));
+  CHECK(seconds(meanwhile.arrivals.at(0)) == close_to(0.1 + 0.5e6 / 62.5e6 + 0.040, 1e-6));
+  CHECK(seconds(later.arrivals.at(0)) == close_to(2 + 0.5e6 / 125e6 + 0.040, 1e-6));
+  CHECK(simulation.transfers() == 2);
+}
+
+TEST_CASE("a small message is a transfer only where it has a link in common with one") {
+  Together transfers(two_regions());
+  Simulation& simulation = transfers.simulation();
+  transfers.add(0, 2, 100'000'000);
+  std::deque<NotedPacket> packets;
+  const auto meets_it = [&](std::uint32_t from, std::uint32_t to) {
+    const std::uint64_t before = simulation.transfers();
+    simulation.network().send(packets.emplace_back(simulation.queue(), host(from), host(to), 100),
+                              chance);
+    return simulation.transfers() > before;
+  };
+  CHECK(meets_it(0, 1));        // the sender's link
+  CHECK(meets_it(4, 2));        // the receiver's
+  CHECK(meets_it(1, 3));        // the trunks of their zones
+  CHECK_FALSE(meets_it(2, 0));  // the other direction
+  CHECK_FALSE(meets_it(1, 4));
+  CHECK_FALSE(meets_it(4, 3));  // only the way of another small one
+  for (int i = 0; i < 1000; ++i) meets_it(0, 1);
+  CHECK(simulation.transfers() == 1 + 256);  // and only so many at a time
+  transfers.run();
 }
 
 TEST_CASE("three transfers get max-min fair shares") {
@@ -177,8 +205,8 @@ TEST_CASE("a transfer of nothing takes the latency, and one within a host needs 
   transfers.add(0, 4, 0);
   transfers.add(1, 1, 10'000'000);
   const auto took = transfers.run();
-  CHECK(took[0] == close_to(0.040, 1e-6));
-  CHECK(took[1] == close_to(0.00101, 1e-6));
+  CHECK(took[0] == close_to(0.040 + 64 / 125e6, 1e-6));  // its overhead
+  CHECK(took[1] == close_to(seconds(loopback_latency), 1e-6));
 }
 
 TEST_CASE("a crashed host is no trouble to SimGrid: whether it answers is the model's affair") {
@@ -216,7 +244,7 @@ TEST_CASE("whoever begins a transfer has its own uplink, whatever the last one t
   Instants done(simulation.queue());
   const auto start = [&](std::uint32_t from, std::uint32_t to, Duration when) {
     return Action(simulation.queue(), when, [&simulation, &done, from, to] {
-      simulation.transfer(host(from), host(to), 10'000'000, Instants::note, &done);
+      transfer(simulation, host(from), host(to), 10'000'000, Instants::note, &done);
     });
   };
   const Action slow = start(0, 4, 0s);

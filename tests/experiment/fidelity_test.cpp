@@ -42,4 +42,20 @@ TEST_CASE("quorums over latencies that vary take as long with either fidelity") 
   }
 }
 
+// Not so the mean: a message that is sent just before a transfer sets out does not meet it.
+TEST_CASE("the slowest messages beside rows that move take as long as if all were flows") {
+  const auto beside_a_move = [](const char* fidelity) {
+    return Json::parse(in_child([fidelity] {
+             Json scenario =
+                 Document::read(FAULTLINE_SOURCE_DIR "/scenarios/sharded/moving-van.json").root();
+             scenario["network"]["fidelity"] = fidelity;
+             const Json result = WholeRun(scenario.dump()).result();
+             return result["workloads"]["viewers-in-haste"]["phases"]["all"]["latency"]["p99"]
+                 .dump();
+           }))
+        .get<double>();
+  };
+  CHECK(beside_a_move("message") == close_to(beside_a_move("flow"), 0.01));
+}
+
 }  // namespace faultline::testing

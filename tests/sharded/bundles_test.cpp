@@ -1,5 +1,6 @@
 // Many rows at once: what moves takes as long as links say, nothing is lost on the way, and a full
 // store costs no more to simulate than an empty one.
+#include <algorithm>
 #include <string>
 
 #include <doctest/doctest.h>
@@ -207,6 +208,56 @@ TEST_CASE("rows of before the run need shards that take many at once") {
   const std::string siblings = problem(R"("model": "quorum", "versions": "vector_clocks")");
   CHECK(siblings.find("/services/store/row_size: shard has one key after the other moved") !=
         std::string::npos);
+}
+
+TEST_CASE("keys that nobody has written take no time, also where others move one by one") {
+  Json scenario = Document::read(FAULTLINE_SOURCE_DIR "/scenarios/sharded/full-store.json").root();
+  scenario["services"]["store"].erase("row_size");
+  scenario["services"]["store"]["during_move"] = "forward";
+  const Json result = WholeRun(scenario.dump()).result();
+  check_all_kept(result);
+  const Json& store = result["services"]["store"]["phases"]["all"];
+  REQUIRE(store["map_changes"] == 1);
+  // A key is read and written, then read and emptied: less than 20 ms, if it were all alone.
+  CHECK(settled_at(result, "store") - 5 < 0.020 * store["keys_moved"].get<double>());
+}
+
+// As messages, each would have the link between the regions to itself.
+TEST_CASE("two stores that move one key after the other share the link, too") {
+  Json scenario = Json::parse(westward(2));
+  for (const char* name : {"store-0", "store-1"}) {
+    Json& store = scenario["services"][name];
+    store.erase("row_size");
+    store["lost_after"] = "10s";
+    scenario["workloads"][std::string(name) + "-writers"] = Json::parse(fmt::format(
+        R"({{"target": "{}", "from": "east", "mix": {{"put": 1}}, "value_size": "100kB",
+             "start": "1s", "stop": "1.9s", "arrivals": {{"constant": "1000/s"}},
+             "keys": {{"count": 1000, "uniform": true}}}})",
+        name));
+  }
+  const Json result = WholeRun(scenario.dump()).result();
+  CHECK(rows_sent(result) > 50e6);
+  const double both = std::max(settled_at(result, "store-0"), settled_at(result, "store-1"));
+  CHECK(both - 2 == close_to(rows_sent(result) / 10e6, 0.05));
+}
+
+TEST_CASE("what has reached only one replica so far moves along") {
+  const std::string hasty = R"("model": "quorum", "read_quorum": 1, "write_quorum": 1)";
+  for (const std::string& shard :
+       {std::string(R"("model": "gossip")"), std::string(R"("model": "multi_leader")"), hasty}) {
+    Json scenario = Json::parse(joining("", "", R"("near/router")", shard));
+    scenario["topology"]["within"]["latency"] = "lognormal(1ms, 1.5)";
+    scenario["services"]["store"]["keys"] = 20'000;
+    scenario["workloads"]["users"].update(
+        Json::parse(R"({"start": "7.5s", "stop": "9s", "mix": {"put": 1},
+        "arrivals": {"constant": "1000/s"}, "keys": {"count": 20000, "uniform": true}})"));
+    scenario["duration"] = "40s";
+    const Json result =
+        Json::parse(in_child([&] { return WholeRun(scenario.dump()).result().dump(); }));
+    CAPTURE(shard);
+    CHECK(result["services"]["store"]["phases"]["all"]["map_changes"] == 1);
+    CHECK(result["workloads"]["users"]["phases"]["all"]["lost_updates"] == 0);
+  }
 }
 
 // What nobody takes as a bundle moves key by key.

@@ -96,7 +96,8 @@ TEST_CASE("a replica with an empty disk gets all rows of its shard, written or n
     const double twice = model == "quorum" ? 200 * row : 0;
     CHECK(bytes_to_catch_up(result, model) > 0.99 * 1000 * row);
     CHECK(bytes_to_catch_up(result, model) < 1.01 * 1000 * row + twice);
-    CHECK(caught_up_at(result, model) - 9 == close_to(1000 * row / bandwidth, 0.05));
+    CHECK(caught_up_at(result, model) - 9 ==
+          close_to(bytes_to_catch_up(result, model) / bandwidth, 0.05));
   }
 }
 

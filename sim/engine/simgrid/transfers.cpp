@@ -2,12 +2,6 @@
 
 namespace faultline {
 namespace sg = simgrid::s4u;
-namespace {
-
-/// Within a host nothing contends: bytes per second.
-constexpr double loopback_bandwidth = 1e10;
-
-}  // namespace
 
 Transfers::Transfers(EventQueue& queue, Platform& platform) : queue_(queue), platform_(platform) {
   sg::Activity::on_completion_cb(
@@ -20,8 +14,10 @@ void Transfers::begin(const Cargo& cargo, TransferPath path) {
   Transfer* const transfer = pending_.back().get();
   ++begun_;
   if (!platform_.apart(cargo.from, cargo.to)) {
-    const double takes = static_cast<double>(cargo.size) / loopback_bandwidth;
-    queue_.after(loopback_latency + from_seconds(takes), on_done, transfer);
+    // Neighbours on one host of a platform file: it has no link for them to share.
+    const Bandwidth rate = platform_.path(cargo.from, cargo.to).bandwidth * path.bandwidth_factor;
+    queue_.after(path.latency + from_seconds(static_cast<double>(cargo.size) / rate), on_done,
+                 transfer);
   } else {
     queue_.after(path.latency, on_latency_over, transfer);
   }
