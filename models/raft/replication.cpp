@@ -63,8 +63,10 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
     }
     request.key = entries->front().command.key;
     request.entries = std::move(entries);
-    // A probe is repeated with each heartbeat: one that may take longer would jam the link.
-    bulky |= !peer.pipelining && time_to_send(size) > parameters_.heartbeat;
+    // A probe is repeated with each heartbeat: one that may take longer would jam the link. But
+    // none is waited for that is probably lost.
+    const bool answers = peer.contact > now() - parameters_.election_timeout_min;
+    bulky |= answers && !peer.pipelining && time_to_send(size) > parameters_.heartbeat;
     if (bulky) {
       // Heartbeats overtake it, and would only hear that it is missing.
       peer.installing = true;
