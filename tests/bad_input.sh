@@ -57,7 +57,7 @@ done <<'END'
 END
 
 # Ten megabytes of a byte are not JSON, whichever it is.
-for byte in '[' '{' '"' 0 , '\\' / '#' - ' ' '\377'; do
+for byte in '[' '{' '"' 0 ',' '\134' / '#' - ' ' '\377'; do
   head -c 10000000 /dev/zero | tr '\0' "$byte" > much.json
   refused much.json
 done
