@@ -62,10 +62,12 @@ MessageNetwork::~MessageNetwork() {
   sent_[regions_of(packet)] += size;
   at_work_.add(packet.from);
   if (size > settings_.bulk_threshold) packet.bulk = true;
-  const bool meets_bulk = busy_.any_between(packet.from, packet.to) && last == nullptr &&
-                          small_transfers_ < most_beside_bulk;
-  if (packet.bulk || meets_bulk || settings_.fidelity == NetworkSettings::Fidelity::flow) {
-    send_bulk(packet, random, last, size);
+  const bool meets_bulk =
+      busy_.any_between(packet.from, packet.to) && small_transfers_ < most_beside_bulk;
+  const bool follows = last != nullptr && convoys_.under_way(last);
+  if (packet.bulk || meets_bulk || follows ||
+      settings_.fidelity == NetworkSettings::Fidelity::flow) {
+    send_as_transfer(packet, random, last, size);
     return;
   }
   const PathSettings& path = paths_.between(packet.from, packet.to);
@@ -84,7 +86,8 @@ MessageNetwork::~MessageNetwork() {
 }
 
 /// A small message is a datagram still.
-void MessageNetwork::send_bulk(Packet& packet, RandomStream& random, Time* last, Bytes size) {
+[[gnu::noinline]] void MessageNetwork::send_as_transfer(Packet& packet, RandomStream& random,
+                                                        Time* last, Bytes size) {
   Uplink& uplink = uplinks_[index_of(packet.from)];
   uplink.busy += from_seconds(static_cast<double>(size) / uplink.bandwidth);
   const PathSettings& path = paths_.between(packet.from, packet.to);
@@ -99,22 +102,29 @@ void MessageNetwork::send_bulk(Packet& packet, RandomStream& random, Time* last,
     return;
   }
   packet.size = size;
-  const auto set_out = [&] {
+  const auto send_copy = [&] {
     const Time first_byte =
         arrival(std::max(queue_.now(), uplink.line.free), path, now, random, last);
-    if (packet.bulk) {
-      busy_.occupy(packet.from, packet.to);
-    } else {
-      ++small_transfers_;
-    }
-    bulk_(packet, {first_byte - queue_.now(), now.bandwidth_factor});
+    const Departure departure{&packet, first_byte, now.bandwidth_factor};
+    const bool in_order = last != nullptr && *last == first_byte;  // else the path holds it back
+    if (!in_order || convoys_.join(last, departure)) set_out(departure);
   };
   if (random.chance(now.duplication)) {
     ++traffic_.duplicated;
     hold(packet);
-    set_out();
+    send_copy();
   }
-  set_out();
+  send_copy();
+}
+
+void MessageNetwork::set_out(const Departure& departure) {
+  Packet& packet = *departure.packet;
+  if (packet.bulk) {
+    busy_.occupy(packet.from, packet.to);
+  } else {
+    ++small_transfers_;
+  }
+  bulk_(packet, {departure.first_byte - queue_.now(), departure.bandwidth_factor});
 }
 
 void MessageNetwork::carried(Packet& packet) {
@@ -123,7 +133,31 @@ void MessageNetwork::carried(Packet& packet) {
   } else {
     --small_transfers_;
   }
+  let_follow(packet);
   on_arrival(this, packet);
+}
+
+/// What has waited behind it. Once the bulk data is gone these are events again: a connection that
+/// is never idle would else stay with SimGrid for good.
+void MessageNetwork::let_follow(const Packet& through) {
+  Time arrives = queue_.now();
+  convoys_.through(through, [&](Time* last, const Departure& next) {
+    Packet& packet = *next.packet;
+    if (packet.bulk || busy_.any_between(packet.from, packet.to) ||
+        settings_.fidelity == NetworkSettings::Fidelity::flow) {
+      set_out({&packet, std::max(arrives, next.first_byte), next.bandwidth_factor});
+      return true;
+    }
+    const Bandwidth rate =
+        next.bandwidth_factor * std::min({uplinks_[index_of(packet.from)].bandwidth,
+                                          uplinks_[index_of(packet.to)].bandwidth,
+                                          paths_.between(packet.from, packet.to).bandwidth});
+    arrives =
+        std::max(arrives, next.first_byte) + from_seconds(static_cast<double>(packet.size) / rate);
+    *last = std::max(*last, arrives);
+    queue_.at(arrives, on_event, &packet, reinterpret_cast<std::uintptr_t>(this));
+    return false;
+  });
 }
 
 void MessageNetwork::lose(Packet& packet) {

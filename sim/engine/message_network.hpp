@@ -14,8 +14,8 @@
 // model for simulation of Grid applications", LIP 2002-40).
 //
 // A small message travels so, too, if bulk data is on one of its links when it is sent: each takes
-// bandwidth from the other. Packets that are sent in order stay events: as transfers they would
-// overtake each other, and their connection would get a share for each.
+// bandwidth from the other. Packets that are sent in order become transfers one after the other
+// (convoys.hpp).
 #pragma once
 
 #include <functional>
@@ -24,6 +24,7 @@
 
 #include <faultline/engine/busy_links.hpp>
 #include <faultline/engine/carrier.hpp>
+#include <faultline/engine/convoys.hpp>
 #include <faultline/engine/hosts_at_work.hpp>
 #include <faultline/engine/network.hpp>
 #include <faultline/engine/paths.hpp>
@@ -88,7 +89,9 @@ class MessageNetwork final : public Network {
   Conditions conditions(HostId from, HostId to, const PathSettings& path) const;
   void carry(Packet& packet, RandomStream& random, Time* last);
   void lose(Packet& packet);
-  void send_bulk(Packet& packet, RandomStream& random, Time* last, Bytes size);
+  void send_as_transfer(Packet& packet, RandomStream& random, Time* last, Bytes size);
+  void let_follow(const Packet& through);
+  void set_out(const Departure& departure);
   Time transmit(const Packet& packet, Bytes size, const PathSettings& path, double factor);
   static Time arrival(Time sent, const PathSettings& path, const Conditions& conditions,
                       RandomStream& random, Time* last);
@@ -101,6 +104,7 @@ class MessageNetwork final : public Network {
   HostsAtWork& at_work_;
   Bulk bulk_;
   BusyLinks busy_;
+  Convoys convoys_;
   std::size_t small_transfers_ = 0;  ///< under way, and no bulk data
   std::vector<Uplink> uplinks_;      ///< by host
   struct Active {

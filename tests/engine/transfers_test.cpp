@@ -98,6 +98,46 @@ TEST_CASE("a small message is a transfer only where it has a link in common with
   transfers.run();
 }
 
+TEST_CASE("the packets of a flow get one share together, and stay in order") {
+  Together transfers(two_regions());
+  Simulation& simulation = transfers.simulation();
+  transfers.add(0, 4, 100'000'000);
+  const Bytes size = 10'000 - simulation.topology().network.overhead;
+  std::deque<NotedPacket> packets;
+  Time last{};
+  const auto send = [&](int count) {
+    for (int i = 0; i < count; ++i) {
+      NotedPacket& packet = packets.emplace_back(simulation.queue(), host(2), host(5), size);
+      simulation.network().send_in_order(packet, chance, last);
+    }
+  };
+  Action many(simulation.queue(), 100ms, [&] { send(500); });
+  Action later(simulation.queue(), 2s, [&] { send(1); });
+  CHECK(transfers.run().at(0) == close_to(105e6 / 125e6 + 0.040, 1e-5));
+  for (std::size_t i = 0; i < 500; ++i) {
+    const double bytes = 10'000.0 * static_cast<double>(i + 1);
+    CHECK(seconds(packets[i].arrivals.at(0)) == close_to(0.140 + bytes / 62.5e6, 1e-5));
+  }
+  CHECK(simulation.transfers() == 1 + 500);  // the last is an event again
+}
+
+TEST_CASE("a flow that outlasts a transfer has the link to itself, as events again") {
+  Together transfers(two_regions());
+  Simulation& simulation = transfers.simulation();
+  transfers.add(0, 4, 2'005'000);
+  const Bytes size = 10'000 - simulation.topology().network.overhead;
+  std::deque<NotedPacket> packets;
+  Time last{};
+  for (int i = 0; i < 500; ++i) {
+    NotedPacket& packet = packets.emplace_back(simulation.queue(), host(2), host(5), size);
+    simulation.network().send_in_order(packet, chance, last);
+  }
+  CHECK(transfers.run().at(0) == close_to(2.005e6 / 62.5e6 + 0.040, 1e-5));
+  CHECK(seconds(packets.back().arrivals.at(0)) == close_to(7.005e6 / 125e6 + 0.040, 1e-5));
+  CHECK(last == packets.back().arrivals.at(0));
+  CHECK(simulation.transfers() == 1 + 201);
+}
+
 TEST_CASE("three transfers get max-min fair shares") {
   // Two leave by an uplink of 50 MB/s, 25 each; the third gets what they leave of the 125 MB/s
   // between the regions: 100 of 125, not a third.
