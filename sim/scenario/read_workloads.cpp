@@ -509,8 +509,9 @@ class WorkloadReader {
     }
     if (models.empty()) return "";
     const bool needs_all = kind == OperationKind::transaction;
-    return fmt::format("; {} {}{}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do",
-                       needs_all ? ", and divide keys among their own nodes" : "");
+    return fmt::format(
+        "; {} {}{}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do",
+        needs_all ? ", and divide keys among their own nodes: ask one directly" : "");
   }
 
   /// Who stands in between and does not know them sees one request, with one key.

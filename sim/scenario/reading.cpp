@@ -406,8 +406,9 @@ std::string Reading::way_to_copies(const ServiceSettings& service) const {
     }
   }
   if (finders.empty() && missing) {
-    return fmt::format("leave \"copies\" out: no service knows which of them to ask for \"{}\"",
-                       name_of(*missing));
+    return fmt::format(
+        "leave \"copies\" out and ask it itself: no service knows which of them to ask for \"{}\"",
+        name_of(*missing));
   }
   return fmt::format("let a service in front of it be asked: {}", fmt::join(finders, ", "));
 }
