@@ -130,6 +130,9 @@ Task<Response> Causal::read(Request request) {
       if (const Update* row = shown(key)) response.size += row->size;
     }
   }
+  response.size += first_rows().met_by(request, [this](Key key) {
+    return shown(key) != nullptr || layout().owner(region_, key) != context_.number();
+  });
   session.region = region_;
   response.token = session.token();
   co_return response;

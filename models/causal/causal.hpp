@@ -151,6 +151,9 @@ class Causal : public ModelNode<Causal> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Keepers keepers_of(Key key) const override {
+    return {replica_nodes(parameters_, context_.service(), key), 1};
+  }
 
   using ModelNode::on;
   Task<Response> on(EndpointId from, Forwarded forwarded);

@@ -83,7 +83,11 @@ Task<Response> Epaxos::serve(Request request) {
       static_cast<std::size_t>(parameters_.window)) {
     co_return refused(Error::overloaded);
   }
-  co_return co_await propose(request);
+  Response response = co_await propose(request);
+  if (request.reads() && response.accepted()) {
+    response.size += first_rows().met_by(request, [this](Key key) { return store_.find(key); });
+  }
+  co_return response;
 }
 
 namespace {

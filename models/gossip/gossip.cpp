@@ -39,17 +39,16 @@ void Gossip::start() {
 
 Task<Response> Gossip::serve(Request request) {
   co_await compute(parameters_.work);
-  if (rows_ != nullptr && request.reads()) co_await rows_->read(request);
-  switch (request.kind) {
-    case OperationKind::get: {
-      const Record* record = table_.find(request.key);
-      co_return record == nullptr ? found(nil, 0) : found(record->value, record->size);
-    }
-    case OperationKind::scan:
-      co_return scan(request);
-    default:
-      co_return co_await put(request);
+  if (!request.reads()) co_return co_await put(request);
+  if (rows_ != nullptr) co_await rows_->read(request);
+  Response response;
+  if (request.kind == OperationKind::scan) {
+    response = scan(request);
+  } else if (const Record* record = table_.find(request.key)) {
+    response = found(record->value, record->size);
   }
+  response.size += first_rows().met_by(request, [this](Key key) { return table_.find(key); });
+  co_return response;
 }
 
 /// The client has its answer when this node has the write; the others will hear of it.

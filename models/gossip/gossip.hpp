@@ -138,6 +138,7 @@ class Gossip : public ModelNode<Gossip> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Keepers keepers_of(Key) const override { return {context_.service().nodes, 1}; }
 
   using ModelNode::on;
   Difference on(EndpointId from, const Digest& digest);

@@ -23,7 +23,7 @@ Task<> LeaderFollower::send_snapshot(EndpointId to) {
   image->end = {log().term_at(disk().table.applied()), disk().table.applied()};
   image->epochs = log().epochs();
   if (disk().has_first_rows) {
-    image->size += context_.service().first_rows.unwritten_beside(image->table);
+    image->size += first_rows().unwritten_beside(image->table);
   }
   const Duration patience = parameters_.timeout + patience_to_send(image->size);
   const Snapshot snapshot(reign_for(follower(to)), std::move(image));

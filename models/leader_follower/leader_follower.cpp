@@ -225,14 +225,13 @@ Response LeaderFollower::read_table(const Request& request) const {
                  [this](Key key) { return disk().table.find(key)->size; });
   }
   const Stored* stored = disk().table.find(request.key);
-  Response response = stored != nullptr ? found(stored->value, stored->size)
-                                        : found_unwritten(request.unwritten(request.key));
+  Response response = stored != nullptr ? found(stored->value, stored->size) : succeeded();
   if (request.kind == OperationKind::scan) {
     for (Key key = request.key + 1; key < request.key + request.keys_to_scan(); ++key) {
-      const Stored* more = disk().table.find(key);
-      response.size += more != nullptr ? more->size : request.unwritten(key);
+      if (const Stored* more = disk().table.find(key)) response.size += more->size;
     }
   }
+  response.size += first_rows().met_by(request, [this](Key key) { return disk().table.find(key); });
   return response;
 }
 

@@ -289,9 +289,7 @@ class LeaderFollower : public LedNode<LeaderFollower> {
   void trim_log();
 
   // Healing (healing.cpp).
-  bool lacks_first_rows() const {
-    return context_.service().first_rows.any() && !disk().has_first_rows;
-  }
+  bool lacks_first_rows() const { return first_rows().any() && !disk().has_first_rows; }
   Task<> send_snapshot(EndpointId to);
   void discard_beyond(Index common);
   void adopt_orphans(Index common);

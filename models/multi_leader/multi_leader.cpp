@@ -85,6 +85,7 @@ Response MultiLeader::read(const Request& request) const {
       if (more != shown_.end()) response.size += more->second.response().size;
     }
   }
+  response.size += first_rows().met_by(request, [this](Key key) { return shown_.contains(key); });
   return response;
 }
 

@@ -151,6 +151,7 @@ class MultiLeader : public ModelNode<MultiLeader> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Keepers keepers_of(Key) const override { return {context_.service().nodes, 1}; }
 
   using ModelNode::on;
   Task<> on(EndpointId from, Replicate message);

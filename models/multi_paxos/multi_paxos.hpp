@@ -252,7 +252,7 @@ class MultiPaxos : public LedNode<MultiPaxos> {
 
   Role role_ = Role::follower;
   std::optional<EndpointId> leader_;
-  StateMachine machine_;
+  StateMachine machine_{first_rows()};
   Slot executed_ = 0;
   bool saving_snapshot_ = false;
   std::uint64_t timer_ = 0;  ///< of the elections; an older one that runs out does nothing

@@ -78,7 +78,7 @@ Task<Outcome> Quorum::take_in(Bundle bundle, Duration patience) {
   if (*parameters_.write_versions == WriteVersions::quorum && !rows.written.empty()) {
     KeySet keys;
     for (const Rows::Row& row : rows.written) keys.add(row.key);
-    const FetchRows same(Shared<KeySet>::make(std::move(keys)), FirstRows{});
+    const FetchRows same(Shared<KeySet>::make(std::move(keys)));
     const std::optional<Newest> newest = co_await read_many(same, false);
     if (!newest) co_return Outcome::failed;
     known = newest->stamp;

@@ -85,14 +85,14 @@ Task<Response> Quorum::serve(Request request) {
 
 Task<Response> Quorum::get(Request request) {
   co_await compute(parameters_.work);
-  const Bytes unwritten = request.unwritten(request.key);
+  const Bytes unwritten = first_rows().size_for(request, request.key);
   std::optional<Read> read = co_await read_quorum(request.key, true, unwritten);
   if (!read) co_return refused(Error::unavailable);
   if (*parameters_.read_repair == ReadRepair::blocking) {
     if (!co_await write_back(request.key, *read)) co_return refused(Error::unavailable);
   }
-  const Response response =
-      read->newest.empty() ? found_unwritten(unwritten) : read->newest.response();
+  Response response = read->newest.response();
+  if (read->newest.empty()) response.size = unwritten;
   if (*parameters_.read_repair != ReadRepair::none && !read->everybody_told) {
     spawn(repair_when_all_answered(request.key, std::move(*read)));
   }
@@ -252,7 +252,7 @@ Task<Response> Quorum::scan(Request request) {
     const Targets targets = targets_of(request.key + i);
     if (targets.healthy < read_quorum_) co_return refused(Error::unavailable);
     const Key key = request.key + i;
-    const Fetch fetch{key, request.unwritten(key), request.with_value};
+    const Fetch fetch{key, first_rows().size_for(request, key), request.with_value};
     reads.push_back(ask(targets.nodes(), fetch));
   }
   const Time deadline = now() + parameters_.timeout;
@@ -263,7 +263,7 @@ Task<Response> Quorum::scan(Request request) {
     if (!co_await replies.until(read_quorum_, left)) co_return refused(Error::unavailable);
     Record newest;
     for (const auto& [from, fetched] : replies) newest.merge(fetched.record);
-    response.size += newest.empty() ? request.unwritten(key) : newest.response().size;
+    response.size += newest.empty() ? first_rows().size_for(request, key) : newest.response().size;
     ++key;
   }
   co_return response;

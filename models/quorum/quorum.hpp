@@ -266,7 +266,6 @@ class Quorum : public ModelNode<Quorum> {
   }
   bool flawed(Flaw flaw) const { return parameters_.flaw == flaw; }
   bool is_replica(Key key) const { return place_of(key) < replicas_; }
-  const OwnFirstRows& first_rows() const { return context_.service().first_rows; }
 
   const Parameters& parameters_;
   Durable& durable_;

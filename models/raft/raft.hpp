@@ -274,9 +274,7 @@ class Raft : public LedNode<Raft> {
   void send_timeout_now_when_ready();
 
   // Snapshots (snapshot.cpp).
-  bool lacks_first_rows() const {
-    return context_.service().first_rows.any() && !disk().has_first_rows;
-  }
+  bool lacks_first_rows() const { return first_rows().any() && !disk().has_first_rows; }
   std::shared_ptr<const Snapshot> present_state() const;
   void take_snapshot();
   Task<> save_snapshot(std::shared_ptr<const Snapshot> snapshot);
@@ -300,7 +298,7 @@ class Raft : public LedNode<Raft> {
   std::optional<EndpointId> leader_;
   Index commit_index_ = 0;
   Index last_applied_ = 0;
-  StateMachine machine_;
+  StateMachine machine_{first_rows()};
   /// The members, and from which entry on: a server goes by the latest in its log.
   std::vector<std::pair<Index, Configuration>> configurations_;
 

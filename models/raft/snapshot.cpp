@@ -40,9 +40,8 @@ Task<> Raft::install_snapshot(std::uint32_t number) {
   Peer& peer = peers_[number];
   peer.installing = true;
   const Term term = current_term();
-  const OwnFirstRows& first_rows = context_.service().first_rows;
-  const auto state = first_rows.any() ? present_state() : log().snapshot();
-  const InstallSnapshot request(term, state, first_rows.unwritten_beside(state->image.table));
+  const auto state = first_rows().any() ? present_state() : log().snapshot();
+  const InstallSnapshot request(term, state, first_rows().unwritten_beside(state->image.table));
   const Duration patience = parameters_.election_timeout_max + patience_to_send(request.bytes());
   const auto reply = co_await call_while_alive<Raft>(context_.endpoint(), nodes()[number], request,
                                                      patience, parameters_.election_timeout_max);

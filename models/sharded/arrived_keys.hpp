@@ -19,11 +19,11 @@ class ArrivedKeys {
     arrived_.clear();
     closed_.reached(step);
   }
-  /// Precondition: nothing is being carried.
+  /// All has arrived that is not being carried just now.
   void complete() { all_ = true; }
   /// Of which step this is.
   Step step() const { return step_; }
-  bool has(Key key) const { return all_ || arrived_.contains(key); }
+  bool has(Key key) const { return all_ ? !carries(key) : arrived_.contains(key); }
 
   void carry(Key key) { carried_.try_emplace(key); }
   bool carries(Key key) const { return carried_.contains(key); }

@@ -61,10 +61,6 @@ Task<std::vector<KeyWeight>> Mover::weigh_data() {
   scan.with_value = false;
   scan.length =
       static_cast<std::uint32_t>(std::clamp<std::uint64_t>(end_ / scans, 1, longest_scan));
-  if (parameters_.row_size) {
-    const UnwrittenRows rows{parameters_.first_rows(), {}};
-    scan.set(&Particulars::unwritten, Shared<UnwrittenRows>::make(rows));
-  }
   std::vector<KeyWeight> weights;
   for (bool some = true; some || scan.key < end_; scan.key += scan.length) {
     some = false;

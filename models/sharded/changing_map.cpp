@@ -89,28 +89,10 @@ Token given_by(std::uint32_t shard, const Token& token) {
 Task<Response> Sharded::ask_shard(std::uint32_t shard, Request request) {
   request.map = 0;
   request.token = given_by(shard, request.token);
-  if (parameters_.row_size && request.reads()) {
-    request.set(&Particulars::unwritten, unwritten_at(shard, request));
-  }
   Response answer = co_await shards_[shard].call(request);
   answer.token = signed_by(shard, answer.token);
   if (request.reads() && answer.size == 0) answer.values = {};  // an orphan that was emptied
   co_return answer;
-}
-
-/// The rows of before the run that `read` may find there. Where keys are hashed a scan asks every
-/// shard for all of them, and each has only its own.
-Shared<UnwrittenRows> Sharded::unwritten_at(std::uint32_t shard, const Request& read) const {
-  UnwrittenRows rows{parameters_.first_rows(), {}};
-  if (read.kind == OperationKind::scan && !parameters_.course->first_map()->ordered()) {
-    KeySet own;
-    for (Key key = read.key; key < read.key + read.keys_to_scan(); ++key) {
-      const Course::Place place = course().place_of(key, lease_.step());
-      if (place.shard == shard && !place.under_way) own.add(key);
-    }
-    rows.among = Shared<KeySet>::make(std::move(own));
-  }
-  return Shared<UnwrittenRows>::make(std::move(rows));
 }
 
 Task<Response> Sharded::route_by_step(Request request) {
@@ -118,9 +100,7 @@ Task<Response> Sharded::route_by_step(Request request) {
   if (!request.reads()) {
     request.size = std::max<Bytes>(request.size, 1);
     end_ = std::max(end_, request.key + 1);
-    if (!parameters_.row_size) {
-      context_.service().upstreams.front().written_keys->insert(request.key);
-    }
+    context_.service().upstreams.front().written_keys->insert(request.key);
   }
   // Who is redirected asks elsewhere again, and is counted there.
   if (parameters_.balancing.by && !has_lost_its_way(request)) {

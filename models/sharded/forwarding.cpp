@@ -13,7 +13,7 @@
 // Clients write a key at its new shard while others of its piece are still at the old one. Whoever
 // moves them may crash then, and forgets how far he was. He must not carry the old value once more,
 // so a key is emptied where it was before it is opened: what weighs nothing has moved. (Redis'
-// MIGRATE deletes it there.)
+// MIGRATE deletes it there.) Rows of before the run follow in bundles, which replace nothing.
 #include <algorithm>
 #include <chrono>
 
@@ -62,14 +62,17 @@ Task<bool> Mover::hurry(Key key, Step step, Duration patience) {
 
 Task<> Mover::bring_alone(Key key, Step step) { co_await bring(key, step); }
 
-/// Carries a key and opens it, unless somebody has done so for a client.
+/// Carries a key and opens it, unless somebody has done so for a client. Who is at it just now is
+/// waited for: bundles have to know what has gone alone.
 Task<Bytes> Mover::bring(Key key, Step step) {
-  if (arrived_.has(key) || arrived_.carries(key)) co_return 0;
+  while (arrived_.carries(key)) co_await sleep(1ms);
+  if (arrived_.has(key)) co_return 0;
   arrived_.carry(key);
   const Time begun = context_.elapsed();
   const Bytes size = co_await move_key(key, step);
   const bool forgets = parameters_.flaw == Flaw::forgets_what_has_moved;
   if (size > 0 && !forgets) co_await empty_orphan(key, step);
+  if (size == 0) co_await fetch_ahead(key, step);
   // A write that is late must not come upon one of a client.
   if (last_doubt_ >= begun) co_await sleep(aftermath());
   arrived_.arrived(key);
@@ -79,9 +82,9 @@ Task<Bytes> Mover::bring(Key key, Step step) {
 /// Carries what is under way at `step`, and opens each key as it arrives.
 Task<> Mover::bring_all(Step step) {
   arrived_.begin(step);
-  co_await for_each_key(step, &Mover::bring);
-  while (arrived_.carries_any()) co_await sleep(1ms);
+  co_await move_all(step, &Mover::bring);
   arrived_.complete();
+  while (arrived_.carries_any()) co_await sleep(1ms);
 }
 
 }  // namespace faultline::sharded

@@ -13,6 +13,10 @@
 // even somebody with an old map asks it, because the keys are not opened elsewhere before all such
 // maps have expired (map_lease.hpp).
 //
+// A shard may be lost while keys are on their way to it. The map goes on to the end of that change,
+// but their rows stay where they are; when the keys are given to others, they are fetched from
+// there. Only the mover knows of that: if he is lost in between, too, so are they.
+//
 // If the mover himself is lost, another node takes over (office.hpp), and begins to listen anew.
 #include <algorithm>
 #include <map>
@@ -97,6 +101,7 @@ Task<> Mover::give_up_silent(const std::vector<std::uint32_t>& members,
     } else {
       context_.emit(shard_lost, shard);
       lost_.insert(shard);
+      given_up_at_[shard] = step_;
     }
   }
 }
@@ -113,6 +118,27 @@ Task<Heard> Sharded::on(EndpointId, AskWhetherHeard question) {
   Heard heard;
   heard.well = (co_await shards_.signs_of(question.shard, parameters_.call.timeout)).answers;
   co_return heard;
+}
+
+/// Who has the row of a key that is under way at `step`.
+std::uint32_t Mover::holder_of(Key key, Step step) const {
+  const std::uint32_t source = course().source_of(key, step);
+  const auto given_up = given_up_at_.find(source);
+  while (given_up != given_up_at_.end() && step > given_up->second) {
+    if (course().place_of(key, --step).under_way) return holder_of(key, step);
+  }
+  return source;
+}
+
+/// Nothing if the row stays where it is at `step`.
+std::optional<Mover::Way> Mover::way_of(Key key, Step step) const {
+  const Course::Place place = course().place_of(key, step);
+  if (!place.under_way) return std::nullopt;
+  const auto given_up = given_up_at_.find(place.shard);
+  if (given_up != given_up_at_.end() && given_up->second <= step) return std::nullopt;
+  const std::uint32_t holder = holder_of(key, step);
+  if (holder == place.shard) return std::nullopt;
+  return Way{holder, place.shard};
 }
 
 /// A key is kept elsewhere from now on, and has brought no value.

@@ -46,6 +46,7 @@ Task<> Mover::run(std::optional<Time> alone_since) {
     learn(co_await read_map(course().known() + 1));
   }
   step_ = step;
+  if (step > first_rows().version()) reach(step);  // who wrote it has died before he knew
   if (alone_since) step = co_await begin_as_decided(step);
   if (parameters_.all_is_planned()) {
     co_await follow_plan(step);
@@ -134,7 +135,7 @@ Task<Step> Mover::carry_out(Step step) {
     if (moving().during == DuringMove::forward) {
       co_await bring_all(step);
     } else {
-      co_await for_each_key(step, &Mover::move_key);
+      co_await move_all(step, &Mover::move_key);
     }
     step = course().next(step);
     co_await publish(step);
@@ -164,11 +165,17 @@ Task<> Mover::write_map(Key key, Value value, std::uint32_t session) {
 
 Task<> Mover::publish(Step step) {
   co_await write_map(map_key, step, static_cast<std::uint32_t>(step));
-  step_ = step;
-  divide_first_rows(context_, parameters_, course_, step);
+  reach(step);
   if (!course().settled(step)) co_return;
-  context_.emit(map_changed, course().change_of(step));
   const Replies<Known> unheeded = tell(step);  // who does not hear it will read it in the map
+}
+
+/// The map is at `step`.
+void Mover::reach(Step step) {
+  step_ = step;
+  moved_alone_.clear();
+  divide_first_rows(context_, parameters_, course_, step);
+  if (course().settled(step)) context_.emit(map_changed, course().change_of(step));
 }
 
 Replies<Known> Mover::tell(Step step) {
@@ -186,6 +193,21 @@ Task<> Mover::close(Step step) {
   closed_at_ = context_.elapsed();
 }
 
+/// All that is under way at `step`. `work` moves a written key, where these go one by one.
+Task<> Mover::move_all(Step step, Work work) {
+  for (const Key key : written_keys_under_way(step)) {
+    const bool never_left = holder_of(key, step) == course().place_of(key, step).shard;
+    if (never_left) move_name(key, step, CameAlong::nothing);
+  }
+  if (moving().in_bundles) {
+    co_await carry_first_keys(step, Freight::all);
+    co_await carry_written(step, Freight::all);
+  } else {
+    co_await for_each_key(step, work);
+    co_await carry_first_keys(step, Freight::unwritten);
+  }
+}
+
 /// When all has arrived, it is also still there where it comes from: orphans, which no map leads
 /// to. But a scan asks all shards for everything if keys are hashed, and would count them. And if
 /// who has the keys now is lost, they may come back, and must not have what they had long ago.
@@ -193,31 +215,35 @@ Task<> Mover::clear_up(Step step) {
   const bool harmless = parameters_.course->first_map()->ordered() && !moving().lost_after;
   if (!course().settled(step) || harmless) co_return;
   for (; step > 0 && !course().settled(step - 1); --step) {
-    co_await for_each_key(step - 1, &Mover::empty_orphan);
+    if (moving().in_bundles) {
+      co_await carry_written(step - 1, Freight::names);
+    } else {
+      co_await for_each_key(step - 1, &Mover::empty_orphan);
+    }
   }
 }
 
-/// Does something with each key that is under way at `step`.
+/// Does something with each written key that is under way at `step`.
 Task<> Mover::for_each_key(Step step, Work work) {
-  if (moving().in_bundles) co_return co_await carry_all(step, work == &Mover::empty_orphan);
-  const KeysBySource all = written_keys_under_way(step);
+  std::map<std::uint32_t, std::vector<Key>> all;
+  for (const Key key : written_keys_under_way(step)) {
+    if (const auto way = way_of(key, step)) all[way->source].push_back(key);
+  }
   for (const auto& [source, keys] : all) co_await for_each_key_of(source, keys, step, work);
   // A write that is late must not come upon one of a client.
   if (std::exchange(in_doubt_, false)) co_await sleep(aftermath());
 }
 
 /// Of the keys of a large store most may never have been written: nobody looks for those.
-Mover::KeysBySource Mover::written_keys_under_way(Step step) const {
+std::vector<Key> Mover::written_keys_under_way(Step step) const {
   const std::set<Key>& written = *data_behind_.written_keys;
-  KeysBySource keys;
+  std::vector<Key> keys;
   for (std::uint64_t number = 0;; ++number) {
     const Course::Stretch stretch = course().stretch(step, number);
     auto key = written.lower_bound(stretch.first);
     if (stretch.empty() || key == written.end()) return keys;
     for (; key != written.end() && *key < stretch.last; ++key) {
-      if (course().place_of(*key, step).under_way) {
-        keys[course().source_of(*key, step)].push_back(*key);
-      }
+      if (course().place_of(*key, step).under_way) keys.push_back(*key);
     }
   }
 }
@@ -256,16 +282,19 @@ Task<> Mover::let_converge(std::uint32_t shard, Key key) {
 
 /// How much has moved: nothing if the key was never written.
 Task<Bytes> Mover::move_key(Key key, Step step) {
-  if (moving().reads_lag) co_await let_converge(course().source_of(key, step), key);
+  const std::optional<Way> way = way_of(key, step);
+  if (!way) co_return 0;
+  if (moving().reads_lag) co_await let_converge(way->source, key);
   Request request;
   request.key = key;
   request.bulk = true;
-  const Response found = co_await insist(shards_[course().source_of(key, step)], request);
-  if (found.size == 0) {
+  const Response found = co_await insist(shards_[way->source], request);
+  if (!found.values.empty()) moved_alone_.insert(key);
+  if (found.values.empty() || found.size == 0) {
     move_name(key, step, found.accepted() ? CameAlong::nothing : CameAlong::lost);
     co_return 0;
   }
-  const std::uint32_t shard = course().place_of(key, step).shard;
+  const std::uint32_t shard = way->target;
   // The key may come back. Stores that give tokens may keep siblings, and replace only what a
   // writer has seen: the orphan has to be read.
   if (!found.token.empty() && course().change_of(step) > 0) {
@@ -279,6 +308,7 @@ Task<Bytes> Mover::move_key(Key key, Step step) {
     request.value = value;
     co_await insist(shards_[shard], request);
   }
+  if (lost_.contains(shard)) co_return 0;
   context_.emit(keys_moved, 1);
   context_.emit(data_moved, found.size);
   context_.moved(key, shards_.node_of(shard));
@@ -287,18 +317,19 @@ Task<Bytes> Mover::move_key(Key key, Step step) {
 
 /// Leaves nothing of a key but its name. Nothing has moved by that.
 Task<Bytes> Mover::empty_orphan(Key key, Step step) {
-  Caller& source = shards_[course().source_of(key, step)];
+  const std::uint32_t holder = holder_of(key, step);
+  Caller& source = shards_[holder];
   Request request;
   request.key = key;
   request.with_value = false;
   const Response orphan = co_await insist(source, request);
-  if (orphan.size == 0) co_return 0;
+  if (orphan.values.empty() || orphan.size == 0) co_return 0;
   request.kind = OperationKind::put;
   request.value = orphan.values[0];
   request.token = orphan.token;
   request.session = session_of(key, step + 1);
   co_await insist(source, request);
-  context_.cleared(key, request.value, shards_.node_of(course().source_of(key, step)));
+  context_.cleared(key, request.value, shards_.node_of(holder));
   co_return 0;
 }
 

@@ -6,7 +6,8 @@
 //      way, or until the lease of those who are silent is over (map_lease.hpp). From now on nobody
 //      reads or writes the keys that are under way.
 //   3. It reads these keys where they were and writes them where they belong, a few at a time. Or
-//      it has the shards do that, many rows at once, if they can (bundles.cpp).
+//      it has the shards do that, many rows at once, if they can (bundles.cpp). Rows of before the
+//      run always move so.
 //
 // The next step, once written, opens them to everybody again. Nothing else is needed: whoever takes
 // over from a mover who has died begins with the step that he finds in the map. Whatever is done
@@ -83,6 +84,15 @@ class Mover {
   Task<bool> hurry(Key key, Step step, Duration patience);
 
  private:
+  /// From the shard that has some keys to the one that is to have them.
+  struct Way {
+    std::uint32_t source;
+    std::uint32_t target;
+    friend auto operator<=>(const Way&, const Way&) = default;
+  };
+  /// What is done with a key: how much that has moved.
+  using Work = Task<Bytes> (Mover::*)(Key key, Step step);
+
   GoOnIf in_office() const;
   Task<> sleep(Duration span);
   Task<> follow_plan(Step step);
@@ -107,6 +117,8 @@ class Mover {
   Task<> give_up_silent(const std::vector<std::uint32_t>& members,
                         std::map<std::uint32_t, Time>& heard);
   Task<bool> anybody_hears(std::uint32_t shard);
+  std::uint32_t holder_of(Key key, Step step) const;
+  std::optional<Way> way_of(Key key, Step step) const;
   void move_name(Key key, Step step, CameAlong what);
   bool has_left(std::uint32_t shard) const;
   bool is_gone(const Caller& service) const;
@@ -119,14 +131,13 @@ class Mover {
   Task<Value> read_map(Key key);
   Task<> write_map(Key key, Value value, std::uint32_t session);
   Task<> publish(Step step);
+  void reach(Step step);
   Replies<Known> tell(Step step);
   Task<> close(Step step);
+  Task<> move_all(Step step, Work work);
   Task<> clear_up(Step step);
-  /// What is done with a key: how much that has moved.
-  using Work = Task<Bytes> (Mover::*)(Key key, Step step);
   Task<> for_each_key(Step step, Work work);
-  using KeysBySource = std::map<std::uint32_t, std::vector<Key>>;
-  KeysBySource written_keys_under_way(Step step) const;
+  std::vector<Key> written_keys_under_way(Step step) const;
   Task<> for_each_key_of(std::uint32_t source, std::span<const Key> keys, Step step, Work work);
   Task<> let_converge(std::uint32_t shard, Key key);
   Task<Bytes> move_key(Key key, Step step);
@@ -134,14 +145,17 @@ class Mover {
   Task<Response> insist(Caller& service, Request request);
 
   // bundles.cpp
-  /// Keys, by the shard that has them and the one that is to have them.
-  using Parcels = std::map<std::pair<std::uint32_t, std::uint32_t>, KeySet>;
-  Task<> carry_all(Step step, bool names_only);
-  Task<> carry_every_key(Step step, bool names_only);
-  Task<bool> carry(Parcels parcels, bool names_only);
-  Task<std::uint64_t> carry_parcel(std::uint32_t source, std::uint32_t target, KeySet keys,
-                                   bool names_only);
-  Task<RowsCopied> carry_bundle(CopyRows& order, std::uint32_t source, std::uint32_t target);
+  using Parcels = std::map<Way, KeySet>;
+  /// What is wanted of their rows.
+  enum class Freight : std::uint8_t { all, unwritten, names };
+  Task<> carry_first_keys(Step step, Freight freight);
+  Task<> fetch_ahead(Key key, Step step);
+  Task<> carry_written(Step step, Freight freight);
+  Task<> carry(Parcels parcels, Freight freight);
+  Task<bool> carry_parcel(Way way, KeySet keys, Freight freight);
+  CopyRows order_for(KeySet keys, Freight freight) const;
+  Task<std::optional<RowsCopied>> carry_bundle(CopyRows& order, Way way);
+  void lose_rest(const FetchRows& wanted, Way way);
   Task<RowsCopied> give_order(EndpointId node, CopyRows& order);
   Duration patience_for_bundle() const;
 
@@ -152,6 +166,7 @@ class Mover {
   }
 
   const Moving& moving() const { return parameters_.moving; }
+  DividedRows& first_rows() const { return *data_behind_.first_rows; }
   const Course& course() const { return *course_; }
 
   Context& context_;
@@ -170,8 +185,10 @@ class Mover {
   Time last_doubt_ = Time::min();
   Time closed_at_{};  ///< since then nobody writes what is under way
   ArrivedKeys arrived_;
-  std::set<std::uint32_t> lost_;     ///< shards of which nobody hears any more
-  std::set<std::uint32_t> drained_;  ///< those that have lost machines
+  std::set<std::uint32_t> lost_;               ///< shards of which nobody hears any more
+  std::set<std::uint32_t> drained_;            ///< those that have lost machines
+  std::map<std::uint32_t, Step> given_up_at_;  ///< of those that this mover has found lost
+  std::set<Key> moved_alone_;  ///< at this step: written keys, which bundles leave out
 
   std::map<std::uint32_t, std::uint32_t> contacts_;  ///< of each shard, which node is asked
   Time paid_until_{};                                ///< what has moved was allowed to take so long

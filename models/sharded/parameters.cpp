@@ -51,7 +51,8 @@ const ParameterTable<Moving>& moving_parameters() {
               "gives to the other, where many rows move at once")
           .between(1, 10'000),
       number("move_batch", &Moving::batch, Unit::size,
-             "how much moves at once; single keys do if the store behind does not take more")
+             "how much moves at once; written keys go singly if they are forwarded, or the store "
+             "behind takes no more")
           .between(1, 1e9),
       number("move_rate", &Moving::rate, Unit::bandwidth,
              "how fast data moves at most; as fast as it can if it is not given")
@@ -216,32 +217,16 @@ std::optional<Problem> idle(const Parameters& parameters) {
   return std::nullopt;
 }
 
-/// Whether many rows move at once (bundles.cpp), or one key after the other (mover.cpp).
-bool moves_in_bundles(const Moving& moving, const Upstream& shard) {
-  const bool by_key = moving.during == DuringMove::forward || moving.lost_after;
-  return !by_key && shard.takes_bundles;
-}
-
-/// Why rows of before the run would have no effect; nothing if they have.
-std::optional<Problem> stays_unseen(const Parameters& parameters, const Upstream& shard) {
+/// Why there cannot be rows before the run; nothing if there can.
+std::optional<Problem> unfillable(const Parameters& parameters, const Upstream& shard) {
   if (!parameters.row_size) return std::nullopt;
-  if (!parameters.changes()) {
-    return Problem{"row_size", "no key ever moves (let a shard join or leave, or balance)"};
+  if (parameters.crowds.salts > 1) {
+    return Problem{"row_size", "rows of before the run have one name (leave out this or salts)"};
   }
-  const Moving& moving = parameters.moving;
-  if (moving.lost_after || moving.during == DuringMove::forward) {
-    const char* const why = moving.lost_after ? "lost_after" : "during_move";
-    return Problem{"row_size", fmt::format("with \"{}\" one key after the other moves, of those "
-                                           "that were written (leave out one of the two)",
-                                           why)};
-  }
-  if (!shard.takes_bundles) {
-    return Problem{"row_size", fmt::format("{} has one key after the other moved, of those that "
-                                           "were written (raft, leader_follower and quorum take "
-                                           "many rows at once)",
-                                           shard.name)};
-  }
-  return std::nullopt;
+  if (shard.keeps_rows) return std::nullopt;
+  return Problem{"row_size", fmt::format("{} keeps no plain rows of its own (leave it out, or have "
+                                         "shards of a replicated store, such as raft)",
+                                         shard.name)};
 }
 
 /// What is wrong with the deployment; nothing if it can be divided.
@@ -337,11 +322,10 @@ const ParameterTable<Parameters>& Sharded::parameters() {
   static const ParameterTable<Parameters> table{
       included(&Parameters::placement, partitioner_parameters()),
       keys_parameter(&Parameters::keys),
-      number(
-          "row_size", &Parameters::row_size, Unit::size,
-          "the size of a row that each of these keys has before the run. It weighs that much "
-          "where it is read, moves, is balanced, or is copied to a new disk, though who reads it "
-          "finds no value; keys that nobody has written have none if it is not given")
+      number("row_size", &Parameters::row_size, Unit::size,
+             "the size of a row that each of these keys has before the run. It weighs that much "
+             "where it is read, moves or is balanced, though who reads it "
+             "finds no value; keys that nobody has written have none if it is not given")
           .between(1, 1e9),
       choice("routing", &Parameters::routing, "who finds the shard of a key",
              {{"router", Routing::router, "the nodes of this service"},
@@ -369,9 +353,15 @@ void Sharded::settle(Parameters& parameters, const ServiceView& service, Settlem
   }
   if (auto problem = idle(parameters)) out.problems.push_back(std::move(*problem));
   const Upstream& shard = service.upstreams.front();
-  parameters.moving.in_bundles = moves_in_bundles(parameters.moving, shard);
+  parameters.moving.in_bundles =
+      shard.takes_bundles && parameters.moving.during != DuringMove::forward;
   parameters.moving.reads_lag = shard.reads_lag && shard.nodes.size() > shard.copies;
-  if (auto problem = stays_unseen(parameters, shard)) out.problems.push_back(std::move(*problem));
+  if (auto problem = unfillable(parameters, shard)) out.problems.push_back(std::move(*problem));
+  if (parameters.row_size && !shard.takes_bundles) {
+    out.notes.push_back(
+        "rows of before the run move as files; a replica that has missed or lost them "
+        "pays for them only in raft, leader_follower and quorum");
+  }
   if (shard.copies == 1) {
     out.notes.push_back(
         fmt::format("all keys are in one shard (give {} \"copies\" to divide them)", shard.name));

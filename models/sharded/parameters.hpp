@@ -47,7 +47,7 @@ struct Moving {
 
   // Made by settle().
   std::vector<Duration> changes_at;  ///< ascending
-  bool in_bundles = false;           ///< the shards take many rows at once
+  bool in_bundles = false;           ///< written rows, too, move many at once
   bool reads_lag = false;            ///< derived: a shard's node may tell an old value
 
   /// Whom requests for a key are sent to. While it is under way that is who will have it; or who
@@ -93,8 +93,6 @@ struct Parameters {
   bool changes() const { return members_change() || balancing.by; }
   /// Nobody has to be told how.
   bool all_is_planned() const { return !moving.lost_after && !balancing.by; }
-
-  FirstRows first_rows() const { return {row_size ? keys : 0, row_size.value_or(0)}; }
 
   std::shared_ptr<const PlannedCourse> course;  ///< made by settle()
   /// For whoever goes by it, and learns on the way what nobody knew before.

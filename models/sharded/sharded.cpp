@@ -28,9 +28,9 @@ Sharded::Sharded(Context& context, const Parameters& parameters)
 }
 
 void Sharded::start() {
-  if (!map_) return;
   const bool first_boot = context_.elapsed() == Time{};
   if (first_boot) divide_first_rows(context_, parameters_, course_, 0);
+  if (!map_) return;
   spawn(keep_lease());
   spawn(move_keys());
 }

@@ -131,7 +131,6 @@ class Sharded : public ModelNode<Sharded> {
   Task<bool> know(Step step);
   Task<Response> route_by_step(Request request);
   Task<Response> ask_shard(std::uint32_t shard, Request request);
-  Shared<UnwrittenRows> unwritten_at(std::uint32_t shard, const Request& read) const;
   Task<Response> ask_both(Request request, std::uint32_t source, std::uint32_t target);
   Task<bool> wait_for_key(const Request& request, Step step);
   Task<bool> ask_for_key(Key key, Step step, Duration patience);

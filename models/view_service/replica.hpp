@@ -50,6 +50,12 @@ class Replica : public ModelNode<Self> {
     return request.reads() ? read(request) : write(request);
   }
   Gauges gauges() const override;
+  bool may_take_in() const override { return place_.has_value(); }
+  Keepers keepers_of(Key) const override {
+    Keepers keepers{{}, view_.members().size()};
+    for (const Member& member : view_.members()) keepers.nodes.push_back(endpoint_of(member));
+    return keepers;
+  }
 
   Task<Pong> on(EndpointId from, Ping ping);
   void on(EndpointId from, const Link& link);
@@ -403,6 +409,9 @@ Response Replica<Self>::answer_from(const Request& request, const Version& versi
       response.size += store().clean(key).size;
     }
   }
+  response.size += this->first_rows().met_by(request, [&](Key key) {
+    return (key == request.key ? version.value : store().clean(key).value) != nil;
+  });
   return response;
 }
 

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 
 #include <faultline/model/bundle.hpp>
 #include <faultline/model/node.hpp>
@@ -18,6 +19,43 @@ Bundle emptied(const Bundle& bundle) {
 }
 
 }  // namespace
+
+/// Who may not take in rows has none, such as a spare.
+Task<Bundle> Node::hand_out(FetchRows wanted) {
+  if (wanted.with_written || !may_take_in()) co_return Bundle();
+  const Bundle bundle = bundle_of(wanted, [](Key) -> const Rows::Row* { return nullptr; });
+  const Rows& rows = *bundle.rows;
+  if (rows_ != nullptr && rows.count() > 0) co_await rows_->find(rows.begin, rows.count());
+  co_return bundle;
+}
+
+/// A bundle does not name the keys of such rows. Where not all nodes keep every key, as many keys
+/// from its first one on stand in for them: hashes deal out these as evenly.
+Task<Outcome> Node::take_in(Bundle bundle, Duration patience) {
+  const Time over = context_.elapsed() + patience;
+  const Rows& rows = *bundle.rows;
+  std::map<Keepers, std::uint64_t> shares;
+  for (Key key = rows.begin; key < rows.begin + rows.unwritten; ++key) ++shares[keepers_of(key)];
+  std::vector<std::pair<Replies<RowsLoaded>, std::size_t>> files;
+  for (const auto& [keepers, count] : shares) {
+    const LoadRows file{rows.begin, count, rows.size / rows.unwritten * count};
+    files.emplace_back(ask<Node>(context_.endpoint(), keepers.nodes, file), keepers.needed);
+  }
+  for (auto& [loaded, needed] : files) {
+    if (!co_await loaded.until(needed, over - context_.elapsed())) co_return Outcome::unknown;
+  }
+  co_return Outcome::ok;
+}
+
+Task<RowsLoaded> Node::on(EndpointId, LoadRows file) {
+  if (rows_ != nullptr) {
+    rows_->change_together(file.first, file.count);
+    co_await rows_->taken_in();
+  } else {
+    co_await context_.disk_write(file.size);
+  }
+  co_return RowsLoaded{};
+}
 
 /// A quarter of the time is for taking them in, so that whoever waits learns who was too slow.
 Task<RowsCopied> Node::copy_rows(CopyRows order) {
@@ -53,7 +91,7 @@ Task<RowsCopied> Node::copy_rows(CopyRows order) {
   for (const Rows::Row& row : rows.written) {
     if (row.size == 0) context_.cleared(row.key, row.value, context_.self());
   }
-  if (order.names_only) co_return copied;
+  if (order.names_only || !order.wanted.with_written) co_return copied;
   const KeySet& keys = *order.wanted.keys;
   auto row = rows.written.begin();
   for (auto key = keys.next(rows.begin); key && *key < rows.end; key = keys.next(*key + 1)) {

@@ -15,8 +15,13 @@
 //   bool may_take_in() const override;                                 // a leader can
 //   Task<Bundle> hand_out(FetchRows wanted) override;                  // as it reads
 //   Task<Outcome> take_in(Bundle bundle, Duration patience) override;  // as it writes
+//
+// Rows that nobody has written (first_rows.hpp) have no versions and need no order, so every store
+// takes those: unless it overrides these functions, they go to its replicas as files, beside its
+// protocol (LoadRows; Cassandra streams SSTables so), and Node::keepers_of() says to which.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -29,6 +34,7 @@
 #include <faultline/engine/topology.hpp>
 #include <faultline/history/operation.hpp>
 #include <faultline/model/first_rows.hpp>
+#include <faultline/model/key_set.hpp>
 #include <faultline/model/observer.hpp>
 
 namespace faultline {
@@ -50,11 +56,12 @@ struct FetchRows {
   static constexpr std::string_view name = "fetch rows";
   using Reply = Bundle;
   static constexpr bool bulk = true;
-  FetchRows(Shared<KeySet> of, FirstRows there) : keys(std::move(of)), first_rows(there) {}
+  explicit FetchRows(Shared<KeySet> of) : keys(std::move(of)) {}
   Bytes bytes() const { return 64; }  // keys move by ranges, of themselves or of their hashes
 
   Shared<KeySet> keys;
-  FirstRows first_rows;
+  const DividedRows* first_rows = nullptr;         ///< null: only written ones are wanted
+  bool with_written = true;                        ///< else all count as they were before the run
   Key key = 0;                                     ///< those before it are done,
   Key before = std::numeric_limits<Key>::max();    ///< and those from here on are not wanted
   Bytes most = std::numeric_limits<Bytes>::max();  ///< ends with the row with which it has as much
@@ -97,18 +104,42 @@ Bundle bundle_of(const FetchRows& wanted, Find find) {
   rows.begin = rows.end = key.value_or(wanted.key);
   for (; key && *key < wanted.before && rows.size < wanted.most;
        key = wanted.keys->next(rows.end)) {
-    if (const auto* row = find(*key)) {
+    if (const auto* row = wanted.with_written ? find(*key) : nullptr) {
       rows.written.push_back({*key, row->value, row->size});
       rows.size += Rows::weight(row->size);
-    } else if (const Bytes size = wanted.first_rows.size_of(*key); size > 0) {
+    } else if (wanted.first_rows != nullptr && wanted.first_rows->exists(*key)) {
       ++rows.unwritten;
-      rows.size += size;
+      rows.size += wanted.first_rows->each();
     }
     rows.end = *key + 1;
   }
   rows.all = !key;
   return Bundle(std::move(rows));
 }
+
+/// Who is to have a row, and how many of them must before it counts as written.
+struct Keepers {
+  std::vector<EndpointId> nodes;
+  std::size_t needed;
+  friend auto operator<=>(const Keepers&, const Keepers&) = default;
+};
+
+struct RowsLoaded {
+  static constexpr std::string_view name = "rows loaded";
+};
+
+/// "Keep this file of rows that nobody has written."
+struct LoadRows {
+  static constexpr std::string_view name = "load rows";
+  using Reply = RowsLoaded;
+  static constexpr bool bulk = true;
+  Bytes bytes() const { return 32 + size; }
+  bool once() const { return true; }
+
+  Key first;
+  std::uint64_t count;
+  Bytes size;  ///< of all
+};
 
 struct RowsCopied {
   static constexpr std::string_view name = "rows copied";

@@ -43,8 +43,10 @@ struct Upstream {
   const ResolverSettings* resolver = nullptr;
   /// Whether it answers queries, and says what a write has replaced. For settle(): not known later.
   bool finds_rows = false;
-  /// Whether many of its rows can move at once (bundle.hpp). For settle(), too.
+  /// Whether many written rows can move at once (bundle.hpp). For settle(), too.
   bool takes_bundles = false;
+  /// Whether it has registers of its own, which may be there before the run. For settle(), too.
+  bool keeps_rows = false;
   /// Of several copies: whether they may tell an old value without a fault. For settle(), too.
   bool reads_lag = false;
   /// Requests that each node in front may have at one of its nodes at once; any number if nothing.

@@ -3,106 +3,66 @@
 // writes it. Whoever reads one finds nothing there (no client has written it), but as many bytes as
 // it has.
 //
-// Which store has which keys is known only to whoever divides them (models/sharded). So the rule
-// goes along with what he asks for: with a read (Request::unwritten) and with an order to move rows
-// (bundle.hpp). What each store has of them altogether he says beside all messages (DividedRows): a
-// replica that has lost its disk, or fell far behind, gets these rows, too.
+// Which store has which of them is said by whoever divides the keys (models/sharded), beside all
+// messages (DividedRows). A store adds them to what a read finds,
+//
+//   response.size += first_rows().met_by(read, is_written);
+//
+// and may send them to a replica that has lost its disk. They move in bundles (bundle.hpp).
 #pragma once
 
-#include <algorithm>
-#include <bit>
 #include <cstdint>
 #include <functional>
-#include <optional>
+#include <map>
 #include <utility>
 #include <vector>
 
-#include <faultline/core/shared.hpp>
-#include <faultline/engine/topology.hpp>
-#include <faultline/history/operation.hpp>
+#include <faultline/model/request.hpp>
 
 namespace faultline {
-
-/// Some keys: a bit for each, in words of 64 neighbours. Words without any are left out, so that a
-/// thousand sets may share the keys.
-class KeySet {
- public:
-  /// Precondition: `key` is larger than all that are in it.
-  void add(Key key) {
-    if (words_.empty() || words_.back().place != key / word) words_.push_back({key / word, 0});
-    words_.back().bits |= std::uint64_t{1} << key % word;
-  }
-  /// The first that is not before `from`.
-  std::optional<Key> next(Key from) const {
-    auto found = word_from(from / word);
-    if (found == words_.end()) return std::nullopt;
-    std::uint64_t left = found->bits;
-    if (found->place == from / word) left &= ~std::uint64_t{0} << from % word;
-    if (left == 0) {
-      if (++found == words_.end()) return std::nullopt;
-      left = found->bits;
-    }
-    return found->place * word + static_cast<Key>(std::countr_zero(left));
-  }
-  bool has(Key key) const { return next(key) == key; }
-
- private:
-  static constexpr std::uint64_t word = 64;
-  struct Word {
-    std::uint64_t place;
-    std::uint64_t bits;
-  };
-  /// The first that is not before `place`. Where none are left out it is found at once.
-  std::vector<Word>::const_iterator word_from(std::uint64_t place) const {
-    if (words_.empty() || place <= words_.front().place) return words_.begin();
-    const std::uint64_t most = std::min(place - words_.front().place, words_.size());
-    const auto end = words_.begin() + static_cast<std::ptrdiff_t>(most);
-    if (end != words_.end() && end->place == place) return end;
-    return std::lower_bound(words_.begin(), end, place,
-                            [](const Word& one, std::uint64_t of) { return one.place < of; });
-  }
-
-  std::vector<Word> words_;  ///< ascending
-};
-
-/// The rule: a row of `size` bytes under every key before `end`.
-struct FirstRows {
-  Key end = 0;
-  Bytes size = 0;
-
-  /// What is under a key that nobody has written.
-  Bytes size_of(Key key) const { return key < end ? size : 0; }
-};
-
-/// Those that one store has of the keys that somebody reads there.
-struct UnwrittenRows {
-  FirstRows rule;
-  Shared<KeySet> among;  ///< it has only these keys; null: all that are read
-
-  Bytes size_of(Key key) const { return !among || among->has(key) ? rule.size_of(key) : 0; }
-};
 
 /// Of stores side by side, which one has which of these rows. Their disks know that anyway; so
 /// whoever divides the keys says it here, whenever it changes, and no message has to.
 class DividedRows {
  public:
   using StoreOf = std::function<std::uint32_t(Key)>;
-  void divide(FirstRows rule, StoreOf store_of) {
-    rule_ = rule;
+  /// A row of `each` bytes is under every key before `end`. `scattered`: a scan asks all stores for
+  /// all its keys, and not each for its own.
+  void fill(Key end, Bytes each, bool scattered) {
+    end_ = end;
+    each_ = each;
+    scattered_ = scattered;
+  }
+  /// Said of every `version` of the map, also where there are no such rows.
+  void divide(std::uint64_t version, StoreOf store_of) {
+    version_ = version;
     store_of_ = std::move(store_of);
+    counts_.clear();
+    copied_before_.clear();
+  }
+  /// Of those that move from one store to another by this version, both have the keys before this.
+  Key& copied_before(std::uint32_t from, std::uint32_t to) { return copied_before_[{from, to}]; }
+  /// The row is gone with its store: whoever gets the key has none.
+  void lose(Key key) {
+    if (key >= end_) return;
+    lost_.resize(end_);
+    lost_[key] = true;
     counts_.clear();
   }
 
-  bool any() const { return rule_.end > 0; }
-  Bytes each() const { return rule_.size; }
-  bool has(std::uint32_t store, Key key) const {
-    return key < rule_.end && store_of_(key) == store;
-  }
+  bool any() const { return end_ > 0; }
+  bool scattered() const { return scattered_; }
+  Key end() const { return end_; }
+  Bytes each() const { return each_; }
+  std::uint64_t version() const { return version_; }
+  bool exists(Key key) const { return key < end_ && (lost_.empty() || !lost_[key]); }
+  bool has(std::uint32_t store, Key key) const { return exists(key) && store_of_(key) == store; }
   /// Whether they have been written since or not. All keys are looked at when somebody first asks:
   /// few runs ever need to know.
   std::uint64_t count(std::uint32_t store) const {
     if (counts_.empty()) {
-      for (Key key = 0; key < rule_.end; ++key) {
+      for (Key key = 0; key < end_; ++key) {
+        if (!exists(key)) continue;
         const std::uint32_t owner = store_of_(key);
         if (owner >= counts_.size()) counts_.resize(owner + 1);
         ++counts_[owner];
@@ -112,17 +72,40 @@ class DividedRows {
   }
 
  private:
-  FirstRows rule_;
+  Key end_ = 0;
+  Bytes each_ = 0;
+  bool scattered_ = false;
+  std::uint64_t version_ = 0;
   StoreOf store_of_;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Key> copied_before_;
+  std::vector<bool> lost_;                     ///< by key; empty: none is
   mutable std::vector<std::uint64_t> counts_;  ///< by store; empty: not counted yet
 };
 
-/// Those of one store, as its replicas send them to each other.
+/// Those of one store.
 struct OwnFirstRows {
   const DividedRows* all = nullptr;  ///< null: nobody divides anything
   std::uint32_t store = 0;
 
   bool any() const { return all != nullptr && all->any(); }
+  /// What `read` finds under `key`, if nobody has written that. A get comes to the store that has
+  /// its key, or is just getting it; a scan may ask for keys of others. Whoever moves a single key
+  /// wants only what was written.
+  Bytes size_for(const Request& read, Key key) const {
+    if (!any() || read.bulk) return 0;
+    const bool asks_all = read.kind == OperationKind::scan && all->scattered();
+    const bool here = asks_all ? all->has(store, key) : all->exists(key);
+    return here ? all->each() : 0;
+  }
+  /// The same of all keys of a get or a scan, but for those that are to be `left_out(key)`.
+  template <class Predicate>
+  Bytes met_by(const Request& read, Predicate left_out) const {
+    if (!any()) return 0;
+    const Key end = read.key + (read.kind == OperationKind::scan ? read.keys_to_scan() : 1);
+    Bytes size = 0;
+    for (Key key = read.key; key < end; ++key) size += left_out(key) ? 0 : size_for(read, key);
+    return size;
+  }
   /// What those weigh that nobody has written. `table` has those that somebody has: pairs of a key
   /// and of something that has a `size`, which is 0 if only the name is left.
   template <class Table>

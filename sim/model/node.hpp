@@ -92,9 +92,13 @@ class Node {
   virtual Task<> subscribe(EndpointId, Subscribe) { co_return; }
   virtual void unsubscribe(Ticket) {}
   /// Rows that move from store to store: bundle.hpp says who is asked what.
-  virtual bool may_take_in() const { return false; }
-  virtual Task<Bundle> hand_out(FetchRows) { co_return Bundle(); }
-  virtual Task<Outcome> take_in(Bundle, Duration /*patience*/) { co_return Outcome::failed; }
+  virtual bool may_take_in() const { return true; }
+  virtual Task<Bundle> hand_out(FetchRows wanted);
+  virtual Task<Outcome> take_in(Bundle bundle, Duration patience);
+  /// For take_in(), unless that is overridden. By default a majority of all nodes has to have it.
+  virtual Keepers keepers_of(Key) const {
+    return {context_.service().nodes, context_.nodes().size() / 2 + 1};
+  }
   /// The process ends, but not its host, whose operating system closes what connections it had.
   virtual void hang_up() {}
   /// A request that it has, or will have, needs no answer.
@@ -133,6 +137,7 @@ class Node {
     context_.endpoint().take_request();
     return copy_rows(std::move(order));
   }
+  Task<RowsLoaded> on(EndpointId, LoadRows file);
   void on(EndpointId, Cancellation cancellation) { cancel(cancellation); }
   Health on(EndpointId, HealthCheck) const { return {ready() && !stops_soon_}; }
   Load on(EndpointId, LoadCheck) const {
@@ -144,6 +149,8 @@ class Node {
   void expect_stop() { stops_soon_ = true; }
 
  protected:
+  const OwnFirstRows& first_rows() const { return context_.service().first_rows; }
+
   Context& context_;
   StoredRows* rows_ = nullptr;  ///< null: all is in memory
 

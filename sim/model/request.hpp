@@ -17,7 +17,6 @@
 #include <faultline/core/words.hpp>
 #include <faultline/engine/topology.hpp>
 #include <faultline/history/operation.hpp>
-#include <faultline/model/first_rows.hpp>
 #include <faultline/model/observer.hpp>
 
 namespace faultline {
@@ -126,8 +125,6 @@ struct Particulars {
   std::uint32_t connection = 0;
   /// Whether it is one of many messages of one call, all of which came by that connection.
   bool streamed = false;
-  /// What is under the keys that it reads, as long as nobody has written them; null: nothing.
-  Shared<UnwrittenRows> unwritten;
 
   friend bool operator==(const Particulars&, const Particulars&) = default;
 };
@@ -159,7 +156,7 @@ struct Request {
   OperationKind kind = OperationKind::get;
   Criticality criticality = Criticality::critical;
   bool with_value = true;  ///< else a read wants to know only how much there is
-  bool bulk = false;       ///< one of many rows that move: they travel as transfers
+  bool bulk = false;       ///< one of many written rows that move, as transfers
 
   /// Every message copies its request: what few have is kept apart.
   const Particulars& particulars() const { return particulars_ ? *particulars_ : no_particulars; }
@@ -187,11 +184,6 @@ struct Request {
   /// Whether it is delivered once, even if the network doubles it: transactions are sent through
   /// connections.
   bool once() const { return kind == OperationKind::transaction; }
-  /// How large what it finds under a key is, if nobody has written that.
-  Bytes unwritten(Key at) const {
-    const Shared<UnwrittenRows>& rows = particulars().unwritten;
-    return rows ? rows->size_of(at) : 0;
-  }
   /// How many keys a scan reads.
   std::uint32_t keys_to_scan() const { return std::clamp(length, 1U, longest_scan); }
   Bytes bytes() const {
@@ -252,12 +244,6 @@ inline Response found(Value value, Bytes size) {
   Response response;
   if (value == nil) return response;
   response.values.add(value);
-  response.size = size;
-  return response;
-}
-/// What a read finds where nobody has written: no value, but perhaps a row (first_rows.hpp).
-inline Response found_unwritten(Bytes size) {
-  Response response;
   response.size = size;
   return response;
 }

@@ -14,6 +14,7 @@
 
 #include <faultline/engine/topology.hpp>
 #include <faultline/model/attribute_index.hpp>
+#include <faultline/model/first_rows.hpp>
 #include <faultline/model/recent_writes.hpp>
 #include <faultline/model/request.hpp>
 
@@ -41,6 +42,8 @@ class StateMachine {
     std::vector<std::pair<std::uint32_t, RecentWrites>> sessions;
     Bytes size = 0;
   };
+
+  explicit StateMachine(OwnFirstRows first_rows = {}) : first_rows_(first_rows) {}
 
   /// Null if the key was never written.
   const Stored* find(Key key) const {
@@ -81,14 +84,13 @@ class StateMachine {
       return found(attribute_index().find(read), [this](Key key) { return find(key)->size; });
     }
     const Stored* stored = find(read.key);
-    Response response = stored != nullptr ? found(stored->value, stored->size)
-                                          : found_unwritten(read.unwritten(read.key));
+    Response response = stored != nullptr ? found(stored->value, stored->size) : succeeded();
     if (read.kind == OperationKind::scan) {
       for (Key key = read.key + 1; key < read.key + read.keys_to_scan(); ++key) {
-        const Stored* more = find(key);
-        response.size += more != nullptr ? more->size : read.unwritten(key);
+        if (const Stored* more = find(key)) response.size += more->size;
       }
     }
+    response.size += first_rows_.met_by(read, [this](Key key) { return table_.contains(key); });
     return response;
   }
 
@@ -123,6 +125,7 @@ class StateMachine {
     });
   }
 
+  OwnFirstRows first_rows_;
   std::unordered_map<Key, Stored> table_;
   AttributeIndexOnDemand attribute_index_;
   std::unordered_map<std::uint32_t, RecentWrites> sessions_;

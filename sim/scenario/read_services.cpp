@@ -148,7 +148,9 @@ ServiceView preview(const Reading& reading, const ServiceSettings& service) {
          places_of(reading, behind.hosts, &Host::zone),
          behind.model->contact(behind.parameters.get()), behind.copies,
          behind.model->resolver(behind.parameters.get()), finds_rows(behind) && finds_rows(data),
-         behind.model->takes_bundles(behind.parameters.get())});
+         behind.model->takes_bundles(behind.parameters.get()),
+         behind.model->keeps_data() &&
+             behind.model->data_kind(behind.parameters.get()) == DataKind::registers});
     if (behind.copies == 1 || reading.is_at_fault(pointer_to("/services", behind.name))) continue;
     const Claims claims = behind.model->claims(behind.parameters.get(), preview(reading, behind));
     view.upstreams.back().reads_lag = claims.otherwise == Claims::Else::latency;

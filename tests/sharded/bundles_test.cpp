@@ -193,23 +193,6 @@ TEST_CASE("a deposed leader that hands out what it has is caught") {
   CHECK(verdict(analyse(run).result, "linearizable") == "invalid");
 }
 
-TEST_CASE("rows of before the run need shards that take many at once") {
-  const auto problem = [](const std::string& shard) -> std::string {
-    const std::string text =
-        joining("", R"(, "row_size": "1kB")", R"(["near/router", "far/router"])", shard);
-    try {
-      read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
-    } catch (const BadInput& error) {
-      return error.what();
-    }
-    return "";
-  };
-  CHECK(problem(R"("model": "quorum")") == "");
-  const std::string siblings = problem(R"("model": "quorum", "versions": "vector_clocks")");
-  CHECK(siblings.find("/services/store/row_size: shard has one key after the other moved") !=
-        std::string::npos);
-}
-
 TEST_CASE("keys that nobody has written take no time, also where others move one by one") {
   Json scenario = Document::read(FAULTLINE_SOURCE_DIR "/scenarios/sharded/full-store.json").root();
   scenario["services"]["store"].erase("row_size");
@@ -228,7 +211,7 @@ TEST_CASE("two stores that move one key after the other share the link, too") {
   for (const char* name : {"store-0", "store-1"}) {
     Json& store = scenario["services"][name];
     store.erase("row_size");
-    store["lost_after"] = "10s";
+    store["during_move"] = "forward";
     scenario["workloads"][std::string(name) + "-writers"] = Json::parse(fmt::format(
         R"({{"target": "{}", "from": "east", "mix": {{"put": 1}}, "value_size": "100kB",
              "start": "1s", "stop": "1.9s", "arrivals": {{"constant": "1000/s"}},

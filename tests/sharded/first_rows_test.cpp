@@ -24,7 +24,7 @@ std::string full_and_filled(const std::string& mix) {
   std::string services;
   std::string workloads;
   int first = 0;  // of ten hosts for each
-  for (const std::string& model : models_with_bundles) {
+  for (const std::string& model : replicated_models) {
     for (const std::string kind : {"full", "filled"}) {
       services += fmt::format(R"json(
           "{0}-{1}": {{"model": "sharded", "upstream": ["{0}-{1}-shard", "{0}-{1}-map"],
@@ -56,8 +56,13 @@ std::string full_and_filled(const std::string& mix) {
 }
 
 void check_full_is_filled(const std::string& mix, double least) {
-  const Json result = WholeRun(full_and_filled(mix)).result();
-  for (const std::string& model : models_with_bundles) {
+  Json scenario = Json::parse(full_and_filled(mix));
+  for (const char* shard : {"gossip-full-shard", "gossip-filled-shard"}) {
+    // Digests would name written rows only; and these have to be everywhere before they are read.
+    scenario["services"][shard].update({{"compare", "checksums"}, {"interval", "200ms"}});
+  }
+  const Json result = WholeRun(scenario.dump()).result();
+  for (const std::string& model : replicated_models) {
     CAPTURE(model);
     const auto bytes = [&](const std::string& store) -> double {
       return result["services"][store]["phases"]["after hiccup"]["bytes"];

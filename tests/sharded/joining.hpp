@@ -20,6 +20,11 @@ namespace faultline::testing {
 /// Those whose stores take in many rows at once.
 inline const std::vector<std::string> models_with_bundles{"raft", "leader_follower", "quorum"};
 
+/// All that replicate registers.
+inline const std::vector<std::string> replicated_models{
+    "raft",           "leader_follower", "quorum", "multi_paxos", "epaxos", "chain_replication",
+    "primary_backup", "multi_leader",    "causal", "gossip"};
+
 /// Three shards of raft, of which the last joins after 8 s; 300 keys, which clients read and write
 /// all the time. Nodes of the store stand `on` these places: a router beside the clients of each
 /// region, unless the test says otherwise; so for the model of the shards.
