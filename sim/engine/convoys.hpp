@@ -11,7 +11,7 @@
 namespace faultline {
 
 /// A packet that is to become a transfer.
-struct Departure {
+struct PendingTransfer {
   Packet* packet;
   Time first_byte;  ///< when its latency is over
   double bandwidth_factor;
@@ -19,7 +19,8 @@ struct Departure {
 
 class Convoys {
  public:
-  /// A flow is known by where it keeps its last arrival (Network::send_in_order).
+  /// A flow is known by where it keeps its last arrival (Network::send_in_order), which
+  /// has to live as long as any of its packets.
   using Flow = Time*;
 
   Convoys() = default;
@@ -27,7 +28,7 @@ class Convoys {
   Convoys& operator=(const Convoys&) = delete;
   ~Convoys() {
     for (const auto& [flow, waiting] : waiting_) {
-      for (const Departure& each : waiting) let_go(*each.packet);
+      for (const PendingTransfer& each : waiting) let_go(*each.packet);
     }
   }
 
@@ -35,25 +36,25 @@ class Convoys {
   bool under_way(Flow flow) const { return !waiting_.empty() && waiting_.contains(flow); }
 
   /// Whether it may set out at once; else it waits here.
-  bool join(Flow flow, const Departure& departure) {
+  bool join(Flow flow, const PendingTransfer& transfer) {
     const auto [convoy, leads] = waiting_.try_emplace(flow);
     if (leads) {
-      leaders_[departure.packet] = flow;
+      leaders_[transfer.packet] = flow;
     } else {
-      convoy->second.push_back(departure);
+      convoy->second.push_back(transfer);
     }
     return leads;
   }
 
-  /// Any transfer is through. Of those that have waited behind it, `go_on(flow, departure)` gets
+  /// Any transfer is through. Of those that have waited behind it, `go_on(flow, transfer)` gets
   /// one after the other, until it says that it has made one a transfer.
   template <class GoOn>
   void through(const Packet& packet, GoOn go_on) {
     const auto leader = leaders_.extract(&packet);
     if (!leader) return;
     const Flow flow = leader.mapped();
-    for (std::deque<Departure>& waiting = waiting_.at(flow); !waiting.empty();) {
-      const Departure next = waiting.front();
+    for (std::deque<PendingTransfer>& waiting = waiting_.at(flow); !waiting.empty();) {
+      const PendingTransfer next = waiting.front();
       waiting.pop_front();
       if (!go_on(flow, next)) continue;
       leaders_[next.packet] = flow;
@@ -63,8 +64,8 @@ class Convoys {
   }
 
  private:
-  std::unordered_map<const Packet*, Flow> leaders_;          ///< those that have set out
-  std::unordered_map<Flow, std::deque<Departure>> waiting_;  ///< behind each of them
+  std::unordered_map<const Packet*, Flow> leaders_;                ///< those that have set out
+  std::unordered_map<Flow, std::deque<PendingTransfer>> waiting_;  ///< behind each of them
 };
 
 }  // namespace faultline

@@ -105,9 +105,9 @@ MessageNetwork::~MessageNetwork() {
   const auto send_copy = [&] {
     const Time first_byte =
         arrival(std::max(queue_.now(), uplink.line.free), path, now, random, last);
-    const Departure departure{&packet, first_byte, now.bandwidth_factor};
+    const PendingTransfer transfer{&packet, first_byte, now.bandwidth_factor};
     const bool in_order = last != nullptr && *last == first_byte;  // else the path holds it back
-    if (!in_order || convoys_.join(last, departure)) set_out(departure);
+    if (!in_order || convoys_.join(last, transfer)) set_out(transfer);
   };
   if (random.chance(now.duplication)) {
     ++traffic_.duplicated;
@@ -117,14 +117,14 @@ MessageNetwork::~MessageNetwork() {
   send_copy();
 }
 
-void MessageNetwork::set_out(const Departure& departure) {
-  Packet& packet = *departure.packet;
+void MessageNetwork::set_out(const PendingTransfer& transfer) {
+  Packet& packet = *transfer.packet;
   if (packet.bulk) {
     busy_.occupy(packet.from, packet.to);
   } else {
     ++small_transfers_;
   }
-  bulk_(packet, {departure.first_byte - queue_.now(), departure.bandwidth_factor});
+  bulk_(packet, {transfer.first_byte - queue_.now(), transfer.bandwidth_factor});
 }
 
 void MessageNetwork::carried(Packet& packet) {
@@ -137,13 +137,15 @@ void MessageNetwork::carried(Packet& packet) {
   on_arrival(this, packet);
 }
 
-/// What has waited behind it. Once the bulk data is gone these are events again: a connection that
-/// is never idle would else stay with SimGrid for good.
+/// What has waited behind it. Once the bulk data is gone and no packet is overdue, these are events
+/// again: a connection that is never idle would else stay with SimGrid for good. A backlog stays
+/// there, since whatever comes next has to share the link with it.
 void MessageNetwork::let_follow(const Packet& through) {
   Time arrives = queue_.now();
-  convoys_.through(through, [&](Time* last, const Departure& next) {
+  convoys_.through(through, [&](Time* last, const PendingTransfer& next) {
     Packet& packet = *next.packet;
-    if (packet.bulk || busy_.any_between(packet.from, packet.to) ||
+    const bool overdue = next.first_byte < queue_.now();
+    if (packet.bulk || overdue || busy_.any_between(packet.from, packet.to) ||
         settings_.fidelity == NetworkSettings::Fidelity::flow) {
       set_out({&packet, std::max(arrives, next.first_byte), next.bandwidth_factor});
       return true;

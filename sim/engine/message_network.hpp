@@ -91,7 +91,7 @@ class MessageNetwork final : public Network {
   void lose(Packet& packet);
   void send_as_transfer(Packet& packet, RandomStream& random, Time* last, Bytes size);
   void let_follow(const Packet& through);
-  void set_out(const Departure& departure);
+  void set_out(const PendingTransfer& transfer);
   Time transmit(const Packet& packet, Bytes size, const PathSettings& path, double factor);
   static Time arrival(Time sent, const PathSettings& path, const Conditions& conditions,
                       RandomStream& random, Time* last);

@@ -121,10 +121,11 @@ TEST_CASE("the packets of a flow get one share together, and stay in order") {
   CHECK(simulation.transfers() == 1 + 500);  // the last is an event again
 }
 
-TEST_CASE("a flow that outlasts a transfer has the link to itself, as events again") {
+TEST_CASE("the backlog of a flow shares the link with the next transfer, too") {
   Together transfers(two_regions());
   Simulation& simulation = transfers.simulation();
   transfers.add(0, 4, 2'005'000);
+  Action next(simulation.queue(), 40ms, [&] { transfers.add(0, 4, 10'000'000); });
   const Bytes size = 10'000 - simulation.topology().network.overhead;
   std::deque<NotedPacket> packets;
   Time last{};
@@ -132,10 +133,32 @@ TEST_CASE("a flow that outlasts a transfer has the link to itself, as events aga
     NotedPacket& packet = packets.emplace_back(simulation.queue(), host(2), host(5), size);
     simulation.network().send_in_order(packet, chance, last);
   }
-  CHECK(transfers.run().at(0) == close_to(2.005e6 / 62.5e6 + 0.040, 1e-5));
-  CHECK(seconds(packets.back().arrivals.at(0)) == close_to(7.005e6 / 125e6 + 0.040, 1e-5));
-  CHECK(last == packets.back().arrivals.at(0));
-  CHECK(simulation.transfers() == 1 + 201);
+  const std::vector<double> took = transfers.run();
+  CHECK(took.at(0) == close_to(2.005e6 / 62.5e6 + 0.040, 1e-5));
+  // The flow is alone for 8 ms, and the link never idle.
+  CHECK(took.at(1) == close_to((2.005e6 + 5e6 + 10e6) / 125e6 + 0.040, 1e-5));
+}
+
+TEST_CASE("a flow that is never idle goes on as events when the transfer is through") {
+  Together transfers(two_regions());
+  Simulation& simulation = transfers.simulation();
+  transfers.add(0, 4, 1'000'000);  // through after 48 ms
+  const Bytes size = 1'000 - simulation.topology().network.overhead;
+  std::deque<NotedPacket> packets;
+  std::deque<Action> sendings;
+  Time last{};
+  for (int i = 0; i < 500; ++i) {
+    sendings.emplace_back(simulation.queue(), i * 1ms + 500us, [&] {
+      NotedPacket& packet = packets.emplace_back(simulation.queue(), host(2), host(5), size);
+      simulation.network().send_in_order(packet, chance, last);
+    });
+  }
+  transfers.run();
+  for (std::size_t i = 8; i < 500; ++i) {
+    const double sent = 0.001 * static_cast<double>(i) + 0.0005;
+    CHECK(seconds(packets[i].arrivals.at(0)) == close_to(sent + 1e3 / 125e6 + 0.040, 1e-6));
+  }
+  CHECK(simulation.transfers() == 1 + 9);
 }
 
 TEST_CASE("three transfers get max-min fair shares") {
