@@ -1,6 +1,7 @@
 // Runs that a test makes one after the other: SimGrid allows one in each process.
 #pragma once
 
+#include <exception>
 #include <functional>
 #include <iostream>
 #include <string>
@@ -37,7 +38,13 @@ inline std::string in_child(const std::function<std::string()>& work) {
   REQUIRE(pipe(ends) == 0);
   const pid_t child = fork();
   if (child == 0) {
-    const std::string text = work();
+    std::string text;
+    try {
+      text = work();
+    } catch (const std::exception& error) {
+      std::cerr << error.what() << '\n';
+      _exit(1);  // nobody but the parent goes on with the tests
+    }
     for (std::size_t at = 0; at < text.size();) {
       const ssize_t written = write(ends[1], text.data() + at, text.size() - at);
       if (written <= 0) _exit(1);
