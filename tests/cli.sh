@@ -218,6 +218,9 @@ expect 0 placement --keys 20000 --json
 cmp -s out places/placement.json || complain "--json prints something else than placement.json"
 expect 0 placement range --ranges 0-99:0,100-999:4 --keys 1000
 says "1.800"
+expect 0 placement --nodes 300 --keys 30000
+says round_robin
+warns "composite is left out: the 100 keys of a prefix"
 expect 0 placement --nodes 5
 # shellcheck disable=SC2016  # these are the backticks that end the table
 sed -n '/^partitioner  max/,/^```/{/^```/!p}' "$tests/../docs/sharding.md" > shown
@@ -229,6 +232,9 @@ refused() {
   [[ ! -e nothing/placement.json ]] || complain "placement ${*:2} leaves a file"
 }
 refused "1 virtual node or more" consistent --virtual-nodes 0
+refused "1 virtual node or more" --virtual-nodes 0
+refused "the 100 keys of a prefix" composite --nodes 300
+refused "at most as many buckets as keys" --nodes 10 --keys 9
 refused "at most as many buckets as keys" jump --nodes 10 --keys 9
 refused "keys 100 to 199 are in no range" range --ranges 0-99:0,200-299:1
 refused "is not a range (such as 0-499:3)" range --ranges 0-99

@@ -183,8 +183,8 @@ std::optional<Problem> unsalted(const Parameters& parameters) {
   }
   if (parameters.changes()) {
     return Problem{"salts",
-                   "keys of several names do not move (leave out joins_at, leaves_at and "
-                   "balance, or this)"};
+                   "keys of several names do not move (leave out joins_at, leaves_at, lost_after "
+                   "and balance, or this)"};
   }
   if (parameters.routing == Routing::client) {
     return Problem{"salts", "clients know keys by one name (let routers find the shards)"};

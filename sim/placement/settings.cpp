@@ -79,6 +79,14 @@ std::unique_ptr<Partitioner> by_hand(std::string_view key_ranges, std::uint32_t 
   return map;
 }
 
+/// With few partitions for each bucket, these would be less even than on a ring without a bound.
+std::unique_ptr<Partitioner> bounded(const PartitionerSettings& settings, std::uint32_t buckets,
+                                     std::uint64_t keys) {
+  const std::uint32_t partitions = settings.partitions.value_or(std::max(4096U, 256 * buckets));
+  return std::make_unique<BoundedRing>(first_buckets(buckets), settings.virtual_nodes,
+                                       settings.bound, partitions, keys);
+}
+
 std::unique_ptr<Partitioner> composite(const PartitionerSettings& settings, std::uint32_t buckets) {
   if (settings.span == 0) throw BadValue("a prefix without keys (a span of 1 or more)");
   std::vector<std::unique_ptr<Partitioner>> groups;
@@ -126,7 +134,7 @@ const ParameterTable<PartitionerSettings>& partitioner_parameters() {
             .above(1.0),
         integer("partitions", &PartitionerSettings::partitions,
                 "bounded: parts of the keys that are placed as a whole; the closer the bound, the "
-                "more it takes")
+                "more it takes. 256 for each shard and at least 4096, if it is not given")
             .between(1, 10'000'000),
         integer("table_size", &PartitionerSettings::table_size,
                 "maglev: places of the table, a prime number")
@@ -174,6 +182,11 @@ std::vector<UnfitParameter> unused_parameters(const PartitionerSettings& setting
         {info.name,
          fmt::format("the partitioner {} takes no notice of it (leave it out, or choose {})",
                      name_of(settings.kind), fmt::join(called, ", "))});
+  }
+  const bool by_hand = settings.kind == Kind::range && !settings.key_ranges.empty();
+  if (by_hand && settings.ranges != PartitionerSettings{}.ranges) {
+    unused.push_back(
+        {"ranges", "key_ranges says which ranges there are (leave out one of the two)"});
   }
   return unused;
 }
@@ -240,8 +253,7 @@ std::unique_ptr<Partitioner> make_partitioner(const PartitionerSettings& setting
     case PartitionerKind::consistent:
       return std::make_unique<ConsistentRing>(first_buckets(buckets), settings.virtual_nodes);
     case PartitionerKind::bounded:
-      return std::make_unique<BoundedRing>(first_buckets(buckets), settings.virtual_nodes,
-                                           settings.bound, settings.partitions, keys);
+      return bounded(settings, buckets, keys);
     case PartitionerKind::rendezvous:
       return std::make_unique<Rendezvous>(first_buckets(buckets));
     case PartitionerKind::jump:

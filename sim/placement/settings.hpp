@@ -44,7 +44,8 @@ struct PartitionerSettings {
   PartitionerKind kind = PartitionerKind::consistent;
   std::uint32_t virtual_nodes = 64;  ///< points of a bucket: consistent, bounded, geographic
   double bound = 1.25;               ///< the most that a bucket has, over the mean: bounded
-  std::uint32_t partitions = 4096;   ///< that are placed as a whole: bounded
+  /// That are placed as a whole: bounded. Nothing: enough for the buckets that there are at first.
+  std::optional<std::uint32_t> partitions{};
   std::uint32_t table_size = 65537;  ///< a prime: maglev
   std::uint32_t slots = 16384;       ///< directory
   std::uint32_t ranges = 8;          ///< of a bucket at first: range

@@ -45,6 +45,17 @@ TEST_CASE("every partitioner has a name, and is made by it") {
   CHECK_FALSE(partitioner_named("ring").has_value());
 }
 
+TEST_CASE("a bound makes a ring no less even, however many buckets it has") {
+  const auto deviation = [](PartitionerKind kind) {
+    PartitionerSettings settings;
+    settings.kind = kind;
+    return figures_of(*make_partitioner(settings, 500, 1'000'000), 1'000'000).deviation;
+  };
+  // Of the deviations of 500 buckets the standard error is 1 / sqrt(2 * 500) of themselves.
+  CHECK(deviation(PartitionerKind::bounded) <
+        deviation(PartitionerKind::consistent) * (1 + 3 / std::sqrt(1000.0)));
+}
+
 TEST_CASE("a parameter is unused if no key goes elsewhere for it, and only then") {
   const std::map<std::string, ParameterValue> others{
       {"virtual_nodes", std::int64_t{16}},

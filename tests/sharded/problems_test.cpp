@@ -266,6 +266,11 @@ TEST_CASE("who does not know the shards must not ask them") {
       "/services/page/upstream: each of the 2 copies of \"store\" has other keys"));
 }
 
+TEST_CASE("ranges are counted or drawn by hand, not both") {
+  CHECK(says(with(R"(, "partitioner": "range", "key_ranges": "0-499:0,500-999:1", "ranges": 7)"),
+             "/services/store/ranges: key_ranges says which ranges there are"));
+}
+
 TEST_CASE("names of copies are taken") {
   CHECK(says(problems_of(R"("store": {"model": "sharded", "upstream": "shard"},
                             "shard.1": {"model": "raft"})" +

@@ -78,7 +78,7 @@ void check_sizes(const PlacementOptions& options, std::int64_t keys) {
   for (const auto& [option, size] :
        {std::pair{"--virtual-nodes", options.nodes * settings.virtual_nodes},
         std::pair{"--ranges-each", options.nodes * settings.ranges},
-        std::pair{"--partitions", std::int64_t{settings.partitions}},
+        std::pair{"--partitions", std::int64_t{settings.partitions.value_or(0)}},
         std::pair{"--slots", std::int64_t{settings.slots}},
         std::pair{"--table-size", std::int64_t{settings.table_size}}}) {
     if (size > most_entries) {
@@ -97,6 +97,18 @@ std::unique_ptr<Partitioner> make(const PlacementOptions& options, PartitionerKi
   settings.kind = kind;
   return make_partitioner(settings, static_cast<std::uint32_t>(options.nodes),
                           static_cast<std::uint64_t>(keys));
+}
+
+/// Whether it can have so many nodes and keys if no option says how.
+bool fits_by_default(const PlacementOptions& options, PartitionerKind kind, std::int64_t keys) {
+  PlacementOptions plain;
+  plain.nodes = options.nodes;
+  try {
+    make(plain, kind, keys)->join(static_cast<Bucket>(options.nodes));
+    return true;
+  } catch (const BadValue&) {
+    return false;
+  }
 }
 
 Json as_json(const PartitionerName& name, const PlacementFigures& figures) {
@@ -144,8 +156,8 @@ CLI::App* add_placement_command(CLI::App& app, PlacementOptions& options) {
       ->capture_default_str();
   command->add_option("--bound", settings.bound, "the most that a node has, over the mean: bounded")
       ->capture_default_str();
-  command->add_option("--partitions", settings.partitions, "that are placed as a whole: bounded")
-      ->capture_default_str();
+  command->add_option("--partitions", settings.partitions,
+                      "that are placed as a whole: bounded; 256 for each node, at least 4096");
   command->add_option("--table-size", settings.table_size, "a prime: maglev")
       ->capture_default_str();
   command->add_option("--slots", settings.slots, "of the directory")->capture_default_str();
@@ -179,7 +191,11 @@ int placement_command(const PlacementOptions& options) {
       table.add(row(one, figures));
       all.push_back(as_json(one, figures));
     } catch (const BadValue& error) {
-      refuse(std::string(one.name), error.what());
+      // Nobody has chosen it, or how it is set: the others are still worth seeing.
+      const bool unasked = options.partitioners.empty() && keys > options.nodes &&
+                           !fits_by_default(options, one.kind, keys);
+      if (!unasked) refuse(std::string(one.name), error.what());
+      fmt::print(stderr, "{} is left out: {}\n", one.name, error.what());
     }
   }
   if (!options.out.empty()) write_json(options.out + "/placement.json", all);
