@@ -151,6 +151,7 @@ class Causal : public ModelNode<Causal> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Durability keeps_files() const override { return parameters_.durability; }
   Keepers keepers_of(Key key) const override {
     return {replica_nodes(parameters_, context_.service(), key), 1};
   }

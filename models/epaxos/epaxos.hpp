@@ -140,6 +140,7 @@ class Epaxos : public ModelNode<Epaxos> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Durability keeps_files() const override { return parameters_.durability; }
 
   using ModelNode::on;
   Task<PreAccepted> on(EndpointId from, PreAccept request);

@@ -151,6 +151,7 @@ class MultiLeader : public ModelNode<MultiLeader> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Durability keeps_files() const override { return parameters_.durability; }
   Keepers keepers_of(Key) const override { return {context_.service().nodes, 1}; }
 
   using ModelNode::on;

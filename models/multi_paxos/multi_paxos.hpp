@@ -148,6 +148,7 @@ class MultiPaxos : public LedNode<MultiPaxos> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  Durability keeps_files() const override { return parameters_.durability; }
   /// Lag is the age of the leader's clock reading up to which this replica is known to be complete,
   /// clock errors aside.
   Gauges gauges() const override;

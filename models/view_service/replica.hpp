@@ -51,6 +51,7 @@ class Replica : public ModelNode<Self> {
   }
   Gauges gauges() const override;
   bool may_take_in() const override { return place_.has_value(); }
+  Durability keeps_files() const override { return terms_.durability; }
   Keepers keepers_of(Key) const override {
     Keepers keepers{{}, view_.members().size()};
     for (const Member& member : view_.members()) keepers.nodes.push_back(endpoint_of(member));

@@ -51,7 +51,7 @@ Task<RowsLoaded> Node::on(EndpointId, LoadRows file) {
   if (rows_ != nullptr) {
     rows_->change_together(file.first, file.count);
     co_await rows_->taken_in();
-  } else {
+  } else if (keeps_files() != Durability::memory) {
     co_await context_.disk_write(file.size);
   }
   co_return RowsLoaded{};

@@ -99,6 +99,8 @@ class Node {
   virtual Keepers keepers_of(Key) const {
     return {context_.service().nodes, context_.nodes().size() / 2 + 1};
   }
+  /// Likewise: how such rows are kept, where no storage engine says so.
+  virtual Durability keeps_files() const { return Durability::write; }
   /// The process ends, but not its host, whose operating system closes what connections it had.
   virtual void hang_up() {}
   /// A request that it has, or will have, needs no answer.
