@@ -3,7 +3,8 @@
 
 Counted are instructions of the simulator, which are the same every time: those that a run of 30 s
 has more than one of 10 s, by the requests that it has more. Behind the model `sharded` are eight
-groups of three nodes. Without it clients ask one of them directly, and the others idle.
+groups of three nodes. Without it clients ask one of them directly, and the others idle. A
+`load_balancer` before that one shows what a hop costs that knows of no shards.
 """
 
 import json
@@ -19,8 +20,9 @@ STORES = ["raft", "quorum", "leader_follower"]
 MIXES = {"half writes": {"get": 1, "put": 1}, "one in ten writes": {"get": 9, "put": 1}}
 DIRECT = "direct"
 ROUTINGS = ["router", "client"]
+BALANCER = "balancer"
+WAYS = ROUTINGS + [BALANCER]
 SHORT, LONG = 10, 30  # seconds of a run
-# By finding the shard and asking it. A router adds a hop of its own, with two messages more.
 MOST_ADDED = 0.15
 
 
@@ -28,6 +30,9 @@ def scenario(store, mix, way, seconds):
     group = {"model": store, "nodes": 3}
     if way == DIRECT:
         services = {"store": group, "idle": group | {"copies": 7}}
+    elif way == BALANCER:
+        services = {"store": {"model": "load_balancer", "upstream": "one", "nodes": 3},
+                    "one": group, "idle": group | {"copies": 7}}
     else:
         services = {"store": {"model": "sharded", "upstream": "shard", "nodes": 3, "routing": way},
                     "shard": group | {"copies": 8}}
@@ -55,7 +60,7 @@ def measure(faultline):
         short, long = (count(faultline, *case, seconds) for seconds in (SHORT, LONG))
         return [{INSTRUCTIONS: (long[0] - short[0]) / (long[1] - short[1])}]
 
-    cases = list(product(STORES, MIXES, [DIRECT] + ROUTINGS))
+    cases = list(product(STORES, MIXES, [DIRECT] + WAYS))
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         return dict(zip(map(", ".join, cases), pool.map(measure_one, cases)))
 
@@ -72,18 +77,19 @@ def table(results):
     rows = []
     for store, mix in product(STORES, MIXES):
         row = [f"{store}, {mix}", f"{compare(results, store, mix, DIRECT)[0]:,.0f}"]
-        for way in ROUTINGS:
+        for way in WAYS:
             own, added = compare(results, store, mix, way)
             row += [f"{own:,.0f}", f"{added:+.1%}"]
         rows.append(row)
-    return ["instructions a request", DIRECT, "by router", "", "by client", ""], rows
+    header = [cell for way in WAYS for cell in (f"by {way}", "")]
+    return ["instructions a request", DIRECT] + header, rows
 
 
 def judge(results):
-    """A target for each store, as judge() in tools/bench/run."""
+    """A target for each store and routing, as judge() in tools/bench/run."""
     rows = []
-    for store, mix in product(STORES, MIXES):
-        _, added = compare(results, store, mix, "client")
-        rows.append([f"{store}, {mix}: routing adds", f"{added:.1%}", f"< {MOST_ADDED:.0%}",
-                     "pass" if added < MOST_ADDED else "MISS"])
+    for way, store, mix in product(ROUTINGS, STORES, MIXES):
+        _, added = compare(results, store, mix, way)
+        rows.append([f"{store}, {mix}: routing by {way} adds", f"{added:.1%}",
+                     f"< {MOST_ADDED:.0%}", "pass" if added < MOST_ADDED else "MISS"])
     return rows
