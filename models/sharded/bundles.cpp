@@ -1,5 +1,5 @@
-// How the mover has many rows move at once (model/bundle.hpp). It only gives
-// orders: the shard that is to have the rows fetches them from the one that has them.
+// How the mover has many rows move at once (model/bundle.hpp). It only gives orders: the shard that
+// is to have the rows fetches them from the one that has them.
 //
 // There is one attempt at a time for each bundle. An order has a deadline, behind which nobody
 // begins with it any more, and the mover does not try again before. So what an attempt has left
@@ -44,7 +44,7 @@ Task<> Mover::fetch_ahead(Key key, Step step) {
   KeySet one;
   one.add(key);
   CopyRows order = order_for(std::move(one), Freight::unwritten);
-  co_await carry_bundle(order, *way);
+  if (co_await carry_bundle(order, *way)) fetched_ahead_.insert(key);
 }
 
 /// Of the written keys that are under way at `step`: the rows of those that had none before the
@@ -113,7 +113,7 @@ Task<bool> Mover::carry_parcel(Way way, KeySet keys, Freight freight) {
 void Mover::lose_rest(const FetchRows& wanted, Way way) {
   const Key first = first_rows().copied_before(way.source, way.target);
   for (auto key = wanted.keys->next(first); key; key = wanted.keys->next(*key + 1)) {
-    first_rows().lose(*key);
+    if (!fetched_ahead_.contains(*key)) first_rows().lose(*key);
     if (wanted.with_written && data_behind_.written_keys->contains(*key)) {
       context_.moved(*key, shards_.node_of(way.target), CameAlong::lost);
     }
@@ -137,9 +137,8 @@ Task<std::optional<RowsCopied>> Mover::carry_bundle(CopyRows& order, Way way) {
     // Several bundles go at once: whoever comes first turns to the next node, for all.
     std::uint32_t& contact = contacts_[by_source ? source : target];
     if (contact == (by_source ? turn_of_source : turn)) ++contact;
-    // Nobody watches one that has left, and it may have been switched off since.
-    const std::size_t rounds = order.names_only ? 1 : 10;
-    if (has_left(source) && ++failures >= rounds * shards_.nodes_each()) co_return std::nullopt;
+    // One that has left has only orphans, and may have been switched off since.
+    if (has_left(source) && ++failures >= shards_.nodes_each()) co_return std::nullopt;
     if (copied.ending == Ending::silent || copied.ending == Ending::in_doubt) {
       order.wanted.most = std::max<Bytes>(order.wanted.most / 2, 1);
     } else if (++refusals % shards_.nodes_each() == 0) {

@@ -20,21 +20,28 @@ Task<> Sharded::keep_lease() {
   for (;;) {
     const Time asked = context_.elapsed();
     const Response answer = co_await map_->call(read);
-    const Step step = answer.values.empty() ? 0 : answer.values[0];
-    if (answer.accepted() && co_await know(step)) {
-      lease_.read(step, asked + parameters_.moving.map_lease);
-      learn(step);
+    const Progress progress = Progress::from(answer.values.empty() ? 0 : answer.values[0]);
+    if (answer.accepted() && co_await know(progress)) {
+      lease_.read(progress.step, asked + parameters_.moving.map_lease);
+      learn(progress.step);
       beginning_.reached(0);
     }
     co_await sleep(parameters_.moving.map_lease / (lease_.valid(context_.elapsed()) ? 4 : 100));
   }
 }
 
-/// Reads in the map which changes it has missed, if there are any that nobody knew before. Whether
-/// it knows what `step` means.
-Task<bool> Sharded::know(Step step) {
-  std::vector<Value> missed;
+/// Reads in the map who was given up, and which changes it has missed, if there are any that nobody
+/// knew before. Whether it knows what the step means.
+Task<bool> Sharded::know(Progress progress) {
   Request read;
+  while (given_up_.size() < progress.given_up) {
+    read.key = key_of_given_up(given_up_.size());
+    const Response answer = co_await map_->call(read);
+    if (!answer.accepted() || answer.values.empty()) co_return false;
+    given_up_.insert(GivenUp::from(answer.values[0]).shard);
+  }
+  const Step step = progress.step;
+  std::vector<Value> missed;
   const std::uint64_t known = course_->known();
   for (read.key = known + 1; read.key <= course_->told_by(step); ++read.key) {
     const Response answer = co_await map_->call(read);
@@ -87,6 +94,7 @@ Token given_by(std::uint32_t shard, const Token& token) {
 /// Asks one shard, with what the client knows of that one. Whose map was old is no business of what
 /// is behind.
 Task<Response> Sharded::ask_shard(std::uint32_t shard, Request request) {
+  if (given_up_.contains(shard)) co_return refused(Error::unavailable);
   request.map = 0;
   request.token = given_by(shard, request.token);
   Response answer = co_await shards_[shard].call(request);
@@ -195,15 +203,16 @@ Response Sharded::redirect(const Request& request) {
 /// Answers when no shard has a request any more that went there by an older map; at the latest when
 /// whoever moves keys does not wait for it any more.
 Task<Known> Sharded::on(EndpointId from, MapStep news) {
-  if (news.step >= lease_.step()) office_->acts(from);
-  if (course_->told_by(news.step) == course_->known() + 1) course_->learn(news.change);
-  if (!co_await know(news.step)) {
+  const Progress progress = Progress::from(news.progress);
+  if (progress.step >= lease_.step()) office_->acts(from);
+  if (course_->told_by(progress.step) == course_->known() + 1) course_->learn(news.change);
+  if (!co_await know(progress)) {
     co_await sleep(parameters_.moving.map_lease);  // as good as silent
     co_return Known{end_};
   }
-  learn(news.step);
+  learn(progress.step);
   const Time over = context_.elapsed() + parameters_.moving.map_lease;
-  while (!under_way_.empty() && under_way_.begin()->first < news.step &&
+  while (!under_way_.empty() && under_way_.begin()->first < progress.step &&
          context_.elapsed() < over) {
     co_await sleep(1ms);
   }

@@ -57,6 +57,7 @@ Task<bool> Mover::hurry(Key key, Step step, Duration patience) {
   if (arrived_.step() < step && !co_await arrived_.begun(endpoint, step, patience)) co_return false;
   if (arrived_.step() > step || arrived_.has(key)) co_return true;
   if (!arrived_.carries(key)) context_.spawn(bring_alone(key, step));
+  if (arrived_.has(key)) co_return true;  // there was nothing to carry
   co_return co_await arrived_.arrival(endpoint, key, over - context_.elapsed());
 }
 

@@ -16,13 +16,14 @@ namespace faultline::sharded {
 
 class KeySample {
  public:
-  static constexpr std::size_t capacity = 1000;
+  /// Large enough to know the share of each shard within 5 % or so.
+  explicit KeySample(std::size_t shards) : capacity_(500 * shards) {}
 
   void add(Key key, RandomStream& random) {
     ++seen_;
-    if (keys_.size() < capacity) {
+    if (keys_.size() < capacity_) {
       keys_.push_back(key);
-    } else if (const std::uint64_t place = random.below(seen_); place < capacity) {
+    } else if (const std::uint64_t place = random.below(seen_); place < capacity_) {
       keys_[place] = key;
     }
   }
@@ -36,6 +37,7 @@ class KeySample {
   }
 
  private:
+  std::size_t capacity_;
   std::uint64_t seen_ = 0;
   std::vector<Key> keys_;
 };

@@ -15,7 +15,9 @@
 //
 // A shard may be lost while keys are on their way to it. The map goes on to the end of that change,
 // but their rows stay where they are; when the keys are given to others, they are fetched from
-// there. Only the mover knows of that: if he is lost in between, too, so are they.
+// there, also from a shard that has left meanwhile. Until then the map leads to a shard that has
+// not got them. So the loss stands in it before the next step does: routers refuse these keys, and
+// whoever takes over from the mover knows where the rows are.
 //
 // If the mover himself is lost, another node takes over (office.hpp), and begins to listen anew.
 #include <algorithm>
@@ -59,9 +61,8 @@ Task<> Mover::watch_shards() {
   std::map<std::uint32_t, Time> whole;  // when all its machines did
   for (;;) {
     const Time asked = context_.elapsed();
-    // Who is about to leave still has something.
-    const std::span<const Bucket> buckets = course().widest(step_).partitioner().buckets();
-    const std::vector<std::uint32_t> members(buckets.begin(), buckets.end());
+    const std::set<std::uint32_t> needed = needed_shards();
+    const std::vector<std::uint32_t> members(needed.begin(), needed.end());
     std::vector<Task<Shards::Signs>> questions;
     for (const std::uint32_t shard : members) {
       questions.push_back(shards_.signs_of(shard, parameters_.call.timeout));
@@ -120,12 +121,59 @@ Task<Heard> Sharded::on(EndpointId, AskWhetherHeard question) {
   co_return heard;
 }
 
-/// Who has the row of a key that is under way at `step`.
+Task<> Mover::read_given_up(std::uint64_t count) {
+  for (std::uint64_t number = 0; number < count; ++number) {
+    const GivenUp entry = GivenUp::from(co_await read_map(key_of_given_up(number)));
+    lost_.insert(entry.shard);
+    given_up_at_[entry.shard] = entry.at;
+    given_up_in_map_.insert(entry.shard);
+  }
+}
+
+/// Those to whom the map would lead at `step`. More may be given up while it writes.
+Task<> Mover::write_given_up(Step step) {
+  constexpr std::uint32_t of_losses = 0xC0000000U;
+  const auto is_due = [&](const auto& lost) {
+    return course().widest(step).has(lost.first) && !given_up_in_map_.contains(lost.first);
+  };
+  for (;;) {
+    const auto due = std::find_if(given_up_at_.begin(), given_up_at_.end(), is_due);
+    if (due == given_up_at_.end()) co_return;
+    const GivenUp entry{due->first, due->second};
+    const auto number = static_cast<std::uint32_t>(given_up_in_map_.size());
+    co_await write_map(key_of_given_up(number), entry.value(), of_losses | number);
+    given_up_in_map_.insert(entry.shard);
+  }
+}
+
+/// Once others have all keys of the lost, every row is where the map says. Precondition: nothing is
+/// under way.
+void Mover::forget_given_up() {
+  const auto has_keys = [this](std::uint32_t shard) { return course().latest().has(shard); };
+  if (std::none_of(lost_.begin(), lost_.end(), has_keys)) given_up_at_.clear();
+}
+
+/// Those that have something: also who is about to leave, and who has left with rows that a lost
+/// shard was to get.
+std::set<std::uint32_t> Mover::needed_shards() const {
+  const std::span<const Bucket> members = course().widest(step_).partitioner().buckets();
+  std::set<std::uint32_t> needed(members.begin(), members.end());
+  for (const auto& [lost, at] : given_up_at_) {
+    for (const Bucket shard : course().widest(at).partitioner().buckets()) {
+      if (!lost_.contains(shard)) needed.insert(shard);
+    }
+  }
+  return needed;
+}
+
+/// Who has the row of a key that is under way at `step`: its source, unless the key came there when
+/// that had been given up already. Then the row has stayed with whoever had it before.
 std::uint32_t Mover::holder_of(Key key, Step step) const {
   const std::uint32_t source = course().source_of(key, step);
   const auto given_up = given_up_at_.find(source);
-  while (given_up != given_up_at_.end() && step > given_up->second) {
-    if (course().place_of(key, --step).under_way) return holder_of(key, step);
+  if (given_up == given_up_at_.end()) return source;
+  for (Step after = step; after > given_up->second; --after) {
+    if (course().place_of(key, after - 1).under_way) return holder_of(key, after - 1);
   }
   return source;
 }
@@ -147,7 +195,9 @@ void Mover::move_name(Key key, Step step, CameAlong what) {
 }
 
 /// Nobody needs it any more.
-bool Mover::has_left(std::uint32_t shard) const { return !course().widest(step_).has(shard); }
+bool Mover::has_left(std::uint32_t shard) const {
+  return !course().widest(step_).has(shard) && !needed_shards().contains(shard);
+}
 
 /// Whether it is a shard that is lost, or has left.
 bool Mover::is_gone(const Caller& service) const {

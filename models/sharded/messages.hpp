@@ -19,7 +19,7 @@ struct Known {
 struct MapStep {
   static constexpr std::string_view name = "map step";
   using Reply = Known;
-  Step step;
+  Value progress;      ///< as it stands in the map (map_entries.hpp)
   Value change = nil;  ///< the one that belongs to the step, if nobody knew of it before
 };
 

@@ -41,7 +41,9 @@ Task<> Mover::run(std::optional<Time> alone_since) {
     const Duration wait = *alone_since + aftermath() - context_.elapsed();
     if (wait > 0ns) co_await sleep(wait);
   }
-  Step step = co_await read_map(map_key);
+  const Progress progress = Progress::from(co_await read_map(map_key));
+  co_await read_given_up(progress.given_up);
+  Step step = progress.step;
   while (course().known() < course().told_by(step)) {
     learn(co_await read_map(course().known() + 1));
   }
@@ -91,6 +93,7 @@ Task<> Mover::decide(Step step) {
   step = co_await carry_out(step);  // an earlier life may have begun with it
   const Balancing& balancing = parameters_.balancing;
   for (Time changed = context_.elapsed();;) {
+    forget_given_up();
     const Duration calm = context_.elapsed() - changed;
     if (const std::optional<Change> change = due_change()) {
       step = co_await bring_about(*change, step);
@@ -164,7 +167,9 @@ Task<> Mover::write_map(Key key, Value value, std::uint32_t session) {
 }
 
 Task<> Mover::publish(Step step) {
-  co_await write_map(map_key, step, static_cast<std::uint32_t>(step));
+  co_await write_given_up(step);
+  const Progress progress{step, given_up_in_map_.size()};
+  co_await write_map(map_key, progress.value(), static_cast<std::uint32_t>(step));
   reach(step);
   if (!course().settled(step)) co_return;
   const Replies<Known> unheeded = tell(step);  // who does not hear it will read it in the map
@@ -174,12 +179,13 @@ Task<> Mover::publish(Step step) {
 void Mover::reach(Step step) {
   step_ = step;
   moved_alone_.clear();
+  fetched_ahead_.clear();
   divide_first_rows(context_, parameters_, course_, step);
   if (course().settled(step)) context_.emit(map_changed, course().change_of(step));
 }
 
 Replies<Known> Mover::tell(Step step) {
-  const MapStep news{step, latest_};
+  const MapStep news{Progress{step, given_up_in_map_.size()}.value(), latest_};
   return faultline::ask<Sharded>(context_.endpoint(), context_.nodes(), news);
 }
 
@@ -266,7 +272,9 @@ Task<> Mover::for_each_key_of(std::uint32_t source, std::span<const Key> keys, S
     if (moving().rate) co_await sleep(from_seconds(static_cast<double>(moved) / *moving().rate));
   }
   if (work == &Mover::empty_orphan) co_return;
-  for (const Key key : keys) move_name(key, step, CameAlong::lost);
+  for (const Key key : keys) {
+    if (!moved_alone_.contains(key)) move_name(key, step, CameAlong::lost);
+  }
 }
 
 /// Whoever reads a replica that lags leaves the last writes behind, for good. Those that are

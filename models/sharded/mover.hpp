@@ -57,16 +57,13 @@
 #include <faultline/model/bundle.hpp>
 #include <faultline/sharded/arrived_keys.hpp>
 #include <faultline/sharded/decided_course.hpp>
+#include <faultline/sharded/map_entries.hpp>
 #include <faultline/sharded/messages.hpp>
 #include <faultline/sharded/office.hpp>
 #include <faultline/sharded/parameters.hpp>
 #include <faultline/sharded/shards.hpp>
 
 namespace faultline::sharded {
-
-/// Of the service that keeps the map: the key under which the step stands. Change n stands under
-/// key n.
-constexpr Key map_key = 0;
 
 // bundles.cpp
 void divide_first_rows(const Context& context, const Parameters& parameters,
@@ -104,10 +101,10 @@ class Mover {
 
   // balance.cpp
   Task<Step> even_out(Step step);
-  Task<std::vector<KeyWeight>> weigh();
-  Task<std::vector<KeyWeight>> weigh_requests();
-  Task<bool> all_shards_answer();
-  Task<std::vector<KeyWeight>> weigh_data();
+  Task<Weighing> weigh();
+  Task<Weighing> weigh_requests();
+  Task<std::set<Bucket>> silent_shards();
+  Task<Weighing> weigh_data();
 
   // members.cpp
   std::optional<Change> due_change() const;
@@ -117,6 +114,10 @@ class Mover {
   Task<> give_up_silent(const std::vector<std::uint32_t>& members,
                         std::map<std::uint32_t, Time>& heard);
   Task<bool> anybody_hears(std::uint32_t shard);
+  Task<> read_given_up(std::uint64_t count);
+  Task<> write_given_up(Step step);
+  void forget_given_up();
+  std::set<std::uint32_t> needed_shards() const;
   std::uint32_t holder_of(Key key, Step step) const;
   std::optional<Way> way_of(Key key, Step step) const;
   void move_name(Key key, Step step, CameAlong what);
@@ -187,8 +188,10 @@ class Mover {
   ArrivedKeys arrived_;
   std::set<std::uint32_t> lost_;               ///< shards of which nobody hears any more
   std::set<std::uint32_t> drained_;            ///< those that have lost machines
-  std::map<std::uint32_t, Step> given_up_at_;  ///< of those that this mover has found lost
-  std::set<Key> moved_alone_;  ///< at this step: written keys, which bundles leave out
+  std::map<std::uint32_t, Step> given_up_at_;  ///< of the lost, until others have all their keys
+  std::set<std::uint32_t> given_up_in_map_;    ///< routers know of these before the map changes
+  std::set<Key> moved_alone_;    ///< at this step: written keys, which bundles leave out
+  std::set<Key> fetched_ahead_;  ///< at this step: rows of before the run that have gone ahead
 
   std::map<std::uint32_t, std::uint32_t> contacts_;  ///< of each shard, which node is asked
   Time paid_until_{};                                ///< what has moved was allowed to take so long

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include <faultline/sharded/map_entries.hpp>
 #include <faultline/sharded/office.hpp>
 #include <faultline/sharded/shards.hpp>
 
@@ -22,9 +23,6 @@ struct Sign {
             static_cast<std::uint32_t>(value) & ((1U << 20U) - 1)};
   }
 };
-
-/// Behind the step, and all changes that the map may hear of.
-constexpr Key key_of(std::uint64_t term) { return (Key{1} << 32U) + term; }
 
 Time first_move(const Parameters& parameters) {
   return parameters.all_is_planned() ? Time{parameters.moving.changes_at.front()} : Time{};
@@ -109,7 +107,7 @@ Task<> Office::keep() {
 /// What stands in the map under a term; nil if nobody has claimed it.
 Task<Value> Office::read(Term term) {
   Request request;
-  request.key = key_of(term);
+  request.key = key_of_term(term);
   for (;;) {
     const Response answer = co_await map_.call(request);
     if (answer.accepted()) co_return answer.values.empty() ? nil : answer.values[0];
@@ -121,7 +119,7 @@ Task<bool> Office::write(Value sign) {
   constexpr std::uint32_t of_offices = 0x40000000U;
   Request request;
   request.kind = OperationKind::put;
-  request.key = key_of(Sign::from(sign).term);
+  request.key = key_of_term(Sign::from(sign).term);
   request.value = sign;
   request.size = sizeof(sign);
   request.session = of_offices | context_.number();

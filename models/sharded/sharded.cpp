@@ -19,7 +19,8 @@ Sharded::Sharded(Context& context, const Parameters& parameters)
       parameters_(parameters),
       course_(parameters.own_course()),
       shards_(context, context.service().upstreams.front(), parameters.call),
-      shared_(context, flawed(Flaw::shares_old_reads)) {
+      shared_(context, flawed(Flaw::shares_old_reads)),
+      asked_for_(context.service().upstreams.front().copies) {
   const Crowds& crowds = parameters.crowds;
   if (crowds.hot_ttl) hot_.emplace(crowds.hot_above, *crowds.hot_ttl);
   if (!parameters.changes()) return;
@@ -194,7 +195,10 @@ Task<Response> Sharded::find_rows(Request query) {
   const std::span<const Bucket> buckets = course().widest(step).partitioner().buckets();
   const std::vector<std::uint32_t> asked(buckets.begin(), buckets.end());
   std::vector<Task<Response>> calls;
-  for (const std::uint32_t shard : asked) calls.push_back(shards_[shard].call(query));
+  for (const std::uint32_t shard : asked) {
+    if (given_up_.contains(shard)) co_return refused(Error::unavailable);
+    calls.push_back(shards_[shard].call(query));
+  }
   const std::vector<Response> answers = co_await together(context_.endpoint(), std::move(calls));
   std::set<Key> under_way;
   std::set<Key> salted;

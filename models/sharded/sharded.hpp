@@ -128,7 +128,7 @@ class Sharded : public ModelNode<Sharded> {
   Task<> keep_lease();
   bool relies_on_map() const;
   Task<bool> first_reading(Request request);
-  Task<bool> know(Step step);
+  Task<bool> know(Progress progress);
   Task<Response> route_by_step(Request request);
   Task<Response> ask_shard(std::uint32_t shard, Request request);
   Task<Response> ask_both(Request request, std::uint32_t source, std::uint32_t target);
@@ -155,8 +155,9 @@ class Sharded : public ModelNode<Sharded> {
 
   std::optional<Caller> map_;  ///< nothing if the map never changes; nor is the rest needed then
   MapLease lease_;
-  WaitingLine<Step> beginning_;              ///< requests that came before the map was known
-  WaitingLine<Step> steps_;                  ///< requests for what is under way
+  std::set<std::uint32_t> given_up_;  ///< shards that are not asked, though the map may name them
+  WaitingLine<Step> beginning_;       ///< requests that came before the map was known
+  WaitingLine<Step> steps_;           ///< requests for what is under way
   std::map<Step, std::uint32_t> under_way_;  ///< requests that shards have, by the map's step
   /// Of what is under way, which keys can be had from their new shards already.
   struct {

@@ -14,15 +14,32 @@ struct Load {
   double weight;
 };
 
-/// The heaviest first; all buckets are there.
-std::vector<Load> loads_of(const Partitioner& map, std::span<const KeyWeight> weights) {
+/// The heaviest first; all buckets are there that answer.
+std::vector<Load> loads_of(const Partitioner& map, const Weighing& weighing) {
   std::vector<double> sums(map.buckets().back() + std::size_t{1});
-  for (const KeyWeight& each : weights) sums[map.owner(each.key)] += each.weight;
+  for (const KeyWeight& each : weighing.weights) sums[map.owner(each.key)] += each.weight;
   std::vector<Load> loads;
-  for (const Bucket bucket : map.buckets()) loads.push_back({bucket, sums[bucket]});
+  for (const Bucket bucket : map.buckets()) {
+    if (!weighing.silent.contains(bucket)) loads.push_back({bucket, sums[bucket]});
+  }
   std::stable_sort(loads.begin(), loads.end(),
                    [](const Load& a, const Load& b) { return a.weight > b.weight; });
   return loads;
+}
+
+/// The most that any of `buckets` equal ones seems to have, over their `mean`, in 99 samples of a
+/// hundred. By Bernstein's inequality a sum of draws of weight w exceeds its mean m by more than
+/// sqrt(2 m w L) + w L / 3 with a chance below e^-L; each bucket gets an equal share of the risk.
+double most_by_chance(std::span<const KeyWeight> sample, double mean, std::size_t buckets) {
+  constexpr double risk = 0.01;
+  double sum = 0;
+  double squares = 0;
+  for (const KeyWeight& each : sample) {
+    sum += each.weight;
+    squares += each.weight * each.weight;
+  }
+  const double spread = squares / sum * std::log(static_cast<double>(buckets) / risk);  // w L
+  return 1 + (std::sqrt(2 * mean * spread) + spread / 3) / mean;
 }
 
 struct Piece {
@@ -80,13 +97,16 @@ Choice nearest(const std::vector<Piece>& pieces, double due, bool divisible) {
 
 }  // namespace
 
-std::optional<Handover> next_handover(const Partitioner& map, std::span<const KeyWeight> weights,
+std::optional<Handover> next_handover(const Partitioner& map, const Weighing& weighing,
                                       double bound) {
-  const std::vector<Load> loads = loads_of(map, weights);
+  const std::span<const KeyWeight> weights = weighing.weights;
+  const std::vector<Load> loads = loads_of(map, weighing);
   const double total =
       std::accumulate(loads.begin(), loads.end(), 0.0,
                       [](double sum, const Load& load) { return sum + load.weight; });
+  if (total == 0) return std::nullopt;
   const double mean = total / static_cast<double>(loads.size());
+  if (weighing.sampled) bound = std::max(bound, most_by_chance(weights, mean, loads.size()));
   const Load& emptiest = loads.back();
   for (const Load& full : loads) {
     if (full.weight <= bound * mean) break;

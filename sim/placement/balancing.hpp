@@ -8,11 +8,16 @@
 //
 // Of a single key there is nothing to cut: a bucket that only has a celebrity keeps it, and is
 // rid of all others.
+//
+// Loads are known from a sample, in which some of many equal buckets always look fuller than
+// others. Whoever evens that out moves keys for ever, and makes uneven what was even.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
+#include <vector>
 
 #include <faultline/placement/partitioner.hpp>
 
@@ -31,9 +36,17 @@ struct Handover {
   Bucket to;
 };
 
+/// What is known of all buckets.
+struct Weighing {
+  std::vector<KeyWeight> weights;
+  bool sampled = false;       ///< each weight stands for requests of which one was drawn
+  std::set<Bucket> silent{};  ///< they neither give nor get, whatever they seem to have
+};
+
 /// The handover that evens out most; nothing if no bucket has more than `bound` (> 1) times the
-/// mean, or if none would help. Precondition: map.parts().
-std::optional<Handover> next_handover(const Partitioner& map, std::span<const KeyWeight> weights,
+/// mean, or if none would help. Of a sample the bound is at least what chance alone exceeds in one
+/// weighing of a hundred. Precondition: map.parts().
+std::optional<Handover> next_handover(const Partitioner& map, const Weighing& weighing,
                                       double bound);
 
 }  // namespace faultline

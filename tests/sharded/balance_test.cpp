@@ -140,8 +140,16 @@ TEST_CASE("a shard that is dead gets nothing, though it has least to do") {
   check_nothing_lost(result);
   CHECK(result["workloads"]["users"]["phases"]["all"]["availability"] == 1.0);
   const Json& store = result["services"]["store"]["phases"];
-  CHECK(store["during death"]["keys_moved"] == 0);
-  CHECK(store["after death"]["keys_moved"] > 50);
+  CHECK(store["during death"]["keys_moved"] > 50);  // the others share the work meanwhile
+  CHECK(store["after death"]["keys_moved"] > 0);
+}
+
+TEST_CASE("shards that all have as much to do keep their keys, however few requests they see") {
+  const Json result = WholeRun(balanced(by_load, on_one_node, R"(
+      "users": {"target": "store", "arrivals": {"poisson": "20/s"}, "start": "1s",
+                "keys": {"count": 400, "uniform": true}})"))
+                          .result();
+  CHECK(result["services"]["store"]["phases"]["all"]["map_changes"] == 0);
 }
 
 TEST_CASE("a shard that is silent is not taken for an empty one") {

@@ -2,6 +2,7 @@
 // whatever becomes of requests meanwhile, and also when shards are lost.
 #include <cmath>
 #include <string>
+#include <vector>
 
 #include <doctest/doctest.h>
 
@@ -63,6 +64,18 @@ Json four_full_shards(const std::string& model) {
                               "keys": {"count": 1}}}})");
   scenario["services"]["shard"]["model"] = model;
   return scenario;
+}
+
+const Json busy_users = Json::parse(R"({"target": "store", "start": "1s",
+    "arrivals": {"constant": "200/s"}, "keys": {"count": 1000, "uniform": true}})");
+
+/// When the mover has heard that the last step of a change is in the map, in seconds.
+std::vector<double> map_changes(const Json& result) {
+  std::vector<double> times;
+  for (const Json& event : result["events"]) {
+    if (event["event"] == "map changed") times.push_back(event["at"]);
+  }
+  return times;
 }
 
 /// All else that the router sends weighs less than half a row for each scan.
@@ -130,8 +143,8 @@ TEST_CASE("who is forwarded in a full store waits for one row, not for its bundl
 }
 
 TEST_CASE("bundles that follow forwarded requests undo none of them, whatever fails") {
-  const std::string front =
-      R"(, "row_size": "1kB", "move_batch": "4kB", "move_rate": "70kBps", "during_move": "forward")";
+  const std::string front = R"(, "row_size": "1kB", "move_batch": "4kB", "move_rate": "70kBps",
+                               "during_move": "forward")";
   for (const char* shard : {R"("model": "quorum")", R"("model": "multi_paxos")"}) {
     Json scenario = Json::parse(joining("", front, R"(["near/router", "far/router"])", shard));
     scenario["workloads"]["users"]["start"] = "7.5s";  // most rows are unwritten when they move
@@ -197,8 +210,7 @@ TEST_CASE("a shard that dies while it joins takes nothing along that others stil
         scenario["workloads"]["users"]["start"] = "30s";
         CHECK(rows_of_a_scan(result_of(scenario)) == 1000);
 
-        scenario["workloads"]["users"] = Json::parse(R"({"target": "store", "start": "1s",
-            "arrivals": {"constant": "200/s"}, "keys": {"count": 1000, "uniform": true}})");
+        scenario["workloads"]["users"] = busy_users;
         const Json result = result_of(scenario);
         CHECK(figures(result, "store")["map_changes"] == 2);
         check_all_kept(result);
@@ -207,15 +219,91 @@ TEST_CASE("a shard that dies while it joins takes nothing along that others stil
   }
 }
 
+TEST_CASE("who is forwarded to a shard that has died while it joined is answered in the end") {
+  Json scenario = four_full_shards("raft");
+  scenario["services"]["store"].erase("ranges");
+  scenario["services"]["store"].update({{"partitioner", "consistent"},
+                                        {"joins_at", "4s"},
+                                        {"lost_after", "2s"},
+                                        {"during_move", "forward"}});
+  scenario["faults"] = Json::parse(R"([{"at": "3.9s", "crash": "shard.3/0"}])");
+  scenario["workloads"]["users"] = busy_users;
+  const Json result = result_of(scenario);
+  CHECK(figures(result, "store")["map_changes"] == 2);
+  check_all_kept(result);
+}
+
+TEST_CASE("a shard that was given up while it joined is not asked when it comes back") {
+  Json scenario = four_full_shards("raft");
+  scenario["duration"] = "40s";
+  scenario["services"]["store"].erase("ranges");
+  scenario["services"]["store"].update({{"partitioner", "modulo"},
+                                        {"joins_at", "4s"},
+                                        {"lost_after", "2s"},
+                                        {"pieces", 4},
+                                        {"move_rate", "10MBps"},
+                                        {"move_batch", "500kB"}});
+  scenario["faults"] = Json::parse(R"([{"at": "3.9s", "for": "6s", "pause": "shard.3/0"}])");
+  scenario["workloads"]["users"] = busy_users;
+  check_all_kept(result_of(scenario));
+
+  // Router and mover begin anew, and find the loss in the map.
+  scenario["faults"].push_back({{"at", "9s"}, {"for", "100ms"}, {"crash", "store/0"}});
+  const Json result = result_of(scenario);
+  CHECK(figures(result, "store")["map_changes"] == 2);
+  check_all_kept(result);
+}
+
+// Shard 3 leaves, and shard 2 dies before it gets its part. Only its own rows have to be gone.
+TEST_CASE("a shard that has left is waited for while it has rows, until it is lost itself") {
+  for (const std::string model : {"raft", "multi_paxos"}) {
+    CAPTURE(model);
+    Json scenario = four_full_shards(model);
+    scenario["duration"] = "34s";
+    scenario["workloads"]["users"]["start"] = "30s";
+    Json& store = scenario["services"]["store"];
+    store.erase("ranges");
+    store.update({{"partitioner", "consistent"},
+                  {"lost_after", "3s"},
+                  {"pieces", 1},
+                  {"move_rate", "5MBps"},
+                  {"move_batch", "500kB"}});
+    scenario["faults"] = Json::parse(R"([{"at": "3.9s", "crash": "shard.2/0"}])");
+    const long of_others = rows_of_a_scan(result_of(scenario));
+
+    store["leaves_at"] = "4s";
+    const double left = map_changes(result_of(scenario)).at(0);
+    const std::string soon = std::to_string(left + 0.2) + "s";
+    scenario["faults"].push_back({{"at", soon}, {"for", "1.5s"}, {"crash", "shard.3/0"}});
+    CHECK(rows_of_a_scan(result_of(scenario)) == of_others);
+
+    scenario["faults"].back().erase("for");
+    const Json result = result_of(scenario);
+    CHECK(rows_of_a_scan(result) < of_others);
+    CHECK(map_changes(result).at(1) < left + 2 * 3);
+  }
+}
+
+TEST_CASE("files of rows wait for a disk only where writes do") {
+  for (const std::string model : {"gossip", "multi_paxos", "epaxos", "multi_leader", "causal",
+                                  "chain_replication", "primary_backup"}) {
+    CAPTURE(model);
+    Json scenario = westward(model);
+    scenario["topology"]["host"]["disk"]["bandwidth"] = "2MBps";  // 50 s for all, or a third of it
+    scenario["workloads"]["users"]["mix"] = {{"get", 1}};
+    const bool in_groups = model == "multi_leader" || model == "causal";  // written, but later
+    scenario["services"]["shard"]["durability"] = in_groups ? "group" : "memory";
+    CHECK(figures(result_of(scenario), "store")["map_changes"] == 1);
+    scenario["services"]["shard"]["durability"] = "write";
+    CHECK(figures(result_of(scenario), "store").value("map_changes", 0) == 0);
+  }
+}
+
 TEST_CASE("a change of the map counts once, whenever its mover crashes") {
   Json scenario = four_full_shards("raft");
   scenario["services"]["store"]["joins_at"] = "4s";
   scenario["topology"]["within"]["latency"] = "1ms";
-  const Json calm = result_of(scenario);
-  double known = 0;  // when he hears that the last step is in the map
-  for (const Json& event : calm["events"]) {
-    if (event["event"] == "map changed") known = event["at"];
-  }
+  const double known = map_changes(result_of(scenario)).at(0);
   for (const double at : {known - 0.0005, known + 0.0005}) {
     const Json crash{{"at", std::to_string(at) + "s"}, {"for", "1s"}, {"crash", "store/0"}};
     scenario["faults"] = Json::array({crash});
