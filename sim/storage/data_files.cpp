@@ -28,6 +28,7 @@ DataFiles::DataFiles(const StorageSettings& settings)
       copies_(denormalised(*settings.data_model) ? *settings.relations + 1 : 1),
       rows_together_(*settings.data_model == DataModel::wide_column ? copies_ : 1),
       table_rows_(*settings.rows * rows_together_),
+      keys_(*settings.rows),
       cache_(std::max<std::uint64_t>(1, *settings.cache / *settings.page), *settings.eviction) {
   // Each column is a stretch of the table of its own.
   const TableShape table{.number = 0,
@@ -66,7 +67,7 @@ std::uint64_t DataFiles::size_of_rows() const {
 }
 
 DiskWork DataFiles::read(std::uint64_t key, std::uint64_t rows) {
-  const std::uint64_t row = key % *settings_.rows;
+  const std::uint64_t row = keys_.row_of(key);
   const bool by_range = *settings_.data_model == DataModel::key_value && rows > 1;
   if (!by_range && is_absent(row)) return table_->miss(row * rows_together_);
   const std::uint64_t columns = rows == 1 ? *settings_.columns : *settings_.columns_read;
@@ -88,7 +89,7 @@ DiskWork DataFiles::read(std::uint64_t key, std::uint64_t rows) {
 
 /// All that have a copy of a row are those that belong to it.
 DiskWork DataFiles::write(std::uint64_t key, std::uint64_t rows) {
-  const std::uint64_t row = key % *settings_.rows;
+  const std::uint64_t row = keys_.row_of(key);
   const std::uint64_t last = std::min(row + rows, *settings_.rows);
   for (std::uint64_t each = row; each < last; ++each) add_if_absent(each);
   if (copies_ == 1) return write_rows(row, last - row);

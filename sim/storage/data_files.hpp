@@ -27,6 +27,7 @@
 
 #include <faultline/core/flat_map.hpp>
 #include <faultline/storage/engine.hpp>
+#include <faultline/storage/key_rows.hpp>
 #include <faultline/storage/page_cache.hpp>
 
 namespace faultline {
@@ -66,6 +67,7 @@ class DataFiles {
   const std::uint64_t copies_;         ///< of each row
   const std::uint64_t rows_together_;  ///< in the table, that belong to one owner
   const std::uint64_t table_rows_;
+  KeyRows keys_;
   PageCache cache_;
   std::unique_ptr<StorageEngine> table_;
   std::unique_ptr<StorageEngine> index_;  ///< for each row, what belongs to it; null: not needed

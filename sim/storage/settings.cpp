@@ -13,7 +13,7 @@ const ParameterTable<StorageSettings>& storage_parameters() {
                "a log-structured merge-tree: changes are written in runs, and merged later"}}),
       integer("storage_rows", &S::rows,
               "rows that a node has from the beginning, 1000000 if it is not given; a key is the "
-              "row of its number, counted round and round")
+              "row of its number, and keys beyond them get the rows that fewest others have")
           .between(1, 10'000'000'000),
       number("storage_absent", &S::absent, Unit::fraction,
              "the share of these that there is not, until a client writes them: to ask for one is "

@@ -1,5 +1,6 @@
 // What joins, traversals and changes cost on each data model: the table at the head of
 // storage/data_files.hpp.
+#include <set>
 #include <vector>
 
 #include <doctest/doctest.h>
@@ -80,6 +81,36 @@ TEST_CASE("a key that nobody has written costs an LSM tree nothing, until somebo
   CHECK(files.size_of_rows() == 70'000'000 + absent.size() * 100);
   for (const std::uint64_t key : absent) files.write(key);  // it is there by now
   CHECK(files.size_of_rows() == 70'000'000 + absent.size() * 100);
+}
+
+TEST_CASE("the ranges of a shard take all of its rows, however many shards there are") {
+  constexpr std::uint64_t rows = 10'000;
+  constexpr std::uint64_t ranges = 8;
+  constexpr std::uint64_t range = rows / ranges;
+  for (const std::uint64_t shards : {1U, 2U, 5U, 8U, 16U}) {
+    CAPTURE(shards);
+    StorageSettings settings = cold(DataModel::key_value);
+    settings.rows = rows;
+    settings.row_size = settings.page;
+    settings.cache = 2 * rows * *settings.page;
+    DataFiles files(settings);
+    std::uint64_t from_disk = 0;  // the first key of each row
+    for (std::uint64_t i = 0; i < rows; ++i) {
+      const std::uint64_t number = i % ranges * shards + shards - 1;
+      from_disk += files.read(number * range + i / ranges).places;
+    }
+    CHECK(from_disk >= rows - ranges * rows / 256);  // a stretch for the ends of each range
+  }
+}
+
+TEST_CASE("a key is the row of its number, and keeps its row when others come") {
+  KeyRows keys(1000);
+  for (const std::uint64_t key : {999U, 0U, 500U, 501U}) CHECK(keys.row_of(key) == key);
+  const std::uint64_t beyond = keys.row_of(1500);
+  CHECK(keys.row_of(1501) == beyond + 1);
+  CHECK(std::set{keys.row_of(500), keys.row_of(2500), beyond}.size() == 3);
+  CHECK(keys.row_of(500) == 500);
+  CHECK(keys.row_of(1500) == beyond);
 }
 
 TEST_CASE("a machine that starts anew has an empty cache, and owes what it had changed") {
