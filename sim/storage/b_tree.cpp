@@ -58,7 +58,7 @@ DiskWork BTree::read(std::uint64_t row, std::uint64_t count) {
   return work;
 }
 
-DiskWork BTree::write(std::uint64_t row, std::uint64_t count) {
+DiskWork BTree::write(std::uint64_t row, std::uint64_t count, std::uint64_t /*key*/) {
   const DiskWork work = read(row, count);
   const std::uint64_t last = leaves_.last_page(rank(row + count - 1));
   for (std::uint64_t leaf = leaves_.first_page(rank(row)); leaf <= last; ++leaf) {

@@ -39,7 +39,7 @@ class BTree final : public StorageEngine {
 
   DiskWork read(std::uint64_t row, std::uint64_t count) override;
   DiskWork miss(std::uint64_t row) override { return read(row, 1); }
-  DiskWork write(std::uint64_t row, std::uint64_t count) override;
+  DiskWork write(std::uint64_t row, std::uint64_t count, std::uint64_t key) override;
   void grow(std::uint64_t rows) override { rows_ += rows; }
   DiskWork next_piece() override;
   bool has_pieces() const override { return cache_.owes(); }

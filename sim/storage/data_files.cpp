@@ -92,12 +92,13 @@ DiskWork DataFiles::write(std::uint64_t key, std::uint64_t rows) {
   const std::uint64_t row = keys_.row_of(key);
   const std::uint64_t last = std::min(row + rows, *settings_.rows);
   for (std::uint64_t each = row; each < last; ++each) add_if_absent(each);
-  if (copies_ == 1) return write_rows(row, last - row);
+  if (copies_ == 1) return write_rows(row, last - row, key);
   DiskWork work;
   for (std::uint64_t each = row; each < last; ++each) {
     for (std::uint64_t copy = 0; copy < copies_; ++copy) {
       const std::uint64_t place = rows_together_ > 1 ? copy : 0;
-      work += write_rows(related(each, copy) * rows_together_ + place, 1);
+      const std::uint64_t there = related(each, copy) * rows_together_ + place;
+      work += write_rows(there, 1, there);
     }
   }
   return work;
@@ -117,10 +118,10 @@ DiskWork DataFiles::read_columns(std::uint64_t columns, std::uint64_t row, std::
   return work;
 }
 
-DiskWork DataFiles::write_rows(std::uint64_t row, std::uint64_t count) {
+DiskWork DataFiles::write_rows(std::uint64_t row, std::uint64_t count, std::uint64_t key) {
   DiskWork work;
   for (std::uint64_t column = 0; column < *settings_.columns; ++column) {
-    work += table_->write(column * table_rows_ + row, count);
+    work += table_->write(column * table_rows_ + row, count, key * *settings_.columns + column);
   }
   work.rows = whole_rows(work.rows);
   return work;

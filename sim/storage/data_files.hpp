@@ -60,7 +60,7 @@ class DataFiles {
   void add_if_absent(std::uint64_t row);
   std::uint64_t related(std::uint64_t row, std::uint64_t number) const;
   DiskWork read_columns(std::uint64_t columns, std::uint64_t row, std::uint64_t count);
-  DiskWork write_rows(std::uint64_t row, std::uint64_t count);
+  DiskWork write_rows(std::uint64_t row, std::uint64_t count, std::uint64_t key);
   std::uint64_t whole_rows(std::uint64_t parts) const;
 
   const StorageSettings settings_;

@@ -6,9 +6,9 @@
 // later (pages to write back, runs to merge) it remembers: the debt grows as long as it comes
 // faster than the disk works it off, and from some point on writes have to wait.
 //
-//   const DiskWork work = engine->write(row);     // before the change counts
-//   while (!(piece = engine->next_piece()).empty()) ...   // beside all that, again and again
-//   if (engine->behind()) ...                     // no more writes until some pieces are done
+//   const DiskWork work = engine->write(row, 1, key);        // before the change counts
+//   while (engine->has_pieces()) ... engine->next_piece()    // beside all that, again and again
+//   if (engine->behind()) ...                      // no more writes until some pieces are done
 //
 // Which one? Reads, writes and space: of the three an engine can be good at two (Athanassoulis et
 // al., "Designing access methods: the RUM conjecture", EDBT 2016).
@@ -50,12 +50,13 @@ class StorageEngine {
   virtual DiskWork read(std::uint64_t row, std::uint64_t count) = 0;
   /// Looks for a row that there is not.
   virtual DiskWork miss(std::uint64_t row) = 0;
-  /// Gives them new content.
-  virtual DiskWork write(std::uint64_t row, std::uint64_t count) = 0;
+  /// Gives them new content. `key`: where the first of them is sorted in. Those of the beginning
+  /// have their numbers for keys; a key beyond them is behind them all, whichever row it takes.
+  virtual DiskWork write(std::uint64_t row, std::uint64_t count, std::uint64_t key) = 0;
   /// So many of the rows that are written next were not there before.
   virtual void grow(std::uint64_t /*rows*/) {}
   /// The most urgent part of what has been put off, small enough for others to wait for; empty if
-  /// there is nothing. It counts as done when the next one is asked for.
+  /// there is nothing, or it is free. It counts as done when the next one is asked for.
   virtual DiskWork next_piece() = 0;
   /// Whether next_piece() has something.
   virtual bool has_pieces() const = 0;

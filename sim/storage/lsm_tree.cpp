@@ -49,7 +49,7 @@ void LsmTree::build_levelled() {
     Level level;
     level.most = rows;
     level.many_runs = false;
-    level.runs.push_back(new_run(rows));
+    level.runs.push_back(old_run(rows));
     levels_.insert(levels_.begin(), std::move(level));
     if (rows <= (quiet_runs + 1) * memtable_rows_) break;
   }
@@ -66,13 +66,13 @@ void LsmTree::build_tiered() {
     Level level;
     level.most = size_ratio_ - 1;
     for (double run = 0; run < std::floor(level.most / 2); ++run) {
-      level.runs.push_back(new_run(std::min(rows, rows_)));
+      level.runs.push_back(old_run(std::min(rows, rows_)));
     }
     levels_.push_back(std::move(level));
     rows *= size_ratio_;
   } while (rows < rows_);
   std::vector<Run>& last = levels_.back().runs;
-  last.insert(last.begin(), new_run(rows_));
+  last.insert(last.begin(), old_run(rows_));
 }
 
 /// Levels are made for all rows that there may be. As long as there are fewer, so each run has; and
@@ -171,9 +171,10 @@ void LsmTree::use_pages(const Run& run, std::uint64_t row, std::uint64_t count, 
 
 // ---- writes -------------------------------------------------------------------------------------
 
-DiskWork LsmTree::write(std::uint64_t row, std::uint64_t count) {
+DiskWork LsmTree::write(std::uint64_t row, std::uint64_t count, std::uint64_t key) {
   for (std::uint64_t i = 0; i < count; ++i) active_.rows[row + i] = true;
   active_.changes += count;
+  active_.keys.add({key, key + count});
   start_flush_if_full();
   DiskWork work;
   work.rows = count;
@@ -187,9 +188,10 @@ void LsmTree::start_flush_if_full() {
 }
 
 void LsmTree::finish_flush() {
-  levels_.front().runs.push_back(new_run(static_cast<double>(full_.rows.size())));
+  levels_.front().runs.push_back(new_run(static_cast<double>(full_.rows.size()), full_.keys));
   full_.rows.clear();
   full_.changes = 0;
+  full_.keys = {};
   flush_.reset();
   start_flush_if_full();
 }
@@ -213,7 +215,7 @@ DiskWork LsmTree::next_piece() {
   const std::size_t level = most_urgent();
   if (level == levels_.size()) return {};
   std::optional<Merge>& merge = levels_[level].merge;
-  if (!merge) merge = begin_merge(level);
+  if (!merge) merge = level == 0 && oldest_can_sink() ? begin_sinking() : begin_merge(level);
   const DiskWork work = copy_piece(merge->copying);
   if (merge->copying.pieces == 0) {
     finish_merge(level, *merge);
@@ -249,6 +251,7 @@ double LsmTree::together(const std::vector<Run>& runs, std::size_t count) const 
 LsmTree::Merge LsmTree::begin_merge(std::size_t number) {
   const Level& level = levels_[number];
   Merge merge;
+  for (const Run& run : level.runs) merge.keys.add(run.keys);
   if (level.many_runs) {
     merge.runs = level.runs.size();
     for (const Run& run : level.runs) merge.taken += run.rows;
@@ -271,6 +274,7 @@ LsmTree::Merge LsmTree::begin_merge(std::size_t number) {
 }
 
 void LsmTree::finish_merge(std::size_t number, const Merge& merge) {
+  if (merge.sinks) return finish_sinking();
   Level& level = levels_[number];
   const bool is_last = number + 1 == levels_.size();
   Level& next = levels_[is_last ? number : number + 1];
@@ -285,11 +289,54 @@ void LsmTree::finish_merge(std::size_t number, const Merge& merge) {
     run.passes += part;
   }
   if (next.many_runs) {
-    next.runs.insert(is_last ? next.runs.begin() : next.runs.end(), new_run(merge.left));
+    next.runs.insert(is_last ? next.runs.begin() : next.runs.end(),
+                     new_run(merge.left, merge.keys));
   } else {
     next.runs.front().rows += merge.left - merge.met;
     next.runs.front().passes += part;
+    next.runs.front().keys.add(merge.keys);
   }
+}
+
+/// Of level 0: if it lies mostly beside the newer ones, and would not meet more rows at the bottom
+/// than merges do at each level (LevelDB, too, moves no file over more than ten times its size).
+bool LsmTree::oldest_can_sink() const {
+  if (levels_.back().many_runs) return false;
+  const std::vector<Run>& runs = levels_.front().runs;
+  const Run& oldest = runs.front();
+  const Run& last = levels_.back().runs.front();
+  const auto is_beside = [&](const Run& newer) { return oldest.keys.share_in(newer.keys) < 0.5; };
+  return std::all_of(runs.begin() + 1, runs.end(), is_beside) &&
+         last.rows * last.keys.share_in(oldest.keys) <= size_ratio_ * oldest.rows;
+}
+
+/// At each level that has keys among its own it is copied, together with the rows of these.
+LsmTree::Merge LsmTree::begin_sinking() const {
+  const Run& run = levels_.front().runs.front();
+  double read = 0;
+  double written = 0;
+  for (std::size_t number = 1; number < levels_.size(); ++number) {
+    const Run& there = levels_[number].runs.front();
+    const double met = there.rows * there.keys.share_in(run.keys);
+    if (met == 0) continue;
+    const double replaced = run.rows * run.keys.share_in(there.keys) * there.rows / rows_;
+    read += run.rows + met;
+    written += run.rows + met - std::min(met, replaced);
+  }
+  Merge merge;
+  merge.sinks = true;
+  merge.copying = copying(read, written);
+  return merge;
+}
+
+void LsmTree::finish_sinking() {
+  std::vector<Run>& runs = levels_.front().runs;
+  const Run& run = runs.front();
+  Run& last = levels_.back().runs.front();
+  last.rows += run.rows * (1 - last.rows / rows_);
+  last.passes += last.keys.share_in(run.keys);
+  last.keys.add(run.keys);
+  runs.erase(runs.begin());
 }
 
 LsmTree::Copying LsmTree::copying(double read_rows, double written_rows) const {

@@ -27,11 +27,18 @@
 //    0, reads get slower, and at three times as many as should be there writes stop (LevelDB: 4
 //    and 12). They also stop if a memtable is full while the last one is still being written.
 //
-// Which rows a run has is not kept. A run of n of N rows has each with probability n/N, as if what
-// is written were drawn evenly; where a few rows get most writes, real runs shrink more as they
-// merge. The answer for a row and a run is always the same, and rows in memory are known exactly.
+// 5. Keys that come in order make runs that lie side by side. In a levelled tree such a run sinks
+//    to the last level by itself, and is written again only where it overlaps with a level's keys
+//    (LevelDB's "trivial move"). So rows behind all others are written once.
+//
+// Of a run's rows only the lowest and the highest key are kept. A run of n of N rows has each with
+// probability n/N, as if what is written were drawn evenly; where a few rows get most writes, or
+// some come in order among others that do not, real merges cost less. The answer for a row and a
+// run is always the same, and rows in memory are known exactly. There are never more than N: rows
+// behind all others take the place of old ones, and reads make no use of the keys of a run.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -52,7 +59,7 @@ class LsmTree final : public StorageEngine {
 
   DiskWork read(std::uint64_t row, std::uint64_t count) override;
   DiskWork miss(std::uint64_t row) override;
-  DiskWork write(std::uint64_t row, std::uint64_t count) override;
+  DiskWork write(std::uint64_t row, std::uint64_t count, std::uint64_t key) override;
   DiskWork next_piece() override;
   bool has_pieces() const override { return flush_ || most_urgent() < levels_.size(); }
   bool behind() const override;
@@ -66,11 +73,28 @@ class LsmTree final : public StorageEngine {
   double false_positives() const { return false_positives_; }
 
  private:
+  /// Keys from the lowest up to, and without, `end`.
+  struct Span {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+
+    void add(const Span& other) {
+      begin = end == 0 ? other.begin : std::min(begin, other.begin);
+      end = std::max(end, other.end);
+    }
+    /// The share of these keys that `other` has, too.
+    double share_in(const Span& other) const {
+      const std::uint64_t from = std::max(begin, other.begin);
+      const std::uint64_t to = std::min(end, other.end);
+      return from < to ? static_cast<double>(to - from) / static_cast<double>(end - begin) : 0;
+    }
+  };
   /// Rows are counted as expected numbers, so in fractions.
   struct Run {
     std::uint64_t number = 0;
     double rows = 0;
     double passes = 0;  ///< how often merges have gone over its keys, from the first to the last
+    Span keys;
   };
   /// What is left of writing a run.
   struct Copying {
@@ -85,6 +109,8 @@ class LsmTree final : public StorageEngine {
     double taken = 0;      ///< rows of the level
     double met = 0;        ///< rows of the next level with which they are merged
     double left = 0;       ///< rows that come of both
+    Span keys;             ///< of those that are taken
+    bool sinks = false;    ///< to the last level, and not to the next
   };
   struct Level {
     std::vector<Run> runs;  ///< the oldest first
@@ -96,12 +122,15 @@ class LsmTree final : public StorageEngine {
   struct Memtable {
     FlatMap<std::uint64_t, bool> rows;
     std::uint64_t changes = 0;
+    Span keys;
   };
 
   void build_levelled();
   void build_tiered();
   void fill(double present);
-  Run new_run(double rows) { return {++runs_made_, rows, 0}; }
+  Run new_run(double rows, Span keys) { return {++runs_made_, rows, 0, keys}; }
+  /// One of the beginning, with rows from anywhere.
+  Run old_run(double rows) { return new_run(rows, {0, static_cast<std::uint64_t>(rows_)}); }
 
   DiskWork look_up(std::uint64_t row);
   bool is_in_memory(std::uint64_t row) const;
@@ -112,6 +141,9 @@ class LsmTree final : public StorageEngine {
 
   std::size_t most_urgent() const;
   Merge begin_merge(std::size_t level);
+  bool oldest_can_sink() const;
+  Merge begin_sinking() const;
+  void finish_sinking();
   void finish_merge(std::size_t level, const Merge& merge);
   void finish_flush();
   void start_flush_if_full();

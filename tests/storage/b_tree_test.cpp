@@ -66,8 +66,10 @@ TEST_CASE("that a row is not there is seen in its leaf, and a row more is one mo
 TEST_CASE("who changes pages faster than they are written has to wait") {
   Bench<BTree> bench(small_settings(StorageKind::btree));
   std::uint64_t written = 0;
-  while (!bench.engine.behind()) bench.engine.write(11 * written++, 1);  // a page each
-  CHECK(written == 201);                                                 // a fifth of the cache
+  for (; !bench.engine.behind(); ++written) {
+    bench.engine.write(11 * written, 1, 11 * written);  // a page each
+  }
+  CHECK(written == 201);  // a fifth of the cache
   bench.engine.next_piece();
   CHECK(!bench.engine.behind());
   while (bench.engine.has_pieces()) bench.engine.next_piece();

@@ -37,9 +37,9 @@ class Bench {
 
   std::uint64_t any_row() { return random.below(*settings_.rows); }
 
-  void write(std::uint64_t row) {
+  void write(std::uint64_t key) {
     asked += *settings_.row_size;
-    foreground += engine.write(row, 1);
+    foreground += engine.write(key % *settings_.rows, 1, key);
     while (engine.has_pieces()) background += engine.next_piece();
   }
   /// So many rows, each as likely as any other; counts what comes from now on.

@@ -74,6 +74,39 @@ TEST_CASE("a tiered tree writes a row once for each level") {
   }
 }
 
+/// Write amplification of 100,000 rows, of which the i-th has the key `key_of(i)`, in a tree that
+/// has as many in four levels.
+template <class KeyOf>
+double cost_of_keys(KeyOf key_of) {
+  Bench<LsmTree> bench(lsm(Compaction::levelled, 10, 100'000));
+  REQUIRE(bench.engine.levels() == 1 + 4);
+  for (std::uint64_t i = 0; i < 100'000; ++i) bench.write(key_of(i));
+  CHECK(bench.engine.size() == close_to(1e8 * 10 / 9, 0.01));
+  return bench.write_amplification();
+}
+
+TEST_CASE("keys that come in order behind all others are written once") {
+  // As in RocksDB 7.8: db_bench's fillseq has a write amplification of 1.0.
+  CHECK(cost_of_keys([](std::uint64_t i) { return 100'000 + i; }) == 1);
+  CHECK(cost_of_keys([](std::uint64_t i) { return 100'000 + 8 * i; }) == 1);  // those of a shard
+}
+
+TEST_CASE("keys that come nearly in order are written twice, since each run touches the last") {
+  const auto pairs_swapped = [](std::uint64_t i) { return 100'000 + ((i + 1) ^ 1U); };
+  CHECK(cost_of_keys(pairs_swapped) == close_to(2, 0.01));
+}
+
+TEST_CASE("old keys that come in order are written once a level, with the rows that they meet") {
+  // Of which they replace every one. The first time is the memtable's.
+  CHECK(cost_of_keys([](std::uint64_t i) { return i; }) == close_to(1 + 4, 0.01));
+}
+
+TEST_CASE("keys in order that lie far apart cost what any others do") {
+  const double in_order = cost_of_keys([](std::uint64_t i) { return i * 101 % 100'000; });
+  const double anywhere = cost_of_keys([](std::uint64_t i) { return scatter(i) % 100'000; });
+  CHECK(in_order == close_to(anywhere, 0.01));
+}
+
 TEST_CASE("a levelled tree wastes the share of the levels above the last") {
   for (const std::uint64_t ratio : {2U, 4U, 10U}) {
     const auto r = static_cast<double>(ratio);
@@ -162,9 +195,9 @@ TEST_CASE("a scan looks into every run, whatever filters say") {
 TEST_CASE("what was written lately is in memory") {
   Bench<LsmTree> bench(lsm(Compaction::levelled, 10, 100'000), 1);
   CHECK(bench.engine.read(7, 1).places >= 1);
-  bench.engine.write(7, 1);
+  bench.engine.write(7, 1, 7);
   CHECK(bench.engine.read(7, 1).places == 0);
-  for (std::uint64_t row = 0; row < 99; ++row) bench.engine.write(1000 + row, 1);
+  for (std::uint64_t row = 0; row < 99; ++row) bench.engine.write(1000 + row, 1, 1000 + row);
   CHECK(bench.engine.read(7, 1).places == 0);  // while the memtable becomes a run
   while (bench.engine.has_pieces()) bench.engine.next_piece();
   bench.engine.read(90'000, 1);  // whose page takes the place of any other
@@ -189,7 +222,8 @@ double stalled(double bandwidth) {
     if (bench.engine.behind()) {
       ++stalls;
     } else {
-      bench.engine.write(bench.any_row(), 1);
+      const std::uint64_t row = bench.any_row();
+      bench.engine.write(row, 1, row);
     }
   }
   return static_cast<double>(stalls) / static_cast<double>(writes);

@@ -136,6 +136,15 @@ TEST_CASE("a B-tree rewrites a page for a row, an LSM tree less, and so takes mo
   CHECK(of_clients(result, 2, "/goodput") == close_to(in_btree, 0.1));
 }
 
+TEST_CASE("an LSM tree writes what is inserted once, unless it lies among older rows") {
+  const std::string store = leader + lsm + R"(, "storage_memtable": "100kB")";
+  const Json result = run({store, store + R"(, "storage_rows": 2000000)"},
+                          keys + R"("mix": {"insert": 1}, "arrivals": {"constant": "2000/s"})");
+  CHECK(of_store(result, 0)["write_amplification"].get<double>() == close_to(1, 0.01));
+  // The second has rows for these keys already, in five levels.
+  CHECK(of_store(result, 1)["write_amplification"].get<double>() == close_to(1 + 5, 0.01));
+}
+
 TEST_CASE("a node that crashes while it is behind catches up when it is back") {
   const Json result =
       run({leader + lsm + R"(, "storage_memtable": "100kB")"}, busy_writers(200), R"("faults": [
