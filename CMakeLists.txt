@@ -158,6 +158,7 @@ target_link_libraries(faultline_proxy PUBLIC faultline_cache)
 foreach(model leader_follower quorum)
   target_link_libraries(faultline_${model} PUBLIC faultline_storing)
 endforeach()
+target_link_libraries(faultline_percolator PUBLIC faultline_storing)  # its locks stand in rows
 foreach(model load_balancer sharded)
   target_link_libraries(faultline_${model} PUBLIC faultline_placement)
 endforeach()

@@ -53,6 +53,7 @@
 #include <faultline/percolator/clock_timestamps.hpp>
 #include <faultline/percolator/events.hpp>
 #include <faultline/percolator/messages.hpp>
+#include <faultline/storing/applied_rows.hpp>
 
 namespace faultline::percolator {
 
@@ -142,6 +143,9 @@ class Percolator : public ModelNode<Percolator> {
   // For tests.
   /// Keys that a read would wait for, and decisions that not everybody has heard of.
   std::size_t unfinished() const;
+
+ protected:
+  AppliedRows* marks_ = nullptr;  ///< for locks; null: all is in memory (storing/on_engine.hpp)
 
  private:
   // The coordinator: coordinator.cpp.

@@ -87,7 +87,7 @@ void Percolator::place_locks(const Prewrite& prewrite) {
     VersionedRecord changed = record(keys[place]);
     changed.lock(lock);
     durable_.records.put(keys[place], std::move(changed));
-    if (rows_ != nullptr) rows_->change(keys[place]);  // a lock stands in its row
+    if (marks_ != nullptr) marks_->mark(keys[place]);  // a lock stands in its row
   }
 }
 

@@ -8,6 +8,10 @@ void AppliedRows::change(Key key) {
 
 void AppliedRows::change_together(Key first, std::uint64_t count) { add({first, count}); }
 
+void AppliedRows::mark(Key key) {
+  if (!in_line_.contains(key) && marked_.insert(key).second) add({key, 1, true});
+}
+
 void AppliedRows::add(Changed rows) {
   changed_.push_back(rows);
   if (!taking_in_) context_.spawn(take_in());
@@ -18,8 +22,13 @@ Task<> AppliedRows::take_in() {
   while (!changed_.empty()) {
     const Changed rows = changed_.front();
     changed_.pop_front();
-    if (rows.count == 1) in_line_.erase(rows.first);
-    co_await storage_->write(rows.first, rows.count);
+    if (rows.is_mark) {
+      marked_.erase(rows.first);
+      co_await storage_->mark(rows.first);
+    } else {
+      if (rows.count == 1) in_line_.erase(rows.first);
+      co_await storage_->write(rows.first, rows.count);
+    }
     line_.reached(++taken_);
   }
   taking_in_ = false;

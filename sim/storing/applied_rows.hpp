@@ -6,7 +6,7 @@
 // that a write is done when it is applied, and not when it is committed.
 //
 // Who cannot keep up falls behind, and its clients wait longer. Of a row that changes again before
-// its turn only the latest content is written, so that no more can wait than there are rows.
+// its turn only the latest content is written: no more can wait than a change and a mark a row.
 //
 // A node that restarts applies its log from the last snapshot on once more. So does its engine, as
 // after a checkpoint.
@@ -31,6 +31,8 @@ class AppliedRows final : public StoredRows {
   Task<> find(Key first, std::uint64_t count) override { return storage_->read(first, count); }
   void change(Key key) override;
   void change_together(Key first, std::uint64_t count) override;
+  /// As change(), of what is no client's: see Storage::mark().
+  void mark(Key key);
   /// Or for ten seconds: what was decided is done in any case, and nobody waits for ever.
   Task<> taken_in() override;
   void show(Gauges& gauges) const { storage_->show(gauges); }
@@ -39,6 +41,7 @@ class AppliedRows final : public StoredRows {
   struct Changed {
     Key first;
     std::uint64_t count;
+    bool is_mark = false;
   };
   void add(Changed rows);
   Task<> take_in();
@@ -47,6 +50,7 @@ class AppliedRows final : public StoredRows {
   const std::unique_ptr<Storage> storage_;
   std::deque<Changed> changed_;      ///< in memory, and not in their rows yet
   std::unordered_set<Key> in_line_;  ///< of these, those that came by themselves
+  std::unordered_set<Key> marked_;   ///< and those that are only marked
   std::uint64_t taken_ = 0;          ///< changes that are in their rows
   bool taking_in_ = false;           ///< one more
   WaitingLine<std::uint64_t> line_;  ///< for `taken_`

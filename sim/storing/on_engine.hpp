@@ -6,7 +6,8 @@
 // files among what is durable. What is left for the model itself is to say when it looks at rows,
 // and when it waits for them (model/stored_rows.hpp). Every value that it says it holds() is a row
 // that changes. The state that it has applied stands on the engine; its log, if it has one, stays
-// what it was.
+// what it was. A model that keeps something of its own in rows, such as locks, has a member
+// `AppliedRows* marks_` to say so.
 //
 // `quorum` and `leader_follower` have an engine of their own accord (storage.hpp): there a replica
 // counts as having a write only once its engine has taken it in.
@@ -60,6 +61,7 @@ class OnEngine final : public N {
   void start() override {
     N::start();
     this->rows_ = engine_.get();  // until here it has only found again what is in its rows
+    if constexpr (requires { this->marks_; }) this->marks_ = engine_.get();
   }
 
   Gauges gauges() const override {

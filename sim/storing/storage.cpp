@@ -71,10 +71,10 @@ Task<> Storage::read(Key key, std::uint64_t rows) {
   return perform(work);
 }
 
-Task<> Storage::write(Key key, std::uint64_t rows) {
+Task<> Storage::change(Key key, std::uint64_t rows, bool for_clients) {
   if (files_.behind()) co_await room_for_write();
   const DiskWork work = files_.write(key, rows);
-  context_.emit(row_changed, *settings_.row_size * rows);
+  if (for_clients) context_.emit(row_changed, *settings_.row_size * rows);
   catch_up_if_needed();
   co_await perform(work);
 }

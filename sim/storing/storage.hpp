@@ -47,11 +47,15 @@ class Storage {
   Task<> read(Key key, std::uint64_t rows = 1);
   /// Changes a row, or as many from there on; waits first if the engine is behind with what it has
   /// put off.
-  Task<> write(Key key, std::uint64_t rows = 1);
+  Task<> write(Key key, std::uint64_t rows = 1) { return change(key, rows, true); }
+  /// The same of something that the model puts into a row for itself, such as a lock: it costs as
+  /// much, and is not among the bytes that clients have changed.
+  Task<> mark(Key key) { return change(key, 1, false); }
   /// What it takes on the disk.
   void show(Gauges& gauges) const;
 
  private:
+  Task<> change(Key key, std::uint64_t rows, bool for_clients);
   Task<> room_for_write();
   Task<> perform(DiskWork work);
   void catch_up_if_needed();

@@ -25,7 +25,7 @@ const std::vector<Keeper> keepers{
     {"atomic_commit", 1, 1, true}, {"calvin", 1, 1, true},  {"causal"},
     {"chain_replication", 3, 2},   {"epaxos", 3, 3},        {"gossip"},
     {"leader_follower", 3, 3},     {"multi_leader", 3, 3},  {"multi_paxos", 3, 3},
-    {"percolator", 1, 2, true},  // with a lock, and with the version that takes its place
+    {"percolator", 1, 1, true},  // its lock is no change of a client's
     {"primary_backup", 3, 2},      {"quorum", 3, 3},        {"raft", 3, 3},
     {"saga", 1, 1, true},          {"spanner", 3, 3, true},
 };

@@ -155,6 +155,18 @@ TEST_CASE("a node that crashes while it is behind catches up when it is back") {
   CHECK(phases["after crash 0/0"]["goodput"].get<double>() > 0.5 * before);
 }
 
+TEST_CASE("Percolator's locks are written to the engine, and no client has asked for that") {
+  // Each row that is written becomes a run, and there are too few for a merge.
+  const std::string store = R"("durability": "write", "storage": "lsm", "storage_memtable": "1kB",
+      "storage_compaction": "tiered", "storage_size_ratio": 1000, "storage_rows": 1000)";
+  const Json result =
+      run({R"("model": "atomic_commit", )" + store, R"("model": "percolator", )" + store},
+          keys + R"("mix": {"transaction": 1}, "transaction": {"keys": 1, "writes": 1},
+          "arrivals": {"constant": "20/s"})");
+  CHECK(of_store(result, 0)["write_amplification"].get<double>() == close_to(1, 0.01));
+  CHECK(of_store(result, 1)["write_amplification"].get<double>() == close_to(2, 0.01));
+}
+
 TEST_CASE("group commit: one fsync for all who wait, with an engine and without") {
   const std::string quorum =
       R"("model": "quorum", "replicas": 1, "write_versions": "clock", "durability": "fsync")";
