@@ -1,6 +1,7 @@
 // Services that divide keys, among their nodes or the copies of others: what they need to know of
 // their clients, and whom they must not share.
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -69,6 +70,22 @@ bool agree(const ServiceSettings& one, const ServiceSettings& other) {
   });
 }
 
+/// No value if its model has no parameter of this name.
+ParameterValue value_of(const ServiceSettings& service, std::string_view parameter) {
+  const ParameterList& list = service.model->parameters();
+  if (list.find(parameter) == nullptr) return {};
+  return list.read(service.parameters.get(), parameter);
+}
+
+/// A parameter that is a number, if the service has it.
+std::optional<double> amount_of(const ServiceSettings& service, std::string_view name, Unit unit) {
+  const ParameterValue value = value_of(service, name);
+  if (const auto* whole = std::get_if<std::int64_t>(&value)) return static_cast<double>(*whole);
+  if (const auto* number = std::get_if<double>(&value)) return *number;
+  if (const auto* text = std::get_if<std::string>(&value)) return parse_quantity(*text, unit);
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::vector<std::string> settle_keys(const Reading& reading, ServiceSettings& service,
@@ -85,6 +102,24 @@ std::vector<std::string> settle_keys(const Reading& reading, ServiceSettings& se
   }
   list.assign(service.parameters.get(), "keys", asked, reading.folder);
   return {fmt::format("keys: {}, as many as workloads ask for", asked)};
+}
+
+std::optional<std::string> compare_rows(const Reading& reading, const ServiceSettings& service) {
+  if (!service.model->finds_copies() || service.upstreams.empty()) return std::nullopt;
+  const ServiceSettings& shard = reading.scenario.services[service.upstreams.front()];
+  const auto keys = amount_of(service, "keys", Unit::none);
+  const auto size = amount_of(service, "row_size", Unit::size);
+  const auto stored = amount_of(shard, "storage_rows", Unit::none);
+  const auto stored_size = amount_of(shard, "storage_row_size", Unit::size);
+  if (!keys || !size || !stored || !stored_size) return std::nullopt;
+  const double rows = std::ceil(*keys / shard.copies);
+  const bool as_many = *stored <= 2 * rows && rows <= 2 * *stored;  // shards come and go
+  if (as_many && *size == *stored_size) return std::nullopt;
+  return fmt::format(
+      "a shard has about {} rows of {}, but its engine pays for {} of {} (give {} these as "
+      "storage_rows and storage_row_size)",
+      rows, print_quantity(*size, Unit::size), *stored, print_quantity(*stored_size, Unit::size),
+      shard.name);
 }
 
 void refuse_different_maps(Reading& reading, const std::string& pointer) {
@@ -108,6 +143,18 @@ void refuse_different_maps(Reading& reading, const std::string& pointer) {
     }
     earlier.push_back(&service);
   }
+}
+
+void refuse_joins_of_shards(Reading& reading, const ServiceSettings& shard,
+                            const std::string& pointer) {
+  const ParameterValue value = value_of(shard, "storage_data_model");
+  const auto* data_model = std::get_if<std::string>(&value);
+  if (shard.copies == 1 || data_model == nullptr || *data_model == "key_value") return;
+  reading.problem(pointer,
+                  fmt::format("a scan of \"{}\" is a join (storage_data_model: {}), and that "
+                              "cannot cross its {} shards (get the rows by way of a microservice "
+                              "with \"fan_out\", as in scenarios/sharded/joins.json)",
+                              shard.name, *data_model, shard.copies));
 }
 
 }  // namespace faultline

@@ -234,6 +234,7 @@ void settle(Reading& reading, ServiceSettings& service, const std::string& point
   for (const Settlement::Problem& problem : settlement.problems) {
     reading.problem(pointer_to(pointer, problem.parameter), problem.message);
   }
+  if (auto note = compare_rows(reading, service)) service.notes.push_back(std::move(*note));
   if (!reading.is_at_fault(pointer)) refuse_weak_map(reading, service, pointer);
   const ParameterList& list = service.model->parameters();
   for (const ParameterInfo& info : list.info()) {
@@ -466,6 +467,20 @@ std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services
     position = services[position].upstreams.front();
   }
   return position;
+}
+
+const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
+                                   const ServiceSettings& target, OperationKind kind) {
+  const ServiceSettings* at = &target;
+  for (std::size_t way = 0; !at->model->keeps_data() && way < at->upstreams.size();) {
+    if (at->model->passes_on(at->parameters.get(), way, kind)) {
+      at = &services[at->upstreams[way]];
+      way = 0;
+    } else {
+      ++way;
+    }
+  }
+  return *at;
 }
 
 std::uint32_t target_of(const Scenario& scenario, std::size_t workload) {

@@ -466,7 +466,7 @@ class WorkloadReader {
     });
     if (!reading_.is_settled(settings_.target)) return;
     const auto serves = [&](OperationKind kind) {
-      const ServiceSettings& asked = who_answers(*target, kind);
+      const ServiceSettings& asked = who_answers(services, *target, kind);
       return asked.model->serves(asked.parameters.get(), kind);
     };
     std::string served;
@@ -484,20 +484,10 @@ class WorkloadReader {
     refuse_to_pass_on(*target, OperationKind::scan, "scans", pointer);
     refuse_to_pass_on(*target, OperationKind::transaction, "transactions", pointer);
     refuse_to_pass_on(*target, OperationKind::query, "queries", pointer);
-  }
-
-  /// Whom a request of this kind finds at the end of its way.
-  const ServiceSettings& who_answers(const ServiceSettings& target, OperationKind kind) const {
-    const ServiceSettings* at = &target;
-    for (std::size_t way = 0; !at->model->keeps_data() && way < at->upstreams.size();) {
-      if (at->model->passes_on(at->parameters.get(), way, kind)) {
-        at = &reading_.scenario.services[at->upstreams[way]];
-        way = 0;
-      } else {
-        ++way;
-      }
+    if (asks_for(OperationKind::scan)) {
+      refuse_joins_of_shards(reading_, who_answers(services, *target, OperationKind::scan),
+                             in_mix(OperationKind::scan) ? pointer : trace_pointer_);
     }
-    return *at;
   }
 
   /// The models that keep data and do such a thing as they are by default.
@@ -517,7 +507,7 @@ class WorkloadReader {
   /// Who stands in between and does not know them sees one request, with one key.
   void refuse_to_pass_on(const ServiceSettings& target, OperationKind kind, const char* many,
                          const std::string& pointer) {
-    const ServiceSettings& asked = who_answers(target, kind);
+    const ServiceSettings& asked = who_answers(reading_.scenario.services, target, kind);
     if (!asks_for(kind) || !asked.model->keeps_data()) return;
     for (const ServiceSettings* front : in_front_of_data(target, kind)) {
       if (front->model->serves(front->parameters.get(), kind)) continue;

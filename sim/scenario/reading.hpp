@@ -182,15 +182,26 @@ class ObjectReader {
 /// All that `list` has to say of `settings`, as it would be written in a file.
 Json written(const ParameterList& list, const void* settings);
 
+/// Whom a request of this kind finds at the end of its way.
+const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
+                                   const ServiceSettings& target, OperationKind kind);
+
 /// Who divides keys by a partitioner lays them out for as many as there are (its parameter `keys`):
 /// as many as workloads ask for, if the file does not say. `pointer`: of the service. What there is
 /// to say of it.
 std::vector<std::string> settle_keys(const Reading& reading, ServiceSettings& service,
                                      const std::string& pointer);
+/// A full store says how many rows its shards have, and so do their storage engines. What there is
+/// to say if the two differ. Precondition: the service is settled, and what is behind it.
+std::optional<std::string> compare_rows(const Reading& reading, const ServiceSettings& service);
 /// Who divides keys among copies knows which has a key. Two who think otherwise of the same copies,
 /// or keep their maps under the same keys, undo each other's work. `pointer`: of all services,
 /// which are settled.
 void refuse_different_maps(Reading& reading, const std::string& pointer);
+/// A storage engine that knows what belongs to a row finds all of it on its own disk. So every
+/// shard that a scan comes to would do the whole join by itself. `pointer`: of who scans `shard`.
+void refuse_joins_of_shards(Reading& reading, const ServiceSettings& shard,
+                            const std::string& pointer);
 
 // The parts, in the order in which they depend on each other.
 void read_topology(Reading& reading, ObjectReader& root);
