@@ -27,6 +27,7 @@
 
 #include <faultline/core/flat_map.hpp>
 #include <faultline/storage/engine.hpp>
+#include <faultline/storage/key_rows.hpp>
 #include <faultline/storage/page_cache.hpp>
 
 namespace faultline {
@@ -59,13 +60,14 @@ class DataFiles {
   void add_if_absent(std::uint64_t row);
   std::uint64_t related(std::uint64_t row, std::uint64_t number) const;
   DiskWork read_columns(std::uint64_t columns, std::uint64_t row, std::uint64_t count);
-  DiskWork write_rows(std::uint64_t row, std::uint64_t count);
+  DiskWork write_rows(std::uint64_t row, std::uint64_t count, std::uint64_t key);
   std::uint64_t whole_rows(std::uint64_t parts) const;
 
   const StorageSettings settings_;
   const std::uint64_t copies_;         ///< of each row
   const std::uint64_t rows_together_;  ///< in the table, that belong to one owner
   const std::uint64_t table_rows_;
+  KeyRows keys_;
   PageCache cache_;
   std::unique_ptr<StorageEngine> table_;
   std::unique_ptr<StorageEngine> index_;  ///< for each row, what belongs to it; null: not needed

@@ -136,6 +136,15 @@ TEST_CASE("a B-tree rewrites a page for a row, an LSM tree less, and so takes mo
   CHECK(of_clients(result, 2, "/goodput") == close_to(in_btree, 0.1));
 }
 
+TEST_CASE("an LSM tree writes what is inserted once, unless it lies among older rows") {
+  const std::string store = leader + lsm + R"(, "storage_memtable": "100kB")";
+  const Json result = run({store, store + R"(, "storage_rows": 2000000)"},
+                          keys + R"("mix": {"insert": 1}, "arrivals": {"constant": "2000/s"})");
+  CHECK(of_store(result, 0)["write_amplification"].get<double>() == close_to(1, 0.01));
+  // The second has rows for these keys already, in five levels.
+  CHECK(of_store(result, 1)["write_amplification"].get<double>() == close_to(1 + 5, 0.01));
+}
+
 TEST_CASE("a node that crashes while it is behind catches up when it is back") {
   const Json result =
       run({leader + lsm + R"(, "storage_memtable": "100kB")"}, busy_writers(200), R"("faults": [
@@ -144,6 +153,18 @@ TEST_CASE("a node that crashes while it is behind catches up when it is back") {
   CHECK(result["services"]["0"]["phases"]["before"]["stalled_time"].get<double>() > 0);
   const auto before = phases["before"]["goodput"].get<double>();
   CHECK(phases["after crash 0/0"]["goodput"].get<double>() > 0.5 * before);
+}
+
+TEST_CASE("Percolator's locks are written to the engine, and no client has asked for that") {
+  // Each row that is written becomes a run, and there are too few for a merge.
+  const std::string store = R"("durability": "write", "storage": "lsm", "storage_memtable": "1kB",
+      "storage_compaction": "tiered", "storage_size_ratio": 1000, "storage_rows": 1000)";
+  const Json result =
+      run({R"("model": "atomic_commit", )" + store, R"("model": "percolator", )" + store},
+          keys + R"("mix": {"transaction": 1}, "transaction": {"keys": 1, "writes": 1},
+          "arrivals": {"constant": "20/s"})");
+  CHECK(of_store(result, 0)["write_amplification"].get<double>() == close_to(1, 0.01));
+  CHECK(of_store(result, 1)["write_amplification"].get<double>() == close_to(2, 0.01));
 }
 
 TEST_CASE("group commit: one fsync for all who wait, with an engine and without") {
