@@ -56,9 +56,10 @@ std::optional<Change> Mover::due_change() const {
   return std::nullopt;
 }
 
+/// Silence counts from the first question without an answer: before it nobody has asked.
 Task<> Mover::watch_shards() {
-  std::map<std::uint32_t, Time> heard;  // when each answered last
-  std::map<std::uint32_t, Time> whole;  // when all its machines did
+  Silences silences;     // of a shard as a whole
+  Silences of_machines;  // of some of them
   for (;;) {
     const Time asked = context_.elapsed();
     const std::set<std::uint32_t> needed = needed_shards();
@@ -70,13 +71,13 @@ Task<> Mover::watch_shards() {
     const auto signs = co_await together(context_.endpoint(), std::move(questions));
     co_await in_office();
     for (std::size_t i = 0; i < members.size(); ++i) {
-      heard.try_emplace(members[i], asked);
-      whole.try_emplace(members[i], asked);
-      if (signs[i].answers) heard[members[i]] = context_.elapsed();
-      if (signs[i].whole) whole[members[i]] = context_.elapsed();
+      silences.try_emplace(members[i], asked);
+      of_machines.try_emplace(members[i], asked);
+      if (signs[i].answers) silences.erase(members[i]);
+      if (signs[i].whole) of_machines.erase(members[i]);
     }
-    co_await give_up_silent(members, heard);
-    if (moving().drains) drained_ = silent_among(members, whole);
+    co_await give_up_silent(members, silences);
+    if (moving().drains) drained_ = silent_among(members, of_machines);
     co_await sleep(*moving().lost_after / 4);
   }
 }
@@ -84,21 +85,22 @@ Task<> Mover::watch_shards() {
 /// Those of whom nothing was heard for too long; nobody if that is true of more than half: then it
 /// is more likely that he who listens is cut off (Eureka calls that self preservation).
 std::set<std::uint32_t> Mover::silent_among(const std::vector<std::uint32_t>& members,
-                                            const std::map<std::uint32_t, Time>& heard) const {
+                                            const Silences& silences) const {
   std::set<std::uint32_t> silent;
   for (const std::uint32_t shard : members) {
-    if (context_.elapsed() - heard.at(shard) >= *moving().lost_after) silent.insert(shard);
+    const auto since = silences.find(shard);
+    if (since == silences.end()) continue;
+    if (context_.elapsed() - since->second >= *moving().lost_after) silent.insert(shard);
   }
   return 2 * silent.size() <= members.size() ? silent : std::set<std::uint32_t>{};
 }
 
-Task<> Mover::give_up_silent(const std::vector<std::uint32_t>& members,
-                             std::map<std::uint32_t, Time>& heard) {
-  for (const std::uint32_t shard : silent_among(members, heard)) {
+Task<> Mover::give_up_silent(const std::vector<std::uint32_t>& members, Silences& silences) {
+  for (const std::uint32_t shard : silent_among(members, silences)) {
     const ShardMap& map = course().latest();
     if (lost_.contains(shard) || (map.has(shard) && !map.can_do_without(shard))) continue;
     if (co_await anybody_hears(shard)) {
-      heard[shard] = context_.elapsed();
+      silences.erase(shard);
     } else {
       context_.emit(shard_lost, shard);
       lost_.insert(shard);

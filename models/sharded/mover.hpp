@@ -107,12 +107,12 @@ class Mover {
   Task<Weighing> weigh_data();
 
   // members.cpp
+  using Silences = std::map<std::uint32_t, Time>;  ///< by shard, since when
   std::optional<Change> due_change() const;
   Task<> watch_shards();
   std::set<std::uint32_t> silent_among(const std::vector<std::uint32_t>& members,
-                                       const std::map<std::uint32_t, Time>& heard) const;
-  Task<> give_up_silent(const std::vector<std::uint32_t>& members,
-                        std::map<std::uint32_t, Time>& heard);
+                                       const Silences& silences) const;
+  Task<> give_up_silent(const std::vector<std::uint32_t>& members, Silences& silences);
   Task<bool> anybody_hears(std::uint32_t shard);
   Task<> read_given_up(std::uint64_t count);
   Task<> write_given_up(Step step);

@@ -280,7 +280,10 @@ TEST_CASE("a shard that has left is waited for while it has rows, until it is lo
     scenario["faults"].back().erase("for");
     const Json result = result_of(scenario);
     CHECK(rows_of_a_scan(result) < of_others);
-    CHECK(map_changes(result).at(1) < left + 2 * 3);
+    // A round of questions before the silence is noticed, one until it is found too long, and a
+    // second to ask the others.
+    const double round = 3.0 / 4 + 2 * 0.5;
+    CHECK(map_changes(result).at(1) < left + 0.2 + round + 3 + round + 1);
   }
 }
 
