@@ -4,13 +4,19 @@
 // Nobody sees the whole graph of who waits for whom. Whoever begins to wait sends a *probe* to
 // where those in its way may be waiting themselves; from there it goes on to those in their way. If
 // it comes back to whom it began with, these wait in a circle. Of them the last to begin closed the
-// circle, and its probe finds all the others waiting: so none is missed.
+// circle, and its probe finds all the others waiting.
+//
+// Only who has a lock is in the way, not who stands in line for it: else each in a line would send
+// probes through all before it, and a line of hundreds would fill the network. So a circle can also
+// be closed by whoever gets a lock that others still want, while it waits elsewhere. It sends a
+// probe, too, and none is missed.
 //
 // The youngest in the circle is to give up, whoever finds it: several may at once, and to abort one
 // is enough.
 //
 //   EdgeChasing<Transaction> edges;                              // one at each lock table
 //   for (const auto& probe : edges.begin(transaction, locks, self)) ...   // it has begun to wait
+//   const auto probe = edges.after(transaction, self);   // it has got what others still wait for
 //   const auto trace = edges.follow(probe, locks, self);         // one that has come
 //   for (const auto& probe : trace.onward) ...                   // to wherever probe.next may wait
 //   if (trace.circle) ...                    // trace.circle->youngest gives up, at circle->place
@@ -37,7 +43,7 @@ struct Probe {
   using Reply = void;
 
   Owner first{};             ///< with whom it began
-  EndpointId origin{};       ///< where that one waits
+  EndpointId origin{};       ///< and where
   std::uint32_t number = 0;  ///< among the probes from there
   Owner next{};              ///< stands in the way of `first`, or of somebody who does
   Owner youngest{};          ///< of those that it has found waiting
@@ -55,8 +61,11 @@ class EdgeChasing {
 
   std::vector<Probe<Owner>> begin(const Owner& owner, const LockTable<Owner>& locks,
                                   EndpointId here) {
-    const Probe<Owner> probe{owner, here, ++begun_, owner, owner, here};
-    return follow(probe, locks, here).onward;
+    return follow(after(owner, here), locks, here).onward;
+  }
+  /// A new probe, for wherever `owner` may wait.
+  Probe<Owner> after(const Owner& owner, EndpointId here) {
+    return {owner, here, ++begun_, owner, owner, here};
   }
 
   /// It may wait here for several, and be asked for the same reason by several: once is enough.

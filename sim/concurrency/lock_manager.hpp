@@ -77,6 +77,9 @@ class LockManager {
       co_await wait->line.until(endpoint_, 1, timeout / rounds);
     }
     if (!wait->over) forget_wait(owner);
+    if (rule_ == DeadlockRule::detection && wait->granted && table_.wanted(key)) {
+      send_probe_(edges_.after(owner, endpoint_.id()));
+    }
     co_return wait->granted;
   }
   /// Whether `owner` waits for a lock.

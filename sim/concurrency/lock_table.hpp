@@ -36,8 +36,8 @@ enum class LockResult : std::uint8_t {
   dies  ///< it is to give up
 };
 
-/// `Owner` is ordered by age: the older is the lesser. An owner waits for one lock at a time, and
-/// asks for each key once.
+/// `Owner` is ordered by age: the older is the lesser. An owner asks for each key once. It waits
+/// for one lock at a time, unless the rule is `timeout`: then a release names it once for each.
 template <class Owner>
 class LockTable {
  public:
@@ -100,22 +100,22 @@ class LockTable {
       return conflicts(held, {owner, mode});
     });
   }
-  /// Those that `owner` waits for: whoever has the lock that it wants, or asked for it before.
-  /// Nobody joins them as long as it waits, if locks are given in the order of arrival.
+  /// Who has the lock that `owner` waits for. Those before it in the line wait for the same, and
+  /// are in its way when their turn has come.
   std::vector<Owner> in_the_way_of(const Owner& owner) const {
     std::vector<Owner> others;
     const auto keys = keys_.find(owner);
     if (keys == keys_.end() || keys->second.empty()) return others;
-    const Lock& lock = locks_.find(keys->second.back())->second;
-    const auto is_owner = [&](const Claim& claim) { return claim.owner == owner; };
-    const auto claim = std::find_if(lock.waiting.begin(), lock.waiting.end(), is_owner);
-    if (claim == lock.waiting.end()) return others;
-    const auto add = [&](const Claim& other) {
-      if (conflicts(other, *claim)) others.push_back(other.owner);
-    };
-    std::for_each(lock.held.begin(), lock.held.end(), add);
-    std::for_each(lock.waiting.begin(), claim, add);
+    for (const Claim& held : locks_.find(keys->second.back())->second.held) {
+      if (held.owner == owner) return {};
+      others.push_back(held.owner);
+    }
     return others;
+  }
+  /// Whether somebody waits for `key`.
+  bool wanted(Key key) const {
+    const auto lock = locks_.find(key);
+    return lock != locks_.end() && !lock->second.waiting.empty();
   }
   bool empty() const { return locks_.empty(); }
 

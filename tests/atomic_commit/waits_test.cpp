@@ -74,5 +74,52 @@ TEST_CASE("a deadlock across nodes is found by a probe, and one of the two gives
   CHECK(time_of_a_deadlock(DeadlockRule::detection, Flaw::drops_probes) > 500ms);
 }
 
+/// Five nodes that look for deadlocks. What node 2 coordinates keeps its locks for long.
+struct Detecting : testing::Conversation<AtomicCommit> {
+  explicit Detecting(Duration timeout)
+      : Conversation(with_detection(timeout), testing::Stage{.nodes = 5}) {
+    silent = true;
+    network.latency = [](HostId from, HostId to, std::string_view) -> Duration {
+      const Way way(index_of(from), index_of(to));
+      if (from == to) return 0ms;
+      if (way.first == 2) return 100ms;
+      return way == Way(3, 1) || way == Way(4, 0) ? 30ms : 10ms;
+    };
+  }
+  using Way = std::pair<std::size_t, std::size_t>;
+  static Parameters with_detection(Duration timeout) {
+    Parameters parameters;
+    parameters.durability = Durability::memory;
+    parameters.deadlocks = DeadlockRule::detection;
+    parameters.timeout = timeout;
+    return parameters;
+  }
+};
+
+TEST_CASE("probes grow with the length of a line, and no faster") {
+  constexpr std::size_t waiting = 60;
+  Detecting talk(500ms);
+  talk.transact(2, {0}, 1, 1);
+  talk.run_for(110ms);
+  for (std::size_t each = 0; each < waiting; ++each) talk.transact(3, {0}, 1, 10 + each);
+  talk.run_for(2s);
+  // Each asks ten times at most while it waits, and once when it has the lock.
+  CHECK(talk.sent_by_name["probe"] >= waiting);
+  CHECK(talk.sent_by_name["probe"] <= 11 * waiting);
+}
+
+TEST_CASE("a deadlock is found as soon as a lock is handed on that closes it") {
+  Detecting talk(20s);  // nobody asks again within two seconds
+  talk.transact(2, {0}, 1, 1);
+  talk.run_for(110ms);
+  // The older is the next in line for key 0, and the younger has key 1.
+  const OperationId older = talk.transact(3, {0, 1}, 2, 10);
+  const OperationId younger = talk.transact(4, {0, 1}, 2, 20);
+  talk.run_for(1s);
+  for (const OperationId id : {older, younger}) REQUIRE(talk.operation(id).completed != never);
+  CHECK(talk.operation(older).outcome == faultline::Outcome::ok);
+  CHECK(talk.operation(younger).outcome == faultline::Outcome::failed);
+}
+
 }  // namespace
 }  // namespace faultline::atomic_commit

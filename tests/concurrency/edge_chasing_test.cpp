@@ -46,12 +46,31 @@ class Places {
   }
 
   std::set<int> take_victims() { return std::exchange(victims_, {}); }
-  void abort(int victim) {
-    for (Place& each : all_) {
-      const std::vector<int> granted = each.locks.release(victim);
-      each.edges.ended(victim);
-      for (const int next : granted) each.edges.ended(next);
+  /// It commits, or gives up. Whoever gets a lock by that sends a probe.
+  void end(int owner) {
+    for (std::size_t place = 0; place < count; ++place) {
+      Place& at = all_[place];
+      at.edges.ended(owner);
+      for (const int next : at.locks.release(owner)) {
+        at.edges.ended(next);
+        send({at.edges.after(next, EndpointId{static_cast<std::uint32_t>(place)})});
+      }
     }
+  }
+  /// Whoever waits nowhere ends, as long as there is somebody. Returns those who are left.
+  std::set<int> end_all_who_can() {
+    std::set<int> left;
+    for (int round = 0; round <= 8; ++round) {
+      left.clear();
+      for (int owner = 0; owner < 8; ++owner) {
+        for (std::size_t place = 0; place < count; ++place) {
+          if (waits(owner, place)) left.insert(owner);
+        }
+        if (!left.contains(owner)) end(owner);
+        while (!on_their_way_.empty()) deliver_one();
+      }
+    }
+    return left;
   }
 
   /// Whether `owner` waits for itself, by a search through all places.
@@ -130,7 +149,7 @@ TEST_CASE("probes find a circle if there is one, and nobody who is in none") {
     // To abort the victims breaks the circles. Some hide another.
     for (int round = 0; !victims.empty(); ++round) {
       REQUIRE(round < 8);
-      for (const int victim : victims) places.abort(victim);
+      for (const int victim : victims) places.end(victim);
       places.ask_again();
       victims = places.take_victims();
       CHECK(victims.empty() == !places.any_circle());
@@ -138,6 +157,22 @@ TEST_CASE("probes find a circle if there is one, and nobody who is in none") {
   }
   CHECK(circles > 200);
   CHECK(none > 200);
+}
+
+TEST_CASE("a circle is found that closes when somebody gets the lock that it stood in line for") {
+  int closed_late = 0;
+  for (std::uint32_t seed = 1; seed <= 2'000; ++seed) {
+    CAPTURE(seed);
+    Places places(seed);
+    places.get_in_each_others_way();
+    if (!places.take_victims().empty()) continue;
+    const std::set<int> stuck = places.end_all_who_can();
+    const std::set<int> victims = places.take_victims();
+    CHECK(victims.empty() == stuck.empty());
+    for (const int victim : victims) CHECK(places.in_a_circle(victim));
+    if (!stuck.empty()) ++closed_late;
+  }
+  CHECK(closed_late > 20);
 }
 
 TEST_CASE("the youngest in the circle gives up, where it waits") {
