@@ -41,6 +41,7 @@ Calvin::Calvin(Context& context, const Parameters& parameters, Durable& durable)
 void Calvin::start() {
   for (const Key key : durable_.records.keys()) holds(key, durable_.records.find(key)->value);
   spawn(follow_the_log());
+  spawn(save_progress());
   if (durable_.may_lose(parameters_.durability)) spawn(flush_now_and_then(durable_));
   if (self() != sequencer()) return;
   keep_places();

@@ -27,9 +27,10 @@
 // 4. The price of knowing beforehand: a transaction has to say what it reads and writes before it
 //    begins. What it finds cannot send it elsewhere.
 //
-// The shards execute one transaction after the other. Calvin lets those run side by side that have
-// nothing in common, with a lock manager that grants in the order of the log: on one core that is
-// the same.
+// 5. Within a shard there are locks, but they are asked for in the order of the log, all of a
+//    transaction at once, and granted in that order (section 3.2). So a transaction waits for
+//    earlier ones that want the same keys, and never in a circle; the others run side by side, on
+//    as many cores as there are.
 #pragma once
 
 #include <cstdint>
@@ -40,6 +41,7 @@
 #include <utility>
 #include <vector>
 
+#include <faultline/concurrency/lock_manager.hpp>
 #include <faultline/concurrency/partition_map.hpp>
 #include <faultline/core/shared.hpp>
 #include <faultline/model/catalog.hpp>
@@ -93,7 +95,7 @@ struct Submit {
   Entry entry;
 };
 
-/// From the sequencer to a shard: the log from here on.
+/// From the sequencer to a shard: the log from here on. An empty one only asks for its progress.
 struct Progress;
 struct Batch {
   static constexpr std::string_view name = "batch";
@@ -108,7 +110,8 @@ struct Batch {
 };
 struct Progress {
   static constexpr std::string_view name = "progress";
-  std::uint64_t done = 0;  ///< up to here, and on disk
+  std::uint64_t received = 0;  ///< up to here
+  std::uint64_t done = 0;      ///< up to here, and on disk
 };
 
 /// To the coordinator: from a shard, what its keys held; from the sequencer, that there is no room.
@@ -128,11 +131,12 @@ struct Result {
 struct Record {
   Value value = nil;
   Bytes size = 0;
+  std::uint64_t place = 0;  ///< in the log, of the transaction that wrote it
 };
 
 struct Durable : DurableState {
   DurableMap<Key, Record> records{*this};
-  DurableCell<std::uint64_t> done{*this, 0};  ///< the last transaction of the log that is in them
+  DurableCell<std::uint64_t> done{*this, 0};  ///< up to here all of the log is in them
   DurableLog<Entry> log{*this};               ///< the sequencer's: what some shard has not done
   /// The sequencer's: what came for the log, by its number. A power loss may take a transaction
   /// back and not this: then its second copy is not carried out, which nobody was promised.
@@ -173,7 +177,7 @@ class Calvin : public ModelNode<Calvin> {
 
   using ModelNode::on;
   void on(EndpointId from, Submit submit);
-  Task<Progress> on(EndpointId from, Batch batch);
+  Progress on(EndpointId from, const Batch& batch);
   void on(EndpointId from, const Result& result);
 
   // For tests.
@@ -191,6 +195,7 @@ class Calvin : public ModelNode<Calvin> {
   struct Due {
     std::uint64_t place = 0;
     Entry entry;
+    std::size_t missing = 0;  ///< locks that it waits for
   };
 
   EndpointId sequencer() const { return nodes().front(); }
@@ -198,10 +203,16 @@ class Calvin : public ModelNode<Calvin> {
   void keep_places();
   Task<> end_epochs();
   Task<> feed(std::size_t shard);
+  Batch batch_from(std::uint64_t first) const;
   void forget_done();
 
   Task<> follow_the_log();
-  bool execute(const Entry& entry, Result& result, Bytes& written);
+  void ask_for_locks(Due due);
+  Task<> carry_out(Due due);
+  bool is_overtaken(std::uint64_t place, const std::vector<Key>& keys) const;
+  Result execute(const Due& due);
+  std::uint64_t done() const;
+  Task<> save_progress();
 
   Task<> persist(Bytes size) { return write_through(durable_, parameters_.durability, size); }
   bool flawed(Flaw flaw) const { return parameters_.flaw == flaw; }
@@ -219,9 +230,14 @@ class Calvin : public ModelNode<Calvin> {
 
   std::uint64_t received_;  ///< up to here of the log
   std::uint64_t synced_;    ///< and up to here it is done and on disk
-  std::deque<Due> inbox_;
-  WaitingLine<std::uint64_t> news_;  ///< for what comes next in the log
-  WaitingLine<std::uint64_t> disk_;  ///< for synced_
+  Bytes unsynced_ = 0;
+  std::deque<Due> inbox_;              ///< have not asked for their locks yet
+  std::map<std::uint64_t, Due> open_;  ///< by place: have asked, and are not done
+  std::deque<std::uint64_t> ready_;    ///< of these: have all their locks, and have not begun
+  /// First come, first served.
+  LockTable<std::uint64_t> locks_{DeadlockRule::timeout};
+  WaitingLine<int> news_;      ///< for a transaction that comes or ends
+  WaitingLine<int> progress_;  ///< for something to save
 };
 
 }  // namespace faultline::calvin

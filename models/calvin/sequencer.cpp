@@ -49,31 +49,32 @@ Task<> Calvin::end_epochs() {
   }
 }
 
-/// Sends a shard what it has not heard yet; again, from where it says, if something was lost.
+/// Sends a shard what it has not heard yet; again, from where it says, if something was lost. Its
+/// answers say how far it has done that. If nothing more comes for a while, it is asked.
 Task<> Calvin::feed(std::size_t shard) {
   std::uint64_t next = durable_.log.first();
   for (;;) {
-    if (next > ordered_) {
-      co_await order_.until(context_.endpoint(), next, 1h);
-      continue;
-    }
-    const std::uint64_t last = std::min(ordered_, next + longest_batch - 1);
-    std::vector<Entry> entries;
-    Bytes size = 32;
-    for (std::uint64_t place = next; place <= last; ++place) {
-      entries.push_back(durable_.log.at(place));
-      size += Submit(entries.back()).bytes();
-    }
-    const Batch batch(next, next == durable_.log.first(),
-                      Shared<std::vector<Entry>>::make(std::move(entries)), size);
+    const Duration patience = done_by_[shard] + 1 < next ? 3 * parameters_.epoch : 1h;
+    if (next > ordered_) co_await order_.until(context_.endpoint(), next, patience);
+    const Batch batch = batch_from(std::max(next, durable_.log.first()));
     const auto progress = co_await call(nodes()[shard], batch, parameters_.timeout);
     if (!progress) continue;  // once more
-    const std::uint64_t following = std::max(progress->done + 1, durable_.log.first());
-    if (following == next) co_await sleep(parameters_.epoch);  // it cannot follow
-    next = following;
+    next = progress->received + 1;
     done_by_[shard] = std::max(done_by_[shard], progress->done);
     forget_done();
   }
+}
+
+Batch Calvin::batch_from(std::uint64_t first) const {
+  const std::uint64_t last = std::min(ordered_, first + longest_batch - 1);
+  std::vector<Entry> entries;
+  Bytes size = 32;
+  for (std::uint64_t place = first; place <= last; ++place) {
+    entries.push_back(durable_.log.at(place));
+    size += Submit(entries.back()).bytes();
+  }
+  return {first, first == durable_.log.first(),
+          Shared<std::vector<Entry>>::make(std::move(entries)), size};
 }
 
 /// Nobody asks again for what all shards have on their disks.

@@ -20,6 +20,17 @@ TEST_CASE("strictly serializable whatever fails") {
   CHECK(testing::expect_kept(40, chaos, strict) > 40 * 100);
 }
 
+TEST_CASE("strictly serializable where transactions take time and overtake each other") {
+  Chaos chaos;
+  chaos.parameters.work = std::chrono::milliseconds(5);
+  chaos.clients = 12;
+  chaos.outage = std::chrono::milliseconds(100);  // back while clients still wait
+  chaos.loss = 0.02;
+  SUBCASE("crashes and partitions") {}
+  SUBCASE("power losses") { chaos.fate = DiskFate::unsynced_lost; }
+  CHECK(testing::expect_kept(40, chaos, strict) > 40 * 100);
+}
+
 TEST_CASE("a shard with an order of its own is noticed") {
   testing::expect_caught(Flaw::follows_its_own_order, 25, strict, Chaos());
 }
