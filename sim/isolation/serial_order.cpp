@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <numeric>
+#include <optional>
 #include <queue>
 #include <tuple>
 
@@ -73,7 +75,7 @@ class Chains {
     next_[of(after)] = of(before);
   }
   bool begins_with(VersionId version) const { return !continues_[version]; }
-  /// The same number for all in a chain.
+  /// The first of its chain.
   VersionId of(VersionId version) {
     while (next_[version] != version) version = next_[version] = next_[next_[version]];
     return version;
@@ -144,17 +146,22 @@ class Store {
     return chains;
   }
 
-  /// Whether `id` may go now. If not, carry_out() names it when it is worth another question.
-  bool admits(TransactionId id) {
+  /// A version that `id` would replace, and that others have still to read; else no_version.
+  VersionId in_the_way_of(TransactionId id) const {
     for (const VersionId version : writes_[id]) {
       const VersionId current = current_[keys_[version]];
       if (readers_[current] == 0) continue;
       const auto own = std::count(reads_[id].begin(), reads_[id].end(), current);
-      if (readers_[current] <= static_cast<std::uint32_t>(own)) continue;
-      next_waiting_[id] = std::exchange(first_waiting_[current], id);
-      return false;
+      if (readers_[current] > static_cast<std::uint32_t>(own)) return current;
     }
-    return true;
+    return no_version;
+  }
+  /// Whether `id` may go now. If not, carry_out() names it when it is worth another question.
+  bool admits(TransactionId id) {
+    const VersionId current = in_the_way_of(id);
+    if (current == no_version) return true;
+    next_waiting_[id] = std::exchange(first_waiting_[current], id);
+    return false;
   }
 
   /// Returns who was held up by what `id` has read. Valid until the next call.
@@ -181,21 +188,33 @@ class Store {
   std::vector<TransactionId> freed_;
 };
 
+/// That the first of two writers of a key goes before the second, although nothing shows it.
+using Choice = std::pair<TransactionId, TransactionId>;
+using Choices = std::multimap<TransactionId, TransactionId>;
+
+struct Order {
+  std::vector<std::uint32_t> places;  ///< by transaction
+  bool serial = true;                 ///< nobody has replaced what somebody had still to read
+  /// If not: one of these holds in every order that is, and keeps the choices that were made.
+  std::vector<Choice> ways_out;
+};
+
 class SerialOrder {
  public:
   SerialOrder(const TransactionHistory& history, const DependencyGraph& graph,
-              const Observations& observations)
+              const Observations& observations, unsigned kinds, const Choices& choices)
       : history_(history),
         graph_(graph),
         observations_(observations),
-        kinds_(consistent_kinds(graph)),
+        kinds_(kinds),
+        choices_(choices),
         awaited_(graph.vertices()),
         turns_(graph.transactions(), beginning),
         places_(graph.transactions(), no_node),
         store_(observations, (kinds_ & bit(EdgeKind::rw)) != 0) {}
 
-  /// By transaction: its place.
-  std::vector<std::uint32_t> find() {
+  Order find() {
+    Order order;
     find_turns();
     for (std::uint32_t vertex = 0; vertex < graph_.vertices(); ++vertex) {
       for_each_successor(vertex, [&](std::uint32_t to) { ++awaited_[to]; });
@@ -215,13 +234,17 @@ class SerialOrder {
         held_up_.push(next);
         continue;
       }
+      if (in_a_circle && std::exchange(order.serial, false)) order.ways_out = ways_out(next.second);
       places_[next.second] = place++;
       for (const TransactionId freed : store_.carry_out(next.second)) {
         if (places_[freed] == no_node) ready_.emplace(turns_[freed], freed);
       }
       proceed(next.second);
     }
-    return std::move(places_);
+    const auto is_placed = [&](const auto& choice) { return places_[choice.second] != no_node; };
+    if (!std::all_of(choices_.begin(), choices_.end(), is_placed)) return {{}, false, {}};
+    order.places = std::move(places_);
+    return order;
   }
 
  private:
@@ -232,6 +255,53 @@ class SerialOrder {
     for (const GraphEdge edge : graph_.from(vertex)) {
       if ((kinds_ & bit(edge.kind())) != 0) visit(edge.to());
     }
+    const auto [first, last] = choices_.equal_range(vertex);
+    std::for_each(first, last, [&](const auto& choice) { visit(choice.second); });
+  }
+
+  /// By vertex: a predecessor that is still to come, if there is one.
+  std::vector<std::uint32_t> awaited_predecessors() const {
+    std::vector<std::uint32_t> awaited(graph_.vertices(), no_node);
+    for (std::uint32_t vertex = 0; vertex < graph_.vertices(); ++vertex) {
+      const bool gone =
+          graph_.is_transaction(vertex) ? places_[vertex] != no_node : awaited_[vertex] == 0;
+      if (!gone) for_each_successor(vertex, [&](std::uint32_t to) { awaited[to] = vertex; });
+    }
+    return awaited;
+  }
+
+  /// Nobody can go: each waits for a predecessor, or for a reader of what it would replace. So some
+  /// wait in a circle, and one of these should have gone before whoever began the chain of versions
+  /// that is in its way. The latest mistake comes first.
+  std::vector<Choice> ways_out(TransactionId held_up) const {
+    std::vector<std::uint32_t> waits_for = awaited_predecessors();
+    std::multimap<VersionId, TransactionId> writers;  // by what is in their way
+    for (TransactionId id = 0; id < graph_.transactions(); ++id) {
+      if (places_[id] != no_node || awaited_[id] > 0) continue;
+      writers.emplace(store_.in_the_way_of(id), id);
+    }
+    for (const VersionRead& read : observations_.reads) {
+      if (places_[read.reader] != no_node) continue;
+      for (auto [each, end] = writers.equal_range(read.version); each != end; ++each) {
+        if (each->second != read.reader) waits_for[each->second] = read.reader;
+      }
+    }
+    std::vector<bool> met(graph_.vertices());
+    std::uint32_t at = held_up;
+    for (; at != no_node && !met[at]; at = waits_for[at]) met[at] = true;
+    Chains chains = store_.chains(observations_);
+    std::vector<Choice> ways;
+    for (; at != no_node && met[at]; at = waits_for[at]) {
+      met[at] = false;
+      if (awaited_[at] > 0) continue;
+      const TransactionId began =
+          observations_.committed_writer(chains.of(store_.in_the_way_of(at)));
+      if (began != no_transaction) ways.emplace_back(at, began);
+    }
+    std::stable_sort(ways.begin(), ways.end(), [&](const Choice& a, const Choice& b) {
+      return places_[a.second] > places_[b.second];
+    });
+    return ways;
   }
 
   /// Whoever replaced what it had read, or only reads, goes as soon as it can. The turn of others
@@ -293,6 +363,7 @@ class SerialOrder {
   const DependencyGraph& graph_;
   const Observations& observations_;
   unsigned kinds_;
+  const Choices& choices_;
   std::vector<std::uint32_t> awaited_;  ///< by vertex: predecessors that are still to come
   std::vector<Moment> turns_;           ///< by transaction; the earlier the better
   std::vector<std::uint32_t> places_;
@@ -300,6 +371,56 @@ class SerialOrder {
   std::priority_queue<Candidate, std::vector<Candidate>, std::greater<>> ready_;
   /// By the store; some have gone since.
   std::priority_queue<Candidate, std::vector<Candidate>, std::greater<>> held_up_;
+};
+
+/// Takes back what has led into a circle, and begins again: depth first, and a bounded number of
+/// times.
+class OrderSearch {
+ public:
+  OrderSearch(const TransactionHistory& history, const DependencyGraph& graph,
+              const Observations& observations)
+      : history_(history),
+        graph_(graph),
+        observations_(observations),
+        kinds_(consistent_kinds(graph)),
+        attempts_(std::min(most_attempts, most_edges / (graph.edges() + 1))) {}
+
+  /// By transaction: its place in a serial order if one is found, else in the first that was tried.
+  std::vector<std::uint32_t> find() {
+    Order first = attempt();
+    const bool may_be_serial = (kinds_ & bit(EdgeKind::rw)) != 0;
+    if (!may_be_serial || first.serial) return std::move(first.places);
+    return mend(first.ways_out).value_or(std::move(first.places));
+  }
+
+ private:
+  static constexpr std::size_t most_attempts = 200;
+  static constexpr std::size_t most_edges = 20'000'000;  ///< of all attempts together
+
+  Order attempt() const {
+    return SerialOrder(history_, graph_, observations_, kinds_, choices_).find();
+  }
+
+  std::optional<std::vector<std::uint32_t>> mend(const std::vector<Choice>& ways_out) {
+    for (const Choice& way : ways_out) {
+      if (attempts_ == 0) break;
+      --attempts_;
+      const auto chosen = choices_.insert(way);
+      Order order = attempt();
+      if (order.serial) return std::move(order.places);
+      order.places = std::vector<std::uint32_t>();  // not kept while the search goes deeper
+      if (auto places = mend(order.ways_out)) return places;
+      choices_.erase(chosen);
+    }
+    return std::nullopt;
+  }
+
+  const TransactionHistory& history_;
+  const DependencyGraph& graph_;
+  const Observations& observations_;
+  unsigned kinds_;
+  std::size_t attempts_;  ///< that are left
+  Choices choices_;
 };
 
 }  // namespace
@@ -315,7 +436,7 @@ bool has_open_order(const Observations& observations) {
 
 void suppose_order(const TransactionHistory& history, const DependencyGraph& graph,
                    Observations& observations) {
-  const std::vector<std::uint32_t> places = SerialOrder(history, graph, observations).find();
+  const std::vector<std::uint32_t> places = OrderSearch(history, graph, observations).find();
   const VersionIndex& index = observations.index;
   std::vector<VersionId> versions;
   VersionId next = 0;

@@ -3,6 +3,8 @@
 // Where reads leave the order of versions open, a level is certainly kept if it is kept under some
 // order of them. This finds an order to try: one that respects all known dependencies, if there is
 // one, and in which writes that are otherwise free to choose follow each other as their zones do.
+// Where that leaves a writer who would replace what others have still to read, other orders of
+// these writes are tried, up to a bound.
 #pragma once
 
 #include <cstdint>

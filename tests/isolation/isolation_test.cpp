@@ -89,6 +89,20 @@ TEST_CASE("published histories show the published anomalies and break the publis
               "", 35, static_cast<double>(agreed));
 }
 
+TEST_CASE("writers that were never answered are put in the order that readers need") {
+  // Of each pair the one that began later has written x first.
+  TransactionText text;
+  for (std::uint32_t pair = 0; pair < 3; ++pair) {
+    const std::string n = std::to_string(pair);
+    const std::int64_t at = 10 * std::int64_t{pair};
+    text.add("unknown: write x a" + n + "; write y a" + n, 3 * pair, at, at + 2);
+    text.add("unknown: write x b" + n + "; write z b" + n, 3 * pair + 1, at + 1, at + 2);
+    text.add("read x a" + n + "; read z b" + n, 3 * pair + 2, at + 3, at + 4);
+  }
+  const IsolationResult result = check_isolation(text.history());
+  for (const IsolationVerdict& each : result.levels) CHECK(each.verdict == Verdict::valid);
+}
+
 TEST_CASE("without assuming that writes follow reads, a register shows less") {
   IsolationOptions options;
   options.excerpt = true;
