@@ -514,6 +514,18 @@ expect 0 check skew.edn --model txn --level snapshot-isolation
 expect 1 check skew.edn --model txn --out judged
 [[ -s judged/witness.svg ]] || complain "no picture of a cycle"
 
+# A level that is unknown comes with its reason: here thousands of writers time out together.
+cat > paused.json <<'END'
+{"duration": "2.5s", "topology": {"regions": {"here": 6}},
+ "services": {"bank": {"model": "calvin"}},
+ "workloads": {"clients": {"arrivals": {"poisson": "5000/s"}, "mix": {"transaction": 1},
+                           "keys": {"count": 50, "uniform": true},
+                           "transaction": {"keys": 4, "writes": 2}}},
+ "faults": [{"at": "0.1s", "for": "2s", "pause": "bank/1"}]}
+END
+expect 0 run paused.json
+says "unknown: Reads leave the order of some versions open"
+
 # The transactions of a run, judged once more from its file.
 cat > bank.json <<'END'
 {"duration": "1s", "topology": {"regions": {"here": 3}},

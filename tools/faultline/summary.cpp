@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -352,6 +353,11 @@ void add_level(Table& table, const Json& level) {
   }
 }
 
+const Json& check_of(const Json& result, const std::string& level, const std::string& service) {
+  const std::string apart = level + " of " + service;
+  return result["checks"][result["checks"].contains(apart) ? apart : level];
+}
+
 /// The promises, the strongest first, and what broke the weakest of those that broke: who breaks a
 /// weak promise breaks the strong ones, too. (Convergence stands apart; it is shown if it alone
 /// broke.)
@@ -359,16 +365,19 @@ void add_consistency(std::string& text, const Json& result) {
   for (const auto& [service, consistency] : result["consistency"].items()) {
     Table table({"consistency of " + service, "", "first broken", "violations"});
     std::string weakest;
+    std::set<std::string> reasons;
     for (const Json& level : consistency["levels"]) {
       add_level(table, level);
+      if (level["verdict"] == "unknown") {
+        reasons.insert(check_of(result, level["level"], service).value("reason", "no verdict"));
+      }
       if (level["verdict"] != "invalid" || level["because"].is_string()) continue;
       if (level["level"] != "convergence" || weakest.empty()) weakest = level["level"];
     }
     text += table.text();
+    for (const std::string& reason : reasons) text += terminal::paragraph("unknown: " + reason);
     if (weakest.empty()) continue;
-    const Json& checks = result["checks"];
-    const std::string apart = weakest + " of " + service;
-    const Json& check = checks.contains(apart) ? checks[apart] : checks[weakest];
+    const Json& check = check_of(result, weakest, service);
     if (check["witness"].empty()) continue;
     text += terminal::paragraph(in_words(weakest) + ": " +
                                 check["witness"][0]["explanation"].get<std::string>());
