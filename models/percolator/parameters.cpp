@@ -13,7 +13,7 @@ Percolator::Percolator(Context& context, const Parameters& parameters, Durable& 
       durable_(durable),
       write_back_(context, durable, parameters.durability),
       shards_(nodes(), parameters.partitioning),
-      clock_(context, parameters.clock_uncertainty) {}
+      clock_(context, parameters.clock_uncertainty.value_or(0ns)) {}
 
 const ParameterTable<Parameters>& Percolator::parameters() {
   static const ParameterTable<Parameters> table{
@@ -28,7 +28,8 @@ const ParameterTable<Parameters>& Percolator::parameters() {
            {"bounded_clocks", Timestamps::bounded_clocks,
             "the coordinator's clock; before it commits it waits until they are past everywhere"}}),
       duration("clock_uncertainty", &Parameters::clock_uncertainty,
-               "by how much clocks are assumed to be off at most, either way (bounded_clocks)"),
+               "by how much clocks are assumed to be off at most, either way, if timestamps: "
+               "bounded_clocks; by default 4ms"),
       integer("versions", &Parameters::versions,
               "committed versions of a key that are kept; who needs an older one is aborted")
           .between(1, 1000),
@@ -49,6 +50,13 @@ void Percolator::settle(Parameters& parameters, const ServiceView& service, Sett
   settle_shards(parameters.shards, service, out);
   settle_partitioning(parameters.partitioning, service, static_cast<std::size_t>(parameters.shards),
                       out);
+  if (parameters.timestamps == Timestamps::bounded_clocks) {
+    if (!parameters.clock_uncertainty) parameters.clock_uncertainty = 4ms;
+  } else if (parameters.clock_uncertainty) {
+    out.problems.push_back(
+        {"clock_uncertainty",
+         "the oracle goes by no clock (leave it out, or set timestamps: bounded_clocks)"});
+  }
   if (parameters.timestamps == Timestamps::oracle && service.nodes.size() > 1) {
     out.notes.push_back(fmt::format(
         "{}/0 is the timestamp oracle, too: without it no transaction begins", service.name));

@@ -75,7 +75,7 @@ enum class Flaw : std::uint8_t {
 struct Parameters {
   Isolation isolation = Isolation::snapshot;
   Timestamps timestamps = Timestamps::oracle;
-  Duration clock_uncertainty = std::chrono::milliseconds(4);
+  std::optional<Duration> clock_uncertainty;  ///< settled: 4 ms, unless there is an oracle
   std::int64_t versions = 16;
   std::int64_t shards = 0;  ///< settled: at least one
   Partitioning partitioning;

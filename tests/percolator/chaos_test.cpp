@@ -34,7 +34,7 @@ TEST_CASE("a snapshot of all that had ended, whatever fails") {
 
 TEST_CASE("clocks that are more wrong than assumed show old snapshots") {
   Chaos chaos = by_clocks();
-  chaos.clock_skew = 5 * chaos.parameters.clock_uncertainty;
+  chaos.clock_skew = 5 * *chaos.parameters.clock_uncertainty;
   CHECK(testing::caught_within(
       10,
       [&](std::uint64_t seed) {

@@ -28,6 +28,18 @@ TEST_CASE("all nodes are shards unless told otherwise, and no node is two") {
   CHECK(refused.problems[0].parameter == "shards");
 }
 
+TEST_CASE("the uncertainty of clocks is refused where nobody goes by them") {
+  Parameters by_oracle;
+  by_oracle.clock_uncertainty = std::chrono::milliseconds(500);
+  const Settlement refused = settled(by_oracle);
+  REQUIRE(refused.problems.size() == 1);
+  CHECK(refused.problems[0].parameter == "clock_uncertainty");
+  Parameters by_clocks;
+  by_clocks.timestamps = Timestamps::bounded_clocks;
+  CHECK(settled(by_clocks).problems.empty());
+  CHECK(by_clocks.clock_uncertainty == std::chrono::milliseconds(4));
+}
+
 TEST_CASE("users are told what everything hangs on") {
   Parameters parameters;
   const Settlement by_oracle = settled(parameters);
