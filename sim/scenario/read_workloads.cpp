@@ -458,6 +458,9 @@ class WorkloadReader {
                        [kind](const auto& entry) { return entry.has_kind && entry.kind == kind; });
   }
 
+  static bool serves(const ServiceSettings& service, OperationKind kind) {
+    return service.model->serves(service.parameters.get(), kind);
+  }
   /// What the service does not do must not be asked of it.
   void refuse_kinds(const std::string& pointer) {
     const auto& services = reading_.scenario.services;
@@ -465,18 +468,15 @@ class WorkloadReader {
       return service.name == settings_.target;
     });
     if (!reading_.is_settled(settings_.target)) return;
-    const auto serves = [&](OperationKind kind) {
-      const ServiceSettings& asked = who_answers(*target, kind);
-      return asked.model->serves(asked.parameters.get(), kind);
-    };
+    const auto does = [&](OperationKind kind) { return serves(who_answers(*target, kind), kind); };
     std::string served;
     for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
       const auto each = static_cast<OperationKind>(kind);
-      if (serves(each)) served += (served.empty() ? "" : ", ") + std::string(name_of(each));
+      if (does(each)) served += (served.empty() ? "" : ", ") + std::string(name_of(each));
     }
     for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
       const auto each = static_cast<OperationKind>(kind);
-      if (serves(each) || !asks_for(each)) continue;
+      if (does(each) || !asks_for(each)) continue;
       reading_.problem(in_mix(each) ? pointer : trace_pointer_,
                        fmt::format("\"{}\" does not serve {} ({}{})", target->name, name_of(each),
                                    served, who_serves(each)));
@@ -504,8 +504,8 @@ class WorkloadReader {
   std::string who_serves(OperationKind kind) const {
     std::vector<std::string_view> models;
     for (const Model* model : reading_.catalog) {
-      const bool serves = model->serves(model->make_parameters().get(), kind);
-      if (serves && model->keeps_data()) models.push_back(model->name());
+      const bool does = model->serves(model->make_parameters().get(), kind);
+      if (does && model->keeps_data()) models.push_back(model->name());
     }
     if (models.empty()) return "";
     const bool needs_all = kind == OperationKind::transaction;
@@ -518,9 +518,9 @@ class WorkloadReader {
   void refuse_to_pass_on(const ServiceSettings& target, OperationKind kind, const char* many,
                          const std::string& pointer) {
     const ServiceSettings& asked = who_answers(target, kind);
-    if (!asks_for(kind) || !asked.model->keeps_data()) return;
+    if (!asks_for(kind) || !asked.model->keeps_data() || !serves(asked, kind)) return;
     for (const ServiceSettings* front : in_front_of_data(target, kind)) {
-      if (front->model->serves(front->parameters.get(), kind)) continue;
+      if (serves(*front, kind)) continue;
       const std::string instead = asked.copies == 1 ? fmt::format("ask \"{}\" itself", asked.name)
                                                     : reading_.way_to_copies(asked);
       reading_.problem(pointer,

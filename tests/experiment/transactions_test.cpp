@@ -93,6 +93,15 @@ TEST_CASE("transactions are refused if some way to the data is closed to them") 
   CHECK(through_gateway(R"(, "routes": "get -> cache")") == "");
 }
 
+TEST_CASE("nobody is shown a way to shards that serve no transactions") {
+  const std::string said = complaints(R"json({"topology": {"regions": {"here": 8}},
+      "services": {"store": {"model": "sharded", "upstream": "shard", "nodes": 2},
+                   "shard": {"model": "raft", "copies": 2, "nodes": 3}},
+      "workloads": {"clients": {"target": "store", "mix": {"transaction": 1}}}})json");
+  CHECK(said.starts_with("\"store\" does not serve transaction"));
+  CHECK(std::count(said.begin(), said.end(), '\n') == 1);
+}
+
 TEST_CASE("transactions that nobody can carry out are refused") {
   const std::string some = R"("mix": {"transaction": 1}, "keys": {"count": 50})";
   CHECK(complaints(bank("microservice", some)) == "");
