@@ -63,5 +63,26 @@ TEST_CASE("the decision outlives its coordinator") {
   CHECK(testing::matches_golden(talk.transcript(), GOLDEN("dead_coordinator")));
 }
 
+TEST_CASE("an abort that overtakes the order to execute leaves no locks") {
+  Told talk;
+  talk.silent = true;
+  talk.run_for(100ms);
+  talk.transact(1, {2, 1}, 2, 1);  // now node 1 knows who leads
+  talk.run_for(300ms);
+  const Duration late = talk.parameters->rules.timeout + 50ms;
+  talk.patience = 2 * late;
+  const auto usual = talk.network.latency;
+  talk.network.latency = [&](HostId from, HostId to, std::string_view message) {
+    return message == Execute::name && index_of(to) == 4 ? late : usual(from, to, message);
+  };
+  const OperationId given_up = talk.transact(1, {2, 1}, 2, 10);
+  talk.run_for(late + 50ms);
+  REQUIRE(talk.operation(given_up).outcome == Outcome::failed);
+  talk.network.latency = usual;
+  const OperationId next = talk.transact(4, {1}, 1, 20);
+  talk.run_for(200ms);
+  CHECK(talk.operation(next).outcome == Outcome::ok);
+}
+
 }  // namespace
 }  // namespace faultline::spanner
