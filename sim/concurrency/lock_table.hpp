@@ -134,12 +134,9 @@ class LockTable {
            (a.mode == LockMode::exclusive || b.mode == LockMode::exclusive);
   }
 
-  /// Whether `claim` has to wait for a holder, or for one of the first `ahead` who wait.
-  static bool blocked(const Lock& lock, const Claim& claim, std::size_t ahead) {
-    const auto in_the_way = [&](const Claim& other) { return conflicts(other, claim); };
-    return std::any_of(lock.held.begin(), lock.held.end(), in_the_way) ||
-           std::any_of(lock.waiting.begin(),
-                       lock.waiting.begin() + static_cast<std::ptrdiff_t>(ahead), in_the_way);
+  static bool blocked(const Lock& lock, const Claim& claim) {
+    return std::any_of(lock.held.begin(), lock.held.end(),
+                       [&](const Claim& held) { return conflicts(held, claim); });
   }
 
   static bool stands_behind_older(const Lock& lock, const Claim& claim) {
@@ -183,17 +180,15 @@ class LockTable {
     if (lock.held.empty() && lock.waiting.empty()) locks_.erase(place);
   }
 
-  /// Whoever waits for nobody any more has the lock.
+  /// The first in line have the lock, up to one who cannot. All behind it conflict with that one,
+  /// or with whom it waits for.
   static void grant(Lock& lock, std::vector<Owner>& granted) {
-    for (std::size_t next = 0; next < lock.waiting.size();) {
-      if (blocked(lock, lock.waiting[next], next)) {
-        ++next;
-        continue;
-      }
-      granted.push_back(lock.waiting[next].owner);
-      lock.held.push_back(lock.waiting[next]);
-      lock.waiting.erase(lock.waiting.begin() + static_cast<std::ptrdiff_t>(next));
+    auto next = lock.waiting.begin();
+    for (; next != lock.waiting.end() && !blocked(lock, *next); ++next) {
+      granted.push_back(next->owner);
+      lock.held.push_back(*next);
     }
+    lock.waiting.erase(lock.waiting.begin(), next);
   }
 
   DeadlockRule rule_;
