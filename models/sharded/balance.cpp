@@ -1,5 +1,6 @@
 // How the mover keeps shards even: it weighs what they have, and hands over what is too much.
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -31,13 +32,21 @@ Task<Weighing> Mover::weigh_requests() {
   Replies<Load> loads = faultline::ask<Sharded>(context_.endpoint(), context_.nodes(), AskLoad{});
   co_await loads.all(parameters_.call.timeout);
   Weighing weighing;
-  weighing.sampled = true;
   weighing.silent = co_await silent_shards();
+  std::map<Key, double> by_key;  // a hot one is drawn thousands of times
+  double requests = 0;
+  double squares = 0;
   for (const auto& [from, load] : loads) {
     const std::vector<Key>& sample = *load.sample;
     const double each = static_cast<double>(load.requests) / static_cast<double>(sample.size());
-    for (const Key key : sample) weighing.weights.push_back({key, each});
+    for (const Key key : sample) {
+      by_key[key] += each;
+      requests += each;
+      squares += each * each;
+    }
   }
+  for (const auto& [key, weight] : by_key) weighing.weights.push_back({key, weight});
+  if (requests > 0) weighing.draw = squares / requests;  // routers may differ in it
   co_return weighing;
 }
 

@@ -10,17 +10,23 @@ namespace faultline {
 namespace {
 
 struct Load {
-  Bucket bucket;
-  double weight;
+  Bucket bucket = 0;
+  double weight = 0;
+  std::vector<KeyWeight> keys;
 };
 
 /// The heaviest first; all buckets are there that answer.
 std::vector<Load> loads_of(const Partitioner& map, const Weighing& weighing) {
-  std::vector<double> sums(map.buckets().back() + std::size_t{1});
-  for (const KeyWeight& each : weighing.weights) sums[map.owner(each.key)] += each.weight;
+  std::vector<Load> all(map.buckets().back() + std::size_t{1});
+  for (const KeyWeight& each : weighing.weights) {
+    Load& load = all[map.owner(each.key)];
+    load.weight += each.weight;
+    load.keys.push_back(each);
+  }
   std::vector<Load> loads;
   for (const Bucket bucket : map.buckets()) {
-    if (!weighing.silent.contains(bucket)) loads.push_back({bucket, sums[bucket]});
+    all[bucket].bucket = bucket;
+    if (!weighing.silent.contains(bucket)) loads.push_back(std::move(all[bucket]));
   }
   std::stable_sort(loads.begin(), loads.end(),
                    [](const Load& a, const Load& b) { return a.weight > b.weight; });
@@ -30,15 +36,9 @@ std::vector<Load> loads_of(const Partitioner& map, const Weighing& weighing) {
 /// The most that any of `buckets` equal ones seems to have, over their `mean`, in 99 samples of a
 /// hundred. By Bernstein's inequality a sum of draws of weight w exceeds its mean m by more than
 /// sqrt(2 m w L) + w L / 3 with a chance below e^-L; each bucket gets an equal share of the risk.
-double most_by_chance(std::span<const KeyWeight> sample, double mean, std::size_t buckets) {
+double most_by_chance(double draw, double mean, std::size_t buckets) {
   constexpr double risk = 0.01;
-  double sum = 0;
-  double squares = 0;
-  for (const KeyWeight& each : sample) {
-    sum += each.weight;
-    squares += each.weight * each.weight;
-  }
-  const double spread = squares / sum * std::log(static_cast<double>(buckets) / risk);  // w L
+  const double spread = draw * std::log(static_cast<double>(buckets) / risk);  // w L
   return 1 + (std::sqrt(2 * mean * spread) + spread / 3) / mean;
 }
 
@@ -48,14 +48,11 @@ struct Piece {
   double weight;
 };
 
-/// What `bucket` has, part by part, the last keys first.
-std::vector<Piece> pieces_of(const Partitioner& map, std::span<const KeyWeight> weights,
-                             Bucket bucket) {
+/// What a bucket has, part by part, the last keys first.
+std::vector<Piece> pieces_of(const Parts& parts, const Load& load) {
   std::vector<Piece> pieces;
-  for (const KeyWeight& each : weights) {
-    if (map.owner(each.key) == bucket) {
-      pieces.push_back({map.parts()->part_of(each.key), each.key, each.weight});
-    }
+  for (const KeyWeight& each : load.keys) {
+    pieces.push_back({parts.part_of(each.key), each.key, each.weight});
   }
   std::sort(pieces.begin(), pieces.end(), [](const Piece& a, const Piece& b) {
     return std::tie(a.part, b.key, a.weight) < std::tie(b.part, a.key, b.weight);
@@ -99,20 +96,18 @@ Choice nearest(const std::vector<Piece>& pieces, double due, bool divisible) {
 
 std::optional<Handover> next_handover(const Partitioner& map, const Weighing& weighing,
                                       double bound) {
-  const std::span<const KeyWeight> weights = weighing.weights;
   const std::vector<Load> loads = loads_of(map, weighing);
   const double total =
       std::accumulate(loads.begin(), loads.end(), 0.0,
                       [](double sum, const Load& load) { return sum + load.weight; });
   if (total == 0) return std::nullopt;
   const double mean = total / static_cast<double>(loads.size());
-  if (weighing.sampled) bound = std::max(bound, most_by_chance(weights, mean, loads.size()));
+  bound = std::max(bound, most_by_chance(weighing.draw, mean, loads.size()));
   const Load& emptiest = loads.back();
   for (const Load& full : loads) {
     if (full.weight <= bound * mean) break;
     const double due = std::min(full.weight - mean, mean - emptiest.weight);
-    const Choice choice =
-        nearest(pieces_of(map, weights, full.bucket), due, map.parts()->divisible());
+    const Choice choice = nearest(pieces_of(*map.parts(), full), due, map.parts()->divisible());
     // It has to be worth the move: half of what the bound allows, or chance alone would move keys.
     const double after = std::max(full.weight - choice.weight, emptiest.weight + choice.weight);
     if (full.weight - after < (bound - 1) / 2 * mean) continue;

@@ -16,7 +16,6 @@
 #include <cstdint>
 #include <optional>
 #include <set>
-#include <span>
 #include <vector>
 
 #include <faultline/placement/partitioner.hpp>
@@ -39,7 +38,7 @@ struct Handover {
 /// What is known of all buckets.
 struct Weighing {
   std::vector<KeyWeight> weights;
-  bool sampled = false;       ///< each weight stands for requests of which one was drawn
+  double draw = 0;            ///< of a sample: what one of its draws weighs; 0: all was counted
   std::set<Bucket> silent{};  ///< they neither give nor get, whatever they seem to have
 };
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <memory>
 #include <numeric>
+#include <span>
 #include <vector>
 
 #include <doctest/doctest.h>
@@ -109,7 +110,7 @@ TEST_CASE("chance alone moves nothing in 99 samples of a hundred, but a hot buck
   constexpr std::uint64_t samples = 1000;
   std::uint64_t moves = 0;
   for (std::uint64_t i = 0; i < samples; ++i) {
-    Weighing weighing{{}, true};
+    Weighing weighing{{}, 5};
     for (int draw = 0; draw < 4000; ++draw) weighing.weights.push_back({random.below(200'000), 5});
     moves += next_handover(map, weighing, 1.2).has_value();
     if (i > 0) continue;
