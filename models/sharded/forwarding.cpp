@@ -51,7 +51,17 @@ Task<Arrived> Sharded::on(EndpointId, AskForKey question) {
   co_return answer;
 }
 
+/// A shard that is given up gets nothing any more, and routers hear of that only with the next
+/// step: until then none of its keys is opened.
 Task<bool> Mover::hurry(Key key, Step step, Duration patience) {
+  const Time over = context_.elapsed() + patience;
+  if (!co_await bring_in_time(key, step, patience)) co_return false;
+  if (!lost_.contains(course().place_of(key, step).shard)) co_return true;
+  co_await context_.sleep(std::max(over - context_.elapsed(), Duration::zero()));
+  co_return false;
+}
+
+Task<bool> Mover::bring_in_time(Key key, Step step, Duration patience) {
   Endpoint& endpoint = context_.endpoint();
   const Time over = context_.elapsed() + patience;
   if (arrived_.step() < step && !co_await arrived_.begun(endpoint, step, patience)) co_return false;

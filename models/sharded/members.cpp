@@ -35,7 +35,7 @@ std::optional<Change> Mover::due_change() const {
   using Kind = Change::Kind;
   const ShardMap& map = course().latest();
   const auto may_go = [&](std::uint32_t shard) {
-    return map.has(shard) && map.can_do_without(shard);
+    return map.has(shard) && map.can_do_without({shard});
   };
   const auto lost = std::find_if(lost_.begin(), lost_.end(), may_go);
   if (lost != lost_.end()) return Change{Kind::is_lost, *lost};
@@ -97,16 +97,22 @@ std::set<std::uint32_t> Mover::silent_among(const std::vector<std::uint32_t>& me
 
 Task<> Mover::give_up_silent(const std::vector<std::uint32_t>& members, Silences& silences) {
   for (const std::uint32_t shard : silent_among(members, silences)) {
-    const ShardMap& map = course().latest();
-    if (lost_.contains(shard) || (map.has(shard) && !map.can_do_without(shard))) continue;
+    if (lost_.contains(shard) || !may_give_up(shard)) continue;
     if (co_await anybody_hears(shard)) {
       silences.erase(shard);
-    } else {
+    } else if (may_give_up(shard)) {  // the map may have changed meanwhile
       context_.emit(shard_lost, shard);
       lost_.insert(shard);
       given_up_at_[shard] = step_;
     }
   }
+}
+
+/// Whether others can have its keys, and those of all that are lost already.
+bool Mover::may_give_up(std::uint32_t shard) const {
+  std::set<std::uint32_t> gone = lost_;
+  gone.insert(shard);
+  return course().latest().can_do_without(gone);
 }
 
 Task<bool> Mover::anybody_hears(std::uint32_t shard) {

@@ -113,6 +113,7 @@ class Mover {
   std::set<std::uint32_t> silent_among(const std::vector<std::uint32_t>& members,
                                        const Silences& silences) const;
   Task<> give_up_silent(const std::vector<std::uint32_t>& members, Silences& silences);
+  bool may_give_up(std::uint32_t shard) const;
   Task<bool> anybody_hears(std::uint32_t shard);
   Task<> read_given_up(std::uint64_t count);
   Task<> write_given_up(Step step);
@@ -126,6 +127,7 @@ class Mover {
 
   // forwarding.cpp
   Task<Bytes> bring(Key key, Step step);
+  Task<bool> bring_in_time(Key key, Step step, Duration patience);
   Task<> bring_alone(Key key, Step step);
   Task<> bring_all(Step step);
 

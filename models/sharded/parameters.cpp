@@ -123,7 +123,7 @@ std::optional<Problem> irreplaceable(const Parameters& parameters, std::uint32_t
   if (kind != PartitionerKind::geographic && kind != PartitionerKind::composite) return {};
   const ShardMap& map = *parameters.course->first_map();
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
-    if (map.can_do_without(shard)) continue;
+    if (map.can_do_without({shard})) continue;
     return Problem{"lost_after",
                    fmt::format("shard {} is alone in its group, and nobody could have its keys "
                                "(fewer \"groups\", or more \"copies\" behind)",

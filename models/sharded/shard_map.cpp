@@ -18,9 +18,12 @@ bool ShardMap::has(std::uint32_t shard) const {
   return std::binary_search(shards.begin(), shards.end(), shard);
 }
 
-bool ShardMap::can_do_without(std::uint32_t shard) const {
+bool ShardMap::can_do_without(const std::set<std::uint32_t>& shards) const {
+  const std::unique_ptr<Partitioner> rest = partitioner_->clone();
   try {
-    left_by(shard);
+    for (const std::uint32_t shard : shards) {
+      if (has(shard)) rest->leave(shard);
+    }
   } catch (const BadValue&) {
     return false;
   }

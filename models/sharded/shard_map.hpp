@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include <faultline/model/key_map.hpp>
@@ -28,8 +29,8 @@ class ShardMap final : public KeyMap {
   std::uint32_t shard_of(Key key) const { return partitioner_->owner(key); }
   std::size_t shards() const { return partitioner_->buckets().size(); }
   bool has(std::uint32_t shard) const;
-  /// Whether there are others that can have its keys.
-  bool can_do_without(std::uint32_t shard) const;
+  /// Whether there are others that can have the keys of all these, as far as they have any.
+  bool can_do_without(const std::set<std::uint32_t>& shards) const;
   /// Neighbours stay together.
   bool ordered() const { return ordered_; }
 

@@ -69,6 +69,20 @@ Json four_full_shards(const std::string& model) {
 const Json busy_users = Json::parse(R"({"target": "store", "start": "1s",
     "arrivals": {"constant": "200/s"}, "keys": {"count": 1000, "uniform": true}})");
 
+/// The same shards, of which the last joins after 4 s; silent ones are given up after 2 s.
+Json joined_under_load(const std::string& partitioner, const std::string& during_move) {
+  Json scenario = four_full_shards("raft");
+  scenario["duration"] = "40s";
+  Json& store = scenario["services"]["store"];
+  store.erase("ranges");
+  store.update({{"partitioner", partitioner},
+                {"joins_at", "4s"},
+                {"lost_after", "2s"},
+                {"during_move", during_move}});
+  scenario["workloads"]["users"] = busy_users;
+  return scenario;
+}
+
 /// When the mover has heard that the last step of a change is in the map, in seconds.
 std::vector<double> map_changes(const Json& result) {
   std::vector<double> times;
@@ -220,38 +234,50 @@ TEST_CASE("a shard that dies while it joins takes nothing along that others stil
 }
 
 TEST_CASE("who is forwarded to a shard that has died while it joined is answered in the end") {
-  Json scenario = four_full_shards("raft");
-  scenario["services"]["store"].erase("ranges");
-  scenario["services"]["store"].update({{"partitioner", "consistent"},
-                                        {"joins_at", "4s"},
-                                        {"lost_after", "2s"},
-                                        {"during_move", "forward"}});
+  Json scenario = joined_under_load("consistent", "forward");
   scenario["faults"] = Json::parse(R"([{"at": "3.9s", "crash": "shard.3/0"}])");
-  scenario["workloads"]["users"] = busy_users;
   const Json result = result_of(scenario);
   CHECK(figures(result, "store")["map_changes"] == 2);
   check_all_kept(result);
 }
 
 TEST_CASE("a shard that was given up while it joined is not asked when it comes back") {
-  Json scenario = four_full_shards("raft");
-  scenario["duration"] = "40s";
-  scenario["services"]["store"].erase("ranges");
-  scenario["services"]["store"].update({{"partitioner", "modulo"},
-                                        {"joins_at", "4s"},
-                                        {"lost_after", "2s"},
-                                        {"pieces", 4},
-                                        {"move_rate", "10MBps"},
-                                        {"move_batch", "500kB"}});
-  scenario["faults"] = Json::parse(R"([{"at": "3.9s", "for": "6s", "pause": "shard.3/0"}])");
-  scenario["workloads"]["users"] = busy_users;
-  check_all_kept(result_of(scenario));
+  for (const auto& each : {std::pair{"wait", 4}, {"forward", 1}}) {
+    const std::string during = each.first;
+    CAPTURE(during);
+    Json scenario = joined_under_load("modulo", during);
+    scenario["services"]["store"].update(
+        {{"pieces", each.second}, {"move_rate", "4MBps"}, {"move_batch", "500kB"}});
+    scenario["faults"] = Json::parse(R"([{"at": "3.9s", "for": "6s", "crash": "shard.3/0"}])");
+    const Json result = result_of(scenario);
+    CHECK(figures(result, "store")["shards_lost"] == 1);
+    check_all_kept(result);
+  }
+}
 
-  // Router and mover begin anew, and find the loss in the map.
-  scenario["faults"].push_back({{"at", "9s"}, {"for", "100ms"}, {"crash", "store/0"}});
+TEST_CASE("who takes over finds in the map that a shard was given up") {
+  Json scenario = joined_under_load("modulo", "wait");
+  scenario["services"]["store"].update(
+      {{"pieces", 4}, {"move_rate", "4MBps"}, {"move_batch", "500kB"}});
+  scenario["faults"] = Json::parse(R"([{"at": "3.9s", "for": "7s", "crash": "shard.3/0"},
+                                       {"at": "10.5s", "for": "100ms", "crash": "store/0"}])");
   const Json result = result_of(scenario);
+  CHECK(map_changes(result).at(0) > 10.5);
   CHECK(figures(result, "store")["map_changes"] == 2);
   check_all_kept(result);
+}
+
+TEST_CASE("of two silent shards that have to stand in for each other one is waited for") {
+  Json scenario = joined_under_load("geographic", "wait");
+  Json& store = scenario["services"]["store"];
+  store.erase("joins_at");
+  store.update({{"leaves_at", "20s"}, {"leaver", 1}});
+  scenario["faults"] =
+      Json::parse(R"([{"at": "5s", "for": "8s", "crash": ["shard.0/0", "shard.2/0"]}])");
+  scenario["workloads"]["users"]["start"] = "30s";
+  const Json result = result_of(scenario);
+  CHECK(figures(result, "store")["shards_lost"] == 1);
+  CHECK(result["workloads"]["users"]["phases"]["all"]["availability"] == 1.0);
 }
 
 // Shard 3 leaves, and shard 2 dies before it gets its part. Only its own rows have to be gone.
