@@ -26,9 +26,9 @@ class KeyRows {
   std::uint64_t row_of(std::uint64_t key) {
     const std::uint64_t own = key % rows_;
     const std::uint64_t within = own % length_;
-    const std::uint64_t first = key - within;
-    if (!given_.contains(first)) given_[first] = take_from(own / length_);
-    return (given_[first] * length_ + within) % rows_;
+    auto [given, is_new] = given_.try_emplace(key - within);
+    if (is_new) given.value() = take_from(own / length_);
+    return (given->second * length_ + within) % rows_;
   }
 
  private:
