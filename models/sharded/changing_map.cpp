@@ -13,15 +13,22 @@ namespace faultline::sharded {
 
 using namespace std::chrono_literals;
 
+/// What stands under `key` in the map: nil if nothing does, and nothing if the map does not say.
+Task<std::optional<Value>> Sharded::read_map(Key key) {
+  Request read;
+  read.key = key;
+  const Response answer = co_await map_->call(read);
+  if (!answer.accepted()) co_return std::nullopt;
+  co_return answer.values.empty() ? nil : answer.values[0];
+}
+
 /// Reads the map again and again, before what it said last is too old to be relied on.
 Task<> Sharded::keep_lease() {
-  Request read;
-  read.key = map_key;
   for (;;) {
     const Time asked = context_.elapsed();
-    const Response answer = co_await map_->call(read);
-    const Progress progress = Progress::from(answer.values.empty() ? 0 : answer.values[0]);
-    if (answer.accepted() && co_await know(progress)) {
+    const std::optional<Value> entry = co_await read_map(map_key);
+    const Progress progress = Progress::from(entry.value_or(nil));
+    if (entry && co_await know(progress)) {
       lease_.read(progress.step, asked + parameters_.moving.map_lease);
       learn(progress.step);
       beginning_.reached(0);
@@ -33,20 +40,18 @@ Task<> Sharded::keep_lease() {
 /// Reads in the map who was given up, and which changes it has missed, if there are any that nobody
 /// knew before. Whether it knows what the step means.
 Task<bool> Sharded::know(Progress progress) {
-  Request read;
   while (given_up_.size() < progress.given_up) {
-    read.key = key_of_given_up(given_up_.size());
-    const Response answer = co_await map_->call(read);
-    if (!answer.accepted() || answer.values.empty()) co_return false;
-    given_up_.insert(GivenUp::from(answer.values[0]).shard);
+    const std::optional<Value> entry = co_await read_map(key_of_given_up(given_up_.size()));
+    if (entry.value_or(nil) == nil) co_return false;
+    given_up_.insert(GivenUp::from(*entry).shard);
   }
   const Step step = progress.step;
   std::vector<Value> missed;
   const std::uint64_t known = course_->known();
-  for (read.key = known + 1; read.key <= course_->told_by(step); ++read.key) {
-    const Response answer = co_await map_->call(read);
-    if (!answer.accepted() || answer.values.empty()) co_return false;
-    missed.push_back(answer.values[0]);
+  for (Key number = known + 1; number <= course_->told_by(step); ++number) {
+    const std::optional<Value> entry = co_await read_map(number);
+    if (entry.value_or(nil) == nil) co_return false;
+    missed.push_back(*entry);
   }
   if (missed.empty()) co_return true;
   // Others may have told it meanwhile.

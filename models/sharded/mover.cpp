@@ -168,8 +168,7 @@ Task<> Mover::write_map(Key key, Value value, std::uint32_t session) {
 
 Task<> Mover::publish(Step step) {
   co_await write_given_up(step);
-  const Progress progress{step, given_up_in_map_.size()};
-  co_await write_map(map_key, progress.value(), static_cast<std::uint32_t>(step));
+  co_await write_map(map_key, progress_at(step).value(), static_cast<std::uint32_t>(step));
   reach(step);
   if (!course().settled(step)) co_return;
   const Replies<Known> unheeded = tell(step);  // who does not hear it will read it in the map
@@ -185,7 +184,7 @@ void Mover::reach(Step step) {
 }
 
 Replies<Known> Mover::tell(Step step) {
-  const MapStep news{Progress{step, given_up_in_map_.size()}.value(), latest_};
+  const MapStep news{progress_at(step).value(), latest_};
   return faultline::ask<Sharded>(context_.endpoint(), context_.nodes(), news);
 }
 

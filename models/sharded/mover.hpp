@@ -133,6 +133,7 @@ class Mover {
 
   Task<Value> read_map(Key key);
   Task<> write_map(Key key, Value value, std::uint32_t session);
+  Progress progress_at(Step step) const { return {step, given_up_in_map_.size()}; }
   Task<> publish(Step step);
   void reach(Step step);
   Replies<Known> tell(Step step);

@@ -125,6 +125,7 @@ class Sharded : public ModelNode<Sharded> {
   Task<Response> look_again(Request query, Response found, std::vector<Key> keys);
 
   // While the map may change (changing_map.cpp).
+  Task<std::optional<Value>> read_map(Key key);
   Task<> keep_lease();
   bool relies_on_map() const;
   Task<bool> first_reading(Request request);
