@@ -13,7 +13,7 @@ set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 
 option(FAULTLINE_SANITIZE "Build with the address and undefined-behaviour sanitizers" OFF)
 option(FAULTLINE_WERROR "Treat warnings as errors" ON)
-option(FAULTLINE_UNITY "Compile a folder at once: half the time for all, more for a change" OFF)
+option(FAULTLINE_UNITY "Compile each library as one unit: faster for all, slower for a change" OFF)
 option(FAULTLINE_BENCH "Build the benchmarks of tools/bench" OFF)
 option(FAULTLINE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 
@@ -25,8 +25,11 @@ if(FAULTLINE_WERROR)
 endif()
 if(FAULTLINE_UNITY)
   set(CMAKE_UNITY_BUILD ON)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # takes what is in a source for what is in a header
-    add_compile_options(-Wno-subobject-linkage)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+  # In one unit a source counts as a header, and sees the file-local names of the others.
+  add_compile_options(-Wno-shadow)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_compile_options(-Wno-subobject-linkage -Wshadow=local)
   endif()
 endif()
 if(FAULTLINE_SANITIZE)
@@ -54,117 +57,11 @@ find_package(Boost 1.74 REQUIRED)
 find_package(SQLite3 3.40 REQUIRED)
 find_package(Threads REQUIRED)
 
-# A room is one folder and one library. Its headers are seen as <faultline/ROOM/...> only by the
-# rooms that link it, so an include against the layering does not build.
-#   faultline_room(NAME FOLDER [rooms and libraries it stands on...])
-function(faultline_room name folder)
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.cpp)
-  set(include ${CMAKE_BINARY_DIR}/include/${name})
-  file(MAKE_DIRECTORY ${include}/faultline)
-  file(CREATE_LINK ${CMAKE_SOURCE_DIR}/${folder} ${include}/faultline/${name} SYMBOLIC)
-  if(NOT sources)  # headers only
-    set(sources ${CMAKE_BINARY_DIR}/${name}_headers.cpp)
-    file(TOUCH ${sources})
-  endif()
-  add_library(faultline_${name} STATIC ${sources})
-  target_include_directories(faultline_${name} PUBLIC ${include})
-  target_link_libraries(faultline_${name} PUBLIC ${ARGN})
-  set_property(GLOBAL APPEND PROPERTY FAULTLINE_ROOMS faultline_${name})
-endfunction()
-
-# ---- the layering, lowest first --------------------------------------------------------------
-faultline_room(core sim/core fmt::fmt tsl::robin_map)
-faultline_room(statistics sim/statistics faultline_core)
-faultline_room(placement sim/placement faultline_core)
-faultline_room(overload sim/overload faultline_core)
-faultline_room(eviction sim/eviction faultline_core)
-faultline_room(filter sim/filter faultline_core)
-faultline_room(storage sim/storage faultline_eviction faultline_filter)
-faultline_room(history sim/history faultline_core)
-faultline_room(check sim/check faultline_history)
-faultline_room(isolation sim/isolation faultline_check)
-faultline_room(engine sim/engine faultline_core)
-faultline_room(model sim/model faultline_engine faultline_history)
-faultline_room(concurrency sim/concurrency faultline_model faultline_placement)
-faultline_room(plugin sim/plugin faultline_model)
-faultline_room(transport sim/transport faultline_model)
-faultline_room(calling sim/calling faultline_transport faultline_overload)
-faultline_room(storing sim/storing faultline_model faultline_storage)
-faultline_room(workload sim/workload faultline_calling)
-faultline_room(fault sim/fault faultline_model)
-faultline_room(metric sim/metric faultline_check faultline_fault faultline_statistics)
-faultline_room(scenario sim/scenario faultline_workload faultline_fault faultline_isolation
-               nlohmann_json::nlohmann_json)
-# The tables of measured latencies become part of the program.
-file(GLOB latency_tables CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/sim/scenario/latency/*.csv)
-set(tables "#include <string_view>\nnamespace faultline::latency_tables {\n")
-foreach(path ${latency_tables})
-  get_filename_component(provider ${path} NAME_WE)
-  file(READ ${path} csv)
-  string(APPEND tables "extern const std::string_view ${provider};\n"
-                       "const std::string_view ${provider} = R\"CSV(${csv})CSV\";\n")
-endforeach()
-string(APPEND tables "}\n")
-file(CONFIGURE OUTPUT latency_tables.cpp CONTENT "${tables}" @ONLY)
-target_sources(faultline_scenario PRIVATE ${CMAKE_BINARY_DIR}/latency_tables.cpp)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${latency_tables})
-
-include(cmake/presets.cmake)
-
-faultline_room(experiment sim/experiment faultline_scenario faultline_metric)
-faultline_room(sweep sim/sweep faultline_experiment)
-target_link_libraries(faultline_experiment PRIVATE Threads::Threads)
-target_link_libraries(faultline_sweep PRIVATE SQLite::SQLite3)
-target_link_libraries(faultline_statistics PRIVATE Boost::headers)
-target_link_libraries(faultline_history PRIVATE nlohmann_json::nlohmann_json)
-
-# Only sim/engine/simgrid includes SimGrid.
-file(GLOB simgrid_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/sim/engine/simgrid/*.cpp)
-target_sources(faultline_engine PRIVATE ${simgrid_sources})
-target_link_libraries(faultline_engine PRIVATE SimGrid::SimGrid)
-
-# ---- the models: one folder each; models/catalog.cpp is the one list --------------------------
-set(FAULTLINE_MODELS)
-file(GLOB model_folders LIST_DIRECTORIES true CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/models/*)
-foreach(folder ${model_folders})
-  if(IS_DIRECTORY ${folder})
-    get_filename_component(model ${folder} NAME)
-    faultline_room(${model} models/${model} faultline_model)
-    list(APPEND FAULTLINE_MODELS faultline_${model})
-  endif()
-endforeach()
-# Those that stand in front of others call them.
-foreach(model api_gateway cache cdn dns load_balancer microservice notifier rate_limiter
-              secondary_index service_discovery sharded)
-  target_link_libraries(faultline_${model} PUBLIC faultline_calling)
-endforeach()
-target_link_libraries(faultline_cache PUBLIC faultline_eviction faultline_filter)
-target_link_libraries(faultline_cdn PUBLIC faultline_cache)
-target_link_libraries(faultline_secondary_index PUBLIC faultline_sharded)
-target_link_libraries(faultline_proxy PUBLIC faultline_cache)
-# Those that have a storage engine of their own accord; the catalog puts the others on one.
-foreach(model leader_follower quorum)
-  target_link_libraries(faultline_${model} PUBLIC faultline_storing)
-endforeach()
-target_link_libraries(faultline_percolator PUBLIC faultline_storing)  # its locks stand in rows
-foreach(model load_balancer sharded)
-  target_link_libraries(faultline_${model} PUBLIC faultline_placement)
-endforeach()
-foreach(model atomic_commit calvin percolator saga spanner)
-  target_link_libraries(faultline_${model} PUBLIC faultline_concurrency)
-endforeach()
-# Its groups are Raft's.
-target_link_libraries(faultline_spanner PUBLIC faultline_raft)
-# Two models share a view service and the replicas that it looks after.
-foreach(model chain_replication primary_backup)
-  target_link_libraries(faultline_${model} PUBLIC faultline_view_service)
-endforeach()
-target_link_libraries(faultline_sharded PUBLIC faultline_filter)
-faultline_room(models models ${FAULTLINE_MODELS} faultline_storing)
-
+include(cmake/libraries.cmake)
+add_subdirectory(sim)
+add_subdirectory(models)
 include(cmake/plugin_headers.cmake)
 
-# ---- the command line -------------------------------------------------------------------------
 add_subdirectory(tools/faultline)
 if(FAULTLINE_BENCH)
   add_subdirectory(tools/bench)

@@ -18,12 +18,7 @@ install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DATADIR}/
         FILES_MATCHING PATTERN *.md PATTERN *.svg)
 
 # ---- for models outside of this tree ----------------------------------------------------------
-foreach(header IN LISTS FAULTLINE_PLUGIN_HEADERS)
-  get_filename_component(room ${header} DIRECTORY)
-  install(FILES ${CMAKE_SOURCE_DIR}/sim/${header}
-          DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline/${room})
-endforeach()
-install(FILES ${FAULTLINE_HEADERS_DIGEST} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
+install(DIRECTORY ${FAULTLINE_STAGED_HEADERS} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 
 # What a plug-in is compiled with, as the program was: the same bytes, the same guards.
 add_library(faultline_plugin_package INTERFACE)

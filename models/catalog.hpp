@@ -1,7 +1,7 @@
 // The one list of models. What plug-ins bring (sim/plugin) is added when the program starts.
 #pragma once
 
-#include <faultline/model/catalog.hpp>
+#include "sim/model/catalog.hpp"
 
 namespace faultline {
 

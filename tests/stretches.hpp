@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include <faultline/statistics/interval.hpp>
+#include "sim/core/statistics/interval.hpp"
 
 namespace faultline::testing {
 

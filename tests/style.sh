@@ -56,7 +56,7 @@ rooms_without_json="core|statistics|placement|overload|eviction|filter|storage|s
 rooms_without_json+="engine|model|transport|calling|workload|fault|metric|check"
 mapfile -t without_json < <(matching "^(models|sim/($rooms_without_json))/")
 search '#[[:space:]]*include[[:space:]]*[<"]nlohmann/' "${without_json[@]}" |
-  complain "JSON is for sim/scenario and what stands on it"
+  complain "JSON is for sim/scenario/reader and what stands on it"
 
 # Two types of one name in one namespace break each other silently, wherever both are linked.
 mapfile -t headers < <(matching '^sim/.*[.]hpp$')

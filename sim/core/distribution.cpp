@@ -1,3 +1,5 @@
+#include "sim/core/distribution.hpp"
+
 #include <algorithm>
 #include <bit>
 #include <cmath>
@@ -5,8 +7,6 @@
 #include <numeric>
 
 #include <fmt/format.h>
-
-#include <faultline/core/distribution.hpp>
 
 namespace faultline {
 namespace {

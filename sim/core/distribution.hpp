@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include <faultline/core/random.hpp>
-#include <faultline/core/time.hpp>
-#include <faultline/core/units.hpp>
+#include "sim/core/random.hpp"
+#include "sim/core/time.hpp"
+#include "sim/core/units.hpp"
 
 namespace faultline {
 

@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include <faultline/core/distribution.hpp>
-#include <faultline/core/trimmed.hpp>
+#include "sim/core/distribution.hpp"
+#include "sim/core/trimmed.hpp"
 
 namespace faultline {
 namespace {

@@ -1,4 +1,4 @@
-#include <faultline/core/event_queue.hpp>
+#include "sim/core/event_queue.hpp"
 
 namespace faultline {
 namespace {

@@ -15,8 +15,8 @@
 #include <cstdint>
 #include <vector>
 
-#include <faultline/core/pending_events.hpp>
-#include <faultline/core/time.hpp>
+#include "sim/core/pending_events.hpp"
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

@@ -9,7 +9,7 @@
 
 #include <tsl/robin_map.h>
 
-#include <faultline/core/random.hpp>
+#include "sim/core/random.hpp"
 
 namespace faultline {
 

@@ -8,7 +8,7 @@
 #include <initializer_list>
 #include <string_view>
 
-#include <faultline/core/parameters.hpp>
+#include "sim/core/parameters.hpp"
 
 namespace faultline {
 

@@ -1,10 +1,10 @@
+#include "sim/core/parameters.hpp"
+
 #include <algorithm>
 #include <cctype>
 #include <cmath>
 
 #include <fmt/format.h>
-
-#include <faultline/core/parameters.hpp>
 
 namespace faultline {
 

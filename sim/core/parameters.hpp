@@ -26,8 +26,8 @@
 #include <variant>
 #include <vector>
 
-#include <faultline/core/distribution.hpp>
-#include <faultline/core/units.hpp>
+#include "sim/core/distribution.hpp"
+#include "sim/core/units.hpp"
 
 namespace faultline {
 

@@ -1,9 +1,9 @@
+#include "sim/core/pending_events.hpp"
+
 #include <algorithm>
 #include <array>
 #include <stdexcept>
 #include <utility>
-
-#include <faultline/core/pending_events.hpp>
 
 namespace faultline {
 namespace {

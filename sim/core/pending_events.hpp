@@ -21,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/time.hpp>
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

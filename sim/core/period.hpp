@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-#include <faultline/core/parameters.hpp>
+#include "sim/core/parameters.hpp"
 
 namespace faultline {
 

@@ -21,7 +21,7 @@
 #include <type_traits>
 #include <utility>
 
-#include <faultline/core/pool.hpp>
+#include "sim/core/pool.hpp"
 
 namespace faultline {
 

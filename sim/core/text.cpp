@@ -1,7 +1,7 @@
+#include "sim/core/text.hpp"
+
 #include <algorithm>
 #include <vector>
-
-#include <faultline/core/text.hpp>
 
 namespace faultline {
 namespace {

@@ -1,3 +1,5 @@
+#include "sim/core/units.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -9,8 +11,7 @@
 
 #include <fmt/format.h>
 
-#include <faultline/core/trimmed.hpp>
-#include <faultline/core/units.hpp>
+#include "sim/core/trimmed.hpp"
 
 namespace faultline {
 namespace {

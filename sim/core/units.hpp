@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include <faultline/core/text.hpp>
-#include <faultline/core/time.hpp>
+#include "sim/core/text.hpp"
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

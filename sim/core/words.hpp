@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <utility>
 
-#include <faultline/core/pool.hpp>
+#include "sim/core/pool.hpp"
 
 namespace faultline {
 

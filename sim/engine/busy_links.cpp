@@ -1,6 +1,6 @@
-#include <algorithm>
+#include "sim/engine/busy_links.hpp"
 
-#include <faultline/engine/busy_links.hpp>
+#include <algorithm>
 
 namespace faultline {
 

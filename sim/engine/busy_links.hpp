@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <vector>
 
-#include <faultline/engine/topology.hpp>
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include <faultline/core/event_queue.hpp>
-#include <faultline/engine/simulation.hpp>
+#include "sim/core/event_queue.hpp"
+#include "sim/engine/simulation.hpp"
 
 namespace faultline {
 

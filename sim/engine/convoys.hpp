@@ -6,7 +6,7 @@
 #include <deque>
 #include <unordered_map>
 
-#include <faultline/engine/network.hpp>
+#include "sim/engine/network.hpp"
 
 namespace faultline {
 

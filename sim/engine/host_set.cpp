@@ -1,4 +1,4 @@
-#include <faultline/engine/network.hpp>
+#include "sim/engine/network.hpp"
 
 namespace faultline {
 

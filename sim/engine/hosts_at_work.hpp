@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/engine/topology.hpp>
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

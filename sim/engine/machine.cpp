@@ -1,9 +1,10 @@
+#include "sim/engine/machine.hpp"
+
 #include <algorithm>
 #include <deque>
 #include <vector>
 
-#include <faultline/engine/hosts_at_work.hpp>
-#include <faultline/engine/machine.hpp>
+#include "sim/engine/hosts_at_work.hpp"
 
 namespace faultline {
 

@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <memory>
 
-#include <faultline/core/event_queue.hpp>
-#include <faultline/core/random.hpp>
-#include <faultline/engine/topology.hpp>
+#include "sim/core/event_queue.hpp"
+#include "sim/core/random.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

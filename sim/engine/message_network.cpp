@@ -1,6 +1,6 @@
-#include <algorithm>
+#include "sim/engine/message_network.hpp"
 
-#include <faultline/engine/message_network.hpp>
+#include <algorithm>
 
 namespace faultline {
 namespace {

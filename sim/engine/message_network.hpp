@@ -22,12 +22,12 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/engine/busy_links.hpp>
-#include <faultline/engine/carrier.hpp>
-#include <faultline/engine/convoys.hpp>
-#include <faultline/engine/hosts_at_work.hpp>
-#include <faultline/engine/network.hpp>
-#include <faultline/engine/paths.hpp>
+#include "sim/engine/busy_links.hpp"
+#include "sim/engine/carrier.hpp"
+#include "sim/engine/convoys.hpp"
+#include "sim/engine/hosts_at_work.hpp"
+#include "sim/engine/network.hpp"
+#include "sim/engine/paths.hpp"
 
 namespace faultline {
 

@@ -9,9 +9,9 @@
 #include <span>
 #include <vector>
 
-#include <faultline/core/event_queue.hpp>
-#include <faultline/core/random.hpp>
-#include <faultline/engine/topology.hpp>
+#include "sim/core/event_queue.hpp"
+#include "sim/core/random.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

@@ -1,7 +1,7 @@
+#include "sim/engine/paths.hpp"
+
 #include <cmath>
 #include <stdexcept>
-
-#include <faultline/engine/paths.hpp>
 
 namespace faultline {
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include <faultline/engine/carrier.hpp>
+#include "sim/engine/carrier.hpp"
 
 namespace faultline {
 

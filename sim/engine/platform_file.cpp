@@ -1,3 +1,5 @@
+#include "sim/engine/platform_file.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
@@ -8,10 +10,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <faultline/core/text.hpp>
-#include <faultline/engine/carrier.hpp>
-#include <faultline/engine/platform_file.hpp>
-#include <faultline/engine/simgrid/answer.hpp>
+#include "sim/core/text.hpp"
+#include "sim/engine/carrier.hpp"
+#include "sim/engine/simgrid/answer.hpp"
 
 namespace faultline {
 namespace {

@@ -1,12 +1,13 @@
+#include "sim/engine/simulation.hpp"
+
 #include <algorithm>
 #include <memory>
 #include <stdexcept>
 #include <utility>
 
-#include <faultline/engine/carrier.hpp>
-#include <faultline/engine/message_network.hpp>
-#include <faultline/engine/platform_file.hpp>
-#include <faultline/engine/simulation.hpp>
+#include "sim/engine/carrier.hpp"
+#include "sim/engine/message_network.hpp"
+#include "sim/engine/platform_file.hpp"
 
 namespace faultline {
 namespace {

@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
-#include <faultline/engine/machine.hpp>
-#include <faultline/engine/network.hpp>
-#include <faultline/engine/topology.hpp>
+#include "sim/engine/machine.hpp"
+#include "sim/engine/network.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

@@ -1,6 +1,6 @@
 // The topology of a scenario as plain data: regions, zones, hosts, and what lies between them.
 //
-// sim/scenario fills it in, Platform turns it into SimGrid zones, links and hosts.
+// sim/scenario/reader fills it in, Platform turns it into SimGrid zones, links and hosts.
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include <faultline/core/distribution.hpp>
-#include <faultline/core/time.hpp>
+#include "sim/core/distribution.hpp"
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

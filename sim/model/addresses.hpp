@@ -10,9 +10,9 @@
 #include <span>
 #include <string_view>
 
-#include <faultline/core/time.hpp>
-#include <faultline/engine/topology.hpp>
-#include <faultline/model/observer.hpp>
+#include "sim/core/time.hpp"
+#include "sim/engine/topology.hpp"
+#include "sim/model/observer.hpp"
 
 namespace faultline {
 

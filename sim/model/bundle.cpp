@@ -1,8 +1,9 @@
+#include "sim/model/bundle.hpp"
+
 #include <algorithm>
 #include <map>
 
-#include <faultline/model/bundle.hpp>
-#include <faultline/model/node.hpp>
+#include "sim/model/node.hpp"
 
 namespace faultline {
 

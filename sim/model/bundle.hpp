@@ -29,13 +29,13 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/shared.hpp>
-#include <faultline/core/time.hpp>
-#include <faultline/engine/topology.hpp>
-#include <faultline/history/operation.hpp>
-#include <faultline/model/first_rows.hpp>
-#include <faultline/model/key_set.hpp>
-#include <faultline/model/observer.hpp>
+#include "sim/check/history/operation.hpp"
+#include "sim/core/shared.hpp"
+#include "sim/core/time.hpp"
+#include "sim/engine/topology.hpp"
+#include "sim/model/first_rows.hpp"
+#include "sim/model/key_set.hpp"
+#include "sim/model/observer.hpp"
 
 namespace faultline {
 

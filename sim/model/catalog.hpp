@@ -45,11 +45,11 @@
 #include <type_traits>
 #include <vector>
 
-#include <faultline/core/parameters.hpp>
-#include <faultline/model/demand.hpp>
-#include <faultline/model/event_kind.hpp>
-#include <faultline/model/key_map.hpp>
-#include <faultline/model/node.hpp>
+#include "sim/core/parameters.hpp"
+#include "sim/model/demand.hpp"
+#include "sim/model/event_kind.hpp"
+#include "sim/model/key_map.hpp"
+#include "sim/model/node.hpp"
 
 namespace faultline {
 

@@ -1,7 +1,7 @@
 // What results tell of connections: how many a service has had to open with those who ask it.
 #pragma once
 
-#include <faultline/model/event_kind.hpp>
+#include "sim/model/event_kind.hpp"
 
 namespace faultline {
 

@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/random.hpp>
-#include <faultline/core/time.hpp>
-#include <faultline/model/observer.hpp>
+#include "sim/core/random.hpp"
+#include "sim/core/time.hpp"
+#include "sim/model/observer.hpp"
 
 namespace faultline {
 

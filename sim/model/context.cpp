@@ -1,6 +1,6 @@
-#include <algorithm>
+#include "sim/model/context.hpp"
 
-#include <faultline/model/context.hpp>
+#include <algorithm>
 
 namespace faultline {
 

@@ -11,14 +11,14 @@
 #include <string>
 #include <vector>
 
-#include <faultline/core/random.hpp>
-#include <faultline/core/task.hpp>
-#include <faultline/model/contact.hpp>
-#include <faultline/model/durable.hpp>
-#include <faultline/model/endpoint.hpp>
-#include <faultline/model/exchange.hpp>
-#include <faultline/model/first_rows.hpp>
-#include <faultline/model/request.hpp>
+#include "sim/core/random.hpp"
+#include "sim/core/task.hpp"
+#include "sim/model/contact.hpp"
+#include "sim/model/durable.hpp"
+#include "sim/model/endpoint.hpp"
+#include "sim/model/exchange.hpp"
+#include "sim/model/first_rows.hpp"
+#include "sim/model/request.hpp"
 
 namespace faultline {
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/distribution.hpp>
-#include <faultline/history/operation.hpp>
+#include "sim/check/history/operation.hpp"
+#include "sim/core/distribution.hpp"
 
 namespace faultline {
 

@@ -1,8 +1,9 @@
+#include "sim/model/deployment.hpp"
+
 #include <algorithm>
 #include <utility>
 
-#include <faultline/model/deployment.hpp>
-#include <faultline/model/service.hpp>
+#include "sim/model/service.hpp"
 
 namespace faultline {
 

@@ -13,7 +13,7 @@
 #include <cstdint>
 #include <vector>
 
-#include <faultline/core/time.hpp>
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

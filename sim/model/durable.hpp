@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/flat_map.hpp>
-#include <faultline/core/parameters.hpp>
+#include "sim/core/flat_map.hpp"
+#include "sim/core/parameters.hpp"
 
 namespace faultline {
 

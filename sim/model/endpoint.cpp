@@ -1,8 +1,8 @@
+#include "sim/model/endpoint.hpp"
+
 #include <algorithm>
 #include <array>
 #include <utility>
-
-#include <faultline/model/endpoint.hpp>
 
 namespace faultline {
 

@@ -12,13 +12,13 @@
 #include <variant>
 #include <vector>
 
-#include <faultline/core/event_queue.hpp>
-#include <faultline/core/task.hpp>
-#include <faultline/engine/machine.hpp>
-#include <faultline/engine/network.hpp>
-#include <faultline/model/observer.hpp>
-#include <faultline/model/resource_meter.hpp>
-#include <faultline/model/transport.hpp>
+#include "sim/core/event_queue.hpp"
+#include "sim/core/task.hpp"
+#include "sim/engine/machine.hpp"
+#include "sim/engine/network.hpp"
+#include "sim/model/observer.hpp"
+#include "sim/model/resource_meter.hpp"
+#include "sim/model/transport.hpp"
 
 namespace faultline {
 
@@ -37,7 +37,7 @@ struct World {
   std::uint64_t seed = 0;              ///< of all streams
   Cause cause{};                       ///< of what is done now
   std::vector<Endpoint*> endpoints{};  ///< by EndpointId
-  std::uint32_t connections = 0;       ///< that there have been (sim/transport)
+  std::uint32_t connections = 0;       ///< that there have been (sim/components/transport)
   std::uint32_t calls = 0;             ///< that have a number: see Particulars::call
 
   Endpoint& endpoint(EndpointId id) const { return *endpoints[index_of(id)]; }

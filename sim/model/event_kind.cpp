@@ -1,5 +1,6 @@
-#include <faultline/model/connection_event.hpp>
-#include <faultline/model/event_kind.hpp>
+#include "sim/model/event_kind.hpp"
+
+#include "sim/model/connection_event.hpp"
 
 namespace faultline {
 

@@ -29,8 +29,8 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/task.hpp>
-#include <faultline/model/endpoint.hpp>
+#include "sim/core/task.hpp"
+#include "sim/model/endpoint.hpp"
 
 namespace faultline {
 

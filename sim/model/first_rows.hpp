@@ -3,8 +3,8 @@
 // writes it. Whoever reads one finds nothing there (no client has written it), but as many bytes as
 // it has.
 //
-// Which store has which of them is said by whoever divides the keys (models/sharded), beside all
-// messages (DividedRows). A store adds them to what a read finds,
+// Which store has which of them is said by whoever divides the keys (models/partitioning/sharded),
+// beside all messages (DividedRows). A store adds them to what a read finds,
 //
 //   response.size += first_rows().met_by(read, is_written);
 //
@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/model/request.hpp>
+#include "sim/model/request.hpp"
 
 namespace faultline {
 

@@ -14,7 +14,7 @@
 #include <cstdint>
 #include <optional>
 
-#include <faultline/model/request.hpp>
+#include "sim/model/request.hpp"
 
 namespace faultline {
 

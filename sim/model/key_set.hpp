@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include <faultline/history/operation.hpp>
+#include "sim/check/history/operation.hpp"
 
 namespace faultline {
 

@@ -1,8 +1,8 @@
 // A client who can be told something that he has not just asked for: he holds a connection open.
 #pragma once
 
-#include <faultline/model/news.hpp>
-#include <faultline/model/node.hpp>
+#include "sim/model/news.hpp"
+#include "sim/model/node.hpp"
 
 namespace faultline {
 

@@ -1,7 +1,7 @@
+#include "sim/model/log_progress.hpp"
+
 #include <algorithm>
 #include <chrono>
-
-#include <faultline/model/log_progress.hpp>
 
 namespace faultline {
 

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <vector>
 
-#include <faultline/core/time.hpp>
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

@@ -11,8 +11,8 @@
 #include <span>
 #include <string_view>
 
-#include <faultline/engine/topology.hpp>
-#include <faultline/history/operation.hpp>
+#include "sim/check/history/operation.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

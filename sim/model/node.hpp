@@ -20,12 +20,12 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/distribution.hpp>
-#include <faultline/model/addresses.hpp>
-#include <faultline/model/bundle.hpp>
-#include <faultline/model/context.hpp>
-#include <faultline/model/news.hpp>
-#include <faultline/model/stored_rows.hpp>
+#include "sim/core/distribution.hpp"
+#include "sim/model/addresses.hpp"
+#include "sim/model/bundle.hpp"
+#include "sim/model/context.hpp"
+#include "sim/model/news.hpp"
+#include "sim/model/stored_rows.hpp"
 
 namespace faultline {
 

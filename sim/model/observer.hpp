@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include <faultline/core/time.hpp>
-#include <faultline/history/operation.hpp>
-#include <faultline/model/event_kind.hpp>
+#include "sim/check/history/operation.hpp"
+#include "sim/core/time.hpp"
+#include "sim/model/event_kind.hpp"
 
 namespace faultline {
 

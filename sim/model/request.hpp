@@ -13,11 +13,11 @@
 #include <utility>
 #include <vector>
 
-#include <faultline/core/shared.hpp>
-#include <faultline/core/words.hpp>
-#include <faultline/engine/topology.hpp>
-#include <faultline/history/operation.hpp>
-#include <faultline/model/observer.hpp>
+#include "sim/check/history/operation.hpp"
+#include "sim/core/shared.hpp"
+#include "sim/core/words.hpp"
+#include "sim/engine/topology.hpp"
+#include "sim/model/observer.hpp"
 
 namespace faultline {
 

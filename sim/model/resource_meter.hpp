@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include <faultline/core/time.hpp>
+#include "sim/core/time.hpp"
 
 namespace faultline {
 

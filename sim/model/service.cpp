@@ -1,7 +1,8 @@
+#include "sim/model/service.hpp"
+
 #include <utility>
 
-#include <faultline/model/companion.hpp>
-#include <faultline/model/service.hpp>
+#include "sim/model/companion.hpp"
 
 namespace faultline {
 

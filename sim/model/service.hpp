@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include <faultline/core/random.hpp>
-#include <faultline/model/catalog.hpp>
-#include <faultline/model/deployment.hpp>
+#include "sim/core/random.hpp"
+#include "sim/model/catalog.hpp"
+#include "sim/model/deployment.hpp"
 
 namespace faultline {
 

@@ -12,8 +12,8 @@
 #include <cstdint>
 #include <vector>
 
-#include <faultline/core/task.hpp>
-#include <faultline/model/request.hpp>
+#include "sim/core/task.hpp"
+#include "sim/model/request.hpp"
 
 namespace faultline {
 

@@ -1,5 +1,5 @@
 // What carries messages between two endpoints in place of the bare network: a connection, which
-// sends again what is lost, or whoever has several of them (sim/transport).
+// sends again what is lost, or whoever has several of them (sim/components/transport).
 //
 // The network itself knows datagrams: each message takes its own way, and may get lost. A message
 // that is handed to a transport is somebody's question, and its answer comes back the same way.
@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <utility>
 
-#include <faultline/core/pool.hpp>
-#include <faultline/engine/topology.hpp>
+#include "sim/core/pool.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

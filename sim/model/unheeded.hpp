@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include <faultline/model/catalog.hpp>
+#include "sim/model/catalog.hpp"
 
 namespace faultline {
 

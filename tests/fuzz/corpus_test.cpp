@@ -6,8 +6,8 @@
 
 #include <doctest/doctest.h>
 
-#include "fuzz/reader_properties.hpp"
-#include "scenario/golden.hpp"
+#include "tests/fuzz/reader_properties.hpp"
+#include "tests/sim/scenario/reader/golden.hpp"
 
 namespace faultline::testing {
 namespace {
@@ -24,7 +24,7 @@ std::vector<fs::path> files_under(const fs::path& folder) {
 }
 
 TEST_CASE("the corpus breaks no property of the reader") {
-  for (const char* folder : {"tests/fuzz/corpus", "tests/scenario", "scenarios"}) {
+  for (const char* folder : {"tests/fuzz/corpus", "tests/sim/scenario/reader", "scenarios"}) {
     const auto files = files_under(fs::path(FAULTLINE_SOURCE_DIR) / folder);
     REQUIRE(files.size() > 5);
     for (const fs::path& file : files) {

@@ -1,13 +1,13 @@
-#include "fuzz/reader_properties.hpp"
+#include "tests/fuzz/reader_properties.hpp"
 
 #include <optional>
 #include <string_view>
 
 #include <fmt/format.h>
 
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/json_parser.hpp>
-#include <faultline/scenario/reader.hpp>
+#include "models/catalog.hpp"
+#include "sim/scenario/reader/json_parser.hpp"
+#include "sim/scenario/reader/reader.hpp"
 
 namespace faultline::testing {
 namespace {

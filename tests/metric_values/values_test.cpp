@@ -15,10 +15,10 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include <faultline/scenario/metric_names.hpp>
+#include "sim/scenario/reader/metric_names.hpp"
 
-#include "experiment/whole_run.hpp"
-#include "in_child.hpp"
+#include "tests/in_child.hpp"
+#include "tests/sim/run/whole_run.hpp"
 
 namespace faultline::metric_values_test {
 namespace {
@@ -33,11 +33,12 @@ struct HeldElsewhere {
 };
 constexpr const char* page_per_row = "a B-tree rewrites a page for a row";
 constexpr std::array held_elsewhere{
-    HeldElsewhere{"services engine_written_bytes (engine wrote)", "tests/storing/storage_test.cpp",
-                  page_per_row},
-    HeldElsewhere{"services write_amplification (engine wrote)", "tests/storing/storage_test.cpp",
-                  page_per_row},
-    HeldElsewhere{"services mended (entry mended)", "tests/secondary_index/answers_test.cpp",
+    HeldElsewhere{"services engine_written_bytes (engine wrote)",
+                  "tests/sim/components/storage/host/storage_test.cpp", page_per_row},
+    HeldElsewhere{"services write_amplification (engine wrote)",
+                  "tests/sim/components/storage/host/storage_test.cpp", page_per_row},
+    HeldElsewhere{"services mended (entry mended)",
+                  "tests/models/partitioning/secondary_index/answers_test.cpp",
                   "unless rows and entries are compared"}};
 
 std::string text_of(const std::filesystem::path& path) {

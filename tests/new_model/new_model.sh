@@ -51,7 +51,7 @@ done
 refuses "longer than 32" "$(printf 'a%.0s' {1..33})"
 refuses "means something else in C++" class
 refuses "means something else in C++" main
-refuses "there is models/raft already" raft
+refuses "there is models/replication/raft already" raft
 refuses "there is sim/engine already" engine
 for part in models sim tests scenarios; do refuses "is a part of the project" "$part"; done
 refuses "is a word of the simulator: sim/model/request.hpp" request

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include <faultline/scenario/json.hpp>
+#include "sim/scenario/reader/json.hpp"
 
 namespace faultline::testing {
 

@@ -8,10 +8,10 @@
 
 #include <doctest/doctest.h>
 
-#include "close_to.hpp"
-#include "experiment/whole_run.hpp"
-#include "in_child.hpp"
-#include "properties/designs.hpp"
+#include "tests/close_to.hpp"
+#include "tests/in_child.hpp"
+#include "tests/properties/designs.hpp"
+#include "tests/sim/run/whole_run.hpp"
 
 namespace faultline::testing {
 namespace {

@@ -7,8 +7,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "close_to.hpp"
-#include "experiment/whole_run.hpp"
+#include "tests/close_to.hpp"
+#include "tests/sim/run/whole_run.hpp"
 
 namespace faultline::testing {
 namespace {

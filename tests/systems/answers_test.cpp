@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include <faultline/scenario/presets.hpp>
+#include "sim/scenario/reader/presets.hpp"
 
-#include "experiment/whole_run.hpp"
+#include "tests/sim/run/whole_run.hpp"
 
 namespace faultline::testing {
 namespace {

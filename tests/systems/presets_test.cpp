@@ -1,14 +1,15 @@
 // Reading services that name a preset. Nothing is simulated here.
+#include "sim/scenario/reader/presets.hpp"
+
 #include <algorithm>
 #include <string>
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/presets.hpp>
-#include <faultline/scenario/reader.hpp>
-#include <faultline/scenario/schema.hpp>
+#include "models/catalog.hpp"
+#include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/schema.hpp"
 
 namespace faultline {
 namespace {

@@ -12,8 +12,8 @@
 
 #include <doctest/doctest.h>
 
-#include "experiment/whole_run.hpp"
-#include "figures.hpp"
+#include "tests/figures.hpp"
+#include "tests/sim/run/whole_run.hpp"
 
 namespace faultline::testing {
 namespace {

@@ -8,9 +8,9 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "experiment/whole_run.hpp"
-#include "figures.hpp"
-#include "in_child.hpp"
+#include "tests/figures.hpp"
+#include "tests/in_child.hpp"
+#include "tests/sim/run/whole_run.hpp"
 
 namespace faultline::testing {
 namespace {

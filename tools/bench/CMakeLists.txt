@@ -21,7 +21,7 @@ set_target_properties(ns3_scheduler PROPERTIES CXX_STANDARD 17)
 target_include_directories(ns3_scheduler SYSTEM PRIVATE ${ns3_INCLUDE_DIR})
 target_link_libraries(ns3_scheduler PRIVATE ${ns3_core_LIBRARY})
 
-# Faultline's own programs; their targets have a prefix since faultline_quorum is a library already.
+# Faultline's own programs; their targets have a prefix, since faultline_* are the libraries.
 # A target of their own for each, so that the others can be measured while one does not build.
 function(own_program name)
   add_executable(bench_${name} ${name}.cpp)
@@ -29,13 +29,13 @@ function(own_program name)
   target_link_libraries(bench_${name} PRIVATE ${ARGN})
 endfunction()
 own_program(event_queue faultline_core)
-own_program(eviction faultline_eviction faultline_workload CLI11::CLI11)
+own_program(eviction faultline_workload CLI11::CLI11)
 own_program(faultline_events faultline_engine)
 own_program(faultline_hop faultline_engine)
 own_program(faultline_quorum faultline_experiment faultline_models)
 own_program(faultline_linearizable faultline_check)
 own_program(faultline_histories faultline_check)
-own_program(faultline_isolation faultline_isolation)
-own_program(faultline_placement faultline_placement)
+own_program(faultline_isolation faultline_check)
+own_program(faultline_placement faultline_components)
 
 add_custom_target(bench_peers DEPENDS ${peers})

@@ -6,7 +6,7 @@
 #include <queue>
 #include <vector>
 
-#include "workloads.hpp"
+#include "tools/bench/workloads.hpp"
 
 namespace {
 

@@ -16,7 +16,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

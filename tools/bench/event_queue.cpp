@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include <faultline/core/pending_events.hpp>
+#include "sim/core/pending_events.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

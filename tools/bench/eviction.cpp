@@ -1,5 +1,5 @@
-// The eviction policies of sim/eviction standing alone: how many requests a second, each filled at
-// once if it misses, and how many of them miss.
+// The eviction policies of sim/components/eviction standing alone: how many requests a second, each
+// filled at once if it misses, and how many of them miss.
 //
 //   eviction --policy lru [--operations N] [--entries N] [--keys N] [--skew EXPONENT]
 //   eviction --policy lru --trace FILE --bytes N
@@ -23,11 +23,11 @@
 
 #include <CLI/CLI.hpp>
 
-#include <faultline/core/flat_map.hpp>
-#include <faultline/eviction/policy.hpp>
-#include <faultline/workload/key_chooser.hpp>
+#include "sim/components/eviction/policy.hpp"
+#include "sim/core/flat_map.hpp"
+#include "sim/scenario/workload/key_chooser.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

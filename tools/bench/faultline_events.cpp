@@ -2,9 +2,9 @@
 // model.
 //
 //   faultline_events WORKLOAD [EVENTS ...]        as workloads.hpp has them
-#include <faultline/engine/simulation.hpp>
+#include "sim/engine/simulation.hpp"
 
-#include "workloads.hpp"
+#include "tools/bench/workloads.hpp"
 
 namespace {
 

@@ -9,10 +9,10 @@
 
 #include <fmt/format.h>
 
-#include <faultline/check/linearizable.hpp>
-#include <faultline/history/events.hpp>
+#include "sim/check/consistency/linearizable.hpp"
+#include "sim/check/history/events.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 int main(int argc, char** argv) {
   using namespace faultline;

@@ -7,9 +7,9 @@
 #include <cstring>
 #include <string>
 
-#include <faultline/engine/simulation.hpp>
+#include "sim/engine/simulation.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

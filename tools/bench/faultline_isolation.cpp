@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include <faultline/isolation/isolation.hpp>
+#include "sim/check/isolation/isolation.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

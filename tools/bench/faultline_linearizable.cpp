@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include <faultline/check/linearizable.hpp>
-#include <faultline/check/search_judge.hpp>
-#include <faultline/history/key_index.hpp>
+#include "sim/check/consistency/linearizable.hpp"
+#include "sim/check/consistency/search_judge.hpp"
+#include "sim/check/history/key_index.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

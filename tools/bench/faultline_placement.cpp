@@ -5,9 +5,9 @@
 //   faultline_placement PARTITIONER [LOOKUPS] [BUCKETS]
 #include <string>
 
-#include <faultline/placement/settings.hpp>
+#include "sim/components/placement/settings.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 int main(int argc, char** argv) {
   using namespace faultline;

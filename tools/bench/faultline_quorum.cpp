@@ -7,12 +7,12 @@
 //   faultline_quorum [OPERATIONS [KEYS]]
 #include <fmt/format.h>
 
-#include <faultline/check/linearizable.hpp>
-#include <faultline/experiment/result.hpp>
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/reader.hpp>
+#include "models/catalog.hpp"
+#include "sim/check/consistency/linearizable.hpp"
+#include "sim/run/result/result.hpp"
+#include "sim/scenario/reader/reader.hpp"
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace {
 

@@ -10,7 +10,7 @@
 
 #include <ns3/core-module.h>
 
-#include "workloads.hpp"
+#include "tools/bench/workloads.hpp"
 
 namespace {
 

@@ -18,7 +18,7 @@
 #include <simgrid/s4u.hpp>
 #include <xbt/log.h>
 
-#include "workloads.hpp"
+#include "tools/bench/workloads.hpp"
 
 namespace s4u = simgrid::s4u;
 

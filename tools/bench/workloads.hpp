@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "bench.hpp"
+#include "tools/bench/bench.hpp"
 
 namespace bench {
 

@@ -1,13 +1,13 @@
-#include "changes.hpp"
+#include "tools/faultline/changes.hpp"
 
 #include <algorithm>
 #include <string_view>
 
 #include <fmt/format.h>
 
-#include <faultline/scenario/document.hpp>
+#include "sim/scenario/reader/document.hpp"
 
-#include "terminal.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include <faultline/scenario/json.hpp>
+#include "sim/scenario/reader/json.hpp"
 
 namespace faultline {
 

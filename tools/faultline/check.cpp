@@ -1,4 +1,4 @@
-#include "check.hpp"
+#include "tools/faultline/check.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,20 +10,20 @@
 
 #include <fmt/format.h>
 
-#include <faultline/check/catalog.hpp>
-#include <faultline/check/hierarchy.hpp>
-#include <faultline/check/linearizable.hpp>
-#include <faultline/check/wording.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/history/events.hpp>
-#include <faultline/history/export.hpp>
-#include <faultline/history/jsonl.hpp>
-#include <faultline/isolation/isolation.hpp>
-#include <faultline/scenario/document.hpp>
+#include "sim/check/consistency/catalog.hpp"
+#include "sim/check/consistency/hierarchy.hpp"
+#include "sim/check/consistency/linearizable.hpp"
+#include "sim/check/consistency/wording.hpp"
+#include "sim/check/history/events.hpp"
+#include "sim/check/history/export.hpp"
+#include "sim/check/history/jsonl.hpp"
+#include "sim/check/isolation/isolation.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/document.hpp"
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "terminal.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

@@ -1,4 +1,4 @@
-#include "compare.hpp"
+#include "tools/faultline/compare.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -9,17 +9,17 @@
 
 #include <fmt/format.h>
 
-#include <faultline/experiment/comparison.hpp>
-#include <faultline/experiment/trial_caveats.hpp>
-#include <faultline/experiment/write.hpp>
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/trials/comparison.hpp"
+#include "sim/run/result/caveats.hpp"
+#include "sim/run/result/write.hpp"
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "summary.hpp"
-#include "terminal.hpp"
-#include "trial_summary.hpp"
-#include "trials.hpp"
-#include "warmups.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trial_summary.hpp"
+#include "tools/faultline/trials.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {

@@ -1,8 +1,8 @@
 // `faultline compare`: scenarios side by side, with one seed, or with many and what that proves.
 #pragma once
 
-#include "run_options.hpp"
-#include "trials.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/trials.hpp"
 
 namespace faultline {
 

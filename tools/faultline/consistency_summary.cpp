@@ -1,11 +1,11 @@
-#include "consistency_summary.hpp"
+#include "tools/faultline/consistency_summary.hpp"
 
 #include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
 
-#include "terminal.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

@@ -1,4 +1,4 @@
-#include "hunt.hpp"
+#include "tools/faultline/hunt.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,15 +6,15 @@
 
 #include <fmt/format.h>
 
-#include <faultline/experiment/hunt.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/metric_names.hpp>
-#include <faultline/scenario/reader.hpp>
+#include "models/catalog.hpp"
+#include "sim/experiment/hunt/hunt.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/reader.hpp"
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "terminal.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

@@ -1,4 +1,4 @@
-#include "last_word.hpp"
+#include "tools/faultline/last_word.hpp"
 
 #include <atomic>
 #include <csignal>

@@ -1,4 +1,4 @@
-#include "load_summary.hpp"
+#include "tools/faultline/load_summary.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <faultline/experiment/service_usage.hpp>
+#include "sim/run/result/service_usage.hpp"
 
-#include "terminal.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

@@ -8,32 +8,32 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/core/text.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/presets.hpp>
-#include <faultline/scenario/schema.hpp>
+#include "models/catalog.hpp"
+#include "sim/core/text.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/presets.hpp"
+#include "sim/scenario/reader/schema.hpp"
 
-#include "check.hpp"
-#include "compare.hpp"
-#include "hunt.hpp"
-#include "jobs.hpp"
-#include "output.hpp"
-#include "placement.hpp"
-#include "plugins.hpp"
-#include "presets.hpp"
-#include "refuse.hpp"
-#include "report.hpp"
-#include "reproduce.hpp"
-#include "run_options.hpp"
-#include "summary.hpp"
-#include "sweep/frontier.hpp"
-#include "sweep/query.hpp"
-#include "sweep/sweep.hpp"
-#include "sweep/worker.hpp"
-#include "terminal.hpp"
-#include "trials.hpp"
-#include "warmups.hpp"
+#include "tools/faultline/check.hpp"
+#include "tools/faultline/compare.hpp"
+#include "tools/faultline/hunt.hpp"
+#include "tools/faultline/output.hpp"
+#include "tools/faultline/placement.hpp"
+#include "tools/faultline/plugins.hpp"
+#include "tools/faultline/presets.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/report.hpp"
+#include "tools/faultline/reproduce.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/summary.hpp"
+#include "tools/faultline/sweep/frontier.hpp"
+#include "tools/faultline/sweep/query.hpp"
+#include "tools/faultline/sweep/sweep.hpp"
+#include "tools/faultline/sweep/worker.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trials.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {

@@ -1,4 +1,4 @@
-#include "outage_summary.hpp"
+#include "tools/faultline/outage_summary.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "terminal.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include <faultline/scenario/document.hpp>
+#include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include "output.hpp"
+#include "tools/faultline/output.hpp"
 
 #include <cerrno>
 #include <cstdio>
@@ -9,7 +9,7 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "jobs.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
 
 namespace faultline {
 namespace {

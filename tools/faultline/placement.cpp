@@ -1,20 +1,20 @@
-#include "placement.hpp"
+#include "tools/faultline/placement.hpp"
 
 #include <algorithm>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/core/units.hpp>
-#include <faultline/experiment/result.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/placement/figures.hpp>
-#include <faultline/placement/range_map.hpp>
+#include "sim/components/placement/figures.hpp"
+#include "sim/components/placement/range_map.hpp"
+#include "sim/core/units.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/run/result/result.hpp"
+#include "sim/run/result/write.hpp"
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "terminal.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

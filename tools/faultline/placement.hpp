@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include <faultline/placement/settings.hpp>
+#include "sim/components/placement/settings.hpp"
 
 namespace CLI {
 class App;

@@ -1,4 +1,4 @@
-#include "plugins.hpp"
+#include "tools/faultline/plugins.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -13,10 +13,10 @@
 #include <fmt/format.h>
 #include <link.h>
 
-#include <faultline/models/catalog.hpp>
-#include <faultline/plugin/plugin.hpp>
+#include "models/catalog.hpp"
+#include "sim/model/plugin.hpp"
 
-#include "refuse.hpp"
+#include "tools/faultline/refuse.hpp"
 
 namespace faultline {
 namespace {

@@ -1,8 +1,8 @@
-#include "presets.hpp"
+#include "tools/faultline/presets.hpp"
 
 #include <fmt/format.h>
 
-#include "terminal.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

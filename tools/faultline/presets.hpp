@@ -1,7 +1,7 @@
 // What `faultline models` prints about presets of real systems.
 #pragma once
 
-#include <faultline/scenario/presets.hpp>
+#include "sim/scenario/reader/presets.hpp"
 
 namespace faultline {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include <faultline/scenario/document.hpp>
+#include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include "report.hpp"
+#include "tools/faultline/report.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -6,9 +6,10 @@
 
 #include <fmt/format.h>
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
 
 namespace faultline {
 namespace {

@@ -1,4 +1,4 @@
-#include "reproduce.hpp"
+#include "tools/faultline/reproduce.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,22 +10,22 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/experiment/comparison.hpp>
-#include <faultline/experiment/digest.hpp>
-#include <faultline/experiment/trial_file.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/reader.hpp>
-#include <faultline/sweep/folder.hpp>
+#include "models/catalog.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
+#include "sim/experiment/sweep/folder.hpp"
+#include "sim/experiment/trials/comparison.hpp"
+#include "sim/experiment/trials/trial_file.hpp"
+#include "sim/run/result/digest.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/reader.hpp"
 
-#include "changes.hpp"
-#include "compare.hpp"
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "sweep/runner.hpp"
-#include "terminal.hpp"
-#include "trials.hpp"
+#include "tools/faultline/changes.hpp"
+#include "tools/faultline/compare.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trials.hpp"
 
 namespace faultline {
 namespace {

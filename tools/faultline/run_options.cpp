@@ -1,4 +1,4 @@
-#include "run_options.hpp"
+#include "tools/faultline/run_options.hpp"
 
 #include <cerrno>
 #include <cstdlib>
@@ -14,11 +14,11 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include <faultline/experiment/write.hpp>
-#include <faultline/models/catalog.hpp>
-#include <faultline/scenario/reader.hpp>
+#include "models/catalog.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/reader.hpp"
 
-#include "refuse.hpp"
+#include "tools/faultline/refuse.hpp"
 
 namespace faultline {
 

@@ -7,10 +7,9 @@
 #include <string>
 #include <vector>
 
-#include <faultline/experiment/trials.hpp>
-#include <faultline/scenario/scenario.hpp>
-
-#include "jobs.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/trials/trials.hpp"
+#include "sim/scenario/reader/scenario.hpp"
 
 namespace CLI {
 class App;

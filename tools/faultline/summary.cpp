@@ -1,4 +1,4 @@
-#include "summary.hpp"
+#include "tools/faultline/summary.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -8,15 +8,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <faultline/experiment/measured_class.hpp>
-#include <faultline/scenario/metric_names.hpp>
+#include "sim/run/result/measured_class.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
 
-#include "consistency_summary.hpp"
-#include "load_summary.hpp"
-#include "outage_summary.hpp"
-#include "terminal.hpp"
-#include "trial_summary.hpp"
-#include "warmups.hpp"
+#include "tools/faultline/consistency_summary.hpp"
+#include "tools/faultline/load_summary.hpp"
+#include "tools/faultline/outage_summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trial_summary.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {

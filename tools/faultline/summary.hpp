@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include <faultline/scenario/document.hpp>
+#include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include "terminal.hpp"
+#include "tools/faultline/terminal.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,16 +1,16 @@
-#include "trial_summary.hpp"
+#include "tools/faultline/trial_summary.hpp"
 
 #include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>
 
-#include <faultline/experiment/comparison.hpp>
-#include <faultline/experiment/trial_caveats.hpp>
+#include "sim/experiment/trials/comparison.hpp"
+#include "sim/run/result/caveats.hpp"
 
-#include "summary.hpp"
-#include "terminal.hpp"
-#include "warmups.hpp"
+#include "tools/faultline/summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {
@@ -136,7 +136,7 @@ void add_classes_found(std::string& text, const Json& trials) {
 bool always_met(const Json& expectation) { return expectation["met"]["value"] == 1.0; }
 
 /// "availability of clients: above 2 (met in 0 of 3)".
-std::string judged(const Json& expectation) {
+std::string judged_trials(const Json& expectation) {
   return fmt::format("{} (met in {})", expectation["text"].get<std::string>(),
                      share_cells(expectation["met"])[0]);
 }
@@ -146,7 +146,7 @@ void add_shares_met(std::string& text, const Json& trials) {
     const bool always = always_met(expectation);
     text +=
         fmt::format("{} {}\n", tinted(always ? "met  " : "UNMET", always ? Tone::good : Tone::bad),
-                    judged(expectation));
+                    judged_trials(expectation));
   }
 }
 
@@ -366,7 +366,7 @@ Json unmet_in_trials(const Json& summaries) {
   for (const Json& trials : summaries) {
     for (const Json& expectation : trials["expectations"]) {
       if (always_met(expectation)) continue;
-      unmet.push_back({{"scenario", trials["scenario"]}, {"text", judged(expectation)}});
+      unmet.push_back({{"scenario", trials["scenario"]}, {"text", judged_trials(expectation)}});
     }
   }
   return unmet;

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include <faultline/experiment/trials.hpp>
+#include "sim/experiment/trials/trials.hpp"
 
 namespace faultline {
 

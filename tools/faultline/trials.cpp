@@ -1,4 +1,4 @@
-#include "trials.hpp"
+#include "tools/faultline/trials.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -8,20 +8,20 @@
 
 #include <fmt/format.h>
 
-#include <faultline/core/text.hpp>
-#include <faultline/core/units.hpp>
-#include <faultline/experiment/digest.hpp>
-#include <faultline/experiment/latencies_of_trials.hpp>
-#include <faultline/experiment/series_of_trials.hpp>
-#include <faultline/experiment/trial_file.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/scenario/metric_names.hpp>
+#include "sim/core/text.hpp"
+#include "sim/core/units.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/trials/latencies_of_trials.hpp"
+#include "sim/experiment/trials/series_of_trials.hpp"
+#include "sim/experiment/trials/trial_file.hpp"
+#include "sim/run/result/digest.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "terminal.hpp"
-#include "trial_summary.hpp"
-#include "warmups.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trial_summary.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {

@@ -1,7 +1,7 @@
 // `faultline run --trials`: the same scenario with many seeds, and how sure every figure is.
 #pragma once
 
-#include "run_options.hpp"
+#include "tools/faultline/run_options.hpp"
 
 namespace faultline {
 

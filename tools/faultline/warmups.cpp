@@ -1,4 +1,4 @@
-#include "warmups.hpp"
+#include "tools/faultline/warmups.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <faultline/experiment/warmup.hpp>
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/trials/warmup.hpp"
 
-#include "jobs.hpp"
-#include "run_options.hpp"
-#include "terminal.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

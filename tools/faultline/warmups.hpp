@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include <faultline/scenario/scenario.hpp>
+#include "sim/scenario/reader/scenario.hpp"
 
 namespace faultline {
 

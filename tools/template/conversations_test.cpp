@@ -5,9 +5,9 @@
 // them (../raft), and figures that are not ours: closed forms, published tables.
 #include <doctest/doctest.h>
 
-#include <faultline/model_name/model_name.hpp>
+#include "models/family_name/model_name/model_name.hpp"
 
-#include "model/conversation.hpp"
+#include "tests/sim/model/conversation.hpp"
 
 namespace faultline::model_name {
 namespace {

@@ -1,4 +1,4 @@
-#include <faultline/model_name/model_name.hpp>
+#include "models/family_name/model_name/model_name.hpp"
 
 namespace faultline::model_name {
 

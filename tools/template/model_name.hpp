@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include <faultline/model/catalog.hpp>
+#include "sim/model/catalog.hpp"
 
 namespace faultline::model_name {
 

@@ -1,4 +1,6 @@
 // What a child process answers about a platform file (platform_file.cpp asks).
+#include "sim/engine/simgrid/answer.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
@@ -9,10 +11,9 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <faultline/core/text.hpp>
-#include <faultline/engine/carrier.hpp>
-#include <faultline/engine/platform_file.hpp>
-#include <faultline/engine/simgrid/answer.hpp>
+#include "sim/core/text.hpp"
+#include "sim/engine/carrier.hpp"
+#include "sim/engine/platform_file.hpp"
 
 namespace faultline {
 namespace sg = simgrid::s4u;

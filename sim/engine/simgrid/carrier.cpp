@@ -1,12 +1,13 @@
 // What of SimGrid the rest of sim/engine sees: a carrier.
+#include "sim/engine/carrier.hpp"
+
 #include <csignal>
 
 #include <simgrid/kernel/resource/NetworkModelIntf.hpp>
 
-#include <faultline/engine/carrier.hpp>
-#include <faultline/engine/simgrid/event_model.hpp>
-#include <faultline/engine/simgrid/platform.hpp>
-#include <faultline/engine/simgrid/transfers.hpp>
+#include "sim/engine/simgrid/event_model.hpp"
+#include "sim/engine/simgrid/platform.hpp"
+#include "sim/engine/simgrid/transfers.hpp"
 
 namespace faultline {
 namespace sg = simgrid::s4u;

@@ -10,8 +10,8 @@
 
 #include <simgrid/kernel/resource/Model.hpp>
 
-#include <faultline/core/event_queue.hpp>
-#include <faultline/engine/simgrid/transfers.hpp>
+#include "sim/core/event_queue.hpp"
+#include "sim/engine/simgrid/transfers.hpp"
 
 namespace faultline {
 

@@ -1,7 +1,7 @@
+#include "sim/engine/simgrid/platform.hpp"
+
 #include <algorithm>
 #include <stdexcept>
-
-#include <faultline/engine/simgrid/platform.hpp>
 
 namespace faultline {
 namespace sg = simgrid::s4u;

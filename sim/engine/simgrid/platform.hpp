@@ -12,8 +12,8 @@
 
 #include <simgrid/s4u.hpp>
 
-#include <faultline/engine/simgrid/ports.hpp>
-#include <faultline/engine/simulation.hpp>
+#include "sim/engine/simgrid/ports.hpp"
+#include "sim/engine/simulation.hpp"
 
 namespace faultline {
 

@@ -1,9 +1,9 @@
+#include "sim/engine/simgrid/ports.hpp"
+
 #include <algorithm>
 #include <limits>
 
 #include <simgrid/kernel/routing/NetPoint.hpp>
-
-#include <faultline/engine/simgrid/ports.hpp>
 
 namespace faultline {
 namespace sg = simgrid::s4u;

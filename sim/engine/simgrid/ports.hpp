@@ -21,7 +21,7 @@
 #include <simgrid/kernel/routing/NetZoneImpl.hpp>
 #include <simgrid/s4u.hpp>
 
-#include <faultline/engine/topology.hpp>
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include <faultline/engine/simgrid/transfers.hpp>
+#include "sim/engine/simgrid/transfers.hpp"
 
 namespace faultline {
 namespace sg = simgrid::s4u;

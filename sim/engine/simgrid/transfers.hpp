@@ -19,10 +19,10 @@
 #include <memory>
 #include <vector>
 
-#include <faultline/core/event_queue.hpp>
-#include <faultline/core/pool.hpp>
-#include <faultline/engine/carrier.hpp>
-#include <faultline/engine/simgrid/platform.hpp>
+#include "sim/core/event_queue.hpp"
+#include "sim/core/pool.hpp"
+#include "sim/engine/carrier.hpp"
+#include "sim/engine/simgrid/platform.hpp"
 
 namespace faultline {
 

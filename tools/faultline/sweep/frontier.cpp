@@ -1,4 +1,4 @@
-#include "sweep/frontier.hpp"
+#include "tools/faultline/sweep/frontier.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -8,21 +8,21 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/experiment/trial_caveats.hpp>
-#include <faultline/experiment/write.hpp>
-#include <faultline/scenario/shared_hosts.hpp>
-#include <faultline/sweep/frontier.hpp>
-#include <faultline/sweep/results.hpp>
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
+#include "sim/experiment/sweep/frontier.hpp"
+#include "sim/experiment/sweep/results.hpp"
+#include "sim/run/result/caveats.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/shared_hosts.hpp"
 
-#include "jobs.hpp"
-#include "last_word.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "sweep/points.hpp"
-#include "sweep/runner.hpp"
-#include "sweep/summary.hpp"
-#include "terminal.hpp"
-#include "trial_summary.hpp"
+#include "tools/faultline/last_word.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/sweep/points.hpp"
+#include "tools/faultline/sweep/summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trial_summary.hpp"
 
 namespace faultline {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sweep/options.hpp"
+#include "tools/faultline/sweep/options.hpp"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include "sweep/options.hpp"
+#include "tools/faultline/sweep/options.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -10,13 +10,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <faultline/models/catalog.hpp>
+#include "models/catalog.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
 
-#include "jobs.hpp"
-#include "plugins.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "sweep/runner.hpp"
+#include "tools/faultline/plugins.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
 
 namespace faultline {
 namespace {

@@ -7,9 +7,8 @@
 #include <string>
 #include <vector>
 
-#include <faultline/sweep/folder.hpp>
-
-#include "sweep/executor.hpp"
+#include "sim/experiment/sweep/executors/executor.hpp"
+#include "sim/experiment/sweep/folder.hpp"
 
 namespace CLI {
 class App;

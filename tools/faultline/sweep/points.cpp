@@ -1,4 +1,4 @@
-#include "sweep/points.hpp"
+#include "tools/faultline/sweep/points.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -8,10 +8,11 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 
-#include "jobs.hpp"
-#include "sweep/runner.hpp"
-#include "terminal.hpp"
-#include "warmups.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
+
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {

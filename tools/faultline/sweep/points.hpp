@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "sweep/options.hpp"
+#include "tools/faultline/sweep/options.hpp"
 
 namespace faultline {
 

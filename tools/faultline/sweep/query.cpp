@@ -1,4 +1,4 @@
-#include "sweep/query.hpp"
+#include "tools/faultline/sweep/query.hpp"
 
 #include <cstdio>
 #include <filesystem>
@@ -7,14 +7,14 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/sweep/folder.hpp>
-#include <faultline/sweep/results.hpp>
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/folder.hpp"
+#include "sim/experiment/sweep/results.hpp"
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "sweep/summary.hpp"
-#include "terminal.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/sweep/summary.hpp"
+#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {

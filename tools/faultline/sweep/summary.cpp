@@ -1,12 +1,12 @@
-#include "sweep/summary.hpp"
+#include "tools/faultline/sweep/summary.hpp"
 
 #include <fmt/format.h>
 
-#include <faultline/experiment/trial_caveats.hpp>
-#include <faultline/sweep/tables.hpp>
+#include "sim/experiment/sweep/tables.hpp"
+#include "sim/run/result/caveats.hpp"
 
-#include "terminal.hpp"
-#include "trial_summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trial_summary.hpp"
 
 namespace faultline {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string>
 
-#include <faultline/sweep/database.hpp>
+#include "sim/experiment/sweep/database.hpp"
 
 namespace faultline {
 

@@ -1,22 +1,22 @@
-#include "sweep/sweep.hpp"
+#include "tools/faultline/sweep/sweep.hpp"
 
 #include <iostream>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include <faultline/experiment/write.hpp>
-#include <faultline/sweep/results.hpp>
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
+#include "sim/experiment/sweep/results.hpp"
+#include "sim/run/result/write.hpp"
 
-#include "jobs.hpp"
-#include "last_word.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "sweep/points.hpp"
-#include "sweep/runner.hpp"
-#include "sweep/summary.hpp"
-#include "terminal.hpp"
-#include "warmups.hpp"
+#include "tools/faultline/last_word.hpp"
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/sweep/points.hpp"
+#include "tools/faultline/sweep/summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sweep/options.hpp"
+#include "tools/faultline/sweep/options.hpp"
 
 namespace faultline {
 

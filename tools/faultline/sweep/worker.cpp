@@ -1,4 +1,4 @@
-#include "sweep/worker.hpp"
+#include "tools/faultline/sweep/worker.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -9,10 +9,11 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "jobs.hpp"
-#include "refuse.hpp"
-#include "run_options.hpp"
-#include "sweep/runner.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
+
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/run_options.hpp"
 
 namespace faultline {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include <faultline/sweep/folder.hpp>
+#include "sim/experiment/sweep/folder.hpp"
 
 namespace CLI {
 class App;

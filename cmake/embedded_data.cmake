@@ -1,0 +1,33 @@
+# Data files that become part of the program: the tables of measured latencies, and the presets of
+# real systems, presets/NAME.json.
+file(GLOB latency_tables CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/sim/scenario/reader/latency/*.csv)
+set(tables "")
+foreach(path ${latency_tables})
+  get_filename_component(provider ${path} NAME_WE)
+  file(READ ${path} csv)
+  string(APPEND tables "extern const std::string_view ${provider};\n"
+                       "const std::string_view ${provider} = R\"CSV(${csv})CSV\";\n")
+endforeach()
+
+file(GLOB preset_files CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/presets/*.json)
+set(preset_entries "")
+foreach(path ${preset_files})
+  get_filename_component(preset ${path} NAME_WE)
+  file(READ ${path} json)
+  string(APPEND preset_entries "{\"${preset}\", R\"JSON(${json})JSON\"},\n")
+endforeach()
+
+set(embedded_data ${CMAKE_CURRENT_BINARY_DIR}/embedded_data.cpp)
+file(CONFIGURE OUTPUT ${embedded_data} @ONLY CONTENT [[
+#include "sim/scenario/reader/preset_files.hpp"
+namespace faultline::latency_tables {
+@tables@
+}
+std::vector<faultline::PresetFile> faultline::preset_files() {
+  return {@preset_entries@};
+}
+]])
+target_sources(faultline_scenario PRIVATE ${embedded_data})
+# Outside the unity build, so that editing a preset recompiles this file alone.
+set_source_files_properties(${embedded_data} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${latency_tables} ${preset_files})

@@ -1,0 +1,39 @@
+# Writes the headers for plug-ins as they are installed: "sim/..." becomes <faultline/...>, each
+# path of moved_headers.txt forwards, and headers_digest.hpp has a digest of them all.
+#
+#   cmake -DTO=FOLDER -DFROM=FOLDER -DHEADERS=a.hpp,b.hpp -P stage_headers.cmake
+#
+# HEADERS are relative to FROM, and sorted. Line ends and comments count, too: whether a change of
+# theirs matters is nothing that a script can say.
+cmake_minimum_required(VERSION 3.25)
+file(GLOB stale ${TO}/*/*)
+if(stale)
+  file(REMOVE_RECURSE ${stale})
+endif()
+
+string(REPLACE "," ";" headers "${HEADERS}")
+set(all "")
+foreach(header IN LISTS headers)
+  file(READ ${FROM}/${header} text)
+  string(REGEX REPLACE "#include \"sim/([^\"]+)\"" "#include <faultline/\\1>" text "${text}")
+  file(WRITE ${TO}/${header} "${text}")
+  string(SHA256 digest "${text}")
+  string(APPEND all "${header} ${digest}\n")
+endforeach()
+
+file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt moves REGEX "^[^#]")
+foreach(move IN LISTS moves)
+  string(REPLACE " " ";" targets "${move}")
+  list(POP_FRONT targets old)
+  list(TRANSFORM targets REPLACE "(.+)" "#include <faultline/\\1>\n")
+  file(WRITE ${TO}/${old} "#pragma once\n" ${targets})
+endforeach()
+
+string(SHA256 digest "${all}")
+string(SUBSTRING ${digest} 0 16 digest)
+file(CONFIGURE OUTPUT ${TO}/headers_digest.hpp @ONLY CONTENT
+"// Written by the build: which headers these are (faultline/model/plugin.hpp).
+#pragma once
+
+#define FAULTLINE_HEADERS_DIGEST \"@digest@\"
+")

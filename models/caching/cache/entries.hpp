@@ -1,0 +1,82 @@
+// What a cache node holds: answers of the store within a bound, and a policy that says which of
+// them go when there are more (eviction/policy.hpp). An entry that has expired stays until somebody
+// asks for it or its place is needed, as in memcached: nobody goes round and cleans up.
+//
+// If others are to know what is here (summaries.hpp), a filter keeps count of the keys.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include "sim/components/eviction/policy.hpp"
+#include "sim/components/sketches/bloom_filter.hpp"
+#include "sim/core/flat_map.hpp"
+#include "sim/core/pool.hpp"
+#include "sim/core/time.hpp"
+#include "sim/model/request.hpp"
+
+namespace faultline::cache {
+
+struct Entry : Pooled {
+  Response answer;         ///< as the store gave it, with the token that came with it
+  Time kept_at{};          ///< on a clock that nobody sets
+  Time expires = never;    ///< on the same
+  Duration fetched_in{0};  ///< how long the store took for it
+};
+
+class Entries {
+ public:
+  /// Bounded by number, or by the bytes of answers.
+  enum class Bound : std::uint8_t { number, bytes };
+
+  Entries(std::unique_ptr<EvictionPolicy> policy, Bound bound)
+      : policy_(std::move(policy)), bound_(bound) {}
+
+  /// From now on there is a summary(). Precondition: there are no entries yet.
+  void sum_up(const FilterShape& shape) { keys_.emplace(shape); }
+  /// What is here, probably. Precondition: sum_up() was called.
+  BloomFilter summary() const { return keys_->without_counts(); }
+
+  /// Somebody asks for it. Null if it is not here; else valid until the next change.
+  const Entry* use(Key key) { return policy_->touch(key) ? find(key) : nullptr; }
+  /// The same, which is no use of it.
+  const Entry* find(Key key) const {
+    const auto place = entries_.find(key);
+    return place == entries_.end() ? nullptr : place->second.get();
+  }
+
+  /// Takes it in and returns what had to go, `key` itself perhaps: some policies prefer what they
+  /// have. Valid until the next change.
+  std::span<const Evicted> put(Key key, const Entry& entry) {
+    const auto size = static_cast<std::uint64_t>(entry.answer.bytes());
+    auto& place = entries_[key];
+    if (place == nullptr) {
+      place = std::make_unique<Entry>();
+      if (keys_) keys_->add(key);
+    }
+    *place = entry;
+    const auto victims = policy_->insert(key, bound_ == Bound::number ? 1 : size);
+    for (const Evicted& victim : victims) drop(victim.key);
+    return victims;
+  }
+  /// Whether it was here.
+  bool erase(Key key) { return policy_->erase(key) && drop(key); }
+  std::size_t size() const { return entries_.size(); }
+
+ private:
+  bool drop(Key key) {
+    if (entries_.erase(key) == 0) return false;
+    if (keys_) keys_->remove(key);
+    return true;
+  }
+
+  std::unique_ptr<EvictionPolicy> policy_;
+  Bound bound_;
+  FlatMap<Key, std::unique_ptr<Entry>> entries_;
+  std::optional<CountingBloomFilter> keys_;  ///< of these
+};
+
+}  // namespace faultline::cache

@@ -1,0 +1,108 @@
+// A warm start: before the run, a node replays requests like those that the workloads will send,
+// against its own eviction policy and ttl. That takes no simulated time and sends no message.
+//
+// Nothing has been written at the start of a run, so every entry says just that, as the store
+// would: no read is stale because of it.
+#include <algorithm>
+
+#include "models/caching/cache/cache.hpp"
+
+namespace faultline::cache {
+namespace {
+
+/// Enough that a key which is still missing is hardly ever read.
+constexpr double requests_per_entry = 50;
+/// Bounds the time that one node takes, except that a larger cache still gets 5 for each entry.
+constexpr double usual_request_limit = 5e6;
+
+}  // namespace
+
+/// The share of a workload's requests that comes to this node. With `by_key` it is all of them for
+/// some keys.
+double Cache::share_of(const Demand& demand) const {
+  if (parameters_.contact == Contact::by_key) return 1;
+  const double even = 1.0 / static_cast<double>(nodes().size());
+  if (parameters_.contact != Contact::nearest) return even;
+  const std::vector<std::uint32_t>& regions = context_.service().regions;
+  double share = 0;
+  for (const auto& [region, part] : demand.from) {
+    const auto there = std::count(regions.begin(), regions.end(), region);
+    if (there == 0) {
+      share += part * even;
+    } else if (region == regions[context_.number()]) {
+      share += part / static_cast<double>(there);
+    }
+  }
+  return share;
+}
+
+void Cache::warm_up() {
+  const std::vector<Demand>& workloads = parameters_.demand;
+  std::vector<double> cumulative;  // requests a second
+  double rate = 0;
+  double keys = 0;
+  double bytes = 0;  // written a second
+  double write_rate = 0;
+  for (const Demand& demand : workloads) {
+    rate += share_of(demand) * (demand.read_rate + demand.write_rate);
+    cumulative.push_back(rate);
+    keys += static_cast<double>(demand.keys);
+    write_rate += demand.write_rate;
+    bytes += demand.write_rate * demand.value_size.mean();
+  }
+  if (!(rate > 0)) return;
+
+  // Where keys get written, an entry takes the room that its value will take.
+  Response answer;
+  if (write_rate > 0) answer.size = static_cast<Bytes>(std::min(bytes / write_rate, 1e12));
+  if (parameters_.reads == Reads::aside) answer.values.add(nil);
+  double room = parameters_.memory
+                    ? static_cast<double>(*parameters_.memory) / static_cast<double>(answer.bytes())
+                    : static_cast<double>(*parameters_.entries);
+  const bool by_key = parameters_.contact == Contact::by_key;
+  if (by_key) room *= static_cast<double>(nodes().size());
+  const double entries = std::max(std::min(room, keys), 100.0);
+  const double requests =
+      std::max(5 * entries, std::min(requests_per_entry * entries, usual_request_limit));
+
+  const NodeOrder order = NodeOrder::of(Contact::by_key, context_.service().nodes,
+                                        [](EndpointId) { return Duration::zero(); });
+  constexpr double longest_history = 1e9;  // seconds
+  const double gap = std::min(1 / rate, longest_history / requests);
+  for (auto left = static_cast<std::uint64_t>(requests); left > 0; --left) {
+    const auto which =
+        std::upper_bound(cumulative.begin(), cumulative.end() - 1, random().uniform() * rate);
+    const Demand& demand = workloads[static_cast<std::size_t>(which - cumulative.begin())];
+    const Key key = demand.draw_key(random());
+    if (by_key && Route(order, 0, 0, key).next() != self()) continue;
+    const bool writes = random().chance(demand.write_rate / (demand.read_rate + demand.write_rate));
+    const auto ahead = static_cast<double>(left);
+    replay(key, answer, writes, Time{} - from_seconds(ahead * gap), ahead > requests / 2);
+  }
+}
+
+/// One request at a time before the run. Early in the replay entries are `of_any_age`, or the hot
+/// ones would all expire together.
+void Cache::replay(Key key, const Response& answer, bool writes, Time at, bool of_any_age) {
+  if (writes) {
+    entries_.erase(key);
+    if (parameters_.writes == Writes::around || parameters_.reads == Reads::aside) return;
+  } else if (const Entry* held = entries_.use(key); held != nullptr && at < held->expires) {
+    return;
+  }
+  // Keys that nobody writes never exist.
+  const auto ttl =
+      answer.size == 0 && parameters_.negative_ttl ? parameters_.negative_ttl : parameters_.ttl;
+  if (ttl == Duration::zero()) return;
+  Entry entry;
+  entry.answer = answer;
+  entry.kept_at = at;
+  if (ttl) {
+    const double life = seconds(*ttl) * (1 - parameters_.ttl_jitter * random().uniform());
+    if (of_any_age) entry.kept_at -= from_seconds(life * random().uniform());
+    entry.expires = entry.kept_at + from_seconds(life);
+  }
+  entries_.put(key, entry);
+}
+
+}  // namespace faultline::cache

@@ -1,0 +1,24 @@
+// What results tell of notifiers. The number is the key, if nothing else is said.
+#pragma once
+
+#include "sim/model/event_kind.hpp"
+
+namespace faultline::notifier {
+
+inline constexpr EventKind write_published{"write published", "published"};
+/// A subscriber is told of a write.
+inline constexpr EventKind news_sent{"news sent", "notifications"};
+inline constexpr EventKind client_connected{"client connected", "connects"};
+/// A poll is answered with nothing.
+inline constexpr EventKind poll_in_vain{"poll in vain", "empty_answers"};
+/// An open connection hears that the node is still there.
+inline constexpr EventKind heartbeat_sent{"heartbeat sent", "heartbeats"};
+
+/// Streams, and polls that wait for news.
+inline constexpr EventKind connections_held{
+    .name = "connections held", .figure = "connections_held", .level = true};
+/// What these take.
+inline constexpr EventKind memory_held{
+    .name = "memory held", .figure = "connection_bytes", .level = true};
+
+}  // namespace faultline::notifier

@@ -1,0 +1,104 @@
+#include "models/partitioning/sharded/course.hpp"
+
+#include <algorithm>
+
+#include "models/partitioning/sharded/decided_course.hpp"
+
+namespace faultline::sharded {
+
+PlannedCourse::PlannedCourse(std::vector<std::shared_ptr<const ShardMap>> maps, std::uint64_t keys,
+                             std::uint32_t pieces)
+    : maps_(std::move(maps)), pieces_(pieces), keys_each_((keys + pieces - 1) / pieces) {}
+
+Course::Place PlannedCourse::place_of(Key key, Step step) const {
+  const std::uint32_t before = source_of(key, step);
+  if (settled(step)) return {before, false};
+  const std::uint64_t piece = 1 + key / keys_each_ % pieces_;
+  const std::uint64_t under_way = step % (pieces_ + 1);
+  if (piece > under_way) return {before, false};
+  const std::uint32_t after = owner(key, change_of(step) + 1);
+  return {after, piece == under_way && before != after};
+}
+
+std::vector<ScanPart> PlannedCourse::parts_of(const Request& scan, Step step) const {
+  if (map_at(step).ordered()) {
+    return stretches(scan, [&](Key key) { return place_of(key, step).shard; });
+  }
+  return widest(step).parts_of(scan);
+}
+
+const ShardMap& PlannedCourse::widest(Step step) const {
+  const ShardMap& before = map_at(step);
+  if (settled(step)) return before;
+  const ShardMap& after = map_after(step);
+  return after.shards() > before.shards() ? after : before;
+}
+
+/// A piece has some neighbours, and as many again after those of all other pieces, and so on.
+Course::Stretch PlannedCourse::stretch(Step step, std::uint64_t number) const {
+  const std::uint64_t scans = (keys_each_ + longest_scan - 1) / longest_scan;
+  const std::uint64_t piece = step % (pieces_ + 1) - 1;
+  const Key begin = (number / scans * pieces_ + piece) * keys_each_;
+  const Key first = begin + number % scans * longest_scan;
+  return {first, std::min<Key>(first + longest_scan, begin + keys_each_)};
+}
+
+void DecidedCourse::learn(Value value) {
+  const Change change = Change::from(value);
+  if (change.kind == Change::Kind::is_given) return give(change);
+  changes_.push_back({change});
+  const bool joins = change.kind == Change::Kind::joins;
+  go_on_to(joins ? latest().joined_by(change.shard) : latest().left_by(change.shard));
+  changing_ = nullptr;
+}
+
+void DecidedCourse::give(const Change& change) {
+  const Parts& parts = *latest().parts();
+  changes_.push_back({change, parts.bounds_of(change.part), parts.bucket_of(change.part)});
+  if (!changing_) changing_ = std::make_shared<ShardMap>(latest());
+  changing_->give({change.part, change.shard});
+  go_on_to(changing_);
+}
+
+/// A map is that of the last part which was given by it. Of those given since, the first that had
+/// the key took it from where it was.
+std::uint32_t DecidedCourse::owner(Key key, std::size_t changes) const {
+  const ShardMap& map = this->map(changes);
+  for (std::size_t later = changes; later < known() && &this->map(later + 1) == &map; ++later) {
+    const auto& [change, bounds, from] = changes_[later];
+    if (key < bounds.first || key > bounds.last) continue;
+    // What can be cut is a range; other parts stay the same.
+    const Parts& parts = *map.parts();
+    if (parts.divisible() || parts.part_of(key) == change.part) return from;
+  }
+  return map.shard_of(key);
+}
+
+Course::Place DecidedCourse::place_of(Key key, Step step) const {
+  if (!goes_at_once(key, step)) return PlannedCourse::place_of(key, step);
+  const std::uint32_t after = owner(key, change_of(step) + 1);
+  return {after, begins(step) && after != source_of(key, step)};
+}
+
+/// With the first piece, whichever it belongs to, if it goes at all.
+bool DecidedCourse::goes_at_once(Key key, Step step) const {
+  if (settled(step)) return false;
+  const Change& change = changes_[change_of(step)].change;
+  return change.kind == Change::Kind::is_given ||
+         (change.kind == Change::Kind::is_lost && change.shard == source_of(key, step));
+}
+
+Course::Stretch DecidedCourse::stretch(Step step, std::uint64_t number) const {
+  Parts::Bounds bounds{0, UINT64_MAX};  // with the first piece of a loss go keys of all others
+  if (is_under_way(Change::Kind::is_given, step)) {
+    if (!begins(step)) return {0, 0};
+    bounds = changes_[change_of(step)].bounds;
+  } else if (!is_under_way(Change::Kind::is_lost, step) || !begins(step)) {
+    return PlannedCourse::stretch(step, number);
+  }
+  const Key behind = bounds.last == UINT64_MAX ? bounds.last : bounds.last + 1;
+  const Key first = std::min(bounds.first + number * longest_scan, behind);
+  return {first, behind - first > longest_scan ? first + longest_scan : behind};
+}
+
+}  // namespace faultline::sharded

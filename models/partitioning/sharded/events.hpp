@@ -1,0 +1,27 @@
+// What is told while keys move.
+#pragma once
+
+#include "sim/model/event_kind.hpp"
+
+namespace faultline::sharded {
+
+/// From one copy of the service behind to another; number = how many keys that have a row, and how
+/// many bytes.
+inline constexpr EventKind keys_moved{"keys moved", "keys_moved", false, true};
+inline constexpr EventKind data_moved{"data moved", "moved_bytes", false, true};
+/// A router has answered by itself what many want; number = the key.
+inline constexpr EventKind hot_read{"hot read", "hot_reads"};
+/// A client has come to the wrong node by an old map, and asks again; number = the key.
+inline constexpr EventKind client_redirected{"client redirected", "redirects"};
+/// To the new shard of a key whose piece is still under way; number = the key.
+inline constexpr EventKind request_forwarded{"request forwarded", "forwards"};
+/// Nobody hears of a shard any more, and it is given up; number = the shard.
+inline constexpr EventKind shard_lost{"shard lost", "shards_lost", true};
+/// Shards were asked for a scan; number = how many keys all of them together had to look for.
+inline constexpr EventKind keys_scanned{"keys scanned", "keys_scanned", false, true};
+/// Somebody has taken over from who moved keys so far; number = the term of his office.
+inline constexpr EventKind mover_changed{"mover changed", "mover_changes", true};
+/// Which copy has which keys; number = the map's version.
+inline constexpr EventKind map_changed{"map changed", "map_changes", true};
+
+}  // namespace faultline::sharded

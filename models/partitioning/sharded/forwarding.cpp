@@ -1,0 +1,101 @@
+// What becomes of requests for keys that are under way, if they are forwarded.
+//
+// Of a piece that is half moved some keys are here and some there, and only whoever moves it knows
+// which. So routers ask him. What has not arrived he fetches at once, before all others; then the
+// router asks the new shard. So nobody waits for a piece, but only for the key that he wants.
+//
+// Redis Cluster does so with slots: if a key is not there any more the old node says ASK, and the
+// client tries the new one, for this one request ("Redis cluster specification"). Zephyr fetches
+// what is asked for before its turn (Elmore et al., "Zephyr: live migration in shared nothing
+// databases for elastic cloud platforms", SIGMOD 2011), and so does Squall (Elmore et al., SIGMOD
+// 2015).
+//
+// Clients write a key at its new shard while others of its piece are still at the old one. Whoever
+// moves them may crash then, and forgets how far he was. He must not carry the old value once more,
+// so a key is emptied where it was before it is opened: what weighs nothing has moved. (Redis'
+// MIGRATE deletes it there.) Rows of before the run follow in bundles, which replace nothing.
+#include <algorithm>
+#include <chrono>
+
+#include "models/partitioning/sharded/sharded.hpp"
+
+namespace faultline::sharded {
+
+using namespace std::chrono_literals;
+
+/// Asks whoever moves `key` until it has arrived, or something else is under way.
+Task<bool> Sharded::ask_for_key(Key key, Step step, Duration patience) {
+  const Time over = context_.elapsed() + patience;
+  while (lease_.step() == step) {
+    const Duration left = over - context_.elapsed();
+    if (left <= Duration::zero()) co_return false;
+    const AskForKey question{key, step};
+    const std::optional<Arrived> answer =
+        co_await call(office_->holder(), question, std::min(left, parameters_.call.timeout));
+    if (!answer || !answer->already) continue;
+    if (arrived_.step != step) arrived_ = {step, {}};
+    arrived_.keys.insert(key);
+    break;
+  }
+  co_return true;
+}
+
+Task<Arrived> Sharded::on(EndpointId, AskForKey question) {
+  Arrived answer;
+  answer.already = true;
+  if (flawed(Flaw::forwards_too_soon)) co_return answer;  // the flaw
+  const Duration patience = parameters_.call.timeout;
+  if (movers_.empty()) co_await sleep(patience);  // whoever asks will soon know better whom to ask
+  answer.already =
+      !movers_.empty() && co_await movers_.back()->hurry(question.key, question.step, patience);
+  co_return answer;
+}
+
+/// A shard that is given up gets nothing any more, and routers hear of that only with the next
+/// step: until then none of its keys is opened.
+Task<bool> Mover::hurry(Key key, Step step, Duration patience) {
+  const Time over = context_.elapsed() + patience;
+  if (!co_await bring_in_time(key, step, patience)) co_return false;
+  if (!lost_.contains(course().place_of(key, step).shard)) co_return true;
+  co_await context_.sleep(std::max(over - context_.elapsed(), Duration::zero()));
+  co_return false;
+}
+
+Task<bool> Mover::bring_in_time(Key key, Step step, Duration patience) {
+  Endpoint& endpoint = context_.endpoint();
+  const Time over = context_.elapsed() + patience;
+  if (arrived_.step() < step && !co_await arrived_.begun(endpoint, step, patience)) co_return false;
+  if (arrived_.step() > step || arrived_.has(key)) co_return true;
+  if (!arrived_.carries(key)) context_.spawn(bring_alone(key, step));
+  if (arrived_.has(key)) co_return true;  // there was nothing to carry
+  co_return co_await arrived_.arrival(endpoint, key, over - context_.elapsed());
+}
+
+Task<> Mover::bring_alone(Key key, Step step) { co_await bring(key, step); }
+
+/// Carries a key and opens it, unless somebody has done so for a client. Who is at it just now is
+/// waited for: bundles have to know what has gone alone.
+Task<Bytes> Mover::bring(Key key, Step step) {
+  while (arrived_.carries(key)) co_await sleep(1ms);
+  if (arrived_.has(key)) co_return 0;
+  arrived_.carry(key);
+  const Time begun = context_.elapsed();
+  const Bytes size = co_await move_key(key, step);
+  const bool forgets = parameters_.flaw == Flaw::forgets_what_has_moved;
+  if (size > 0 && !forgets) co_await empty_orphan(key, step);
+  if (size == 0) co_await fetch_ahead(key, step);
+  // A write that is late must not come upon one of a client.
+  if (last_doubt_ >= begun) co_await sleep(aftermath());
+  arrived_.arrived(key);
+  co_return size;
+}
+
+/// Carries what is under way at `step`, and opens each key as it arrives.
+Task<> Mover::bring_all(Step step) {
+  arrived_.begin(step);
+  co_await move_all(step, &Mover::bring);
+  arrived_.complete();
+  while (arrived_.carries_any()) co_await sleep(1ms);
+}
+
+}  // namespace faultline::sharded

@@ -1,0 +1,63 @@
+#include "models/partitioning/sharded/shard_map.hpp"
+
+#include <algorithm>
+
+#include "sim/core/text.hpp"
+
+namespace faultline::sharded {
+
+ShardMap::ShardMap(const PartitionerSettings& settings, std::uint32_t shards, std::uint64_t keys)
+    : partitioner_(make_partitioner(settings, shards, keys)),
+      ordered_(settings.kind == PartitionerKind::range ||
+               settings.kind == PartitionerKind::composite) {}
+
+ShardMap::ShardMap(const ShardMap& other)
+    : KeyMap(other), partitioner_(other.partitioner_->clone()), ordered_(other.ordered_) {}
+
+bool ShardMap::has(std::uint32_t shard) const {
+  const std::span<const Bucket> shards = partitioner_->buckets();
+  return std::binary_search(shards.begin(), shards.end(), shard);
+}
+
+bool ShardMap::can_do_without(const std::set<std::uint32_t>& shards) const {
+  const std::unique_ptr<Partitioner> rest = partitioner_->clone();
+  try {
+    for (const std::uint32_t shard : shards) {
+      if (has(shard)) rest->leave(shard);
+    }
+  } catch (const BadValue&) {
+    return false;
+  }
+  return true;
+}
+
+std::shared_ptr<const ShardMap> ShardMap::joined_by(std::uint32_t shard) const {
+  auto after = std::make_shared<ShardMap>(*this);
+  after->partitioner_->join(shard);
+  return after;
+}
+
+std::shared_ptr<const ShardMap> ShardMap::left_by(std::uint32_t shard) const {
+  auto after = std::make_shared<ShardMap>(*this);
+  after->partitioner_->leave(shard);
+  return after;
+}
+
+std::vector<ScanPart> ShardMap::parts_of(const Request& scan) const {
+  if (ordered_) return stretches(scan, [this](Key key) { return shard_of(key); });
+  std::vector<ScanPart> parts;
+  for (const Bucket shard : partitioner_->buckets()) {
+    parts.push_back({shard, scan.key, scan.keys_to_scan()});
+  }
+  return parts;
+}
+
+std::optional<std::uint32_t> ShardMap::copy_for(const Request& request) const {
+  if (request.kind == OperationKind::query) return std::nullopt;
+  if (request.kind != OperationKind::scan) return shard_of(request.key);
+  const std::vector<ScanPart> parts = parts_of(request);
+  if (parts.size() > 1) return std::nullopt;
+  return parts.front().shard;
+}
+
+}  // namespace faultline::sharded

@@ -1,0 +1,74 @@
+// The shard map: which shard has a key, and which shards a scan has to ask. A plain class over a
+// partitioner (sim/components/placement); routers have it, and clients that find shards by
+// themselves.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "sim/components/placement/balancing.hpp"
+#include "sim/components/placement/settings.hpp"
+#include "sim/model/key_map.hpp"
+
+namespace faultline::sharded {
+
+/// What one shard does of a scan: of the keys from `first` on, it reads those that it has.
+struct ScanPart {
+  std::uint32_t shard;
+  Key first;
+  std::uint32_t length;
+};
+
+class ShardMap final : public KeyMap {
+ public:
+  /// Throws BadValue if so many keys cannot be dealt out to so many shards in this way.
+  ShardMap(const PartitionerSettings& settings, std::uint32_t shards, std::uint64_t keys);
+  ShardMap(const ShardMap& other);
+
+  std::uint32_t shard_of(Key key) const { return partitioner_->owner(key); }
+  std::size_t shards() const { return partitioner_->buckets().size(); }
+  bool has(std::uint32_t shard) const;
+  /// Whether there are others that can have the keys of all these, as far as they have any.
+  bool can_do_without(const std::set<std::uint32_t>& shards) const;
+  /// Neighbours stay together.
+  bool ordered() const { return ordered_; }
+
+  /// The map with one shard more, or less. Throw BadValue if that cannot be.
+  std::shared_ptr<const ShardMap> joined_by(std::uint32_t shard) const;
+  std::shared_ptr<const ShardMap> left_by(std::uint32_t shard) const;
+
+  /// False: what has made this map of the one before has left `key` where it was.
+  bool may_have_moved(Key key) const { return partitioner_->may_have_moved(key); }
+
+  /// What can be given from shard to shard; null if a rule places all keys.
+  const Parts* parts() const { return partitioner_->parts(); }
+  void give(const Handover& handover) { partitioner_->parts()->give(handover.part, handover.to); }
+  const Partitioner& partitioner() const { return *partitioner_; }
+
+  /// Where neighbours stay together, only the shards that have some of the keys are asked, each for
+  /// a stretch of them. A hash spreads them, and nobody but the shards knows which keys there are
+  /// between two: all are asked for everything.
+  std::vector<ScanPart> parts_of(const Request& scan) const;
+
+  std::optional<std::uint32_t> copy_for(const Request& request) const override;
+
+ private:
+  std::unique_ptr<Partitioner> partitioner_;
+  bool ordered_;
+};
+
+/// A scan cut where the next key is another's, as `shard_of` says.
+template <class ShardOf>
+std::vector<ScanPart> stretches(const Request& scan, ShardOf shard_of) {
+  std::vector<ScanPart> parts;
+  for (Key key = scan.key; key < scan.key + scan.keys_to_scan(); ++key) {
+    const std::uint32_t shard = shard_of(key);
+    if (parts.empty() || parts.back().shard != shard) parts.push_back({shard, key, 0});
+    ++parts.back().length;
+  }
+  return parts;
+}
+
+}  // namespace faultline::sharded

@@ -1,0 +1,102 @@
+#include "models/replication/leader_follower/coordinator.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+namespace faultline::leader_follower {
+namespace {
+
+/// A round trip to a host. No process there has to answer, so it is a bare packet.
+class Ping : public Packet {
+ public:
+  /// Adds `weight` to `answered` when it is back.
+  Ping(Endpoint& sender, HostId host, std::size_t weight, std::shared_ptr<std::size_t> answered)
+      : sender_(sender), weight_(weight), answered_(std::move(answered)) {
+    from = sender.host();
+    to = host;
+    arrive = [](Packet& packet) { static_cast<Ping&>(packet).arrived(); };
+    release = [](Packet& packet) { delete static_cast<Ping*>(&packet); };
+  }
+
+  /// The network owns it from here on.
+  static void send(std::unique_ptr<Ping> ping) {
+    Endpoint& sender = ping->sender_;
+    sender.world().network.send(*ping.release(), sender.delays());
+  }
+
+ private:
+  void arrived() {
+    const std::size_t weight = std::exchange(weight_, 0);  // a duplicate counts for nothing
+    if (to == sender_.host()) {
+      *answered_ += weight;
+      return;
+    }
+    auto answer = std::make_unique<Ping>(sender_, to, weight, answered_);
+    std::swap(answer->from, answer->to);
+    send(std::move(answer));
+  }
+
+  Endpoint& sender_;
+  std::size_t weight_;
+  std::shared_ptr<std::size_t> answered_;
+};
+
+/// Pings to some hosts, and the weight of those that have answered.
+class Poll {
+ public:
+  Poll(Endpoint& sender, const std::map<HostId, std::size_t>& weights) {
+    for (const auto& [host, weight] : weights) {
+      total_ += weight;
+      Ping::send(std::make_unique<Ping>(sender, host, weight, answered_));
+    }
+  }
+  bool won() const { return 2 * *answered_ > total_; }
+  bool tied() const { return 2 * *answered_ == total_; }
+
+ private:
+  std::shared_ptr<std::size_t> answered_ = std::make_shared<std::size_t>(0);
+  std::size_t total_ = 0;
+};
+
+/// If the nodes are split evenly, the other hosts decide; if they are too, the first node does.
+std::map<HostId, std::size_t> tie_breakers(const World& world, std::span<const EndpointId> nodes) {
+  std::map<HostId, std::size_t> weights;
+  for (const Endpoint* endpoint : world.endpoints) {
+    if (endpoint != nullptr) weights[endpoint->host()] = 2;
+  }
+  for (const EndpointId node : nodes) weights.erase(world.endpoint(node).host());
+  weights[world.endpoint(nodes.front()).host()] = 1;
+  return weights;
+}
+
+}  // namespace
+
+Task<bool> reaches_coordinator(Context& context, Duration timeout) {
+  Endpoint& endpoint = context.endpoint();
+  std::map<HostId, std::size_t> hosts;
+  Duration farthest{0};
+  for (const EndpointId node : context.nodes()) {
+    hosts[endpoint.world().endpoint(node).host()] = 1;
+    farthest = std::max(farthest, context.distance(node));
+  }
+  const Poll of_nodes(endpoint, hosts);
+  std::optional<Poll> of_others;  // costs a ping to every host, so only once answers are overdue
+  const Time begun = context.elapsed();
+  for (Duration pause = std::chrono::milliseconds(1); !of_nodes.won(); pause *= 2) {
+    const Duration waited = context.elapsed() - begun;
+    if (of_nodes.tied() && of_others && of_others->won()) break;
+    if (waited >= timeout) co_return false;
+    if (of_nodes.tied() && !of_others && waited > 3 * farthest) {
+      of_others.emplace(endpoint, tie_breakers(endpoint.world(), context.nodes()));
+      pause = std::chrono::milliseconds(1);
+    }
+    co_await context.sleep(std::min(pause, timeout - waited));
+  }
+  co_return true;
+}
+
+}  // namespace faultline::leader_follower

@@ -1,0 +1,29 @@
+// The outside coordinator of `failover: external`: Patroni's lock store, or the Sentinels of Redis.
+//
+// It is not deployed as a service, and it never fails. In a partition it is on the side that has
+// the hosts of a majority of the nodes, whether or not those nodes are running. With exactly half
+// on each side, the side with more of the other hosts has it (clients and other services), and if
+// that is a tie too, the side of the first node.
+#pragma once
+
+#include <cstddef>
+
+#include "models/replication/leader_follower/log.hpp"
+#include "sim/model/context.hpp"
+
+namespace faultline::leader_follower {
+
+/// What the coordinator stores.
+struct LeaderLock {
+  Term term = 0;  ///< rises whenever the lock is taken
+  EndpointId holder{};
+  Time expires{};  ///< in simulated time
+  /// Every acknowledged write is on at least this many nodes besides the one that took it.
+  std::size_t acks = 0;
+};
+
+/// Whether the node is on the coordinator's side, as round trips to the hosts show within
+/// `timeout`.
+Task<bool> reaches_coordinator(Context& context, Duration timeout);
+
+}  // namespace faultline::leader_follower

@@ -1,0 +1,306 @@
+// What clients and operators see: requests, reads, writes, and the life of a node.
+#include "models/replication/leader_follower/leader_follower.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace faultline::leader_follower {
+
+namespace {
+/// A leader that cannot replicate refuses writes beyond this many that wait.
+constexpr Index most_pending = 100'000;
+
+/// What a session knows: the position of the latest entry that it has read or written.
+Position position_in(const Token& token) {
+  return token.empty() ? Position{} : Position{token.words[0], token.words[1]};
+}
+Token token_of(const Position& position) {
+  Token token;
+  token.add(position.term);
+  token.add(position.index);
+  return token;
+}
+}  // namespace
+
+LeaderFollower::LeaderFollower(Context& context, const Parameters& parameters, Durable& durable)
+    : LedNode(context),
+      parameters_(parameters),
+      durable_(durable),
+      storage_(make_storage(context, parameters.storage, durable.files)),
+      peers_(context.peers()) {
+  // Nothing to take back after a power loss where nothing outlives even a crash.
+  if (parameters_.durability == Durability::memory) durable_.set_journaled(false);
+}
+
+void LeaderFollower::start() {
+  // An operator brings a new cluster up on empty disks at the start of the run; from then on an
+  // empty disk is a lost one.
+  const bool first_boot = context_.endpoint().queue().now() == Time{};
+  if (parameters_.durability == Durability::memory && !first_boot) {
+    for (const Key key : disk().table.keys()) holds(key, nil);
+    durable_.disk = std::make_unique<Durable::Disk>(durable_);
+  }
+  for (const Key key : disk().table.keys()) {
+    const Stored& stored = *disk().table.find(key);
+    latest_stamp_ = std::max(latest_stamp_, stored.stamp.time);
+    holds(key, stored.value);
+  }
+  persisted_ = log().last();
+  progress_.start_at(disk().table.applied(), context_.elapsed());
+
+  if (durable_.journaled() && parameters_.durability == Durability::write) {
+    spawn(flush_now_and_then(durable_));
+  }
+
+  const EndpointId first = nodes()[static_cast<std::size_t>(parameters_.first_leader)];
+  if (!elects()) leader_ = first;
+  if (first_boot) {
+    disk().member.set(true);
+    disk().has_first_rows = true;
+  }
+  catching_up_ = !first_boot;
+  if (!disk().member.get()) {
+    if (elects() && !external()) spawn(keep_promises());
+    spawn(recover());
+  } else if (!elects()) {
+    if (first == self()) {
+      disk().term.set(term() + 1);
+      begin_reign();
+    }
+  } else if (external()) {
+    start_under_coordinator();
+  } else if (first_boot && first == self()) {
+    spawn(campaign());
+  } else {
+    if (!first_boot) spawn(keep_promises());
+    arm_election_timer();
+  }
+}
+
+// ---- requests -----------------------------------------------------------------------------------
+
+Task<Response> LeaderFollower::serve(Request request) {
+  if (request.reads() && *parameters_.read_from != ReadFrom::leader) {
+    const bool passes_on = leading() && *parameters_.read_from == ReadFrom::followers;
+    return passes_on ? ask_follower(request) : read_here(request);
+  }
+  return leading() ? lead(request) : ask_leader(request);
+}
+
+Task<Response> LeaderFollower::read_here(Request request) {
+  co_await compute(parameters_.work);
+  if (storage_) co_await find_rows(request);
+  if (learning_) co_return refused(Error::unavailable);
+  if (keeps_sessions()) co_return co_await read_in_session(request);
+  co_return read_table(request);
+}
+
+/// As of what is here, if the session knows no more; and not before it is certain to stay. Terms
+/// only grow along a log, and a later leader has all that was committed before; so of two ends of
+/// what is committed, the later in (term, index) has all that the other has.
+Task<Response> LeaderFollower::read_in_session(Request request) {
+  const Position known = position_in(request.token);
+  if (committed_end() < known) {
+    if (parameters_.sessions == Sessions::forward && !leading()) {
+      Response response = co_await ask_leader(request);
+      response.leader = no_endpoint;  // the next read may well be answered here
+      co_return response;
+    }
+    const bool caught_up = co_await commits(known);
+    if (!caught_up) co_return refused(Error::unavailable);
+  }
+  Response response = read_table(request);
+  const Position seen = seen_by(request);
+  if (seen.index > commit_ && !flawed(Flaw::shows_uncommitted)) {  // the flaw: at once
+    const bool stays = co_await commits(seen);
+    if (!stays || log().term_at(seen.index) != seen.term) co_return refused(Error::unavailable);
+  }
+  give_token(request, seen, response);
+  co_return response;
+}
+
+/// Waits until it is committed and this node knows that; false if that takes too long.
+Task<bool> LeaderFollower::commits(Position position) {
+  co_return co_await session_reads_.until(context_.endpoint(), position, parameters_.timeout);
+}
+
+/// The session has seen this, and what it knew before.
+void LeaderFollower::give_token(const Request& request, Position seen, Response& response) const {
+  if (keeps_sessions()) {
+    response.token = token_of(std::max(position_in(request.token), seen));
+  }
+}
+
+/// Whoever has seen one position of the log has seen all before it.
+JoinTokens LeaderFollower::join_tokens(const Parameters&) {
+  return [](const Token& one, const Token& other) {
+    return position_in(one) < position_in(other) ? other : one;
+  };
+}
+
+/// Where in the log the value of `key` comes from.
+Position LeaderFollower::written_at(Key key) const {
+  const Stored* stored = disk().table.find(key);
+  return stored != nullptr ? Position{log().term_at(stored->index), stored->index} : Position{};
+}
+
+/// Up to where in the log the answer to a read shows something: a query, whatever is in the table.
+Position LeaderFollower::seen_by(const Request& read) const {
+  if (read.kind != OperationKind::query) return written_at(read.key);
+  const Index applied = disk().table.applied();
+  return {log().term_at(applied), applied};
+}
+
+/// Answers as the leader.
+Task<Response> LeaderFollower::lead(Request request) {
+  co_await compute(parameters_.work);
+  if (storage_ && request.reads()) co_await find_rows(request);
+  if (!leading()) co_return refuse(request, Error::not_leader);
+
+  // A leader that was deposed does not know it. Before it says anything on its own authority, it
+  // has to make sure; a write that waits for a majority makes sure by that.
+  const bool alone = request.reads() || *parameters_.replication == Replication::asynchronous;
+  if (alone && fenced() && !may_answer_at_once() && !co_await sure_to_lead()) {
+    co_return refuse(request, Error::unavailable);
+  }
+  if (request.reads()) {
+    Response response = read_table(request);
+    give_token(request, seen_by(request), response);
+    co_return response;
+  }
+
+  if (!leading()) co_return refuse(request, Error::not_leader);
+  if (log().last() - commit_ >= most_pending) co_return refuse(request, Error::overloaded);
+  Entry entry;
+  entry.key = request.key;
+  entry.value = request.value;
+  entry.size = request.size;
+  entry.stamp = next_stamp();
+  entry.session = request.session;
+  entrusted_.take(request.value);
+  const auto held = [&] {
+    const Stored* stored = disk().table.find(request.key);
+    return stored != nullptr ? stored->value : nil;
+  };
+  const Value before = held();
+  const Index index = append(entry);
+  const Position written{term(), index};
+  if (commit_ < index &&
+      !co_await commits_.until(context_.endpoint(), index, parameters_.timeout)) {
+    // It stands in logs, from which a later leader may yet bring it to life.
+    entrusted_.leave_open(request.value);
+    co_return undecided(leading() ? Error::timeout : Error::indeterminate);
+  }
+  // A second attempt may find that others have written since the first. It replaces nothing.
+  Response response = held() == request.value ? replaced(before) : succeeded();
+  give_token(request, written, response);
+  co_return response;
+}
+
+Task<Response> LeaderFollower::ask_leader(Request request) {
+  // Without elections the leader is known even when it cannot be reached; silence tells.
+  const bool silent = (!elects() || external()) && !hears_leader();
+  if (!leader_ || silent) {
+    co_return refuse(request, leader_ ? Error::unavailable : Error::not_leader);
+  }
+  co_return co_await pass_on(request, *leader_, parameters_.timeout);
+}
+
+/// Passes a read on to the nearest follower that answers, round robin among equally near ones.
+Task<Response> LeaderFollower::ask_follower(Request request) {
+  std::vector<NodeOrder::Place> heard;
+  for (const Follower& candidate : followers_) {
+    const Duration distance = context_.distance(candidate.node);
+    const Time contact = std::max(candidate.contact, reign_began_);
+    if (now() <= contact + 2 * parameters_.heartbeat + 4 * distance) {
+      heard.push_back({distance, candidate.node});
+    }
+  }
+  if (heard.empty()) co_return refused(Error::unavailable);
+  const NodeOrder order(Contact::nearest, std::move(heard));
+  Route route(order, reads_passed_++, 0, request.key);
+  request.sees_resets = true;
+  for (std::size_t tried = 0; tried < order.size(); ++tried) {
+    const auto answer = co_await forward(route.next(), request, parameters_.timeout);
+    if (!answer) break;
+    if (answer->accepted()) co_return *answer;
+  }
+  co_return refused(Error::unavailable);
+}
+
+/// Has the storage engine find what the request reads.
+Task<> LeaderFollower::find_rows(const Request& request) {
+  if (request.kind == OperationKind::query) return find_scattered(read_table(request));
+  const bool scans = request.kind == OperationKind::scan;
+  return storage_->read(request.key, scans ? request.keys_to_scan() : 1);
+}
+
+/// Rows that have an attribute in common lie anywhere. (The index itself is in memory.)
+Task<> LeaderFollower::find_scattered(Response answer) {
+  if (!answer.rows) co_return;
+  for (const FoundRow& row : *answer.rows) co_await storage_->read(row.key);
+}
+
+const AttributeIndex& LeaderFollower::attribute_index() const {
+  return attribute_index_.get([this](AttributeIndex& index) {
+    const Table& table = disk().table;
+    for (const Key key : table.keys()) index.holds(key, table.find(key)->value);
+  });
+}
+
+Response LeaderFollower::read_table(const Request& request) const {
+  if (request.kind == OperationKind::query) {
+    return found(attribute_index().find(request),
+                 [this](Key key) { return disk().table.find(key)->size; });
+  }
+  const Stored* stored = disk().table.find(request.key);
+  Response response = stored != nullptr ? found(stored->value, stored->size) : succeeded();
+  if (request.kind == OperationKind::scan) {
+    for (Key key = request.key + 1; key < request.key + request.keys_to_scan(); ++key) {
+      if (const Stored* more = disk().table.find(key)) response.size += more->size;
+    }
+  }
+  response.size += first_rows().met_by(request, [this](Key key) { return disk().table.find(key); });
+  return response;
+}
+
+// ---- reads that see the latest write ------------------------------------------------------------
+
+/// All that was acknowledged in earlier terms is here, and nobody else can lead yet.
+bool LeaderFollower::may_answer_at_once() const { return commit_ >= reign_start_ && lease_holds(); }
+
+/// The same, with waiting: for the first entry of the term, and for a majority to say that it still
+/// follows (Ongaro 2014, section 6.4).
+Task<bool> LeaderFollower::sure_to_lead() {
+  if (flawed(Flaw::reads_unconfirmed)) co_return true;  // the flaw: who leads, knows it
+  const Time asked = now();
+  if (commit_ < reign_start_ &&
+      !co_await commits_.until(context_.endpoint(), reign_start_, parameters_.timeout)) {
+    co_return false;
+  }
+  if (!leading()) co_return false;
+  if (external()) co_return lease_holds();
+  if (lease_holds() || majority_contact() >= asked) co_return true;
+  broadcast_heartbeat();
+  co_return co_await confirmations_.until(context_.endpoint(), asked, parameters_.timeout);
+}
+
+/// The leader's clock, but later than every stamp it has seen: a write that knew of another wins.
+Stamp LeaderFollower::next_stamp() {
+  latest_stamp_ = std::max(latest_stamp_ + 1, now().time_since_epoch().count());
+  return {latest_stamp_, context_.number()};
+}
+
+Gauges LeaderFollower::gauges() const {
+  Gauges gauges;
+  gauges.leads = leading();
+  if (const LeaderFollower* ahead = leading() ? nullptr : actual_leader(leader_)) {
+    const Index matching = log().common_with(ahead->log().epochs(), ahead->log().last());
+    gauges.replication_lag = progress_.lag_behind(ahead->progress_, matching, context_.elapsed());
+  }
+  if (storage_) storage_->show(gauges);
+  return gauges;
+}
+
+}  // namespace faultline::leader_follower

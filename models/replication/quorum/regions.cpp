@@ -1,0 +1,125 @@
+// The parameters that depend on regions: where replicas are, and what a level amounts to there.
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "models/replication/quorum/quorum.hpp"
+
+namespace faultline::quorum {
+namespace {
+
+constexpr std::int64_t usual_replicas = 3;
+
+std::vector<std::uint32_t> regions_of_nodes(const ServiceView& service) {
+  std::vector<std::uint32_t> regions = service.regions;
+  regions.resize(service.nodes.size());
+  return regions;
+}
+
+std::string name_of_region(const ServiceView& service, std::uint32_t region) {
+  return region < service.region_names.size() ? service.region_names[region]
+                                              : std::to_string(region);
+}
+
+bool is_regional(const std::optional<NodeCount>& quorum) {
+  return quorum && kind_of(*quorum) != Level::Kind::count;
+}
+
+/// Three replicas; for a level that counts by region, three in each region.
+void choose_replicas(Parameters& parameters, const ServiceView& service, Settlement& out) {
+  CountsByRegion each;
+  std::int64_t total = 0;
+  for (const std::uint32_t region : regions_of_nodes(service)) {
+    std::int64_t& there = each[name_of_region(service, region)];
+    if (there == usual_replicas) continue;
+    ++there;
+    ++total;
+  }
+  if (each.size() > 1 && total <= static_cast<std::int64_t>(Targets::most) &&
+      (is_regional(parameters.read_quorum) || is_regional(parameters.write_quorum))) {
+    parameters.replicas = total;
+    parameters.replicas->by_region = each;
+    out.notes.push_back(fmt::format("replicas: {} by default, up to 3 in each region", total));
+    return;
+  }
+  parameters.replicas = std::clamp<std::int64_t>(std::ssize(service.nodes), 1, usual_replicas);
+  out.notes.push_back(fmt::format("replicas: {} by default", parameters.replicas->number));
+}
+
+/// By the number of the region. Empty if `replicas` does not fit the deployment.
+std::vector<std::uint32_t> replicas_by_region(const CountsByRegion& replicas,
+                                              const ServiceView& service, Settlement& out) {
+  CountsByRegion nodes;
+  std::vector<std::uint32_t> counts;
+  for (const std::uint32_t region : regions_of_nodes(service)) {
+    const std::string name = name_of_region(service, region);
+    ++nodes[name];
+    if (counts.size() <= region) counts.resize(region + 1);
+    if (replicas.contains(name)) counts[region] = static_cast<std::uint32_t>(replicas.at(name));
+  }
+  for (const auto& [name, wanted] : replicas) {
+    if (wanted <= nodes[name]) continue;
+    out.problems.push_back(
+        {"replicas", fmt::format("\"{0}\" has {1} of the service's nodes, too few for {2} replicas "
+                                 "(use at most {1}, or add nodes there)",
+                                 name, nodes[name], wanted)});
+    counts.clear();
+  }
+  return counts;
+}
+
+}  // namespace
+
+void settle_replicas(Parameters& parameters, const ServiceView& service, Settlement& out) {
+  if (!parameters.replicas) choose_replicas(parameters, service, out);
+  const std::size_t nodes = service.nodes.size();
+  std::vector<std::uint32_t> by_region;
+  if (!parameters.replicas->by_region.empty()) {
+    by_region = replicas_by_region(parameters.replicas->by_region, service, out);
+  } else if (parameters.replicas->number > std::ssize(service.nodes)) {
+    out.problems.push_back({"replicas", fmt::format("there are only {} nodes (1 to {})", nodes,
+                                                    std::min(nodes, Targets::most))});
+  }
+  parameters.placement = std::make_shared<const Placement>(regions_of_nodes(service), by_region);
+}
+
+Level settle_level(const Parameters& parameters, const std::string& name, NodeCount& quorum,
+                   const ServiceView& service, Settlement& out) {
+  const std::int64_t n = *parameters.replicas;
+  const std::vector<std::uint32_t> regions = regions_of_nodes(service);
+  const std::set<std::uint32_t> homes(regions.begin(), regions.end());
+  Level level{homes.size() > 1 ? kind_of(quorum) : Level::Kind::count,
+              static_cast<std::size_t>(count_of(quorum, n))};
+  if (level.regional()) {
+    const Placement& placement = *parameters.placement;
+    std::vector<ReplicaAnswer> replicas(static_cast<std::size_t>(n));
+    level.replicas = replicas.size();
+    for (std::uint32_t partition = 0; partition < placement.partitions(); ++partition) {
+      for (std::uint32_t place = 0; place < replicas.size(); ++place) {
+        replicas[place].region = regions[placement.node_at(partition, place)];
+      }
+      for (const std::uint32_t home : homes) {
+        const auto is_home = [home](const ReplicaAnswer& one) { return one.region == home; };
+        if (level.local() && std::none_of(replicas.begin(), replicas.end(), is_home)) {
+          out.problems.push_back(
+              {name, fmt::format("{0} needs a replica of every key in \"{1}\" (give \"replicas\" "
+                                 "for each region, as in {{\"{1}\": 1, ...}})",
+                                 quorum.keyword, name_of_region(service, home))});
+          return level;
+        }
+        level.replicas = std::min(level.replicas, answers_missing(level, replicas, home));
+      }
+    }
+  }
+  quorum.number = static_cast<std::int64_t>(level.replicas);
+  if (!quorum.keyword.empty()) {
+    out.notes.push_back(fmt::format("{}: {} is {}{} of {} replicas", name, quorum.keyword,
+                                    level.regional() ? "at least " : "", quorum.number, n));
+  }
+  return level;
+}
+
+}  // namespace faultline::quorum

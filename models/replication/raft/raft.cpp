@@ -1,0 +1,141 @@
+// What clients see, and the life of a server. The algorithm's parts are in the files beside this.
+#include "models/replication/raft/raft.hpp"
+
+#include <algorithm>
+
+namespace faultline::raft {
+
+namespace {
+/// A leader that cannot replicate refuses writes beyond this many that wait.
+constexpr Index most_pending = 100'000;
+}  // namespace
+
+Raft::Raft(Context& context, const Parameters& parameters, Durable& durable)
+    : LedNode(context),
+      parameters_(parameters),
+      durable_(durable),
+      clock_(context, parameters.clock_uncertainty) {
+  // Nothing to take back after a power loss where nothing outlives even a crash.
+  if (parameters_.durability == Durability::memory) durable_.set_journaled(false);
+}
+
+void Raft::start() {
+  // An operator brings a new cluster up on empty disks at the start of the run; from then on an
+  // empty disk is a lost one.
+  const bool first_boot = context_.endpoint().queue().now() == Time{};
+  if (first_boot) disk().complete.set(true);
+  catching_up_ = !first_boot;
+  std::vector<Key> keys;  // that this replica held before
+  if (log().snapshot()) {
+    for (const auto& [key, stored] : log().snapshot()->image.table) keys.push_back(key);
+  }
+  for (Index index = log().first(); index <= log().last(); ++index) {
+    const Entry& entry = log().at(index);
+    if (entry.kind == Entry::Kind::write) keys.push_back(entry.command.key);
+    if (entry.kind != Entry::Kind::bundle) continue;
+    for (const Rows::Row& row : written_rows(entry)) keys.push_back(row.key);
+  }
+  if (parameters_.durability == Durability::memory && !first_boot) {
+    durable_.disk = std::make_unique<Durable::Disk>(durable_);
+  }
+  if (flawed(Flaw::forgets_its_vote)) disk().voted_for.set(0);
+  rebuild_configurations();
+  if (first_boot) disk().has_first_rows = configuration().has(my_number());
+  restore_from_snapshot();
+  for (const Key key : keys) {
+    const StateMachine::Stored* stored = machine_.find(key);
+    holds(key, stored != nullptr ? stored->value : nil);
+  }
+  durable_until_ = log().last();
+  progress_.start_at(log().last(), context_.elapsed());
+  if (durable_.journaled() && parameters_.durability == Durability::write) {
+    spawn(flush_now_and_then(durable_));
+  }
+
+  // It may have heard a leader just before, and promised by that not to elect another for a while.
+  if (!first_boot) last_heard_ = now();
+  if (first_boot && parameters_.first_candidate == my_number()) {
+    spawn(wait_for_leader(++timer_, Duration(1)));  // stands as soon as all are up
+  } else {
+    start_election_timer();
+  }
+}
+
+// ---- requests ----------------------------------------------------------------------------------
+
+Task<Response> Raft::serve(Request request) {
+  if (request.reads() && can_read_locally()) co_return co_await read_locally(request);
+  if (!leading() && request.reads() && parameters_.by_timestamp()) {
+    co_await compute(parameters_.work);
+    if (rows_ != nullptr) co_await rows_->read(request);
+    co_return co_await read_at_timestamp(request);
+  }
+  // No leader will ever contact a server that is not a member.
+  if (!leader_ && parameters_.forward && configuration().has(my_number())) {
+    co_await hold(request, parameters_.timeout);
+  }
+  if (leading()) co_return co_await lead(request);
+  if (!leader_ || !parameters_.forward) co_return refuse(request, Error::not_leader);
+  Response response = co_await pass_on(request, *leader_, parameters_.timeout);
+  // Once this server has caught up, it answers such reads itself.
+  if (request.reads() && parameters_.reads == Reads::serializable) response.leader = no_endpoint;
+  co_return response;
+}
+
+Task<Response> Raft::lead(Request request) {
+  co_await compute(parameters_.work);
+  if (rows_ != nullptr && request.reads()) {
+    co_await find_rows(*rows_, request, [&] { return machine_.answer(request); });
+  }
+  if (!leading()) co_return refuse(request, Error::not_leader);
+  if (heir_) co_return refuse(request, Error::unavailable);
+  if (request.reads() && parameters_.reads != Reads::log) co_return co_await read(request);
+  if (log().last() - commit_index_ >= most_pending) co_return refuse(request, Error::overloaded);
+  co_return co_await propose(request);
+}
+
+/// Puts a request into the log and answers when it has been executed.
+Task<Response> Raft::propose(Request request) {
+  const bool writes = !request.reads();
+  Entry entry;
+  entry.kind = writes ? Entry::Kind::write : Entry::Kind::read;
+  if (writes) entry.command = {request.key, request.value, request.size, request.session};
+  if (writes) entrusted_.take(request.value);
+  const Value before = writes ? machine_.value_of(request.key) : nil;
+  const Index index = append(entry);
+  const Time stamp = log().last_stamp();
+  if (!co_await executed(index)) {
+    if (!writes) co_return refused(Error::unavailable);
+    // It stands in logs, and a later leader may yet commit it.
+    entrusted_.leave_open(request.value);
+    co_return undecided(leading() ? Error::timeout : Error::indeterminate);
+  }
+  if (!writes) co_return machine_.answer(request);
+  if (rows_ != nullptr) co_await rows_->taken_in();
+  if (parameters_.by_timestamp() && !flawed(Flaw::skips_commit_wait)) {
+    co_await sleep(clock_.until_after(stamp));  // commit wait
+  }
+  co_return machine_.answer_to(request, before);
+}
+
+/// As leader: whether all up to `index` is committed, and executed here; false if that takes too
+/// long, or if it leads no longer.
+Task<bool> Raft::executed(Index index) {
+  if (commit_index_ >= index) co_return true;
+  co_return co_await commits_.until(context_.endpoint(), index, parameters_.timeout);
+}
+
+Gauges Raft::gauges() const {
+  Gauges gauges;
+  gauges.leads = leading();
+  const Raft* ahead = leading() ? nullptr : actual_leader(leader_);
+  if (ahead == nullptr || !ahead->configuration().has(my_number())) return gauges;
+  Index matching = std::min(log().last(), ahead->log().last());
+  while (matching > commit_index_ && log().term_at(matching) != ahead->log().term_at(matching)) {
+    --matching;
+  }
+  gauges.replication_lag = progress_.lag_behind(ahead->progress_, matching, context_.elapsed());
+  return gauges;
+}
+
+}  // namespace faultline::raft

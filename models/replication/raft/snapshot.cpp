@@ -1,0 +1,104 @@
+// Snapshots: log compaction, and help for followers too far behind (section 7).
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "models/replication/raft/raft.hpp"
+
+namespace faultline::raft {
+
+/// All that this server has executed.
+std::shared_ptr<const Snapshot> Raft::present_state() const {
+  auto snapshot = std::make_shared<Snapshot>();
+  snapshot->last = {log().term_at(last_applied_), last_applied_};
+  snapshot->stamp = log().stamp_at(last_applied_);
+  snapshot->configuration = configuration_at(last_applied_);
+  snapshot->image = machine_.image();
+  snapshot->contents = contents();
+  return snapshot;
+}
+
+/// Every server takes its own snapshots, when its log has grown enough.
+void Raft::take_snapshot() {
+  const auto threshold = static_cast<Index>(parameters_.snapshot_threshold);
+  if (saving_snapshot_ || last_applied_ < log().snapshot_end().index + threshold) return;
+  saving_snapshot_ = true;
+  spawn(save_snapshot(present_state()));
+}
+
+Task<> Raft::save_snapshot(std::shared_ptr<const Snapshot> snapshot) {
+  if (parameters_.durability != Durability::memory) co_await disk_write(snapshot->bytes());
+  // Only now may the log forget: a crash before finds the old snapshot and the whole log.
+  const bool newest = snapshot->last.index > log().snapshot_end().index;
+  if (newest && snapshot->last.index <= durable_until_) disk().log.compact(std::move(snapshot));
+  if (parameters_.durability == Durability::fsync) co_await sync(durable_);
+  saving_snapshot_ = false;
+}
+
+/// Rows of before the run are known by a rule, as it is now: so they go with the present state.
+Task<> Raft::install_snapshot(std::uint32_t number) {
+  Peer& peer = peers_[number];
+  peer.installing = true;
+  const Term term = current_term();
+  const auto state = first_rows().any() ? present_state() : log().snapshot();
+  const InstallSnapshot request(term, state, first_rows().unwritten_beside(state->image.table));
+  const Duration patience = parameters_.election_timeout_max + patience_to_send(request.bytes());
+  const auto reply = co_await call_while_alive<Raft>(context_.endpoint(), nodes()[number], request,
+                                                     patience, parameters_.election_timeout_max);
+  if (!leads(term)) co_return;
+  peer.installing = false;
+  if (!reply) co_return;  // the next heartbeat tries again
+  if (reply->term > term) {
+    become_follower(reply->term);
+    co_return;
+  }
+  if (!reply->success) co_return;
+  peer.installed_at = now();
+  peer.match_index = std::max(peer.match_index, request.snapshot->last.index);
+  peer.next_index = peer.match_index + 1;
+  advance_commit_index();
+  if (leads(term)) replicate_to(number);
+}
+
+/// Figure 13, "InstallSnapshot RPC", in one piece.
+Task<Installed> Raft::on(EndpointId from, InstallSnapshot request) {
+  if (request.term < current_term()) co_return Installed{current_term(), false};
+  follow(from, request.term);
+  const Index end = request.snapshot->last.index;
+  if (end > commit_index_ || lacks_first_rows()) {
+    if (parameters_.durability != Durability::memory) co_await disk_write(request.bytes());
+    if (request.term != current_term()) co_return Installed{current_term(), false};
+    disk().has_first_rows = true;
+  }
+  if (end > commit_index_) {
+    caught_up_ += end - commit_index_;
+    disk().log.compact(request.snapshot);
+    progress_.rewind(log().last());
+    progress_.advance(log().last(), context_.elapsed());
+    ++truncations_;  // whoever waits for the disk waits for entries that may be gone
+    durable_until_ = std::max(durable_until_, end);
+    durable_until_ = std::min(durable_until_, log().last());
+    rebuild_configurations();
+    restore_from_snapshot();
+    if (parameters_.durability == Durability::fsync) co_await sync(durable_);
+    if (request.term != current_term()) co_return Installed{current_term(), false};
+    arrivals_.reached(log().last());
+  }
+  note_caught_up();
+  co_return Installed{request.term, true};
+}
+
+/// Section 7: the state machine as the snapshot has it.
+void Raft::restore_from_snapshot() {
+  if (!log().snapshot()) return;
+  const Snapshot& snapshot = *log().snapshot();
+  for (const auto& [key, stored] : snapshot.image.table) {
+    const StateMachine::Stored* before = machine_.find(key);
+    if (before == nullptr || before->value != stored.value) holds(key, stored.value);
+  }
+  machine_.restore(snapshot.image);
+  if (snapshot.contents) restore(snapshot.contents);
+  commit_index_ = last_applied_ = snapshot.last.index;
+}
+
+}  // namespace faultline::raft

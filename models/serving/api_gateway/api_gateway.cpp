@@ -1,0 +1,236 @@
+#include "models/serving/api_gateway/api_gateway.hpp"
+
+#include <algorithm>
+
+#include "sim/components/rpc/together.hpp"
+
+namespace faultline::api_gateway {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+/// The clients whose requests a node counts.
+constexpr std::size_t most_counted = 100'000;
+
+}  // namespace
+
+const ParameterTable<Parameters>& ApiGateway::parameters() {
+  static const ParameterTable<Parameters> table{
+      distribution("work", &Parameters::work, Unit::duration, "CPU time of a request here"),
+      choice("authentication", &Parameters::authentication, "how it finds out who asks",
+             {{"none", Authentication::none, "it does not"},
+              {"session", Authentication::session,
+               "it asks the last of the services behind it, each time"},
+              {"token", Authentication::token, "it verifies a signature"}}),
+      distribution("verification", &Parameters::verification, Unit::duration,
+                   "CPU time of that (token); 50us if it is not given"),
+      integer("limit", &Parameters::limit,
+              "requests a second that each client may send to a node; any number, if not given")
+          .between(1, 1e9),
+      choice("calls", &Parameters::calls, "what it asks the services behind it for",
+             {{"routed", Calls::routed, "one of them"},
+              {"in_turn", Calls::in_turn,
+               "all, one after the other, the first last: that has the data"},
+              {"at_once", Calls::at_once, "all at the same time"},
+              {"nested", Calls::nested,
+               "the first for a list, and then the second for something about each item of it"}}),
+      text(
+          "routes", &Parameters::routes,
+          "which of them gets what (routed), as in \"keys 0..999 -> orders, put -> stock, sessions "
+          "5% -> canary\", and the first all else; if it is empty all get equal shares of the "
+          "keys, which stand for paths"),
+      integer("items", &Parameters::items,
+              "how many such a list has (nested); 10 if it is not given")
+          .between(1, longest_scan),
+      boolean("batches", &Parameters::batches,
+              "whether it asks about all items with one request (nested)"),
+      boolean("degrades", &Parameters::degrades,
+              "whether it answers without what others than the first have failed to say"),
+      number("fields", &Parameters::fields, Unit::size,
+             "what clients want of an answer; they get all of it, if this is not given"),
+      number("translation", &Parameters::translation, Unit::bandwidth,
+             "how fast a core turns answers from one protocol into another; it does not, if this "
+             "is not given")
+          .between(1.0, 1e13),
+      included(&Parameters::call, call_parameters()),
+  };
+  return table;
+}
+
+namespace {
+
+class GatewaySettler {
+ public:
+  GatewaySettler(Parameters& parameters, const ServiceView& service, Settlement& out)
+      : parameters_(parameters), service_(service), out_(out) {}
+
+  void settle() {
+    const bool asks_for_sessions = parameters_.authentication == Authentication::session;
+    const std::span<const Upstream> behind = service_.upstreams;
+    if (behind.empty())
+      return problem("upstream", "there is nothing behind it (name the services)");
+    const auto services = behind.first(behind.size() - (asks_for_sessions ? 1 : 0));
+    if (services.empty()) {
+      return problem(
+          "authentication",
+          "there is nobody to ask for sessions (name who knows them, as the last upstream)");
+    }
+    settle_verification();
+    settle_routing(services);
+    settle_items(services.size());
+    if (parameters_.calls == Calls::routed && parameters_.degrades) {
+      problem("degrades", "it asks one service and no others (calls: in_turn, at_once or nested)");
+    }
+  }
+
+ private:
+  void problem(const char* parameter, const char* message) {
+    out_.problems.push_back({parameter, message});
+  }
+
+  void settle_verification() {
+    if (parameters_.authentication == Authentication::token) {
+      if (!parameters_.verification) parameters_.verification = Distribution::constant(50e-6);
+    } else if (parameters_.verification) {
+      problem("verification", "there is no signature to verify (authentication: token)");
+    }
+  }
+
+  void settle_routing(std::span<const Upstream> services) {
+    if (parameters_.calls == Calls::routed) {
+      const auto otherwise =
+          parameters_.routes.empty() ? Routes::Otherwise::dealt : Routes::Otherwise::first;
+      parameters_.ways = settle_routes(parameters_.routes, services, otherwise, out_);
+    } else if (!parameters_.routes.empty()) {
+      problem("routes", "it asks all services (calls: routed)");
+    }
+  }
+
+  void settle_items(std::size_t services) {
+    if (parameters_.calls == Calls::nested) {
+      if (services != 2) {
+        problem("calls", "nested takes two services (who has the list, and who knows its items)");
+      }
+      if (!parameters_.items) parameters_.items = 10;
+      const std::int64_t at_once = parameters_.batches ? 1 : *parameters_.items;
+      if (parameters_.call.bulkhead.value_or(at_once) < at_once) {
+        problem("bulkhead", "no list could ever have all its items (at least items, or batches)");
+      }
+      return;
+    }
+    const char* const why = "it asks for no list (calls: nested)";
+    if (parameters_.items) problem("items", why);
+    if (parameters_.batches) problem("batches", why);
+  }
+
+  Parameters& parameters_;
+  const ServiceView& service_;
+  Settlement& out_;
+};
+
+}  // namespace
+
+void ApiGateway::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
+  settle_calls(parameters.call, out);
+  GatewaySettler(parameters, service, out).settle();
+}
+
+ApiGateway::ApiGateway(Context& context, const Parameters& parameters)
+    : ModelNode(context), parameters_(parameters) {
+  for (const Upstream& upstream : context.service().upstreams) {
+    services_.push_back(std::make_unique<Caller>(context, upstream, parameters.call));
+  }
+  if (parameters.authentication == Authentication::session) {
+    sessions_ = std::move(services_.back());
+    services_.pop_back();
+  }
+  if (parameters.limit) {
+    limiters_.emplace(RateLimitSettings{.limit = *parameters.limit, .burst = *parameters.limit},
+                      most_counted);
+  }
+  std::vector<Caller*> others;
+  for (std::size_t i = 1; i < services_.size(); ++i) others.push_back(services_[i].get());
+  page_.emplace(context, std::move(others),
+                Composition::Settings{parameters.calls == Calls::at_once, parameters.degrades});
+}
+
+Task<Response> ApiGateway::serve(Request request) {
+  if (limiters_ && !limiters_->of(request.session).admit(context_.elapsed()).admitted) {
+    emit(EventKind::request_shed, request.key);
+    co_return refused(Error::overloaded);
+  }
+  co_await compute(parameters_.work.sample_duration(random()));
+  const bool known = co_await knows(request);
+  if (!known) co_return refused(Error::unavailable);
+  Response answer = co_await compose(request);
+  if (parameters_.translation) {
+    co_await compute(from_seconds(static_cast<double>(answer.size) / *parameters_.translation));
+  }
+  answer.size = std::min(answer.size, parameters_.fields.value_or(answer.size));
+  co_return answer;
+}
+
+/// Whether it can be sure who asks.
+Task<bool> ApiGateway::knows(Request request) {
+  if (parameters_.authentication == Authentication::token) {
+    co_await compute(parameters_.verification->sample_duration(random()));
+  }
+  if (!sessions_) co_return true;
+  const Response session = co_await sessions_->call(beside(request, request.session));
+  co_return session.accepted();
+}
+
+Task<Response> ApiGateway::compose(Request request) {
+  switch (parameters_.calls) {
+    case Calls::routed:
+      break;
+    case Calls::in_turn:
+    case Calls::at_once:
+      co_return co_await page_->call(request, services_.front()->call(request));
+    case Calls::nested:
+      co_return co_await ask_nested(request);
+  }
+  co_return co_await services_[parameters_.ways.choose(request)]->call(request);
+}
+
+Task<Response> ApiGateway::ask_nested(Request request) {
+  Response list = co_await services_.front()->call(request);
+  if (!list.accepted() || !request.reads()) co_return list;
+  const Response items = co_await ask_about_items(request);
+  list.size += items.size;
+  if (!items.accepted() && !parameters_.degrades) co_return items;
+  if (!items.accepted() || items.degraded()) {
+    emit(EventKind::answer_degraded, request.key);
+    list.lessen();
+  }
+  co_return list;
+}
+
+Task<Response> ApiGateway::ask_about_items(Request request) {
+  Caller& service = *services_.back();
+  if (parameters_.batches) {
+    Request all = beside(request, request.key);
+    all.kind = OperationKind::scan;
+    all.length = static_cast<std::uint32_t>(*parameters_.items);
+    co_return co_await service.call(all);
+  }
+  std::vector<Task<Response>> calls;
+  for (std::int64_t i = 0; i < *parameters_.items; ++i) {
+    calls.push_back(service.call(beside(request, request.key + static_cast<Key>(i))));
+  }
+  const std::vector<Response> answers = co_await together(context_.endpoint(), std::move(calls));
+  Response all = succeeded();
+  for (const Response& answer : answers) {
+    if (!answer.accepted()) all = answer;
+  }
+  if (all.accepted()) {
+    for (const Response& answer : answers) {
+      all.size += answer.size;
+      if (answer.degraded()) all.lessen();
+    }
+  }
+  co_return all;
+}
+
+}  // namespace faultline::api_gateway

@@ -1,0 +1,64 @@
+// What a node has had to do lately, from counters that only grow.
+#pragma once
+
+#include <deque>
+#include <optional>
+
+#include "sim/model/node.hpp"
+
+namespace faultline::autoscaler {
+
+class Meter {
+ public:
+  struct Rates {
+    double busy_cores = 0;  ///< in the mean
+    int cores = 1;          ///< that it has
+    double requests = 0;    ///< a second
+  };
+
+  /// `window`: over how long rates are taken, if the node has been there for so long.
+  explicit Meter(Duration window) : window_(window) {}
+
+  void read(Time at, const Load& load) {
+    if (!readings_.empty() && readings_.back().load.cores != load.cores) readings_.clear();
+    readings_.push_back({at, load});
+    while (readings_.size() > 2 && begins_too_early()) readings_.pop_front();
+    measured_ = measured_ || readings_.size() > 1;
+  }
+  /// It did not answer: when it does again, it may have been away.
+  void miss() { readings_.clear(); }
+  void reset() {
+    readings_.clear();
+    measured_ = false;
+  }
+
+  /// None unless it has answered twice in a row.
+  std::optional<Rates> rates() const {
+    if (readings_.size() < 2) return std::nullopt;
+    const Reading& first = readings_.front();
+    const Reading& last = readings_.back();
+    const double span = seconds(last.at - first.at);
+    return Rates{seconds(last.load.busy - first.load.busy) / span, last.load.cores,
+                 static_cast<double>(last.load.requests - first.load.requests) / span};
+  }
+  /// Whether it never had any: it is starting.
+  bool is_new() const { return !measured_; }
+
+ private:
+  struct Reading {
+    Time at;
+    Load load;
+  };
+  /// Whether the second reading is as near to a window ago as the first. (They come when they come,
+  /// some a little early.)
+  bool begins_too_early() const {
+    const Time now = readings_.back().at;
+    return (now - readings_[0].at) + (now - readings_[1].at) >= 2 * window_;
+  }
+
+  Duration window_;
+  std::deque<Reading> readings_;
+  bool measured_ = false;
+};
+
+}  // namespace faultline::autoscaler

@@ -1,0 +1,238 @@
+#include "models/serving/load_balancer/backend.hpp"
+
+#include <algorithm>
+
+#include "models/serving/load_balancer/events.hpp"
+#include "sim/model/node.hpp"
+
+namespace faultline::load_balancer {
+namespace {
+
+FleetSettings fleet_settings(const Parameters& parameters) {
+  return {.check = parameters.check,
+          .failures = parameters.eject_after,
+          .eject_for = parameters.eject_for,
+          .most_ejected = parameters.most_ejected,
+          .slow_start = parameters.slow_start,
+          .overprovisioning = parameters.overprovisioning};
+}
+
+/// The servers with their weights, in tiers as seen from here: this zone, the rest of this region,
+/// the rest of the world; one tier of all if nobody is preferred.
+std::vector<Fleet::Place> places_of(const Context& context, const Upstream& upstream, Prefer prefer,
+                                    std::span<const double> weights) {
+  const ServiceView& service = context.service();
+  const std::uint32_t region = service.regions[context.number()];
+  const std::uint32_t zone = service.zones[context.number()];
+  std::vector<Fleet::Place> places;
+  for (std::size_t server = 0; server < upstream.nodes.size(); ++server) {
+    std::uint32_t tier = 0;
+    if (prefer == Prefer::zone && upstream.zones[server] != zone) tier = 1;
+    if (prefer != Prefer::nobody && upstream.regions[server] != region) tier = 2;
+    places.push_back({weights[server], tier});
+  }
+  return places;
+}
+
+Fleet::MakeRule rules_of(const Parameters& parameters, std::span<const double> weights) {
+  const RuleSettings settings{.kind = parameters.rule,
+                              .choices = static_cast<std::uint32_t>(parameters.choices),
+                              .memory = parameters.response_memory,
+                              .bound = parameters.load_bound,
+                              .heaviest = *std::max_element(weights.begin(), weights.end())};
+  const auto servers = static_cast<std::uint32_t>(weights.size());
+  return [settings, servers] { return make_rule(settings, servers); };
+}
+
+/// Connections are numbered apart from sessions.
+std::uint64_t bond_of_connection(std::uint32_t connection) {
+  return (std::uint64_t{1} << 32U) | connection;
+}
+
+}  // namespace
+
+/// The way of one request through the servers.
+class Backend::Turn final : public Candidates {
+ public:
+  Turn(Backend& backend, const Request& request) : backend_(backend), request_(request) {}
+
+  std::optional<EndpointId> next() override {
+    const auto server = backend_.choose(request_, asked_);
+    if (!server) backend_.context_.emit(EventKind::call_withheld, request_.key);
+    return begin_at(server);
+  }
+  std::optional<EndpointId> rival() override {
+    return begin_at(backend_.choose_rival(request_, asked_));
+  }
+
+  bool can_fail_over() const override {
+    const auto avoided = backend_.avoided(asked_);
+    return backend_.caller_.health() != nullptr && backend_.fleet_.any_fit_but(avoided);
+  }
+
+  void ended(EndpointId node, Ending ending, Duration took) override {
+    const auto& nodes = backend_.upstream_.nodes;
+    const ServerNumber server = *std::find_if(
+        asked_.begin(), asked_.end(), [&](ServerNumber each) { return nodes[each] == node; });
+    if (!backend_.connections_) backend_.fleet_.remove_task(server);
+    // Nobody knows what became of it.
+    if (ending == Ending::overtaken || ending == Ending::not_asked) return;
+    const bool connected = backend_.connections_ || request_.particulars().streamed;
+    if (ending != Ending::silent) {
+      backend_.heard_[server] = backend_.now();
+    } else if (connected && backend_.heard_[server] <= backend_.now() - took) {
+      backend_.lose(request_, server);
+    }
+    backend_.answered(server, ending == Ending::well, took);
+  }
+
+ private:
+  std::optional<EndpointId> begin_at(std::optional<ServerNumber> server) {
+    if (!server) return std::nullopt;
+    asked_.push_back(*server);
+    if (!backend_.connections_) backend_.fleet_.add_task(*server);
+    return backend_.upstream_.nodes[*server];
+  }
+
+  Backend& backend_;
+  const Request& request_;
+  std::vector<ServerNumber, PoolAllocator<ServerNumber>> asked_;
+};
+
+Backend::Backend(Context& context, const Upstream& upstream, const Parameters& parameters,
+                 std::span<const double> weights)
+    : context_(context),
+      upstream_(upstream),
+      parameters_(parameters),
+      connections_(parameters.balances == Balances::connections),
+      fleet_(fleet_settings(parameters), places_of(context, upstream, parameters.prefer, weights),
+             rules_of(parameters, weights)),
+      bound_(parameters.idle_timeout),
+      heard_(upstream.nodes.size()),
+      caller_(context, upstream, parameters.call) {}
+
+Task<Response> Backend::call(Request request) {
+  Turn turn(*this, request);
+  co_return co_await caller_.call(request, turn);
+}
+
+std::optional<ServerNumber> Backend::choose(const Request& request,
+                                            std::span<const ServerNumber> asked) {
+  const std::uint64_t client = client_of(request);
+  const auto bond = bond_of(request);
+  if (!bond) return choose_anew(client, asked);
+  bound_.forget_idle(now(), [&](ServerNumber server) {
+    if (connections_) fleet_.remove_task(server);
+  });
+  if (const auto bound = bound_.find(*bond, now())) {
+    if (asked.empty() && may_stay(*bound)) return bound;
+    unbind(request);
+  }
+  const auto chosen = choose_anew(client, asked);
+  if (chosen) {
+    bound_.bind(*bond, *chosen, now());
+    if (connections_) fleet_.add_task(*chosen);
+  }
+  return chosen;
+}
+
+/// A server that is down is asked only if there is no other.
+std::optional<ServerNumber> Backend::choose_anew(std::uint64_t client,
+                                                 std::span<const ServerNumber> asked) {
+  const auto others = avoided(asked);
+  const bool some_left = others.size() > asked.size() && fleet_.any_fit_but(others);
+  return fleet_.choose(client, some_left ? others : asked, now(), context_.random());
+}
+
+/// Those that were asked, and those that the caller has found down. Valid until the next call.
+std::span<const ServerNumber> Backend::avoided(std::span<const ServerNumber> asked) {
+  const NodeHealth* const health = caller_.health();
+  if (health == nullptr || health->down().empty()) return asked;
+  avoided_.assign(asked.begin(), asked.end());
+  for (const EndpointId node : health->down()) {
+    const auto place = std::lower_bound(upstream_.nodes.begin(), upstream_.nodes.end(), node);
+    avoided_.push_back(static_cast<ServerNumber>(place - upstream_.nodes.begin()));
+  }
+  return avoided_;
+}
+
+/// Who may race the server that is asked: nobody for a client that is bound to it.
+std::optional<ServerNumber> Backend::choose_rival(const Request& request,
+                                                  std::span<const ServerNumber> asked) {
+  if (bond_of(request)) return std::nullopt;
+  return fleet_.choose_new(client_of(request), avoided(asked), now(), context_.random());
+}
+
+std::uint64_t Backend::client_of(const Request& request) const {
+  return parameters_.hash_by == HashBy::key ? request.key : std::uint64_t{request.session};
+}
+
+/// What keeps a request with the server that others before it had; nothing if it may go anywhere.
+/// On layer 4 that is its connection (of datagrams all that come from one machine look alike, and a
+/// session is one). On layer 7 it may be part of a call that has begun.
+std::optional<std::uint64_t> Backend::bond_of(const Request& request) const {
+  const Particulars& came = request.particulars();
+  const bool tied = came.streamed || (connections_ && came.connection != 0);
+  if (tied) return bond_of_connection(came.connection);
+  if (connections_ || parameters_.sticky) return request.session;
+  return std::nullopt;
+}
+
+/// Clients stay with a server that wants no new ones, for a while.
+bool Backend::may_stay(ServerNumber server) const {
+  const NodeHealth* const health = caller_.health();
+  if (health != nullptr && health->is_down(upstream_.nodes[server])) return false;
+  if (fleet_.fit(server)) return true;
+  const auto since = fleet_.drained_since(server);
+  return since && now() - *since < parameters_.drain;
+}
+
+/// Nothing has come from `server` since the request went there: the connection is dead. (Whoever is
+/// only slow keeps his.) The client may have found another one meanwhile.
+void Backend::lose(const Request& request, ServerNumber server) {
+  if (bound_.find(*bond_of(request), now()) == server) unbind(request);
+}
+
+/// The client has lost his server: the next request finds another.
+void Backend::unbind(const Request& request) {
+  if (const auto server = bound_.release(*bond_of(request))) {
+    if (connections_) fleet_.remove_task(*server);
+    context_.emit(session_moved, request.session);
+  }
+}
+
+void Backend::hung_up(std::uint32_t connection) {
+  const auto server = bound_.release(bond_of_connection(connection));
+  if (server && connections_) fleet_.remove_task(*server);
+}
+
+// ---- health -------------------------------------------------------------------------------------
+
+void Backend::start() {
+  if (!parameters_.check.every) return;
+  for (ServerNumber server = 0; server < upstream_.nodes.size(); ++server) {
+    const auto heard = [this, server](std::optional<bool> wants_requests) {
+      checked(server, wants_requests);
+    };
+    context_.spawn(keep_checking(context_, upstream_.nodes[server], parameters_.check, heard));
+  }
+}
+
+void Backend::checked(ServerNumber server, std::optional<bool> wants_requests) {
+  if (!fleet_.checked(server, wants_requests, now())) return;
+  context_.emit(fleet_.fit(server) ? server_returned : server_lost, server);
+}
+
+void Backend::answered(ServerNumber server, bool well, Duration took) {
+  const auto ejected = fleet_.answered(server, well, took, now());
+  if (!ejected) return;
+  context_.emit(server_ejected, server);
+  context_.spawn(readmit(server, *ejected));
+}
+
+Task<> Backend::readmit(ServerNumber server, Duration after) {
+  co_await context_.sleep(after);
+  if (fleet_.readmit(server, now())) context_.emit(server_returned, server);
+}
+
+}  // namespace faultline::load_balancer

@@ -1,0 +1,59 @@
+// A service behind the balancer: its fleet of servers, who is bound to which, and the calls there.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "models/serving/load_balancer/fleet.hpp"
+#include "models/serving/load_balancer/parameters.hpp"
+#include "models/serving/load_balancer/sessions.hpp"
+#include "sim/components/rpc/caller.hpp"
+#include "sim/model/context.hpp"
+
+namespace faultline::load_balancer {
+
+class Backend {
+ public:
+  /// All must outlive the backend. `weights`: of its servers.
+  Backend(Context& context, const Upstream& upstream, const Parameters& parameters,
+          std::span<const double> weights);
+
+  /// Begins to check the servers' health, if that is wanted.
+  void start();
+  Task<Response> call(Request request);
+  bool any_fit() const { return fleet_.any_fit(); }
+  /// Whoever had opened this connection to the balancer has closed it.
+  void hung_up(std::uint32_t connection);
+
+ private:
+  class Turn;
+
+  std::optional<ServerNumber> choose(const Request& request, std::span<const ServerNumber> asked);
+  std::optional<ServerNumber> choose_anew(std::uint64_t client,
+                                          std::span<const ServerNumber> asked);
+  std::span<const ServerNumber> avoided(std::span<const ServerNumber> asked);
+  std::optional<ServerNumber> choose_rival(const Request& request,
+                                           std::span<const ServerNumber> asked);
+  std::uint64_t client_of(const Request& request) const;
+  std::optional<std::uint64_t> bond_of(const Request& request) const;
+  bool may_stay(ServerNumber server) const;
+  void lose(const Request& request, ServerNumber server);
+  void unbind(const Request& request);
+  void answered(ServerNumber server, bool well, Duration took);
+  void checked(ServerNumber server, std::optional<bool> wants_requests);
+  Task<> readmit(ServerNumber server, Duration after);
+  Time now() const { return context_.elapsed(); }
+
+  Context& context_;
+  const Upstream& upstream_;
+  const Parameters& parameters_;
+  const bool connections_;  ///< layer 4: the first request on a connection decides for all
+  Fleet fleet_;
+  BoundClients bound_;
+  std::vector<Time> heard_;            ///< when each server last answered anybody
+  std::vector<ServerNumber> avoided_;  ///< what avoided() has returned
+  Caller caller_;
+};
+
+}  // namespace faultline::load_balancer

@@ -1,0 +1,111 @@
+// The servers behind a balancer: who is fit to be asked, and who of them gets a request.
+//
+// A server leaves the rotation
+//   when it does not answer `fall` health checks in a row, until it has answered `rise` (*active*
+//   checks: they find who is dead, before or after a request does);
+//   when it says that it wants no requests (it is *drained*): at once, and those who are with it
+//   may finish;
+//   when `failures` requests in a row have failed there, for a while (*outlier ejection*, *passive*
+//   checks: they find who is alive and useless). Never more than a share of all: if everybody
+//   fails, the fault is elsewhere, and to send all load to the last few would finish them, too.
+// When it is back it may be cold; *slow start* raises its weight little by little.
+//
+// Servers stand in tiers, the nearest first. The next tier gets what the one before has lost, but
+// no more than that: with `overprovisioning` 1.4 a tier serves everything until less than 1 / 1.4 =
+// 71 % of it are fit, and then 1.4 times the share that is (the rule of Envoy's priority levels).
+//
+// Knows no Context: the balancer tells it what happens, and asks it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "models/serving/load_balancer/rule.hpp"
+#include "sim/components/rpc/health.hpp"
+
+namespace faultline::load_balancer {
+
+struct FleetSettings {
+  HealthSettings check{};
+  std::optional<std::int64_t> failures{};  ///< none: nobody is ejected
+  Duration eject_for = std::chrono::seconds(30);
+  double most_ejected = 0.5;
+  Duration slow_start{0};
+  double overprovisioning = 1.4;
+};
+
+class Fleet {
+ public:
+  struct Place {
+    double weight;       ///< 0: never asked
+    std::uint32_t tier;  ///< 0: the nearest
+  };
+  using MakeRule = std::function<std::unique_ptr<Rule>()>;
+
+  Fleet(const FleetSettings& settings, const std::vector<Place>& places, const MakeRule& make_rule);
+
+  /// Who gets a request of `client` that has been with `asked` before, in vain. Nobody if nobody is
+  /// fit.
+  std::optional<ServerNumber> choose(std::uint64_t client, std::span<const ServerNumber> asked,
+                                     Time now, RandomStream& random);
+  /// The same, but nobody who was asked before.
+  std::optional<ServerNumber> choose_new(std::uint64_t client, std::span<const ServerNumber> asked,
+                                         Time now, RandomStream& random);
+  /// A task begins or ends there: a request, or a connection.
+  void add_task(ServerNumber server) { ++servers_[server].tasks; }
+  void remove_task(ServerNumber server) { --servers_[server].tasks; }
+
+  bool fit(ServerNumber server) const { return states_[server].fit; }
+  bool any_fit() const;
+  bool any_fit_but(std::span<const ServerNumber> others) const;
+  /// Since when it has wanted no more requests, if it is alive.
+  std::optional<Time> drained_since(ServerNumber server) const;
+
+  /// A health check has ended. `wants_requests`: its answer, if one came. Whether this has changed
+  /// if it is fit.
+  bool checked(ServerNumber server, std::optional<bool> wants_requests, Time now);
+  /// A request has ended. For how long the server is ejected, if it is: then readmit() it.
+  std::optional<Duration> answered(ServerNumber server, bool well, Duration took, Time now);
+  /// Whether it is fit again.
+  bool readmit(ServerNumber server, Time now);
+
+  std::span<const Server> servers() const { return servers_; }
+
+ private:
+  struct State {
+    Place place{};
+    bool fit = false;
+    Liveness health;
+    std::optional<Time> drained_since;
+    bool ejected = false;
+    std::int64_t failures = 0;   ///< in a row
+    std::int64_t ejections = 0;  ///< in a row
+    Time back_at{};
+  };
+  struct Tier {
+    std::unique_ptr<Rule> rule;
+    std::vector<ServerNumber> fit;
+    double weight = 0;
+    double fit_weight = 0;
+  };
+
+  bool update(ServerNumber server, Time now);
+  void warm_up(Time now);
+  std::size_t draw_tier(RandomStream& random) const;
+  double health(const Tier& tier) const;
+  std::span<const ServerNumber> without(std::span<const ServerNumber> servers,
+                                        std::span<const ServerNumber> asked);
+
+  FleetSettings settings_;
+  std::vector<Server> servers_;  ///< what rules see
+  std::vector<State> states_;
+  std::vector<Tier> tiers_;
+  std::vector<ServerNumber> warming_;  ///< who is in its slow start
+  std::vector<ServerNumber> left_;     ///< what without() has left, for its caller
+  std::size_t ejected_ = 0;
+};
+
+}  // namespace faultline::load_balancer

@@ -1,0 +1,51 @@
+// What a scenario can say of a balancer.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "models/serving/load_balancer/rule.hpp"
+#include "sim/components/rpc/health.hpp"
+#include "sim/components/rpc/routes.hpp"
+#include "sim/components/rpc/settings.hpp"
+#include "sim/core/distribution.hpp"
+
+namespace faultline::load_balancer {
+
+enum class Balances : std::uint8_t { requests, connections };
+enum class HashBy : std::uint8_t { session, key };
+enum class Prefer : std::uint8_t { nobody, zone, region };
+enum class Pair : std::uint8_t { active_active, active_passive };
+
+/// See LoadBalancer::parameters() for meanings, ranges and defaults in words.
+struct Parameters {
+  Balances balances = Balances::requests;
+  RuleKind rule = RuleKind::round_robin;
+  std::string weights;
+  std::int64_t choices = 2;
+  Duration response_memory = std::chrono::seconds(10);
+  double load_bound = 1.25;
+  HashBy hash_by = HashBy::session;
+  bool sticky = false;
+  Duration idle_timeout = std::chrono::seconds(60);
+  std::string routes;
+  Routes ways;  ///< that these are
+
+  Prefer prefer = Prefer::nobody;
+  double overprovisioning = 1.4;
+
+  HealthSettings check;
+  Duration drain = std::chrono::seconds(30);
+  std::optional<std::int64_t> eject_after;
+  Duration eject_for = std::chrono::seconds(30);
+  double most_ejected = 0.5;
+  Duration slow_start{0};
+
+  Pair pair = Pair::active_active;
+  Distribution work = Distribution::constant(20e-6);
+  CallSettings call;
+};
+
+}  // namespace faultline::load_balancer

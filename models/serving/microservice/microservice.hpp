@@ -1,0 +1,137 @@
+// A service that computes: an application server, a gateway, a page that is put together from what
+// others know. It keeps nothing; whatever data its clients see is that of the service behind it.
+//
+//     clients -> a node: queue -> thread -> cores -> the services behind it -> answer
+//
+// 1. A request waits for a thread, computes, asks those behind, and answers. With Poisson arrivals
+//    and c threads on as many cores that is the queue M/G/c: at a load of rho the wait grows as
+//    1 / (1 - rho) (Erlang 1917, Pollaczek 1930, Khinchine 1932), so a server that is half idle is
+//    fast, and one that is 95 % busy is not.
+//
+// 2. A thread is held while others are waited for. By Little's law (1961) a node of n threads whose
+//    requests take T answers n / T a second at most, however idle its cores: a slow service behind
+//    makes the one in front as slow, and everybody who asks that one. `threads` left out is an
+//    event loop: it holds no threads, and so queues on the cores alone.
+//
+// 3. Too much load. A queue that is always full makes everybody wait as long as it is, for answers
+//    that nobody waits for any more. `queue` bounds it, `queue_discipline` chooses who is served
+//    and who is shed (overload/request_queue.hpp), `concurrency_control` finds out how much is
+//    enough (overload/concurrency_limit.hpp), `deadlines` drops what has become pointless. If not
+//    all requests matter alike, those that do can go first (`queue_discipline: priority`): each
+//    carries its `criticality` to all services that it needs. And who is in front can be made to
+//    wait instead of being refused (`window`: backpressure, calling/window.hpp).
+//
+// 4. Retries (calling/caller.hpp) turn a hiccup into an outage: each layer multiplies what the next
+//    one gets, at the moment when that one can bear it least. If the load that retries add is
+//    enough to keep it failing, it stays down when the cause is long gone: a *metastable failure*
+//    (Bronson et al., "Metastable failures in distributed systems", HotOS 2021). Budgets, breakers
+//    and limits on what a server takes are cures.
+//
+//    `crowding` is the simplest such service: each request at work lengthens the next one's wait.
+//
+// 5. The tail at scale. A request that becomes `fan_out` others, and needs all of them, is as slow
+//    as the slowest: if one in a hundred is slow, of those that need a hundred 63 % are (Dean and
+//    Barroso, "The Tail at Scale", CACM 56(2), 2013). Their cures send a request twice: see
+//    `hedge_quantile` and `tie_after`. Of tied requests whoever gets a thread first tells the other
+//    node, which drops its copy, also if that is still on its way.
+//
+// 6. More nodes. They do N times the work only if they share nothing. What all have to wait for
+//    (`contention`: a lock, a common log) leaves a ceiling (Amdahl 1967); what each pair has to
+//    agree on (`coherence`: caches, sessions, caps) grows as N (N - 1), and from some number on one
+//    more node makes all of them slower. N nodes answer N / (1 + contention (N - 1) + coherence N
+//    (N - 1)) times as many requests as one: the *universal scalability law* (Gunther, "Guerrilla
+//    Capacity Planning", 2007).
+//
+// 7. Graceful degradation. When somebody behind fails, refuses or is too slow, less may do: a page
+//    without its recommendations (`degrades`), an old answer (a `cache` in between, with
+//    `stale_if_error`), a default (`fallback`). Clients know, and results count such answers apart:
+//    they are neither ok nor failed.
+//
+// 8. Cache-aside (`calls: look_aside`): the second service behind it is a cache, where it looks
+//    before it asks the first (calling/look_aside.hpp).
+//
+// Where to find it: threads.hpp threads and queue; recent_calls.hpp what was begun or cancelled;
+// microservice.cpp what becomes of a request.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "models/serving/microservice/recent_calls.hpp"
+#include "models/serving/microservice/threads.hpp"
+#include "sim/components/rpc/caller.hpp"
+#include "sim/components/rpc/composition.hpp"
+#include "sim/components/rpc/look_aside.hpp"
+#include "sim/model/catalog.hpp"
+
+namespace faultline::microservice {
+
+enum class Calls : std::uint8_t { in_turn, at_once, look_aside };
+
+/// See parameters() for meanings, ranges and defaults in words.
+struct Parameters {
+  Distribution work = Distribution::constant(1e-3);
+  Duration work_per_key{0};
+  Bytes answer_size = 0;
+  double contention = 0;
+  double coherence = 0;
+  Distribution wait = Distribution::constant(0);
+  Duration crowding{0};
+  std::optional<std::int64_t> threads;
+  std::int64_t queue = 1000;
+  std::optional<std::int64_t> window;
+  QueueDiscipline queue_discipline = QueueDiscipline::fifo;
+  Duration queue_target = std::chrono::milliseconds(5);
+  Duration queue_interval = std::chrono::milliseconds(100);
+  std::optional<ConcurrencyControl> concurrency_control;
+  Calls calls = Calls::in_turn;
+  std::int64_t fan_out = 1;
+  bool degrades = false;
+  bool fallback = false;
+  CallSettings call;
+};
+
+class Microservice : public ModelNode<Microservice> {
+ public:
+  using Parameters = microservice::Parameters;
+  static constexpr std::string_view name = "microservice";
+  static constexpr std::string_view summary =
+      "A server that computes and asks others: threads or an event loop, a bounded queue, calls "
+      "with timeouts, retries, breakers, hedges and deadlines.";
+
+  static const ParameterTable<Parameters>& parameters();
+  static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
+  static Contact contact(const Parameters&) { return Contact::nearest; }
+  static std::optional<std::int64_t> window(const Parameters& parameters) {
+    return parameters.window;
+  }
+
+  Microservice(Context& context, const Parameters& parameters);
+
+  Task<Response> serve(Request request) override;
+  void cancel(const Cancellation& cancellation) override;
+
+ private:
+  Task<Response> work_on(Request request);
+  Task<Response> ask_behind(Request request);
+  Task<Response> ask_many(Request request);
+  Task<Response> ask_for_data(Request request);
+  Response turn_away(const Request& request, Turn turn);
+  std::optional<Response> refuse_if_pointless(const Request& request);
+  double work_of(const Request& request);
+  Response answer_to(const Request& request) const;
+  double stretch() const;
+
+  const Parameters& parameters_;
+  Threads threads_;
+  RecentCalls begun_here_;                       ///< of tied requests
+  RecentCalls begun_elsewhere_;                  ///< by the node that has the request's twin
+  RecentCalls not_needed_;                       ///< whoever asked has an answer
+  std::vector<std::unique_ptr<Caller>> behind_;  ///< the one with the data first
+  std::optional<LookAside> look_aside_;
+  std::optional<Composition> page_;  ///< if several are asked
+};
+
+}  // namespace faultline::microservice

@@ -1,0 +1,155 @@
+// Threads and the queue in front of them: so many requests are worked on at once, the others wait
+// for their turn, or are shed or cancelled meanwhile.
+//
+//   if (co_await threads.take(request) != Turn::served) ...
+//   ...                                       // the work
+//   threads.give_back({...});                 // whoever waits goes on
+//
+// Without a limit nobody waits here: an event loop, which takes whatever comes.
+#pragma once
+
+#include <algorithm>
+#include <coroutine>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "sim/components/overload/concurrency_limit.hpp"
+#include "sim/components/overload/request_queue.hpp"
+#include "sim/core/flat_map.hpp"
+#include "sim/model/endpoint.hpp"
+#include "sim/model/request.hpp"
+
+namespace faultline::microservice {
+
+/// What the wait for a thread comes to.
+enum class Turn : std::uint8_t { served, shed, cancelled };
+
+class Threads {
+ public:
+  struct Settings {
+    std::optional<std::int64_t> threads;        ///< no limit if it is not given
+    std::optional<ConcurrencyControl> control;  ///< finds the limit out, from `threads` on
+    RequestQueueSettings queue;
+    bool queues = true;  ///< else whoever finds no thread is shed
+  };
+
+  Threads(Endpoint& endpoint, const Settings& settings)
+      : endpoint_(endpoint), settings_(settings), queue_(settings.queue) {
+    if (settings.control) {
+      ConcurrencyLimitSettings limit{.control = *settings.control};
+      limit.initial = settings.threads.value_or(limit.initial);
+      limit.most = std::max(limit.most, limit.initial);
+      limit_ = make_concurrency_limit(limit);
+    }
+    set_busy(0);
+  }
+  Threads(const Threads&) = delete;
+  Threads& operator=(const Threads&) = delete;
+  ~Threads() { endpoint_.meter().set_threads(now(), 0, 0); }
+
+  /// Waits for a thread; if it is `served`, it has one.
+  auto take(const Request& request) { return Place(*this, request); }
+
+  /// Precondition: one was taken. `ended`: what the limit learns from, if anything.
+  void give_back(const std::optional<ConcurrencyLimit::Sample>& ended) {
+    if (limit_ && ended) limit_->observe(*ended);
+    set_busy(busy_ - 1);
+    // Who goes on may be done at once and come here again; then this loop goes on, not another.
+    if (granting_) return;
+    granting_ = true;
+    const auto shed = [](Place* place) { place->end(Turn::shed); };
+    while (is_free()) {
+      const auto next = queue_.pop(now(), shed);
+      if (!next) break;
+      set_busy(busy_ + 1);
+      (*next)->end(Turn::served);
+    }
+    granting_ = false;
+  }
+
+  /// The request with this Particulars::call need not wait any more. Whether it did.
+  bool cancel(std::uint32_t call) {
+    const auto found = cancellable_.find(call);
+    if (found == cancellable_.end()) return false;
+    Place& place = *found->second;
+    queue_.remove(place.since_, &place, place.priority_);
+    place.end(Turn::cancelled);
+    return true;
+  }
+
+  std::int64_t busy() const { return busy_; }
+
+ private:
+  /// A request's place in the queue. Lives in the frame of its task; only a crash destroys it
+  /// there, and the queue with it.
+  class Place {
+   public:
+    Place(Threads& threads, const Request& request)
+        : threads_(threads),
+          waiter_(threads.endpoint_),
+          priority_(static_cast<std::size_t>(request.criticality)),
+          call_(request.particulars().call) {}
+    Place(const Place&) = delete;
+    Place& operator=(const Place&) = delete;
+
+    bool await_ready() {
+      if (threads_.is_free() && threads_.queue_.empty()) {
+        threads_.set_busy(threads_.busy_ + 1);
+        turn_ = Turn::served;
+        return true;
+      }
+      return !threads_.settings_.queues;
+    }
+    bool await_suspend(std::coroutine_handle<> waiting) {
+      waiter_.waiting = waiting;
+      since_ = threads_.now();
+      const auto shed = threads_.queue_.push(since_, this, priority_);
+      if (shed && *shed == this) return false;  // goes on at once, without a thread
+      if (call_ != 0) threads_.cancellable_.emplace(call_, this);
+      if (shed) (*shed)->end(Turn::shed);
+      return true;
+    }
+    Turn await_resume() const { return turn_; }
+
+   private:
+    friend class Threads;
+    void end(Turn turn) {
+      if (call_ != 0) threads_.cancellable_.erase(call_);
+      turn_ = turn;
+      if (MessageObserver* const tracer = threads_.endpoint_.world().tracer) {
+        tracer->worked(waiter_.cause(), threads_.now() - since_, Duration::zero());
+      }
+      waiter_.wake();
+    }
+
+    Threads& threads_;
+    Waiter waiter_;
+    Time since_{};
+    std::size_t priority_;
+    std::uint32_t call_;
+    Turn turn_ = Turn::shed;
+  };
+
+  void set_busy(std::int64_t busy) {
+    busy_ = busy;
+    if (!limit_ && !settings_.threads) return;
+    endpoint_.meter().set_threads(now(), busy, limit_ ? limit_->limit() : *settings_.threads);
+  }
+  bool is_free() const {
+    if (limit_) return busy_ < limit_->limit();
+    return !settings_.threads || busy_ < *settings_.threads;
+  }
+  Time now() const { return endpoint_.queue().now(); }
+
+  Endpoint& endpoint_;
+  Settings settings_;
+  std::unique_ptr<ConcurrencyLimit> limit_;
+  RequestQueue<Place*> queue_;
+  FlatMap<std::uint32_t, Place*> cancellable_;  ///< of those that wait, by Particulars::call
+  std::int64_t busy_ = 0;
+  bool granting_ = false;
+};
+
+}  // namespace faultline::microservice

@@ -1,0 +1,95 @@
+// A node of a service that has a leader: what becomes of a request that another node is asked for,
+// and which answers a node may give without lying.
+//
+//   class Raft : public LedNode<Raft> {
+//    public:
+//     bool leading() const override;
+//     Task<Response> serve(Request request) override;    // lead() or pass_on()
+//    private:
+//     Task<Response> lead(Request request) override;     // as the leader
+//   };
+#pragma once
+
+#include "sim/components/replication/entrusted.hpp"
+#include "sim/components/replication/waiting.hpp"
+#include "sim/model/node.hpp"
+
+namespace faultline {
+
+template <class Self>
+class LedNode : public ModelNode<Self> {
+ public:
+  using ModelNode<Self>::ModelNode;
+  using ModelNode<Self>::on;
+
+  virtual bool leading() const = 0;
+
+  Task<Response> on(EndpointId, Forwarded forwarded) {
+    if (!forwarded_.first(forwarded.number)) {
+      co_await this->sleep(Forwarded::forgotten_after);  // the first copy is answered
+      co_return undecided(Error::indeterminate);
+    }
+    if (!leading()) co_return refuse(forwarded.request, Error::not_leader);
+    Response answer = co_await lead(forwarded.request);
+    answer.with_value = forwarded.request.with_value;
+    co_return answer;
+  }
+
+ protected:
+  /// Answers a request as the leader.
+  virtual Task<Response> lead(Request request) = 0;
+
+  /// Hands a request on to the node that is believed to lead.
+  Task<Response> pass_on(Request request, EndpointId leader, Duration timeout) {
+    const bool writes = !request.reads();
+    if (writes) entrusted_.take(request.value);
+    auto answer = co_await this->call(leader, Forwarded(request, this->random().next()), timeout);
+    if (!answer) co_return undecided(Error::timeout);
+    if (writes && answer->outcome == Outcome::failed && !entrusted_.refused(request.value)) {
+      co_return undecided(Error::indeterminate);
+    }
+    answer->leader = leader;
+    co_return *answer;
+  }
+
+  /// Holds a request while no leader is known: until release_held(), or for `timeout`.
+  Task<> hold(Request request, Duration timeout) {
+    const bool writes = !request.reads();
+    if (writes) entrusted_.take(request.value);  // no copy of it gets a definite no meanwhile
+    co_await held_.until(this->context_.endpoint(), 0, timeout);
+    if (writes) entrusted_.refused(request.value);
+  }
+  void release_held() { held_.reached(0); }
+
+  /// The node that leads now, whether or not this one can know it. For measurements only, never for
+  /// the protocol. Null if none does.
+  const Self* actual_leader(const std::optional<EndpointId>& believed) const {
+    const auto if_leading = [this](EndpointId id) {
+      const auto* node =
+          static_cast<const Self*>(this->context_.endpoint().world().endpoint(id).node());
+      return node != nullptr && node->leading() ? node : nullptr;
+    };
+    if (const Self* node = believed ? if_leading(*believed) : nullptr) return node;
+    for (const EndpointId id : this->nodes()) {
+      if (const Self* node = if_leading(id)) return node;
+    }
+    return nullptr;
+  }
+
+  /// A definite no, unless an earlier copy of the same write was accepted here.
+  Response refuse(const Request& request, Error error) const {
+    if (!request.reads() && entrusted_.has(request.value)) {
+      return undecided(Error::indeterminate);
+    }
+    return refused(error);
+  }
+
+  /// Writes of which a copy may be alive somewhere, because this node took them on.
+  Entrusted entrusted_;
+
+ private:
+  Seen forwarded_;
+  WaitingLine<int> held_;
+};
+
+}  // namespace faultline

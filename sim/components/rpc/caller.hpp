@@ -1,0 +1,149 @@
+// The client of a service, for workloads and for the nodes in front of it: which of its nodes it
+// asks, how long it waits, how often it tries again, and when it does not even ask.
+//
+//   Caller store(context, context.service().upstreams.front(), parameters.call);
+//   co_return co_await store.call(request);                 // what to tell whoever asked
+//
+// An attempt is answered well, refused (it did not happen and will not) or undecided. The first
+// good answer is passed on. If there is none, a write is undecided as soon as one attempt was,
+// whatever the last one said; a read that brought nothing has done nothing, so it is refused.
+//
+// Unless it is naive, it avoids nodes that have failed (node_health.hpp). A request that no node
+// has taken (a refused connection, a replica without a leader), and a read whose connection was
+// reset, go to the next node at once: that is a failover, and uses up no retry.
+//
+// What stands between a hiccup behind and an outage in front:
+//   retry_*           others are asked after a while; see overload/backoff.hpp for the wait
+//   retry_budget      but no more than a share of requests, or retries keep down what is down
+//   breaker_*         who fails too often is not asked for a while
+//   bulkhead          so many calls at once, and no more: a slow service keeps busy what it may
+//                     and leaves the rest to others, as a leak fills one compartment of a ship
+//                     (Nygard, "Release It!", 2007). Of random calls of which there would be a at
+//                     once in the mean, n places refuse a share of B(n, a): Erlang's loss formula
+//                     (1917)
+//   hedge_quantile    who takes longer than most is raced by another (Dean and Barroso 2013)
+//   tie_after         two are asked from the start, and whoever begins tells the other to drop it:
+//                     a request waits in the shorter of two queues, and is done once. Each is told
+//                     of its twin. Sent at once, both begin if both are idle; sent later by twice
+//                     the time between two nodes, the news is there before the request (also there)
+//   cancels           who was overtaken is told, and need not go on
+//   deadlines         nobody works for whoever has stopped waiting
+// And a service behind can have those in front wait for it: window.hpp.
+// A write that may have happened is not sent again unless `retry_writes` says so: it could happen
+// twice, the second time over a newer one. A transaction never is.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "sim/components/naming/resolver.hpp"
+#include "sim/components/overload/circuit_breaker.hpp"
+#include "sim/components/overload/hedging_delay.hpp"
+#include "sim/components/overload/retry_budget.hpp"
+#include "sim/components/rpc/node_selection.hpp"
+#include "sim/components/rpc/settings.hpp"
+#include "sim/components/rpc/window.hpp"
+#include "sim/components/transport/connect.hpp"
+#include "sim/model/context.hpp"
+
+namespace faultline {
+
+class Caller {
+ public:
+  /// All must outlive the caller.
+  Caller(Context& context, const Upstream& upstream, const CallSettings& settings);
+  /// For the clients of a workload, who choose their candidates and connections themselves. They
+  /// are told what went wrong as it is, and not as a service would pass it on.
+  Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream,
+         const CallSettings& settings);
+
+  /// Asks the nodes in the order that the upstream's own rule gives (model/contact.hpp); if the
+  /// upstream is a name, the addresses behind it, by the name's rule. To look them up takes no
+  /// longer than an attempt may.
+  Task<Response> call(Request request);
+  /// Asks `candidates`, which must live until the answer; by the caller's own connections, unless
+  /// others are given.
+  Task<Response> call(Request request, Candidates& candidates, Transport* by = nullptr);
+
+  /// Null for a naive client, and where there is only one node.
+  NodeHealth* health() const { return health_.get(); }
+
+ private:
+  /// A call that failed so far: what to say if nothing better comes.
+  class Failures {
+   public:
+    void add(Outcome outcome, Error error) {
+      (outcome == Outcome::failed ? definite_ : indefinite_) = error;
+    }
+    /// Whether one of them may have done what it was asked for.
+    bool in_doubt() const { return indefinite_ != Error::none; }
+    /// As it is.
+    Response seen() const { return in_doubt() ? undecided(indefinite_) : refused(definite_); }
+    /// As a service passes it on.
+    Response response(bool reads) const;
+
+   private:
+    Error definite_ = Error::unavailable;
+    Error indefinite_ = Error::none;
+  };
+  /// One attempt: whom it has asked, one or two, and what they have said.
+  struct Attempt {
+    Replies<Response> replies;
+    Transport* by;
+    Duration timeout;
+    std::optional<EndpointId> twin;  ///< who is tied to the first
+    std::optional<Duration> delay;   ///< after which a second one is asked; nothing: never
+    std::array<std::pair<EndpointId, Time>, 2> asked{};
+    std::size_t count = 0;
+    void add(EndpointId node, Time at) { asked[count++] = {node, at}; }
+  };
+
+  Task<Response> call_by_name(Request request);
+  /// The call, in one coroutine as long as nobody is raced: each costs a frame, and a copy of the
+  /// answer. `chosen`: whom to ask; null: whoever the upstream's own rule gives.
+  Task<Response> insist(Request request, Candidates* chosen, Transport* by);
+  Task<bool> wait_for_room(const Request& request, EndpointId node, Time deadline,
+                           Candidates& candidates, Failures& failures);
+  Attempt begin(Request& request, EndpointId first, Time deadline, Candidates& candidates,
+                Transport* by);
+  Transport* way_to(EndpointId node, const Request& request, Transport* by);
+  Task<bool> race(Request& request, Attempt& attempt, Candidates& candidates);
+  std::optional<EndpointId> choose_rival(Candidates& candidates);
+  void leave_out(EndpointId node, Candidates& candidates);
+  const Response* judge(const Request& request, const Attempt& attempt, bool well,
+                        Candidates& candidates, Failures& failures);
+  bool sends_again(Request& request, const Attempt& attempt, Candidates& candidates) const;
+  void report(CircuitBreaker::Permit permit, bool well);
+  bool may_repeat(const Request& request) const;
+  bool may_ask_two(const Request& request) const;
+  std::optional<Duration> hedging_delay(const Request& request, Duration timeout) const;
+  void emit(const EventKind& kind, std::uint64_t number = 0) {
+    if (context_ != nullptr) context_->emit(kind, number);
+  }
+  Time now() const { return endpoint_.queue().now(); }
+
+  Endpoint& endpoint_;
+  RandomStream& random_;
+  Context* context_ = nullptr;  ///< null for the clients of a workload
+  const CallSettings& settings_;
+  TransportRef connections_;
+  NodeOrder order_;
+  bool alone_;     ///< there is no other node to ask
+  bool replicas_;  ///< the nodes keep data
+  std::shared_ptr<NodeHealth> health_;
+  std::uint64_t turn_ = 0;      ///< each node begins with another one of those behind
+  std::int64_t under_way_ = 0;  ///< calls
+  Windows windows_;
+  std::optional<Resolver> resolver_;  ///< of an upstream that is a name
+  std::optional<RetryBudget> budget_;
+  std::optional<CircuitBreaker> breaker_;
+  std::optional<HedgingDelay> hedging_;
+};
+
+/// What a request has another service do besides: a small read, for the same client.
+Request beside(const Request& request, Key key);
+
+}  // namespace faultline

@@ -1,0 +1,22 @@
+// How much a client does about nodes that fail: the parameter `client` of workloads and of services
+// that call others.
+#pragma once
+
+#include <cstdint>
+
+#include "sim/core/parameters.hpp"
+
+namespace faultline {
+
+enum class ClientMode : std::uint8_t { failover, naive };
+
+template <class Settings>
+Parameter<Settings> client_parameter(ClientMode Settings::*member) {
+  return choice("client", member, "what the client does about nodes that fail",
+                {{"failover", ClientMode::failover,
+                  "avoids them, probes them until they are back, and follows the leader"},
+                 {"naive", ClientMode::naive,
+                  "nothing: every request starts at the same node, and waits for its timeout"}});
+}
+
+}  // namespace faultline

@@ -1,0 +1,144 @@
+#include "sim/components/rpc/node_health.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "sim/model/node.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr Duration probe_interval = std::chrono::seconds(1);
+constexpr int errors_to_fail = 5;  // Envoy's consecutive_5xx
+constexpr std::uint64_t requests_between_trials = 100;
+constexpr Duration longest_ejection = std::chrono::seconds(30);
+
+/// Writes and reads are tracked apart: a replica that is cut off may still serve reads.
+std::size_t slot(bool reads) { return reads ? 1 : 0; }
+
+/// How far an error shows that the replica, and not the request or the load, is at fault.
+int weight_of(Error error) {
+  switch (error) {
+    case Error::not_leader:
+      return errors_to_fail;
+    case Error::timeout:
+    case Error::unavailable:
+    case Error::indeterminate:
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+}  // namespace
+
+NodeHealth::Status NodeHealth::status(EndpointId node, bool reads) const {
+  const auto found = records_.find(node);
+  if (found == records_.end()) return Status::healthy;
+  if (found->second.down) return Status::down;
+  const Errors& errors = found->second.errors[slot(reads)];
+  if (errors.in_a_row < errors_to_fail) return Status::healthy;
+  const bool enough_requests = requests_[slot(reads)] >= errors.trial_request;
+  const bool due = now() >= errors.trial_at + (enough_requests ? Duration{0} : longest_ejection);
+  return due ? Status::healthy : Status::failing;
+}
+
+std::optional<EndpointId> NodeHealth::leader(const NodeOrder& nodes, bool reads) const {
+  const auto& leaders = leaders_[slot(reads)];
+  if (leaders.empty()) return std::nullopt;
+  const auto found = leaders.find(nodes.places().front().node);
+  return found == leaders.end() ? std::nullopt : std::optional(found->second);
+}
+
+void NodeHealth::follow(const NodeOrder& nodes, bool reads, EndpointId leader) {
+  const auto& places = nodes.places();
+  const bool known = std::any_of(places.begin(), places.end(),
+                                 [&](const auto& place) { return place.node == leader; });
+  if (!known || records_[leader].down) return;
+  count_success(records_[leader].errors[slot(reads)]);
+  leaders_[slot(reads)][places.front().node] = leader;
+}
+
+void NodeHealth::sending(EndpointId node, bool reads) {
+  ++requests_[slot(reads)];
+  if (failing_ > 0) postpone_trial(records_[node].errors[slot(reads)], reads);
+}
+
+void NodeHealth::ended(EndpointId node, bool reads, Time sent, const Response* response) {
+  Record& record = records_[node];
+  Errors& errors = record.errors[slot(reads)];
+  const Error error = response == nullptr ? Error::timeout : response->error;
+  if (error == Error::connection_refused || error == Error::connection_reset) {
+    return mark_down(node);
+  }
+  if (response != nullptr) {
+    record.last_heard = now();
+  } else if (record.last_heard < sent) {
+    mark_down(node);
+  }
+  if (response != nullptr && response->accepted()) {
+    count_success(errors);
+  } else if (replicas_ && errors.last_success < sent && !(response != nullptr && response->news)) {
+    count_error(node, reads, errors, weight_of(error));
+  }
+}
+
+void NodeHealth::count_success(Errors& errors) {
+  if (errors.in_a_row >= errors_to_fail) --failing_;
+  errors.in_a_row = 0;
+  errors.last_success = now();
+}
+
+void NodeHealth::count_error(EndpointId node, bool reads, Errors& errors, int weight) {
+  if (errors.in_a_row >= errors_to_fail) return;
+  errors.in_a_row += weight;
+  if (errors.in_a_row < errors_to_fail) return;
+  ++failing_;
+  errors.trial_at = now() + probe_interval;
+  errors.trial_request = 0;  // most errors pass at once: an election, a start
+  forget_leader(node, reads);
+}
+
+void NodeHealth::postpone_trial(Errors& errors, bool reads) const {
+  errors.trial_at = now() + probe_interval;
+  errors.trial_request = requests_[slot(reads)] + requests_between_trials;
+}
+
+void NodeHealth::forget_leader(EndpointId node, bool reads) {
+  auto& leaders = leaders_[slot(reads)];
+  for (auto entry = leaders.begin(); entry != leaders.end();) {
+    entry = entry->second == node ? leaders.erase(entry) : std::next(entry);
+  }
+}
+
+void NodeHealth::mark_down(EndpointId node) {
+  if (std::exchange(records_[node].down, true)) return;
+  down_.push_back(node);
+  forget_leader(node, true);
+  forget_leader(node, false);
+  const Cause cause = std::exchange(client_.world().cause, {});  // probes belong to no request
+  const World& world = client_.world();
+  const Duration one_way = world.distance(client_.host(), world.endpoint(node).host());
+  const Duration timeout = std::min(timeout_, std::max(probe_interval, 4 * one_way));
+  client_.tasks().spawn(probe(weak_from_this(), client_, node, timeout));
+  client_.world().cause = cause;
+}
+
+/// Ends with its owner, which need not live as long as the client's process.
+Task<> NodeHealth::probe(std::weak_ptr<NodeHealth> owner, Endpoint& client, EndpointId node,
+                         Duration timeout) {
+  for (;;) {
+    const auto answer = co_await call<Node>(client, node, HealthCheck{}, timeout);
+    if (owner.expired()) co_return;
+    if (answer) break;
+    if (timeout < probe_interval) co_await Sleep(client, probe_interval - timeout);
+  }
+  const std::shared_ptr<NodeHealth> health = owner.lock();
+  Record& record = health->records_[node];
+  record.down = false;
+  record.last_heard = health->now();
+  std::erase(health->down_, node);
+}
+
+}  // namespace faultline

@@ -1,0 +1,70 @@
+// Backpressure: a node that is asked for more than it can do does not refuse it, but has it wait
+// where it comes from.
+//
+// Between two nodes, requests without an answer fill a *window*, as large as the node behind says
+// when the other one connects (HTTP/2 has SETTINGS_MAX_CONCURRENT_STREAMS for it: RFC 9113, section
+// 6.5.2). If it is full, the next request waits in front, and each answer lets one go. So the queue
+// behind is never longer than the windows of all in front together, and nobody there is refused.
+// What comes too fast queues in front instead, and if there are windows before that one as well, in
+// front of that; somewhere must be a queue with an end, and there it is refused before anybody has
+// worked for it.
+//
+// A window moves a queue, and does not shorten it: a server that is busy for a share rho of the
+// time, with Poisson arrivals and exponential work, has n or more requests for rho^n of the time
+// (M/M/1), so that is the share of requests that find a window of n full.
+//
+// Whoever stops waiting for an answer has the place back, though the node may still be at work.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "sim/components/replication/waiting.hpp"
+
+namespace faultline {
+
+class Window {
+ public:
+  explicit Window(std::int64_t size) : free_(size) {}
+
+  /// Takes a place, if there is one.
+  bool enter() {
+    if (free_ == 0) return false;
+    --free_;
+    return true;
+  }
+  /// To be awaited where there was none: whether one came within `patience`.
+  auto wait(Endpoint& endpoint, Duration patience) { return line_.until(endpoint, 0, patience); }
+  /// Gives a place back: to whoever has waited longest.
+  void leave() {
+    if (!line_.wake_first()) ++free_;
+  }
+
+ private:
+  std::int64_t free_;
+  WaitingLine<int> line_;
+};
+
+/// Those of all nodes of a service behind.
+class Windows {
+ public:
+  /// No `size`: everybody takes any number.
+  explicit Windows(std::optional<std::int64_t> size) : size_(size) {}
+
+  bool enter(EndpointId node) { return !size_ || of(node).enter(); }
+  auto wait(EndpointId node, Endpoint& endpoint, Duration patience) {
+    return of(node).wait(endpoint, patience);
+  }
+  void leave(EndpointId node) {
+    if (size_) of(node).leave();
+  }
+
+ private:
+  Window& of(EndpointId node) { return windows_.try_emplace(node, *size_).first->second; }
+
+  std::optional<std::int64_t> size_;
+  std::map<EndpointId, Window> windows_;  ///< of those asked so far
+};
+
+}  // namespace faultline

@@ -1,0 +1,147 @@
+#include "sim/experiment/sweep/executors/runner.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "models/catalog.hpp"
+#include "sim/experiment/sweep/executors/slurm.hpp"
+#include "sim/run/result/write.hpp"
+
+#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/sweep/worker.hpp"
+
+namespace faultline {
+namespace {
+
+SweepFolder checked(const std::string& path, bool resume) {
+  SweepFolder folder(path);
+  if (!resume && folder.holds_sweep()) {
+    refuse("--out " + path, "holds a sweep already (--resume goes on with it; or name another)");
+  }
+  try {
+    prepare_folder(path);
+    prepare_folder(folder.tasks_folder());
+  } catch (const CannotWrite& error) {
+    if (resume) throw CannotWriteSweep(path, error.why());
+    throw;
+  }
+  return folder;
+}
+
+/// The plan is written last: a folder without it holds no sweep, whatever else is there.
+SweepTables tables_in(const SweepFolder& folder, const SweepPlan& plan, bool resume) {
+  if (resume) return SweepTables::resume(folder.tables_file(), plan);
+  if (folder.holds_sweep()) {  // begun by another process a moment ago
+    refuse("--out " + folder.path(), "holds a sweep already (--resume goes on with it)");
+  }
+  for (const char* leftover : {"", "-journal"}) {
+    std::remove((folder.tables_file() + leftover).c_str());
+  }
+  std::filesystem::remove_all(folder.tasks_folder());
+  prepare_folder(folder.tasks_folder());
+  SweepTables tables = SweepTables::create(folder.tables_file(), plan);
+  plan.save(folder.plan_file());
+  return tables;
+}
+
+}  // namespace
+
+SweepPlan load_plan(const std::string& folder) {
+  const SweepFolder sweep(folder);
+  if (!sweep.holds_sweep())
+    refuse(folder, "holds no plan.json (name a folder that sweep has made)");
+  return SweepPlan::load(sweep.plan_file(), catalog());
+}
+
+OpenSweep::OpenSweep(const SweepPlan& plan, const std::string& path, bool resume)
+    : folder_(checked(path, resume)),
+      lock_(folder_),
+      tables_(tables_in(folder_, plan, resume)),
+      collector_(plan, folder_, tables_) {}
+
+int SweepRunner::run(const Next& next, const Finished& finished) {
+  folder.take_word();  // of an earlier time
+  return executor != nullptr ? run_elsewhere(next, finished) : run_here(next, finished);
+}
+
+void SweepRunner::heed_word() const {
+  if (const auto why = folder.take_word()) throw CannotWriteSweep(folder.path(), *why);
+}
+
+/// What has been left by the end counts, whatever became of who should leave it.
+int SweepRunner::run_elsewhere(const Next& next, const Finished& finished) {
+  using Clock = std::chrono::steady_clock;
+  constexpr auto pause_between_looks = std::chrono::milliseconds(500);
+  auto next_look = Clock::now();
+  const auto take_in = [&] {
+    collector.take_in_all(finished);
+    next_look = Clock::now() + pause_between_looks;
+  };
+  const auto poll = [&] {
+    if (Clock::now() >= next_look) take_in();
+  };
+  executor->finish_earlier(poll);
+  take_in();
+  std::vector<std::uint64_t> pending;
+  const auto is_done = [&](std::uint64_t number) { return tables.is_done(number); };
+  while (const auto number = next()) {
+    if (!is_done(*number)) pending.push_back(*number);
+  }
+  if (pending.empty()) return exit_ok;
+  write_pending(folder, pending);
+  note_executor(options, folder);
+  const bool taken = executor->run(pending.size(), poll);
+  // What a network file system remembers of a folder, it forgets with a change of one's own.
+  prepare_folder(folder.tasks_folder());
+  take_in();
+  const auto done = std::count_if(pending.begin(), pending.end(), is_done);
+  if (!taken && done == 0) {  // nothing was begun
+    forget_executor(folder);
+    fmt::print(stderr, "{}\n", what_is_kept);
+    return exit_bad_input;
+  }
+  const std::size_t missing = pending.size() - static_cast<std::size_t>(done);
+  if (missing == 0) return exit_ok;
+  heed_word();
+  fmt::print(stderr, "{} of {} runs have left no result (--resume runs them again)\n", missing,
+             pending.size());
+  return exit_internal;
+}
+
+int SweepRunner::run_here(const Next& next, const Finished& finished) {
+  refuse_beside_slurm(folder.path());
+  note_executor(options, folder);
+  int worst = exit_ok;
+  bool stopped = false;
+  collector.begin_batch();
+  run_in_processes(
+      {static_cast<std::size_t>(options.jobs), next,
+       [&](std::uint64_t number) { return carry_out_alone(plan, number, folder); },
+       [&](std::uint64_t number, const ProcessEnd& end) {
+         const SweepTask task = plan.task(number);
+         worst = std::max(worst, end.status);
+         if (end.status == exit_ok && collector.take_in(task)) {
+           finished(task);
+           collector.write_batch();
+           return true;
+         }
+         stopped |= end.status == exit_bad_input;  // as on a full disk
+         if (stopped) return false;
+         worst = exit_internal;
+         const std::uint64_t seed = seed_of_trial(plan.scenario(task.point).seed, task.trial);
+         tables.record_failure(task, seed, words_of(end));
+         fmt::print(stderr, "run {} (point {}: {}; trial {}): {} (--resume runs it again)\n",
+                    number, task.point, plan.words(task.point), task.trial, words_of(end));
+         collector.write_batch();
+         return true;
+       }});
+  heed_word();  // what is not in the tables yet is in tasks/
+  if (stopped) return exit_bad_input;
+  collector.end_batch();
+  return worst;
+}
+
+}  // namespace faultline

@@ -1,0 +1,254 @@
+#include "sim/experiment/sweep/executors/slurm.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <sstream>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "sim/experiment/jobs/command.hpp"
+#include "sim/experiment/sweep/folder.hpp"
+
+#include "tools/faultline/last_word.hpp"
+#include "tools/faultline/refuse.hpp"
+
+namespace faultline {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr int patience_seconds = 30;           // a controller that is not there takes about ten
+constexpr milliseconds first_pause{500};       // between looks at a job, then longer and longer
+constexpr milliseconds longest_pause{10'000};  // spares a controller that many ask
+constexpr int most_silent_looks = 60;          // at least ten minutes: a controller may restart
+
+/// The whole number behind "NAME = " in what `scontrol show config` says.
+std::uint64_t setting(const std::string& config, const std::string& name) {
+  const std::size_t at = config.find("\n" + name + " ");
+  const std::size_t equals = at == std::string::npos ? at : config.find('=', at);
+  if (equals == std::string::npos) {
+    refuse("--executor slurm",
+           fmt::format("scontrol show config says no {} (this is no Slurm that is known)", name));
+  }
+  return std::strtoull(config.c_str() + equals + 1, nullptr, 10);
+}
+
+/// The options by which squeue finds what sbatch was told to send to another cluster.
+std::string clusters_in(const std::vector<std::string>& words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    for (const char* const option : {"--clusters", "--cluster", "-M"}) {
+      if (word == option && i + 1 < words.size()) return words[i + 1];
+    }
+    for (const char* const option : {"--clusters=", "--cluster=", "-M"}) {
+      if (word.starts_with(option)) return word.substr(std::string_view(option).size());
+    }
+  }
+  const char* named = std::getenv("SBATCH_CLUSTERS");
+  return named == nullptr ? "" : named;
+}
+
+constexpr const char* job_name = "slurm.job";
+
+std::string job_file(const std::string& tasks) { return tasks + "/" + job_name; }
+
+/// It has ended, so that nobody need ask Slurm any more.
+void forget_job(const std::string& tasks) {
+  std::error_code error;
+  std::filesystem::remove(job_file(tasks), error);
+}
+
+/// What Slurm says of the jobs that work in a sweep's folder.
+struct Look {
+  bool answered = true;
+  std::string job;       ///< its number; empty if there is none
+  bool running = false;  ///< some task of it
+  std::string reason;    ///< why others wait
+};
+
+/// Slurm knows a job by its folder from the moment when it takes it, whatever becomes of who has
+/// submitted it.
+Look look_for_job(const std::string& tasks) {
+  std::string clusters;
+  std::getline(std::ifstream(job_file(tasks)), clusters);
+  std::vector<std::string> command{"squeue", "--noheader", fmt::format("--user={}", geteuid()),
+                                   "--format=%F|%T|%r|%Z"};
+  if (!clusters.empty()) command.push_back("--clusters=" + clusters);
+  const CommandResult answer = call_command(command, patience_seconds);
+  Look look;
+  look.answered = answer.status == 0;
+  std::istringstream lines(answer.said);
+  for (std::string line; look.answered && std::getline(lines, line);) {
+    if (!line.ends_with("|" + tasks)) continue;
+    std::istringstream parts(line);
+    std::string state;
+    std::string reason;
+    std::getline(parts, look.job, '|');
+    std::getline(parts, state, '|');
+    std::getline(parts, reason, '|');
+    if (state == "PENDING") {
+      look.reason = reason;
+    } else {
+      look.running = true;
+    }
+  }
+  return look;
+}
+
+/// What the sweep itself must say of a job to find it again and to give each task its share.
+void refuse_options_of_sweep(const std::vector<std::string>& words) {
+  for (const std::string& word : words) {
+    for (const char* const taken : {"--array", "-a", "--chdir", "-D", "--wrap"}) {
+      const std::string option(taken);
+      const bool is_long = option.size() > 2;
+      const bool same =
+          is_long ? word == option || word.starts_with(option + "=") : word.starts_with(option);
+      if (same) refuse("--executor-options " + word, "is for the sweep itself to say");
+    }
+  }
+}
+
+}  // namespace
+
+SlurmExecutor::SlurmExecutor(const ExecutorOptions& options, const std::string& folder)
+    : options_(options), folder_(folder), tasks_(SweepFolder(folder).tasks_folder()) {
+  if (folder.find_first_of("%\\") != std::string::npos) {
+    refuse("--executor slurm",
+           fmt::format("Slurm reads % and \\ in the path {} as something else (name another --out)",
+                       folder));
+  }
+  words_ = words_of_option("--executor-options", options.words);
+  refuse_options_of_sweep(words_);
+  for (const char* name : {"sbatch", "squeue", "scontrol"}) {
+    if (has_command(name)) continue;
+    refuse("--executor slurm",
+           fmt::format("there is no {} here (start the sweep where jobs are submitted; Debian has "
+                       "it in slurm-client)",
+                       name));
+  }
+  const CommandResult config = call_command({"scontrol", "show", "config"}, patience_seconds);
+  if (config.status != 0) {
+    refuse("--executor slurm",
+           fmt::format("Slurm does not answer: {} (`scontrol ping` must find a controller; "
+                       "SLURM_CONF, if set, must name its slurm.conf)",
+                       config.said.substr(config.said.rfind('\n') + 1)));
+  }
+  // Array tasks are numbered from 0 to MaxArraySize - 1.
+  most_workers_ = std::max<std::uint64_t>(setting(config.said, "MaxArraySize"), 1);
+}
+
+void SlurmExecutor::finish_earlier(const std::function<void()>& poll) {
+  std::error_code error;
+  if (!std::filesystem::exists(job_file(tasks_), error)) return;
+  const Look look = look_for_job(tasks_);
+  if (!look.answered) {
+    refuse("--executor slurm",
+           "Slurm does not say whether the job of this sweep still goes on (try again; two jobs at "
+           "once would run the same)");
+  }
+  if (look.job.empty()) return forget_job(tasks_);
+  fmt::print(stderr, "job {0} of this sweep still goes on: waiting for it (scancel {0} ends it)\n",
+             look.job);
+  wait(poll);
+}
+
+bool SlurmExecutor::run(std::uint64_t pending, const std::function<void()>& poll) {
+  write_script(std::min({options_.workers.value_or(pending), pending, most_workers_}));
+  std::vector<std::string> command{"sbatch", "--parsable", "--chdir=" + tasks_};
+  command.insert(command.end(), words_.begin(), words_.end());
+  command.push_back(tasks_ + "/slurm.sh");
+  // Before there is a job, or it could be there and nobody know.
+  SweepFolder(folder_).write_task_file(
+      job_name, [&](std::ostream& out) { out << clusters_in(words_) << "\n"; });
+  const CommandResult answer = call_command(command, patience_seconds);
+  if (answer.status != 0) {
+    fmt::print(stderr, "--executor slurm: {}\n", answer.said);
+    return false;
+  }
+  wait(poll);
+  return true;
+}
+
+void SlurmExecutor::write_script(std::uint64_t workers) const {
+  std::string command;
+  for (const std::string& word : worker_command(options_, folder_)) {
+    command += quoted_for_shell(word) + " ";
+  }
+  SweepFolder(folder_).write_task_file("slurm.sh", [&](std::ostream& out) {
+    out << "#!/bin/sh\n"
+           "# Runs of a sweep: each task of this array carries out its share of those pending.\n"
+           "#SBATCH --job-name=faultline\n"
+        << fmt::format("#SBATCH --array=0-{}\n", workers - 1)
+        << "#SBATCH --requeue\n"
+           "#SBATCH --open-mode=append\n"
+           "#SBATCH --output=slurm-%A_%a.txt\n"
+        << fmt::format("exec {}--share \"$((SLURM_ARRAY_TASK_ID + 1))/{}\" ", command, workers)
+        << "--jobs \"${SLURM_CPUS_PER_TASK:-1}\"\n";
+  });
+}
+
+void SlurmExecutor::wait(const std::function<void()>& poll) const {
+  // Whoever stops waiting stops nothing else.
+  const auto going_on = [](const std::string& job) {
+    return fmt::format(
+        "stopped waiting; job {0}of this sweep goes on: --resume with --executor slurm waits "
+        "for it again, scancel {0}ends it",
+        job);
+  };
+  std::optional<LastWord> word(going_on(""));  // until its number is known
+  bool named = false;
+  int silent = 0;
+  std::string told;    // why nothing runs, as said
+  std::string before;  // the same at the last look: what passes at once is not worth a word
+  for (auto pause = first_pause;; pause = std::min(pause * 5 / 4, longest_pause)) {
+    std::this_thread::sleep_for(pause);
+    const Look look = look_for_job(tasks_);
+    poll();
+    silent = look.answered ? 0 : silent + 1;
+    if (silent == most_silent_looks) {
+      fmt::print(stderr, "Slurm has ceased to answer; the job of this sweep may go on\n");
+      return;
+    }
+    if (!look.answered) continue;
+    if (look.job.empty()) return forget_job(tasks_);
+    if (!std::exchange(named, true)) word.emplace(going_on(look.job + " "));
+    const std::string reason = look.running ? "" : look.reason;
+    if (!reason.empty() && reason == before && reason != told) {
+      fmt::print(stderr,
+                 "job {0} waits, Slurm says why: {1} (squeue and scontrol show job {0} say more; "
+                 "scontrol release {0} lets go what is held, scancel {0} ends it)\n",
+                 look.job, reason);
+      told = reason;
+    }
+    before = reason;
+  }
+}
+
+void refuse_beside_slurm(const std::string& folder) {
+  const std::string tasks =
+      SweepFolder(std::filesystem::absolute(folder).lexically_normal()).tasks_folder();
+  std::error_code error;
+  if (!std::filesystem::exists(job_file(tasks), error)) return;
+  const Look look = look_for_job(tasks);
+  if (!look.answered) {
+    refuse(folder,
+           fmt::format("Slurm has a job for this sweep and does not say whether it still "
+                       "goes on (--executor slurm waits for it; if it has ended, remove {})",
+                       job_file(tasks)));
+  }
+  if (!look.job.empty()) {
+    refuse(folder, fmt::format("job {0} of Slurm's still runs this sweep (--executor slurm waits "
+                               "for it, scancel {0} ends it)",
+                               look.job));
+  }
+  forget_job(tasks);
+}
+
+}  // namespace faultline

@@ -1,0 +1,407 @@
+#include "sim/experiment/sweep/frontier.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <limits>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "sim/core/trimmed.hpp"
+#include "sim/experiment/sweep/tables.hpp"
+#include "sim/run/result/caveats.hpp"
+#include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
+
+namespace faultline {
+namespace {
+
+bool holds(const std::vector<std::string>& names, const std::string& name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+std::vector<std::string> phases_of(const Scenario& scenario) {
+  const auto spans =
+      unfold(scenario.faults, Time{scenario.duration + scenario.settle}, scenario.seed);
+  std::vector<std::string> names{"all"};
+  for (const Phase& phase :
+       phases(scenario.faults, spans, Time{scenario.warmup}, Time{scenario.duration})) {
+    names.push_back(phase.name);
+  }
+  return names;
+}
+
+/// Who has the figure, and which there are of it.
+struct Subject {
+  std::string name;
+  const ServiceSettings* service = nullptr;  ///< null: a workload
+};
+
+Subject subject_of(const std::string& name, const Scenario& scenario) {
+  std::vector<std::string> known;
+  for (const auto& workload : scenario.workloads) known.push_back(workload.name);
+  if (name.empty() && known.size() == 1) return {known.front()};
+  if (name.empty()) throw BadValue("say whose figure it is (as in \"latency.p99 of clients\")");
+  if (holds(known, name)) return {name};
+  for (const auto& service : scenario.services) {
+    if (service.name == name) return {name, &service};
+    known.push_back(service.name);
+  }
+  throw BadValue(
+      fmt::format("there is no workload or service \"{}\" ({})", name, suggestion(name, known)));
+}
+
+FigureName read_figure(const std::string& text, const Scenario& scenario) {
+  std::string metric(trimmed(text));
+  std::string phase = "all";
+  if (const std::size_t comma = metric.find(','); comma != std::string::npos) {
+    phase = trimmed(metric.substr(comma + 1));
+    metric = trimmed(metric.substr(0, comma));
+  }
+  std::string name;
+  if (const std::size_t of = metric.find(" of "); of != std::string::npos) {
+    name = trimmed(metric.substr(of + 4));
+    metric = trimmed(metric.substr(0, of));
+  }
+  const Subject subject = subject_of(name, scenario);
+  const bool is_service = subject.service != nullptr;
+  const auto known =
+      is_service ? service_metrics(*subject.service->model, subject.service->parameters.get(),
+                                   scenario.topology.regions)
+                 : all_workload_metrics(scenario.topology.regions);
+  if (!holds(known, metric)) {
+    throw BadValue(fmt::format("there is no figure \"{}\" of {} ({})", metric, subject.name,
+                               suggestion(metric, is_service ? known : workload_metrics())));
+  }
+  if (const auto phases = phases_of(scenario); !holds(phases, phase)) {
+    throw BadValue(fmt::format("there is no phase \"{}\" ({})", phase, suggestion(phase, phases)));
+  }
+  std::string path = metric;
+  std::replace(path.begin(), path.end(), '.', '/');
+  const Json::json_pointer at = Json::json_pointer() / (is_service ? "services" : "workloads") /
+                                subject.name / "phases" / phase / Json::json_pointer("/" + path);
+  return {std::string(trimmed(text)), metric, at.to_string()};
+}
+
+/// "2*/pointer" in two: the weight is empty if there is none.
+std::pair<std::string, std::string> weight_and_pointer(const std::string& text) {
+  const std::size_t star = text.find('*');
+  if (star == std::string::npos || star > text.find('/')) return {"", std::string(trimmed(text))};
+  return {text.substr(0, star), std::string(trimmed(text.substr(star + 1)))};
+}
+
+/// Where the term that begins a sum ends. A plus without spaces may be part of a pointer, too: it
+/// ends the term if a parameter that is varied stands before it.
+std::size_t end_of_term(const std::string& sum, const SweepPlan& plan) {
+  const auto& axes = plan.settings().axes;
+  for (std::size_t plus = sum.find('+'); plus != std::string::npos;
+       plus = sum.find('+', plus + 1)) {
+    const std::string pointer = weight_and_pointer(sum.substr(0, plus)).second;
+    const auto is_it = [&](const Axis& axis) { return axis.pointer() == pointer; };
+    if (std::any_of(axes.begin(), axes.end(), is_it)) return plus;
+  }
+  const std::size_t spaced = sum.find(" + ");
+  return spaced == std::string::npos ? spaced : spaced + 1;
+}
+
+FrontierCost::Term read_term(const std::string& text, const SweepPlan& plan) {
+  FrontierCost::Term term;
+  const auto [weight, pointer] = weight_and_pointer(text);
+  if (!weight.empty()) term.weight = parse_quantity(weight, Unit::none);
+  std::vector<std::string> known;
+  for (const Axis& axis : plan.settings().axes) {
+    if (axis.pointer() == pointer) return term;
+    known.push_back(axis.pointer());
+    ++term.axis;
+  }
+  if (const std::string first(trimmed(pointer.substr(0, pointer.find('*')))); holds(known, first)) {
+    throw BadValue(fmt::format("a factor stands before its parameter (as in \"2*{}\")", first));
+  }
+  throw BadValue(fmt::format("{} is not varied, so it costs the same everywhere ({})", pointer,
+                             suggestion(pointer, known)));
+}
+
+}  // namespace
+
+FrontierBound read_frontier_bound(const std::string& text, const Scenario& scenario) {
+  const std::size_t sign = text.find_first_of("<>");
+  if (sign == std::string::npos) {
+    throw BadValue("is not a bound on a figure (as in \"latency.p99 < 50ms\")");
+  }
+  FrontierBound bound;
+  bound.text = trimmed(text);
+  bound.below = text[sign] == '<';
+  const std::size_t behind = sign + (text.substr(sign + 1).starts_with("=") ? 2 : 1);
+  const std::string limit(trimmed(text.substr(behind)));
+  std::string figure(trimmed(text.substr(0, sign)));
+  constexpr std::string_view count = "stale_reads";
+  if (limit.ends_with('%') && figure.starts_with(count)) {
+    figure = "stale_fraction" + figure.substr(count.size());
+  }
+  bound.figure = read_figure(figure, scenario);
+  bound.bound = parse_bound(limit, bound.figure.metric);
+  return bound;
+}
+
+FrontierCost read_frontier_cost(const std::string& text, const SweepPlan& plan) {
+  FrontierCost cost;
+  cost.text = trimmed(text);
+  if (cost.text.find('/') == std::string::npos) {
+    cost.figure = read_figure(cost.text, plan.base());
+    return cost;
+  }
+  std::string rest = cost.text;
+  while (true) {
+    const std::size_t plus = end_of_term(rest, plan);
+    cost.terms.push_back(read_term(rest.substr(0, plus), plan));
+    if (plus == std::string::npos) return cost;
+    rest = rest.substr(plus + 1);
+  }
+}
+
+double cost_of_point(const FrontierCost& cost, const SweepPlan& plan, std::uint64_t point) {
+  const std::vector<Json> values = plan.values(point);
+  double sum = 0;
+  for (const FrontierCost::Term& term : cost.terms) {
+    const Json number = number_of_value(values[term.axis]);
+    if (!number.is_number()) {
+      throw BadValue(fmt::format("{} of {} is not a number, so nothing is the cheaper for it",
+                                 values[term.axis].dump(), plan.names()[term.axis]));
+    }
+    sum += term.weight * number.get<double>();
+  }
+  return sum;
+}
+
+std::vector<std::vector<std::uint64_t>> cost_tiers(const std::vector<FrontierCost>& costs,
+                                                   const SweepPlan& plan,
+                                                   const std::vector<std::uint64_t>& points) {
+  std::map<std::vector<double>, std::vector<std::uint64_t>> by_cost;
+  for (const std::uint64_t point : points) {
+    std::vector<double> of_point;
+    for (const FrontierCost& cost : costs) {
+      if (!cost.figure) of_point.push_back(cost_of_point(cost, plan, point));
+    }
+    by_cost[of_point].push_back(point);
+  }
+  std::vector<std::vector<std::uint64_t>> tiers;
+  for (auto& [cost, tier] : by_cost) tiers.push_back(std::move(tier));
+  return tiers;
+}
+
+std::vector<std::uint64_t> frontier_looks(std::uint64_t first, std::uint64_t most) {
+  std::vector<std::uint64_t> looks;
+  for (std::uint64_t trials = first; trials < most; trials *= 2) looks.push_back(trials);
+  looks.push_back(most);
+  return looks;
+}
+
+namespace {
+
+/// The sum of a count over trials; nothing if a trial does not have it.
+std::optional<std::uint64_t> sum_of(const std::vector<Trial>& trials,
+                                    const Json::json_pointer& pointer) {
+  std::uint64_t sum = 0;
+  for (const Trial& trial : trials) {
+    if (!trial.measured.contains(pointer)) return std::nullopt;
+    const Json& count = trial.measured[pointer];
+    if (!count.is_number_unsigned()) return std::nullopt;
+    sum += count.get<std::uint64_t>();
+  }
+  return sum;
+}
+
+/// The interval of a share from the operations that it is of; nothing if the figure is none.
+std::optional<Estimate> estimate_from_counts(const FigureName& figure,
+                                             const std::vector<Trial>& trials, double confidence) {
+  const Json::json_pointer at(figure.pointer);
+  const Json::json_pointer of = at.parent_pointer();
+  std::optional<std::uint64_t> part;
+  std::optional<std::uint64_t> whole;
+  if (at.back() == "availability") {
+    const auto degraded = sum_of(trials, of / "degraded");
+    part = sum_of(trials, of / "ok");
+    if (part && degraded) *part += *degraded;
+    whole = sum_of(trials, of / "operations");
+  } else if (at.back() == "degraded_fraction") {
+    part = sum_of(trials, of / "degraded");
+    whole = sum_of(trials, of / "operations");
+  } else if (at.back() == "stale_fraction") {
+    part = sum_of(trials, of / "stale_reads");
+    whole = sum_of(trials, of / "kinds" / "get" / "ok");
+  }
+  if (!part || !whole || *whole == 0 || *part > *whole) return std::nullopt;
+  return proportion_interval(*part, *whole, confidence);
+}
+
+constexpr double for_ever = std::numeric_limits<double>::infinity();
+
+/// The requests behind a latency figure in one trial.
+struct RequestCounts {
+  std::uint64_t all = 0;
+  std::uint64_t answered = 0;
+};
+
+/// None if the figure is no workload's latency.
+RequestCounts requests_behind(const FigureName& figure, const Trial& trial) {
+  const auto latency = Json::json_pointer(figure.pointer).parent_pointer();
+  if (!figure.pointer.starts_with("/workloads/") || latency.back() != "latency") return {};
+  const auto count = [&](const char* name) -> std::uint64_t {
+    const auto at = latency.parent_pointer() / name;
+    return trial.measured.contains(at) ? trial.measured[at].get<std::uint64_t>() : 0;
+  };
+  return {count("operations"), count("ok") + count("degraded")};
+}
+
+std::vector<Duration> latencies_behind(const FigureName& figure, const Trial& trial) {
+  return trial.latencies(Json::json_pointer(figure.pointer).parent_pointer().to_string());
+}
+
+/// A quantile of `requests`, of which those without a latency take for ever.
+double quantile_of_all(std::vector<Duration>& latencies, std::uint64_t requests, double quantile) {
+  const std::size_t rank = nearest_rank(requests, quantile);
+  if (rank >= latencies.size()) return for_ever;
+  const auto at = latencies.begin() + static_cast<std::ptrdiff_t>(rank);
+  std::nth_element(latencies.begin(), at, latencies.end());
+  return seconds(*at);
+}
+
+/// Judges "p99 < 200ms" as "99 % of all requests are answered within 200 ms", which has an interval
+/// where the percentile has none.
+FrontierVerdict judge_share_in_time(const FrontierBound& bound, double quantile,
+                                    const std::vector<Trial>& trials, double confidence) {
+  std::vector<double> shares;
+  std::uint64_t requests = 0;
+  std::uint64_t in_time = 0;
+  for (const Trial& trial : trials) {
+    const std::uint64_t all = requests_behind(bound.figure, trial).all;
+    if (all == 0) continue;
+    const auto latencies = latencies_behind(bound.figure, trial);
+    const auto fast = static_cast<std::uint64_t>(
+        std::count_if(latencies.begin(), latencies.end(),
+                      [&](Duration latency) { return seconds(latency) < bound.bound; }));
+    shares.push_back(static_cast<double>(fast) / static_cast<double>(all));
+    requests += all;
+    in_time += fast;
+  }
+  const Estimate of_trials = mean_interval(shares, confidence);
+  const Estimate counted = proportion_interval(in_time, requests, confidence);
+  if (std::max(of_trials.high, counted.high) < quantile) return FrontierVerdict::fails;
+  if (std::min(of_trials.low, counted.low) > quantile) return FrontierVerdict::meets;
+  return FrontierVerdict::undecided;
+}
+
+/// Whether, in some trial, the figure's workload ended before its phase did. The figures of a
+/// service depend on all workloads.
+bool is_cut_short(const FigureName& figure, const std::vector<Trial>& trials) {
+  const auto steps = *steps_of(figure.pointer);  // kind, subject, "phases", phase, ...
+  for (const Trial& trial : trials) {
+    for (const auto& [name, workload] : trial.measured["workloads"].items()) {
+      if (steps[0] == "workloads" && steps[1] != name) continue;
+      const Json& phases = workload["phases"];
+      if (phases.contains(steps[3]) && share_cut_short(phases[steps[3]]) > 0) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+std::optional<Estimate> estimate_of_figure(const FigureName& figure,
+                                           const std::vector<Trial>& trials, double confidence,
+                                           PooledLatencies* pool) {
+  auto estimate = estimate_of(pointers_to(trials), figure.pointer, pool, confidence);
+  const auto counted = estimate_from_counts(figure, trials, confidence);
+  if (estimate && counted) {
+    estimate->low = std::min(estimate->low, counted->low);
+    estimate->high = std::max(estimate->high, counted->high);
+  }
+  return estimate;
+}
+
+double share_unanswered(const FigureName& figure, const std::vector<Trial>& trials) {
+  RequestCounts sum;
+  for (const Trial& trial : trials) {
+    const RequestCounts counts = requests_behind(figure, trial);
+    sum.all += counts.all;
+    sum.answered += counts.answered;
+  }
+  if (sum.all <= sum.answered) return 0;
+  return static_cast<double>(sum.all - sum.answered) / static_cast<double>(sum.all);
+}
+
+std::optional<Estimate> estimate_of_bound(const FrontierBound& bound,
+                                          const std::vector<Trial>& trials, double confidence,
+                                          PooledLatencies* pool) {
+  if (!bound.below || share_unanswered(bound.figure, trials) == 0) {
+    return estimate_of_figure(bound.figure, trials, confidence, pool);
+  }
+  const auto quantile = quantile_named(Json::json_pointer(bound.figure.pointer));
+  if (!quantile) return Estimate{for_ever, for_ever, for_ever, trials.size()};  // mean, max
+  std::vector<double> each;
+  std::vector<Duration> together;
+  std::uint64_t requests = 0;
+  for (const Trial& trial : trials) {
+    const std::uint64_t all = requests_behind(bound.figure, trial).all;
+    if (all == 0) continue;
+    std::vector<Duration> latencies = latencies_behind(bound.figure, trial);
+    each.push_back(quantile_of_all(latencies, all, *quantile));
+    together.insert(together.end(), latencies.begin(), latencies.end());
+    requests += all;
+  }
+  const double whole = quantile_of_all(together, requests, *quantile);
+  if (*std::max_element(each.begin(), each.end()) == for_ever) {
+    return Estimate{whole, -for_ever, for_ever, each.size()};
+  }
+  return within_range(sectioned(whole, each, confidence), bound.figure.metric);
+}
+
+namespace {
+
+FrontierVerdict judge_bound(const FrontierBound& bound, const std::vector<Trial>& trials,
+                            double confidence, PooledLatencies& pool) {
+  if (is_cut_short(bound.figure, trials)) return FrontierVerdict::cut_short;
+  const auto estimate = estimate_of_bound(bound, trials, confidence, &pool);
+  if (!estimate) return FrontierVerdict::undecided;
+  const auto quantile = quantile_named(Json::json_pointer(bound.figure.pointer));
+  if (quantile && bound.below && estimate->high == for_ever &&
+      share_unanswered(bound.figure, trials) > 0) {
+    return judge_share_in_time(bound, *quantile, trials, confidence);
+  }
+  const bool surely_below = estimate->high < bound.bound;
+  const bool surely_above = estimate->low > bound.bound;
+  if (!surely_below && !surely_above) return FrontierVerdict::undecided;
+  return surely_below == bound.below ? FrontierVerdict::meets : FrontierVerdict::fails;
+}
+
+}  // namespace
+
+FrontierVerdict judge_point(const std::vector<FrontierBound>& bounds,
+                            const std::vector<Trial>& trials, double confidence) {
+  PooledLatencies pool;
+  FrontierVerdict verdict = FrontierVerdict::meets;
+  for (const FrontierBound& bound : bounds) {
+    const FrontierVerdict of_bound = judge_bound(bound, trials, confidence, pool);
+    if (of_bound == FrontierVerdict::fails) return of_bound;
+    if (of_bound != FrontierVerdict::meets && verdict != FrontierVerdict::cut_short)
+      verdict = of_bound;
+  }
+  return verdict;
+}
+
+const char* name_of(FrontierVerdict verdict) {
+  switch (verdict) {
+    case FrontierVerdict::meets:
+      return "meets";
+    case FrontierVerdict::fails:
+      return "fails";
+    case FrontierVerdict::undecided:
+      return "undecided";
+    case FrontierVerdict::cut_short:
+      return "cut short";
+  }
+  return "";
+}
+
+}  // namespace faultline

@@ -1,0 +1,67 @@
+#include "sim/experiment/trials/series_of_trials.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <fstream>
+#include <ostream>
+#include <stdexcept>
+#include <string_view>
+
+#include <fmt/format.h>
+#include <fmt/ostream.h>
+
+#include "sim/experiment/trials/trials.hpp"
+
+namespace faultline {
+namespace {
+
+std::string_view metric_of(std::string_view subject) {
+  return subject.substr(subject.rfind(',') + 1);
+}
+
+/// Of these a trial has no row where there was none: that is nought, not unknown.
+bool counts(std::string_view metric) {
+  constexpr std::string_view counted[] = {"operations", "goodput", "degraded",
+                                          "failed",     "unknown", "diverged_keys"};
+  return std::find(std::begin(counted), std::end(counted), metric) != std::end(counted);
+}
+
+std::string written(double bound) {
+  return std::isfinite(bound) ? fmt::format("{}", bound) : std::string();
+}
+
+}  // namespace
+
+void SeriesOfTrials::add(const std::string& path) {
+  std::ifstream in(path);
+  std::string line;
+  if (!std::getline(in, line)) throw std::runtime_error(path + ": a trial left no time series");
+  while (std::getline(in, line)) {
+    const std::size_t end = line.rfind(',');
+    std::string subject = line.substr(0, end);
+    if (subject.find(",host,") != std::string::npos) continue;
+    const auto [known, is_new] = positions_.try_emplace(subject, rows_.size());
+    if (is_new) rows_.push_back({std::stod(subject), std::move(subject), {}});
+    rows_[known->second].values.push_back(std::stod(line.substr(end + 1)));
+  }
+  ++trials_;
+}
+
+void SeriesOfTrials::write(std::ostream& out) const {
+  std::vector<const Row*> by_time;
+  for (const Row& row : rows_) by_time.push_back(&row);
+  std::stable_sort(by_time.begin(), by_time.end(),
+                   [](const Row* a, const Row* b) { return a->time < b->time; });
+  out << "time,scope,name,metric,value,low,high,trials\n";
+  for (const Row* row : by_time) {
+    const std::string_view metric = metric_of(row->subject);
+    std::vector<double> values = row->values;
+    if (counts(metric)) values.resize(trials_);
+    const Estimate estimate = within_range(
+        metric.starts_with("latency_p") ? middle_trial(values) : mean_interval(values), metric);
+    fmt::print(out, "{},{},{},{},{}\n", row->subject, estimate.value, written(estimate.low),
+               written(estimate.high), estimate.values);
+  }
+}
+
+}  // namespace faultline

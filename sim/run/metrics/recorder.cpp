@@ -1,0 +1,526 @@
+#include "sim/run/metrics/recorder.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "sim/run/metrics/tally.hpp"
+#include "sim/scenario/fault/replica_groups.hpp"
+#include "sim/scenario/fault/timeline.hpp"
+
+namespace faultline {
+namespace {
+
+bool begins_to_lead(const EventKind& kind) {
+  return kind == EventKind::leader_elected || kind == EventKind::leader_appointed;
+}
+
+bool about_leaders(const EventKind& kind) {
+  return begins_to_lead(kind) || kind == EventKind::leader_stepped_down;
+}
+
+}  // namespace
+
+Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
+                   std::vector<Phase> phases, Duration interval)
+    : simulation_(simulation),
+      services_(std::move(services)),
+      phases_(std::move(phases)),
+      interval_(interval),
+      phase_(phases_.size()),
+      reports_(services_.size()),
+      moved_(services_.size()),
+      clients_(services_.size()),
+      traffic_at_edge_(services_.size()),
+      leadership_(services_.size()),
+      host_samples_(simulation.topology().hosts.size()),
+      usage_(simulation, phases_.size()),
+      service_usage_(simulation, services_, phases_.size()),
+      service_connections_(phases_.size()),
+      workload_connections_(phases_.size()),
+      lost_writes_(services_.size()) {
+  figures_.reserve(services_.size());  // tallies point at them
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    const Service* service = services_[i];
+    const Service::Settings& settings = service->settings();
+    figures_.push_back(settings.model->figures(settings.parameters.get()));
+    tallies_.emplace_back(phases_.size() + 1, ServiceTally(figures_.back()));
+    ledgers_.emplace_back();
+    for (std::uint32_t copy = 0; copy < service->copies(); ++copy) {
+      ledgers_[i].emplace_back([=](Key key) { return service->replica_nodes(key, copy); });
+      const ServiceView& view = service->view(copy);
+      for (std::size_t number = 0; number < view.nodes.size(); ++number) {
+        const std::size_t node = index_of(view.nodes[number]);
+        if (places_.size() <= node) places_.resize(node + 1);
+        places_[node] = {static_cast<std::uint32_t>(i), copy, view.regions[number]};
+        if (!figures_.back().tell_regions()) continue;
+        for (ServiceTally& tally : tallies_[i]) {
+          tally.regions.emplace(view.regions[number], EventTally(figures_.back()));
+        }
+      }
+    }
+    for (std::size_t node = 0; node < service->size(); ++node) {
+      service_connections_.count(i, service->endpoint(node));
+    }
+    reports_[i].resize(service->copies());
+    cleared_.emplace_back(service->copies());
+  }
+}
+
+ServiceTally* Recorder::current(std::size_t service) {
+  return phase_ == phases_.size() ? nullptr : &tallies_[service][phase_];
+}
+
+void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint64_t number) {
+  const Place place = places_[index_of(node)];
+  if (ServiceTally* tally = current(place.service)) {
+    const std::size_t position = tally->figures->position(kind);
+    if (position == tally->counts.size()) {
+      throw std::logic_error(std::string(kind.name) +
+                             ": a model's figures() must list what its nodes emit");
+    }
+    const std::uint64_t amount = kind.adds ? number : 1;
+    tally->counts[position] += amount;
+    if (tally->figures->tell_regions()) {
+      tally->regions.at(place.region).counts[position] += amount;
+    }
+  }
+  if (!kind.listed) return;
+  if (auto& finder = lost_writes_[place.service]) {
+    if (begins_to_lead(kind)) finder->elected(at, node);
+    if (kind == EventKind::leader_stepped_down) finder->deposed(at, node);
+    if (kind == EventKind::lost_write && at < phases_.back().to) finder->counted(number);
+  }
+  if (about_leaders(kind)) {
+    change_leaders(place, at, node, begins_to_lead(kind));
+  }
+  if (kind == EventKind::member_suspected || kind == EventKind::member_dead) {
+    judge_detector(place, at, kind, number);
+  }
+  if (about_leaders(kind) || events_.size() < most_events) {
+    events_.push_back({at, node, kind, number});
+  } else {
+    ++events_dropped_;
+  }
+}
+
+void EventTally::add(const EventTally& other) {
+  for (std::size_t kind = 0; kind < counts.size(); ++kind) {
+    const bool level = figures->kinds()[kind]->level;
+    counts[kind] =
+        level ? std::max(counts[kind], other.counts[kind]) : counts[kind] + other.counts[kind];
+  }
+}
+
+std::optional<double> EventTally::ratio(std::string_view figure) const {
+  const auto sum = [this](const std::vector<const EventKind*>& kinds) {
+    double total = 0;
+    for (const EventKind* kind : kinds) total += static_cast<double>(count(*kind));
+    return total;
+  };
+  const auto& ratios = figures->ratios();
+  const auto ratio = std::find_if(ratios.begin(), ratios.end(),
+                                  [&](const Ratio& each) { return each.figure == figure; });
+  const double among = sum(ratio->among);
+  return among == 0 ? std::nullopt : std::optional(sum(ratio->of) / among);
+}
+
+void Detection::add(const Detection& other) {
+  false_suspicions += other.false_suspicions;
+  false_deaths += other.false_deaths;
+  crashes += other.crashes;
+  first_total += other.first_total;
+  last = std::max(last, other.last);
+}
+
+/// What the nodes cannot know: whether the one of whom they speak is up.
+void Recorder::judge_detector(Place accuser, Time now, const EventKind& kind,
+                              std::uint64_t number) {
+  ServiceTally* tally = current(accuser.service);
+  const Service& service = *services_[accuser.service];
+  const EndpointId named = service.view(accuser.copy).nodes[number];
+  const Endpoint& accused = service.endpoint(service.number_of(named));
+  if (tally == nullptr || accused.paused()) return;
+  Detection& detection = tally->detection;
+  if (accused.up()) {
+    ++(kind == EventKind::member_dead ? detection.false_deaths : detection.false_suspicions);
+    return;
+  }
+  if (kind != EventKind::member_dead) return;
+  const Duration took = now - accused.since();
+  detection.last = std::max(detection.last, took);
+  const auto [noticed, first] = noticed_.try_emplace(accused.id(), accused.since());
+  if (!first && noticed->second == accused.since()) return;
+  noticed->second = accused.since();
+  ++detection.crashes;
+  detection.first_total += took;
+}
+
+void Recorder::account_leaderless(std::size_t service, Time now) {
+  Leadership& leadership = leadership_[service];
+  ServiceTally* tally = current(service);
+  if (tally != nullptr && leadership.without > 0) {
+    tally->leaderless += now - leadership.accounted;
+  }
+  leadership.accounted = now;
+}
+
+/// Finds out who elects together.
+void Recorder::divide(const Service& service, Leadership& leadership) {
+  const auto groups = replica_groups_of(service, true).groups;
+  const std::size_t count = groups.size();
+  leadership.groups.resize(service.size());
+  for (std::size_t group = 0; group < count; ++group) {
+    for (const std::uint32_t node : groups[group]) leadership.groups[node] = group;
+  }
+  leadership.leaders.resize(count);
+  leadership.without = count;
+}
+
+void Recorder::change_leaders(Place place, Time now, EndpointId node, bool leads) {
+  account_leaderless(place.service, now);
+  const Service& service = *services_[place.service];
+  Leadership& leadership = leadership_[place.service];
+  if (leadership.groups.empty()) divide(service, leadership);
+  std::vector<EndpointId>& leaders = leadership.leaders[leadership.groups[service.number_of(node)]];
+  if (leaders.empty()) --leadership.without;
+  std::erase(leaders, node);
+  if (leads) {
+    leaders.push_back(node);
+    leadership.ever = true;
+  }
+  if (leaders.empty()) ++leadership.without;
+}
+
+void Recorder::holds(EndpointId node, Key key, Value value) {
+  const Place place = places_[index_of(node)];
+  if (auto& finder = lost_writes_[place.service]) finder->holds(node, key, value);
+  auto& reports = reports_[place.service][place.copy];
+  reports.push_back({simulation_.queue().now(), node, key, value});
+  if (reports.size() < ReplicaLedger::most_reports) return;
+  ledgers_[place.service][place.copy].hold(reports);
+  reports.clear();
+}
+
+ReplicaLedger& Recorder::settle(std::size_t service, std::uint32_t copy) {
+  ledgers_[service][copy].hold(reports_[service][copy]);
+  reports_[service][copy].clear();
+  return ledgers_[service][copy];
+}
+
+void Recorder::settle_ledgers() {
+  for (std::size_t service = 0; service < ledgers_.size(); ++service) {
+    for (std::uint32_t copy = 0; copy < ledgers_[service].size(); ++copy) settle(service, copy);
+  }
+}
+
+/// The one that has the replica on `node`.
+ReplicaLedger& Recorder::settled_ledger(EndpointId node) {
+  const Place place = places_[index_of(node)];
+  return settle(place.service, place.copy);
+}
+
+void Recorder::emptied(EndpointId node) {
+  if (auto& finder = lost_writes_[service_of(node)])
+    finder->forgets(simulation_.queue().now(), node);
+  settled_ledger(node).emptied(simulation_.queue().now(), node);
+}
+
+void Recorder::restarts(EndpointId node) {
+  if (auto& finder = lost_writes_[service_of(node)])
+    finder->forgets(simulation_.queue().now(), node);
+  settled_ledger(node).restarts(node);
+}
+
+void Recorder::restarted(EndpointId node) {
+  settled_ledger(node).restarted(simulation_.queue().now(), node);
+}
+
+void Recorder::moved(Key key, EndpointId node, CameAlong what) {
+  const Place place = places_[index_of(node)];
+  FlatMap<Key, std::uint32_t>& copies = moved_[place.service];
+  // A key that was never written has no place yet: its first write gives it one.
+  if (what == CameAlong::nothing && !copies.contains(key)) return;
+  copies[key] = place.copy;
+  if (what == CameAlong::all) cleared_[place.service][place.copy].erase(key);
+}
+
+void Recorder::cleared(Key key, Value value, EndpointId node) {
+  const Place place = places_[index_of(node)];
+  cleared_[place.service][place.copy][key] = value;
+}
+
+Value Recorder::cleared_at(std::size_t service, std::uint32_t copy, Key key) const {
+  const auto place = cleared_[service][copy].find(key);
+  return place == cleared_[service][copy].end() ? nil : place->second;
+}
+
+std::optional<std::uint32_t> Recorder::moved_to(std::size_t service, Key key) const {
+  const auto place = moved_[service].find(key);
+  return place == moved_[service].end() ? std::nullopt : std::optional(place->second);
+}
+
+std::size_t Recorder::diverged(std::size_t service) const {
+  std::size_t keys = 0;
+  for (const ReplicaLedger& ledger : ledgers_[service]) keys += ledger.diverged();
+  return keys;
+}
+
+void Recorder::count_client(std::size_t service, std::size_t workload, const Endpoint& client) {
+  clients_[service].push_back(&client);
+  workload_connections_.count(workload, client);
+}
+
+void Recorder::watch_convergence(std::size_t fault) {
+  settle_ledgers();
+  const Time now = simulation_.queue().now();
+  std::size_t number = 0;
+  for (auto& of_service : ledgers_) {
+    for (ReplicaLedger& ledger : of_service) number = ledger.watch(now);
+  }
+  if (!ledgers_.empty() && number < ledgers_.front().front().watches().size()) {
+    watches_.emplace_back(number, fault);
+  }
+}
+
+std::vector<Recorder::Healing> Recorder::healings() const {
+  std::vector<Healing> all;
+  for (std::size_t service = 0; service < services_.size(); ++service) {
+    for (const auto& [number, fault] : watches_) {
+      Healing healing{service, fault, ledgers_[service].front().watches()[number]};
+      for (std::size_t copy = 1; copy < ledgers_[service].size(); ++copy) {
+        healing.watch.add(ledgers_[service][copy].watches()[number]);
+      }
+      all.push_back(healing);
+    }
+  }
+  return all;
+}
+
+void Recorder::start(Time end) {
+  end_ = end;
+  EventQueue& queue = simulation_.queue();
+  for (std::size_t i = 0; i < phases_.size(); ++i) {
+    if (phases_[i].from <= queue.now()) {
+      enter_phase(i);  // before anyone sends anything
+    } else {
+      queue.at(phases_[i].from, on_phase_edge, this, i);
+    }
+  }
+  if (!phases_.empty()) queue.at(phases_.back().to, on_phase_edge, this, phases_.size());
+  queue.after(interval_, on_sample, this);
+}
+
+void Recorder::on_phase_edge(void* recorder, std::uint64_t phase) {
+  static_cast<Recorder*>(recorder)->enter_phase(phase);
+}
+
+Recorder::Traffic Recorder::traffic(std::size_t service) const {
+  Traffic total;
+  const auto add = [&](const Endpoint& endpoint) {
+    total.messages += endpoint.messages_sent();
+    total.bytes += endpoint.bytes_sent();
+  };
+  const Service& of = *services_[service];
+  for (std::size_t node = 0; node < of.size(); ++node) {
+    add(of.endpoint(node));
+    total.requests.push_back(of.endpoint(node).requests_taken());
+  }
+  for (const Endpoint* client : clients_[service]) add(*client);
+  return total;
+}
+
+void Recorder::enter_phase(std::size_t phase) {
+  settle_ledgers();
+  for (Service* service : services_) service->settle_accounts();
+  for (std::size_t service = 0; service < services_.size(); ++service) {
+    account_leaderless(service, simulation_.queue().now());
+    sample_levels(service, std::nullopt);
+    Traffic now = traffic(service);
+    if (ServiceTally* tally = current(service)) {
+      const Traffic& before = traffic_at_edge_[service];
+      tally->messages = now.messages - before.messages;
+      tally->bytes = now.bytes - before.bytes;
+      const Service& of = *services_[service];
+      const bool by_copy = of.copies() > 1;
+      tally->requests.resize(by_copy ? of.copies() : of.size());
+      for (std::size_t node = 0; node < of.size(); ++node) {
+        tally->by_node.push_back(now.requests[node] - before.requests[node]);
+        tally->requests[by_copy ? of.copy_of(node) : node] += tally->by_node.back();
+      }
+    }
+    ReplicaLedger::Divergence divergence;
+    for (ReplicaLedger& ledger : ledgers_[service]) {
+      divergence.add(ledger.take_divergence());
+      divergence.longest =
+          std::max(divergence.longest, ledger.longest_open_divergence(simulation_.queue().now()));
+    }
+    if (ServiceTally* tally = current(service)) tally->divergence = divergence;
+    traffic_at_edge_[service] = std::move(now);
+  }
+  usage_.close_phase(phase_);
+  service_usage_.close_phase(phase_);
+  service_connections_.close_phase(phase_);
+  workload_connections_.close_phase(phase_);
+  phase_ = phase;
+}
+
+void Recorder::finish() {
+  enter_phase(phases_.size());
+  for (auto& phases : tallies_) {
+    ServiceTally& all = phases.back();
+    all.requests.resize(phases.front().requests.size());
+    all.by_node.resize(phases.front().by_node.size());
+    for (std::size_t i = 0; i + 1 < phases.size(); ++i) {
+      const ServiceTally& phase = phases[i];
+      all.messages += phase.messages;
+      all.bytes += phase.bytes;
+      for (std::size_t node = 0; node < phase.requests.size(); ++node) {
+        all.requests[node] += phase.requests[node];
+      }
+      for (std::size_t node = 0; node < phase.by_node.size(); ++node) {
+        all.by_node[node] += phase.by_node[node];
+      }
+      all.add(phase);
+      for (const auto& [region, tally] : phase.regions) all.regions.at(region).add(tally);
+      all.leaderless += phase.leaderless;
+      all.lag_total += phase.lag_total;
+      all.lag_max = std::max(all.lag_max, phase.lag_max);
+      all.lag_samples += phase.lag_samples;
+      all.divergence.add(phase.divergence);
+      all.detection.add(phase.detection);
+    }
+  }
+}
+
+void Recorder::watch_writes() {
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    const Service::Settings& settings = services_[i]->settings();
+    const bool counts_them =
+        figures_[i].position(EventKind::lost_write) < figures_[i].kinds().size();
+    if (!settings.model->keeps_data() || !counts_them) continue;
+    const DataKind kind = settings.model->data_kind(settings.parameters.get());
+    if (kind == DataKind::registers || kind == DataKind::transactional) lost_writes_[i].emplace();
+  }
+}
+
+void Recorder::count_lost_writes(const History& history, const std::vector<FaultSpan>& faults) {
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    auto& finder = lost_writes_[i];
+    if (!finder) continue;
+    const Service& service = *services_[i];
+    for (std::size_t node = 0; node < service.size(); ++node) {
+      const Endpoint& endpoint = service.endpoint(node);
+      if (!service.up(node)) finder->down(endpoint.since(), endpoint.id());
+    }
+    const auto replicas_of = [&](Key key, EndpointId node) {
+      return service.replica_nodes(key, places_[index_of(node)].copy);
+    };
+    const std::size_t position = figures_[i].position(EventKind::lost_write);
+    for (const LostWrite& lost : finder->find(history, replicas_of)) {
+      if (lost.at < phases_.front().from) continue;
+      const auto next = std::ranges::upper_bound(faults, lost.at, {}, &FaultSpan::from);
+      const Time at = next == faults.begin() ? lost.at : std::prev(next)->from;
+      const auto phase =
+          phase_at(phases_, std::clamp(at, phases_.front().from, phases_.back().to - closest));
+      ++tallies_[i][phase.value_or(0)].counts[position];
+      ++tallies_[i].back().counts[position];
+    }
+  }
+}
+
+void Recorder::add(Time at, std::string_view scope, const std::string& name,
+                   std::string_view metric, double value) {
+  series_.push_back({at, scope, name, metric, value});
+}
+
+void Recorder::on_sample(void* recorder, std::uint64_t) {
+  static_cast<Recorder*>(recorder)->sample();
+}
+
+void Recorder::sample() {
+  settle_ledgers();
+  const Time now = simulation_.queue().now();
+  const Time at = now - interval_;
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    sample_levels(i, at);
+    const Service& service = *services_[i];
+    Leadership& leadership = leadership_[i];
+    std::vector<std::size_t> leaders(1);
+    double lag = -1;
+    const std::size_t shown = service.has_gauges() ? service.size() : 0;
+    for (std::size_t number = 0; number < shown; ++number) {
+      const Node* node = service.node(number);
+      if (node == nullptr) continue;
+      const Gauges gauges = node->gauges();
+      if (gauges.leads) {
+        if (leadership.groups.empty()) divide(service, leadership);
+        leaders.resize(leadership.leaders.size());
+        ++leaders[leadership.groups[number]];
+      }
+      if (gauges.replication_lag) lag = std::max(lag, seconds(*gauges.replication_lag));
+    }
+    if (!service.settings().model->keeps_data()) continue;
+    add(at, "service", service.name(), "diverged_keys", static_cast<double>(diverged(i)));
+    // Of several groups, the worst: one with two leaders, or one with none.
+    const auto [fewest, most] = std::minmax_element(leaders.begin(), leaders.end());
+    add(at, "service", service.name(), "leaders", static_cast<double>(*most > 1 ? *most : *fewest));
+    if (lag >= 0) add(at, "service", service.name(), "replication_lag", lag);
+    if (ServiceTally* tally = current(i)) {
+      if (lag >= 0) {
+        tally->lag_total += lag;
+        tally->lag_max = std::max(tally->lag_max, lag);
+        ++tally->lag_samples;
+      }
+    }
+  }
+  sample_hosts();
+  if (progress_) progress_(seconds(now) / seconds(end_));
+  if (now + interval_ <= end_) simulation_.queue().after(interval_, on_sample, this);
+}
+
+/// What the nodes of a service have now of what comes and goes. `interval`: of the time series, if
+/// it is to be told, too.
+void Recorder::sample_levels(std::size_t service, std::optional<Time> interval) {
+  const Figures& figures = figures_[service];
+  const auto& kinds = figures.kinds();
+  const auto is_level = [](const EventKind* kind) { return kind->level; };
+  if (std::none_of(kinds.begin(), kinds.end(), is_level)) return;
+  std::vector<std::uint64_t> sums(kinds.size());
+  for (std::size_t number = 0; number < services_[service]->size(); ++number) {
+    const Node* node = services_[service]->node(number);
+    if (node == nullptr) continue;
+    const Gauges gauges = node->gauges();
+    for (const auto& [kind, amount] : gauges.levels) sums[figures.position(*kind)] += amount;
+  }
+  ServiceTally* tally = current(service);
+  for (std::size_t i = 0; i < kinds.size(); ++i) {
+    if (!kinds[i]->level) continue;
+    if (tally != nullptr) tally->counts[i] = std::max(tally->counts[i], sums[i]);
+    if (!interval) continue;
+    add(*interval, "service", services_[service]->name(), kinds[i]->figure,
+        static_cast<double>(sums[i]));
+  }
+}
+
+void Recorder::sample_hosts() {
+  const auto& hosts = simulation_.topology().hosts;
+  const Time at = simulation_.queue().now() - interval_;
+  const double span = seconds(interval_);
+  for (const HostId host : simulation_.hosts_at_work()) {
+    const HostUsage now = usage_of(simulation_, host);
+    const HostUsage before = std::exchange(host_samples_[index_of(host)], now);
+    const auto report = [&](const char* metric, Duration busy, double servers) {
+      // Hosts by the thousand that do nothing would drown the file.
+      if (busy > Duration::zero()) {
+        add(at, "host", hosts[index_of(host)].name, metric,
+            std::min(1.0, seconds(busy) / span / servers));
+      }
+    };
+    report("cpu_utilisation", now.core - before.core, simulation_.machine(host).cores());
+    report("disk_utilisation", now.disk - before.disk, 1);
+    report("uplink_utilisation", now.uplink - before.uplink, 1);
+  }
+}
+
+}  // namespace faultline

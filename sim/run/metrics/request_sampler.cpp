@@ -1,0 +1,105 @@
+#include "sim/run/metrics/request_sampler.hpp"
+
+#include <algorithm>
+
+#include "sim/model/addresses.hpp"
+#include "sim/model/request.hpp"
+
+namespace faultline {
+namespace {
+
+// A message's number holds, from the low bits up: the next observer's number, the part that the
+// message plays in a span, and the index of that span.
+enum class SpanPart : std::uint8_t { none, request, response, internal };
+
+constexpr std::uint64_t tag(std::uint64_t span, SpanPart part) {
+  return span << 34U | std::uint64_t{static_cast<std::uint8_t>(part)} << 32U;
+}
+constexpr SpanPart part_of(std::uint64_t number) {
+  return static_cast<SpanPart>(number >> 32U & 3U);
+}
+constexpr std::uint32_t span_of(std::uint64_t number) {
+  return static_cast<std::uint32_t>(number >> 34U);
+}
+constexpr std::uint64_t untagged(std::uint64_t number) { return number & 0xFFFF'FFFFU; }
+
+}  // namespace
+
+std::uint64_t RequestSampler::sent(const Departure& message) {
+  if (next_ == nullptr) return message.cause.none() && message.answers == 0 ? 0 : follow(message);
+  Departure plain = message;
+  plain.answers = untagged(message.answers);
+  if (!plain.cause.is_operation()) plain.cause = Cause::message(untagged(plain.cause.number()));
+  return follow(message) | next_->sent(plain);
+}
+
+void RequestSampler::received(Time at, std::uint64_t number) {
+  if (next_ != nullptr && untagged(number) != 0) next_->received(at, untagged(number));
+  const SpanPart part = part_of(number);
+  if (part != SpanPart::request && part != SpanPart::response) return;
+  RequestSpan& span = spans_[span_of(number)];
+  Time& first = part == SpanPart::request ? span.arrived : span.returned;
+  first = std::min(first, at);  // the network may duplicate
+}
+
+void RequestSampler::worked(Cause cause, Duration waited, Duration busy) {
+  RequestSpan* const span = span_for(cause);
+  if (span == nullptr) return;
+  // A node may have given up and replied while the job was still waiting at one of its peers.
+  const Duration after_reply = queue_.now() - std::min(span->replied, queue_.now());
+  span->waited += std::clamp(waited + busy - after_reply, Duration::zero(), waited);
+  span->busy += std::max(busy - after_reply, Duration::zero());
+}
+
+RequestSpan* RequestSampler::span_for(Cause cause) {
+  if (cause.is_operation() || part_of(cause.number()) == SpanPart::none) return nullptr;
+  return &spans_[span_of(cause.number())];
+}
+
+std::uint64_t RequestSampler::follow(const Departure& message) {
+  if (part_of(message.answers) == SpanPart::request) {
+    RequestSpan& span = spans_[span_of(message.answers)];
+    span.replied = std::min(span.replied, message.at);
+    return tag(span_of(message.answers), SpanPart::response);
+  }
+  if (index_of(message.to) >= services_.size()) return 0;
+  const bool from_client = index_of(message.from) >= services_.size();
+  if (from_client) {
+    if (!message.cause.is_operation()) return 0;
+    const auto operation = static_cast<OperationId>(message.cause.number());
+    const std::uint32_t weight = weight_of(operation);
+    return weight == 0 ? 0 : begin_span(message, RequestSpan::root, operation, weight);
+  }
+  const RequestSpan* const parent = span_for(message.cause);
+  if (parent == nullptr || parent->replied != never) return 0;
+  if (parent->service != services_[index_of(message.from)]) return 0;
+  const std::uint32_t index = span_of(message.cause.number());
+  if (parent->service == services_[index_of(message.to)]) return tag(index, SpanPart::internal);
+  return begin_span(message, index, parent->operation, parent->weight);
+}
+
+std::uint64_t RequestSampler::begin_span(const Departure& message, std::uint32_t parent,
+                                         OperationId operation, std::uint32_t weight) {
+  if (message.what != Request::name && message.what != AddressQuery::name) return 0;
+  Sampling& sampling = sampling_[history_.operations[operation].workload];
+  const auto next_operation = static_cast<OperationId>(history_.operations.size());
+  // Operations that began at the old rate do not lower the new one.
+  const bool current = sampling.halved_at.empty() || operation >= sampling.halved_at.back();
+  if (current && ++sampling.spans % spans_per_rate == 0) {
+    sampling.halved_at.push_back(next_operation);
+  }
+  spans_.push_back({parent, services_[index_of(message.to)], operation, weight, message.at});
+  return tag(spans_.size() - 1, SpanPart::request);
+}
+
+std::uint32_t RequestSampler::weight_of(OperationId operation) {
+  const std::size_t workload = history_.operations[operation].workload;
+  if (sampling_.size() <= workload) sampling_.resize(workload + 1);
+  const std::vector<OperationId>& halved_at = sampling_[workload].halved_at;
+  std::size_t halvings = halved_at.size();
+  while (halvings > 0 && operation < halved_at[halvings - 1]) --halvings;
+  const std::uint32_t weight = 1U << std::min<std::size_t>(halvings, 31);
+  return (scatter(operation) & (weight - 1)) == 0 ? weight : 0;
+}
+
+}  // namespace faultline

@@ -1,0 +1,200 @@
+#include "sim/run/metrics/run_intervals.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "sim/core/statistics/long_run.hpp"
+#include "sim/scenario/fault/timeline.hpp"
+
+namespace faultline {
+namespace {
+
+/// Ten in each short stretch: with fewer, chance hides how the stretches depend on each other.
+constexpr std::uint64_t least_operations = 10 * short_stretches;
+/// So many have to exceed a quantile, five in each long stretch: of less their spread says little.
+constexpr double least_beyond = 5 * long_stretches;
+
+constexpr const char* too_dependent =
+    "stretches of the run depend on each other, so it is too short to tell";
+
+struct Quantile {
+  const char* metric;
+  double p;
+};
+constexpr std::array<Quantile, 4> quantiles{
+    {{"latency.p50", 0.5}, {"latency.p90", 0.9}, {"latency.p99", 0.99}, {"latency.p999", 0.999}}};
+
+using Stretches = std::vector<Stretch>;
+
+/// What each stretch of a phase adds to the figures.
+struct Sums {
+  Stretches operations{short_stretches};  ///< that went well, of all
+  Stretches throughput{short_stretches};  ///< operations by seconds
+  Stretches goodput{short_stretches};
+  Stretches attempts{short_stretches};             ///< by operations
+  Stretches latency{short_stretches};              ///< seconds, by operations that went well
+  std::array<Stretches, quantiles.size()> beyond;  ///< how many exceed a quantile
+
+  Sums() { beyond.fill(Stretches(short_stretches)); }
+};
+
+/// The quantiles themselves; empty if no operation went well.
+std::vector<Duration> values_of_quantiles(std::span<const Duration> sorted) {
+  std::vector<Duration> values;
+  for (const Quantile& each : quantiles) {
+    if (!sorted.empty()) values.push_back(quantile(sorted, each.p));
+  }
+  return values;
+}
+
+std::size_t stretch_at(Time instant, const Phase& phase) {
+  const double share = seconds(instant - phase.from) / seconds(phase.to - phase.from);
+  return std::min(static_cast<std::size_t>(share * short_stretches), short_stretches - 1);
+}
+
+/// In which an operation was to begin; `short_stretches` if it is of another workload or phase.
+std::size_t stretch_of(const Operation& operation, std::uint16_t workload, const Phase& phase,
+                       Duration late) {
+  const bool within = operation.intended >= phase.from && operation.intended < phase.to;
+  if (operation.workload != workload || !within) return short_stretches;
+  if (phase.name == before_faults && caught_in_flight(operation, phase.to, late)) {
+    return short_stretches;
+  }
+  return stretch_at(operation.intended, phase);
+}
+
+Sums sums_of(const History& history, std::uint16_t workload, const Phase& phase,
+             std::span<const Duration> values, Duration late) {
+  Sums sums;
+  const Duration length = phase.to - phase.from;
+  for (std::size_t i = 0; i < short_stretches; ++i) {
+    sums.throughput[i].whole = sums.goodput[i].whole = seconds(length) / short_stretches;
+  }
+  for (const Operation& operation : history.operations) {
+    const bool completed_within =
+        operation.completed >= phase.from && operation.completed < phase.to;
+    if (completed_within && operation.workload == workload && !operation.part) {
+      const std::size_t at = stretch_at(operation.completed, phase);
+      if (got_reply(operation)) sums.throughput[at].part += 1;
+      if (operation.answered()) sums.goodput[at].part += 1;
+    }
+    const std::size_t i = stretch_of(operation, workload, phase, late);
+    if (operation.part || i == short_stretches) continue;
+    const bool ok = operation.answered();
+    sums.operations[i].whole += 1;
+    sums.attempts[i].whole += 1;
+    sums.attempts[i].part += operation.attempts;
+    if (!ok) continue;
+    sums.operations[i].part += 1;
+    sums.latency[i].whole += 1;
+    sums.latency[i].part += seconds(operation.latency());
+    for (std::size_t q = 0; q < values.size(); ++q) {
+      sums.beyond[q][i].whole += 1;
+      sums.beyond[q][i].part += operation.latency() > values[q] ? 1 : 0;
+    }
+  }
+  return sums;
+}
+
+std::string too_few(std::uint64_t there, double needed) {
+  return fmt::format("{} operations are too few, {:.0f} would do", there, needed);
+}
+
+RunFigure figure(const char* metric, const Stretches& stretches) {
+  if (dependence(stretches) > most_dependence) return {metric, std::nullopt, too_dependent};
+  Estimate estimate = ratio_of_stretches(stretches);
+  estimate.low = std::max(estimate.low, 0.0);
+  return {metric, estimate, ""};
+}
+
+/// At least as wide as so many operations leave open, were they independent: a share of 1 in the
+/// whole run is not surely 1.
+RunFigure share_of(const char* metric, const Stretches& stretches, std::uint64_t part,
+                   std::uint64_t whole) {
+  RunFigure share = figure(metric, stretches);
+  if (!share.estimate) return share;
+  const Estimate counted = proportion_interval(part, whole);
+  share.estimate->low = std::min(share.estimate->low, counted.low);
+  share.estimate->high = std::min(std::max(share.estimate->high, counted.high), 1.0);
+  return share;
+}
+
+/// Latencies are one process: if one figure of them shows that stretches depend on each other,
+/// none is sure. The rarest quantile is left out, of which chance hides it.
+bool latencies_depend(const Sums& sums) {
+  double worst = dependence(sums.latency);
+  for (std::size_t q = 0; q + 1 < quantiles.size(); ++q) {
+    worst = std::max(worst, dependence(sums.beyond[q]));
+  }
+  return worst > most_dependence;
+}
+
+void add_latencies(std::vector<RunFigure>& figures, const Sums& sums, const Tally& tally) {
+  if (tally.answered() < least_operations || latencies_depend(sums)) {
+    const std::string why = tally.answered() < least_operations
+                                ? too_few(tally.answered(), least_operations)
+                                : std::string(too_dependent);
+    figures.push_back({"latency.mean", std::nullopt, why});
+    for (const Quantile& each : quantiles) figures.push_back({each.metric, std::nullopt, why});
+    return;
+  }
+  figures.push_back(figure("latency.mean", sums.latency));
+  for (std::size_t q = 0; q < quantiles.size(); ++q) {
+    const double needed = std::round(least_beyond / (1 - quantiles[q].p));
+    if (static_cast<double>(tally.answered()) < needed) {
+      figures.push_back({quantiles[q].metric, std::nullopt, too_few(tally.answered(), needed)});
+      continue;
+    }
+    figures.push_back({quantiles[q].metric,
+                       quantile_of_stretches(tally.latencies, quantiles[q].p, sums.beyond[q]), ""});
+  }
+}
+
+}  // namespace
+
+bool is_undisturbed(const Phase& phase) {
+  return phase.name == steady || phase.name == before_faults;
+}
+
+std::vector<RunFigure> intervals_of_run(const History& history, std::uint16_t workload,
+                                        const Phase& phase, const Tally& tally, Duration late) {
+  const Sums sums = sums_of(history, workload, phase, values_of_quantiles(tally.latencies), late);
+  std::vector<RunFigure> figures;
+  if (tally.operations < least_operations) {
+    for (const char* metric : {"availability", "throughput", "goodput", "attempts"}) {
+      figures.push_back({metric, std::nullopt, too_few(tally.operations, least_operations)});
+    }
+  } else {
+    figures.push_back(
+        share_of("availability", sums.operations, tally.answered(), tally.operations));
+    figures.push_back(figure("throughput", sums.throughput));
+    figures.push_back(figure("goodput", sums.goodput));
+    figures.push_back(figure("attempts", sums.attempts));
+  }
+  add_latencies(figures, sums, tally);
+  return figures;
+}
+
+RunFigure stale_fraction_of_run(const History& history, std::uint16_t workload, const Phase& phase,
+                                std::span<const OperationId> stale, const StalenessTally& tally,
+                                Duration late) {
+  constexpr const char* metric = "stale_fraction";
+  if (tally.reads < least_operations) {
+    return {metric, std::nullopt,
+            fmt::format("{} reads are too few, {} would do", tally.reads, least_operations)};
+  }
+  Stretches reads(short_stretches + 1);  // the last for all that do not count
+  for (const Operation& operation : history.operations) {
+    if (!operation.reads() || operation.outcome != Outcome::ok) continue;
+    reads[stretch_of(operation, workload, phase, late)].whole += 1;
+  }
+  for (const OperationId read : stale)
+    reads[stretch_of(history.operations[read], workload, phase, late)].part += 1;
+  reads.pop_back();
+  return share_of(metric, reads, tally.stale, tally.reads);
+}
+
+}  // namespace faultline

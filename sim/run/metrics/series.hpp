@@ -1,0 +1,65 @@
+// Time series: one figure an interval, in long form (time, scope, name, metric, value), which is
+// what a plotting tool wants and grows by rows, not by columns.
+#pragma once
+
+#include <cstdint>
+#include <iosfwd>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/check/history/operation.hpp"
+#include "sim/core/time.hpp"
+#include "sim/run/metrics/tally.hpp"
+
+namespace faultline {
+
+struct SeriesRow {
+  Time at{};                ///< the start of the interval
+  std::string_view scope;   ///< a literal: workload, region, service, host
+  std::string name;         ///< "shoppers", "shoppers@eu-west-1", "store", "us-east-1/0"
+  std::string_view metric;  ///< a literal, or a model's (EventKind::figure)
+  double value = 0;
+};
+using Series = std::vector<SeriesRow>;
+
+/// A readable span near a 120th of `duration`: 1, 2 or 5 times a power of ten.
+Duration default_interval(Duration duration);
+
+/// Rates, availability, latencies and staleness of one workload, and the first three of each of its
+/// regions, by interval.
+class WorkloadSeries {
+ public:
+  /// Up to `end`. `history` must outlive it.
+  WorkloadSeries(const History& history, std::uint16_t workload, Duration interval, Time end);
+
+  /// Says that one of the workload's reads was stale, for how long and by how many versions.
+  void add_stale(const Operation& read, Duration behind, std::uint32_t versions);
+  Series rows() const;
+
+ private:
+  struct Population {
+    Tally tally;
+    LatencySummary latency;
+  };
+  /// What happened in one interval.
+  struct Interval {
+    Population all;
+    std::vector<Population> regions;
+    StalenessTally staleness;
+  };
+  std::size_t interval_of(const Operation& operation) const {
+    return static_cast<std::size_t>((operation.intended - Time{}) / length_);
+  }
+
+  const History& history_;
+  const std::string& name_;
+  Duration length_;
+  Time end_;  ///< the last interval may be shorter
+  std::vector<Interval> intervals_;
+};
+
+/// As CSV, by time; rows of one instant keep their order.
+void write_series(Series series, std::ostream& out);
+
+}  // namespace faultline

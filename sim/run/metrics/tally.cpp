@@ -1,0 +1,177 @@
+#include "sim/run/metrics/tally.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace faultline {
+
+void Tally::add(const Operation& operation) {
+  count(operation);
+  if (operation.answered()) latencies.push_back(operation.latency());
+}
+
+void Tally::count(const Operation& operation) {
+  ++operations;
+  attempts += operation.attempts;
+  if (operation.degraded) {
+    ++degraded;
+    return;
+  }
+  switch (operation.outcome) {
+    case Outcome::ok:
+      ++ok;
+      break;
+    case Outcome::failed:
+      ++failed;
+      break;
+    case Outcome::unknown:
+      ++unknown;
+      break;
+  }
+}
+
+void Tally::add(const Tally& other) {
+  operations += other.operations;
+  ok += other.ok;
+  degraded += other.degraded;
+  failed += other.failed;
+  unknown += other.unknown;
+  attempts += other.attempts;
+  latencies.insert(latencies.end(), other.latencies.begin(), other.latencies.end());
+}
+
+std::optional<double> Tally::by_operation(std::uint64_t count) const {
+  if (operations == 0) return std::nullopt;
+  return static_cast<double>(count) / static_cast<double>(operations);
+}
+
+void StalenessTally::add(Duration by, std::uint64_t versions) {
+  ++stale;
+  time_total += seconds(by);
+  time_max = std::max(time_max, seconds(by));
+  versions_total += versions;
+  versions_max = std::max(versions_max, versions);
+}
+
+std::optional<double> StalenessTally::fraction() const {
+  if (reads == 0) return std::nullopt;
+  return static_cast<double>(stale) / static_cast<double>(reads);
+}
+
+void QueryTally::add(const QueryAnswer& answer) {
+  ++queries;
+  incomplete += answer.missed > 0 ? 1 : 0;
+  outdated += answer.outdated > 0 ? 1 : 0;
+  missed_rows += answer.missed;
+  outdated_rows += answer.outdated;
+  longest = std::max(longest, answer.behind);
+}
+
+std::optional<double> QueryTally::fraction(std::uint64_t some) const {
+  if (queries == 0) return std::nullopt;
+  return static_cast<double>(some) / static_cast<double>(queries);
+}
+
+std::optional<std::size_t> phase_at(const std::vector<Phase>& phases, Time instant) {
+  const auto next = std::upper_bound(phases.begin(), phases.end(), instant,
+                                     [](Time t, const Phase& phase) { return t < phase.from; });
+  if (next == phases.begin()) return std::nullopt;
+  const auto phase = std::prev(next);
+  if (instant >= phase->to) return std::nullopt;
+  return static_cast<std::size_t>(phase - phases.begin());
+}
+
+std::optional<std::size_t> phase_of(const std::vector<Phase>& phases, const Operation& operation,
+                                    Duration late) {
+  const auto own = phase_at(phases, operation.intended);
+  // What starts during one fault may fail of that one, whichever other begins meanwhile.
+  if (!own || operation.completed == never || !phases[*own].active.empty()) return own;
+  for (std::size_t next = *own + 1; next < phases.size(); ++next) {
+    if (operation.completed < phases[next].from) break;
+    const bool fault_begins = !std::ranges::includes(phases[next - 1].active, phases[next].active);
+    if (fault_begins && caught_in_flight(operation, phases[next].from, late)) return next;
+  }
+  return own;
+}
+
+namespace {
+
+/// The operations of one phase, region and kind. Each belongs to six populations: those of its
+/// region, of its kind and of all, in its phase and in all phases.
+struct Cell {
+  Tally counts;
+  std::uint64_t answered_gets = 0;
+  std::array<Tally*, 6> populations{};
+};
+
+struct Success {
+  Duration latency;
+  std::uint32_t cell;
+};
+
+void count_completion(const Operation& operation, const std::vector<Phase>& phases,
+                      std::vector<PhaseTally>& tallies) {
+  if (!got_reply(operation)) return;
+  const auto phase = phase_at(phases, operation.completed);
+  if (!phase) return;
+  for (PhaseTally* tally : {&tallies[*phase], &tallies.back()}) {
+    ++(operation.answered() ? tally->answers : tally->refusals);
+  }
+}
+
+}  // namespace
+
+/// All successes are sorted once, so that every population gets its latencies in order.
+std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workload,
+                                     const std::vector<Phase>& phases, Duration late) {
+  std::vector<PhaseTally> tallies(phases.size() + 1);
+  const std::size_t regions = std::max<std::size_t>(1, history.regions.size());
+  std::vector<Cell> cells(phases.size() * regions * operation_kinds);
+  std::vector<Success> successes;
+  successes.reserve(history.operations.size());
+  for (const Operation& operation : history.operations) {
+    if (operation.workload != workload) continue;
+    const bool read_data = operation.reads() && operation.outcome == Outcome::ok;
+    if (operation.part && !read_data) continue;
+    if (!operation.part) count_completion(operation, phases, tallies);
+    const auto phase = phase_of(phases, operation, late);
+    if (!phase) continue;
+    const std::size_t place = (*phase * regions + operation.region) * operation_kinds +
+                              static_cast<std::size_t>(operation.kind);
+    if (read_data) ++cells[place].answered_gets;
+    if (operation.part) continue;
+    cells[place].counts.count(operation);
+    if (operation.intended < phases[*phase].from) {
+      ++tallies[*phase].in_flight_at_fault;
+      ++tallies.back().in_flight_at_fault;
+    }
+    if (!operation.answered()) continue;
+    successes.push_back({operation.latency(), static_cast<std::uint32_t>(place)});
+  }
+  for (std::size_t place = 0; place < cells.size(); ++place) {
+    Cell& cell = cells[place];
+    const auto kind = static_cast<OperationKind>(place % operation_kinds);
+    const std::size_t row = place / operation_kinds;
+    const auto region = static_cast<std::uint32_t>(row % regions);
+    auto population = cell.populations.begin();
+    for (PhaseTally* tally : {&tallies[row / regions], &tallies.back()}) {
+      tally->answered_gets += cell.answered_gets;
+      if (cell.counts.operations == 0) continue;
+      for (Tally* each : {&tally->all, &tally->kinds[kind], &tally->regions[region]}) {
+        each->add(cell.counts);
+        *population++ = each;
+      }
+    }
+  }
+  for (const Cell& cell : cells) {
+    if (cell.counts.operations == 0) continue;
+    for (Tally* each : cell.populations) each->latencies.reserve(each->answered());
+  }
+  sort_by_latency(successes, [](const Success& success) { return success.latency; });
+  for (const Success& success : successes) {
+    for (Tally* each : cells[success.cell].populations) each->latencies.push_back(success.latency);
+  }
+  return tallies;
+}
+
+}  // namespace faultline

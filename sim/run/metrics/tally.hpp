@@ -1,0 +1,116 @@
+// What became of a population of operations: the figures that every table and chart starts from.
+//
+// An operation belongs to the phase or interval in which its workload wanted it to start, unless
+// a fault caught it in flight (phase_of). Those that were still open at the end of the run count as
+// unknown.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/check/consistency/query_answers.hpp"
+#include "sim/check/history/operation.hpp"
+#include "sim/run/metrics/latency.hpp"
+#include "sim/scenario/fault/settings.hpp"
+
+namespace faultline {
+
+/// Counts by outcome, and the latencies of those that were answered.
+struct Tally {
+  std::uint64_t operations = 0;
+  std::uint64_t ok = 0;        ///< answered with all that was asked for
+  std::uint64_t degraded = 0;  ///< or with less
+  std::uint64_t failed = 0;
+  std::uint64_t unknown = 0;
+  std::uint64_t attempts = 0;
+  std::vector<Duration> latencies;  ///< of the operations that were answered
+
+  void add(const Operation& operation);
+  void add(const Tally& other);
+  /// Leaves the latency out.
+  void count(const Operation& operation);
+  std::uint64_t answered() const { return ok + degraded; }
+  /// The share of operations that were answered; none if there were no operations.
+  std::optional<double> availability() const { return by_operation(answered()); }
+  /// `count` / operations.
+  std::optional<double> by_operation(std::uint64_t count) const;
+};
+
+/// Stale reads of a population (see check/staleness.hpp for what stale means).
+struct StalenessTally {
+  std::uint64_t reads = 0;  ///< that ended ok and could be judged
+  std::uint64_t stale = 0;
+  double time_total = 0;  ///< seconds, over the stale ones
+  double time_max = 0;
+  std::uint64_t versions_total = 0;
+  std::uint64_t versions_max = 0;
+
+  void add(Duration by, std::uint64_t versions);
+  std::optional<double> fraction() const;
+};
+
+/// What queries of a population missed, and what they showed that was not so any more (see
+/// check/query_answers.hpp).
+struct QueryTally {
+  std::uint64_t queries = 0;  ///< that ended ok and could be judged
+  std::uint64_t incomplete = 0;
+  std::uint64_t outdated = 0;
+  std::uint64_t missed_rows = 0;
+  std::uint64_t outdated_rows = 0;
+  Duration longest{0};  ///< for which a row that was missed had been there
+
+  void add(const QueryAnswer& answer);
+  /// `some` of the queries; none if there were no queries.
+  std::optional<double> fraction(std::uint64_t some) const;
+};
+
+/// All figures of one workload in one phase.
+struct PhaseTally {
+  Tally all;
+  std::map<OperationKind, Tally> kinds;
+  std::map<std::uint32_t, Tally> regions;  ///< by index into History::regions
+  std::uint64_t answered_gets = 0;         ///< those that are parts of others included
+  StalenessTally staleness;
+  QueryTally queries;
+  std::uint64_t lost_updates = 0;
+  std::uint64_t in_flight_at_fault = 0;  ///< operations that started in an earlier phase
+  /// Answers that arrived in the phase, whenever their operations started; and the refusals.
+  std::uint64_t answers = 0;
+  std::uint64_t refusals = 0;
+};
+
+/// Which of `phases` an instant lies in; nothing outside all of them (during the warm-up). Phases
+/// ascend.
+std::optional<std::size_t> phase_at(const std::vector<Phase>& phases, Time instant);
+
+/// Whether the service dealt with the operation. A transaction that lost a conflict was served.
+inline bool was_served(const Operation& operation) {
+  return operation.answered() || operation.error == Error::conflict ||
+         operation.error == Error::mismatch;
+}
+
+/// Whether the service said yes or no. Its host's refusal of a connection is no reply.
+inline bool got_reply(const Operation& operation) {
+  return operation.outcome != Outcome::unknown && operation.error != Error::connection_refused;
+}
+
+/// Whether the operation was in flight at `fault`, and then failed or took longer than `late`.
+inline bool caught_in_flight(const Operation& operation, Time fault, Duration late) {
+  return operation.invoked < fault && fault <= operation.completed &&
+         operation.completed != never && (!was_served(operation) || operation.latency() > late);
+}
+
+/// The phase in which an operation counts: that in which it was to start, or that of the fault
+/// which caught it in flight.
+std::optional<std::size_t> phase_of(const std::vector<Phase>& phases, const Operation& operation,
+                                    Duration late);
+
+/// One workload's figures by phase; the last entry is the whole of them ("all").
+std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workload,
+                                     const std::vector<Phase>& phases,
+                                     Duration late = Duration::max());
+
+}  // namespace faultline

@@ -1,0 +1,204 @@
+#include "sim/run/result/bottleneck.hpp"
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+#include <string>
+#include <utility>
+
+#include "sim/run/result/usage_figures.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr std::array<const char*, all_resources.size()> resource_names{"cpu", "disk", "network",
+                                                                       "threads"};
+constexpr std::array<const char*, all_resources.size()> utilisation_names{
+    "cpu_utilisation", "disk_utilisation", "network_utilisation", "thread_utilisation"};
+
+}  // namespace
+
+/// A resource of a service, or a link between regions.
+struct LoadAnalysis::Candidate {
+  std::optional<std::size_t> service;
+  Resource resource = Resource::network;
+  std::string link;
+  double utilisation = 0;
+
+  bool saturated() const { return utilisation >= saturation; }
+};
+
+LoadAnalysis::LoadAnalysis(const Run& run, const std::vector<std::vector<PhaseTally>>& tallies)
+    : run_(run),
+      tallies_(tallies),
+      breakdown_(break_down_latency(run.history(), run.request_spans(), run.phases(),
+                                    run.services().size())),
+      links_(figures_of_links(run)) {}
+
+std::vector<std::size_t> LoadAnalysis::workloads_of(std::optional<std::size_t> service) const {
+  const Scenario& scenario = run_.scenario();
+  std::vector<std::size_t> workloads;
+  for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
+    if (scenario.workloads[i].subscription) continue;
+    if (!service ||
+        reaches(scenario.services, target_of(scenario, i), static_cast<std::uint32_t>(*service))) {
+      workloads.push_back(i);
+    }
+  }
+  return workloads;
+}
+
+std::optional<double> LoadAnalysis::latency_share(std::size_t service, std::size_t phase) const {
+  double total = 0;
+  for (const std::size_t i : workloads_of(service)) total += breakdown_[phase].end_to_end[i];
+  if (total == 0) return std::nullopt;
+  return breakdown_[phase].services[service].on_path / total;
+}
+
+Json LoadAnalysis::metrics(std::size_t service, std::size_t phase) const {
+  const std::vector<std::uint64_t>& taken = run_.recorder().services()[service][phase].by_node;
+  const double length = phase_length(run_, phase);
+  const auto total = std::accumulate(taken.begin(), taken.end(), std::uint64_t{0});
+  const ServiceTimes& times = breakdown_[phase].services[service];
+  const auto mean = [&](double sum) {
+    return times.requests == 0 ? Json(nullptr) : Json(sum / times.requests);
+  };
+  Json json = {{"request_rate", static_cast<double>(total) / length},
+               {"request_rate_max",
+                taken.empty() ? 0 : static_cast<double>(std::ranges::max(taken)) / length},
+               {"queue_time", mean(times.in_queue)},
+               {"service_time", mean(times.in_service)},
+               {"latency_share", or_null(latency_share(service, phase))}};
+  const ServiceLoad& load = run_.recorder().service_usage().load(phase, service);
+  for (std::size_t i = 0; i < load.size(); ++i) {
+    json[utilisation_names[i]] = or_null(load[i].utilisation);
+  }
+  return json;
+}
+
+Json LoadAnalysis::request_rates(std::size_t service) const {
+  constexpr std::size_t max_nodes_by_phase = 1000;
+  const bool large = run_.services()[service]->size() > max_nodes_by_phase;
+  Json by_phase;
+  for (std::size_t phase = large ? run_.phases().size() : 0; phase < breakdown_.size(); ++phase) {
+    Json& rates = by_phase[phase_name(run_, phase)] = Json::array();
+    for (const std::uint64_t taken : run_.recorder().services()[service][phase].by_node) {
+      rates.push_back(static_cast<double>(taken) / phase_length(run_, phase));
+    }
+  }
+  return by_phase;
+}
+
+std::vector<LoadAnalysis::Candidate> LoadAnalysis::candidates(std::size_t phase) const {
+  std::vector<Candidate> all;
+  for (std::size_t service = 0; service < run_.services().size(); ++service) {
+    const ServiceLoad& load = run_.recorder().service_usage().load(phase, service);
+    for (const Resource resource : all_resources) {
+      const double peak = load[static_cast<std::size_t>(resource)].peak;
+      if (peak > 0) all.push_back({service, resource, {}, peak});
+    }
+  }
+  const std::string name = phase_name(run_, phase);
+  for (const auto& [link, figures] : links_.items()) {
+    if (!figures["phases"].contains(name)) continue;
+    const Json& utilisation = figures["phases"][name]["utilisation"];
+    if (!utilisation.is_number()) continue;
+    all.push_back(
+        {std::nullopt, Resource::network, link, std::min(1.0, utilisation.get<double>())});
+  }
+  return all;
+}
+
+bool LoadAnalysis::mostly_waits_for_calls(std::size_t service, std::size_t phase) const {
+  const ServiceTimes& times = breakdown_[phase].services[service];
+  return times.in_calls > times.in_service;
+}
+
+/// Whether it is a thread pool that is full because its threads wait for something saturated.
+bool LoadAnalysis::is_symptom(const Candidate& candidate, const std::vector<Candidate>& all,
+                              std::size_t phase) const {
+  if (candidate.resource != Resource::threads) return false;
+  const std::size_t service = *candidate.service;
+  const auto starved = [&](std::size_t of, Resource resource) {
+    const ResourceLoad& load =
+        run_.recorder().service_usage().load(phase, of)[static_cast<std::size_t>(resource)];
+    return load.on_saturated_host;
+  };
+  if (starved(service, Resource::cpu)) return true;
+  if (!mostly_waits_for_calls(service, phase)) return false;
+  if (starved(service, Resource::network)) return true;
+  for (std::uint32_t other = 0; other < run_.services().size(); ++other) {
+    if (other != service &&
+        reaches(run_.scenario().services, static_cast<std::uint32_t>(service), other) &&
+        std::ranges::any_of(all_resources, [&](Resource of) { return starved(other, of); })) {
+      return true;
+    }
+  }
+  return std::ranges::any_of(
+      all, [](const Candidate& other) { return !other.service && other.saturated(); });
+}
+
+Json LoadAnalysis::candidate_json(const Candidate& candidate, std::size_t phase) const {
+  const auto& services = run_.scenario().services;
+  Json json = {{"resource", "link"},
+               {"of", candidate.link},
+               {"utilisation", candidate.utilisation},
+               {"saturated", candidate.saturated()}};
+  if (candidate.service) {
+    const auto resource = static_cast<std::size_t>(candidate.resource);
+    const ResourceLoad& load =
+        run_.recorder().service_usage().load(phase, *candidate.service)[resource];
+    json["resource"] = resource_names[resource];
+    json["of"] = services[*candidate.service].name;
+    json["on"] = load.at_peak;
+    json["out_of"] = load.places;
+    json["shared_with"] = Json::array();
+    for (const std::size_t other : load.shared_with) {
+      json["shared_with"].push_back(services[other].name);
+    }
+    json["waits_for_calls"] = candidate.resource == Resource::threads &&
+                              mostly_waits_for_calls(*candidate.service, phase);
+  }
+  std::uint64_t operations = 0;
+  for (const std::size_t i : workloads_of(candidate.service)) {
+    operations += tallies_[i][phase].all.operations;
+  }
+  const double load = static_cast<double>(operations) / phase_length(run_, phase);
+  json["load"] = load;
+  // The utilisation law: utilisation grows in proportion to throughput.
+  json["saturates_at"] =
+      candidate.saturated() || load == 0 ? Json(nullptr) : Json(load / candidate.utilisation);
+  return json;
+}
+
+Json LoadAnalysis::bottlenecks() const {
+  Json by_phase;
+  for (std::size_t phase = 0; phase < breakdown_.size(); ++phase) {
+    const std::vector<Candidate> all = candidates(phase);
+    std::vector<Candidate> named;
+    std::ranges::copy_if(all, std::back_inserter(named), [&](const Candidate& candidate) {
+      return candidate.saturated() && !is_symptom(candidate, all, phase);
+    });
+    // The queues of links and uplinks are part of the time that no service accounts for.
+    double on_network = 1;
+    for (std::size_t service = 0; service < run_.services().size(); ++service) {
+      on_network -= latency_share(service, phase).value_or(0);
+    }
+    std::ranges::stable_sort(named, std::greater{}, [&](const Candidate& candidate) {
+      return candidate.resource == Resource::network
+                 ? on_network
+                 : latency_share(*candidate.service, phase).value_or(0);
+    });
+    if (named.empty() && !all.empty()) {
+      // A pool that is only as busy as the cores under it is not the limit.
+      named.push_back(std::ranges::max(all, {}, [](const Candidate& candidate) {
+        return candidate.utilisation * (candidate.resource == Resource::threads ? 0.98 : 1);
+      }));
+    }
+    Json& list = by_phase[phase_name(run_, phase)] = Json::array();
+    for (const Candidate& candidate : named) list.push_back(candidate_json(candidate, phase));
+  }
+  return by_phase;
+}
+
+}  // namespace faultline

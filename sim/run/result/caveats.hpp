@@ -1,0 +1,29 @@
+// What a metric of several runs does not show by itself: the failed requests that a percentile of
+// the answered ones leaves out, and the time that a workload did not see because it was cut short.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+/// The quantile of latencies that a pointer names: 0.99 for ".../latency/p99".
+std::optional<double> quantile_named(const Json::json_pointer& pointer);
+
+/// The availability of the requests that a percentile is of.
+Json::json_pointer availability_beside(const Json::json_pointer& percentile);
+
+/// Whether more requests went unanswered than lie above the quantile. The same quantile of all
+/// requests is then unbounded, however low that of the answered ones is.
+bool failures_exceed_tail(double availability, double quantile);
+
+/// Whether `pointer` names such a percentile in `figures`: a result, trials.json, or part of one.
+bool percentile_hides_failures(const Json& figures, const std::string& pointer);
+
+/// Of a workload's phase in a trial or in trials.json: the share of the trials in which the
+/// workload reached most_operations before the phase ended.
+double share_cut_short(const Json& phase);
+
+}  // namespace faultline

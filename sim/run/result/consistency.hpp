@@ -1,0 +1,32 @@
+// Which promises of consistency a run kept, as JSON: for result.json.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "sim/check/consistency/staleness.hpp"
+#include "sim/run/run.hpp"
+#include "sim/scenario/reader/document.hpp"
+
+namespace faultline {
+
+struct ConsistencyReport {
+  Json checks;     ///< by the name of the check: verdict, counts, witnesses
+  Json hierarchy;  ///< "strongest": what held; "levels": all promises, the strongest first
+  bool linearizable = false;
+  /// The reads that missed something, and what; nothing if there is no newest value, as of a set.
+  std::optional<std::vector<ReadStaleness>> stale_reads;
+};
+
+/// Judges what the clients of `workloads` saw of one service, together: the data is the same.
+ConsistencyReport report_consistency(const Run& run, std::size_t service,
+                                     std::vector<std::uint16_t> workloads);
+
+/// The updates that are gone of those that `workloads` have made of one service's data: overwritten
+/// in ignorance, or rolled back.
+std::set<OperationId> find_lost_updates(const Run& run, std::size_t service,
+                                        const std::vector<std::uint16_t>& workloads);
+
+}  // namespace faultline

@@ -1,0 +1,165 @@
+#include "sim/run/result/expectations.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/core/text.hpp"
+
+namespace faultline {
+namespace {
+
+std::vector<std::string> keys_of(const Json& object) {
+  std::vector<std::string> keys;
+  if (!object.is_object()) return keys;
+  for (const auto& [key, value] : object.items()) keys.push_back(key);
+  return keys;
+}
+
+/// Follows a dotted path ("latency.p99"); says what there is where it ends.
+const Json* follow(const Json& from, const std::string& path, std::string& why) {
+  const Json* at = &from;
+  std::size_t begin = 0;
+  while (begin <= path.size()) {
+    const std::size_t dot = std::min(path.find('.', begin), path.size());
+    const std::string key = path.substr(begin, dot - begin);
+    if (!at->is_object() || !at->contains(key)) {
+      why = fmt::format("there is no metric \"{}\" ({})", path, suggestion(key, keys_of(*at)));
+      return nullptr;
+    }
+    at = &(*at)[key];
+    begin = dot + 1;
+  }
+  return at;
+}
+
+/// The workloads whose operations an expectation rests on.
+std::vector<std::string> workloads_behind(const Scenario& scenario,
+                                          const Expectation& expectation) {
+  std::optional<std::uint32_t> service;
+  if (!expectation.check.empty()) service = keeper_seen_by(scenario, expectation.of);
+  for (std::uint32_t i = 0; i < scenario.services.size() && !service; ++i) {
+    if (scenario.services[i].name == expectation.of) service = i;
+  }
+  if (!service) return {expectation.of};
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
+    if (reaches(scenario.services, target_of(scenario, i), *service)) {
+      names.push_back(scenario.workloads[i].name);
+    }
+  }
+  return names;
+}
+
+/// Why the run has not seen enough to meet the expectation; empty if it has.
+std::string missing_evidence(const Scenario& scenario, const Expectation& expectation,
+                             const Json& result) {
+  // A violation that was found stands, however short the run.
+  if (!expectation.check.empty() && expectation.verdict != "valid") return {};
+  double until = result["duration"];
+  for (const Json& phase : result["phases"]) {
+    if (phase["name"] == expectation.phase) until = phase["to"];
+  }
+  const std::vector<std::string> names = workloads_behind(scenario, expectation);
+  std::uint64_t operations = 0;
+  for (const std::string& name : names) {
+    const Json& workload = result["workloads"][name];
+    if (workload["ended_at"].is_number() && workload["ended_at"] < until) {
+      return fmt::format("{} reached most_operations at {:.4g} s of {:g} s (raise it)", name,
+                         workload["ended_at"].get<double>(), until);
+    }
+    const Json& all = workload["phases"]["all"];
+    operations += all[expectation.check.empty() ? "operations" : "ok"].get<std::uint64_t>();
+  }
+  if (!expectation.check.empty()) return operations == 0 ? "no operation succeeded" : "";
+  if (!result["workloads"].contains(expectation.of)) {
+    // Elections and failure detection go on in a service that has no clients at all.
+    const bool needs_clients =
+        !names.empty() || expectation.metric == "lost_writes" || expectation.metric == "conflicts";
+    return operations == 0 && needs_clients ? "there were no operations" : "";
+  }
+  const Json& phase = result["workloads"][expectation.of]["phases"][expectation.phase];
+  if (phase["operations"] == 0) return "there were no operations in this phase";
+  const bool of_reads = expectation.metric.starts_with("stale");
+  return of_reads && phase["stale_fraction"].is_null() ? "no read was answered in this phase" : "";
+}
+
+Json judge_metric(const Expectation& expectation, const Json& result) {
+  Json entry = {{"text", expectation.text}, {"value", nullptr}, {"met", false}};
+  const char* kind = result["workloads"].contains(expectation.of) ? "workloads" : "services";
+  const Json& phases = result[kind][expectation.of]["phases"];
+  if (!phases.contains(expectation.phase)) {
+    entry["why"] = fmt::format("there is no phase \"{}\" ({})", expectation.phase,
+                               suggestion(expectation.phase, keys_of(phases)));
+    return entry;
+  }
+  std::string why;
+  const Json* value = follow(phases[expectation.phase], expectation.metric, why);
+  if (value == nullptr || !value->is_number()) {
+    if (value != nullptr) {
+      why = expectation.metric == "recovery_time"
+                ? "clients did not recover, or no fault began in this phase"
+                : "the metric has no value in this phase";
+    }
+    entry["why"] = why;
+    return entry;
+  }
+  const double measured = value->get<double>();
+  entry["value"] = measured;
+  entry["bound"] = expectation.below ? *expectation.below : *expectation.above;
+  entry["met"] = (!expectation.below || measured < *expectation.below) &&
+                 (!expectation.above || measured > *expectation.above);
+  const Json& subject = result[kind][expectation.of];
+  if (subject.contains("understated_percentiles")) {
+    const Json& marked = subject["understated_percentiles"][expectation.phase];
+    if (std::find(marked.begin(), marked.end(), Json(expectation.metric)) != marked.end()) {
+      entry["understated"] = true;
+    }
+  }
+  return entry;
+}
+
+Json judge_check(const Scenario& scenario, const Expectation& expectation, const Json& result) {
+  // With several services, checks are named after the one that keeps the data.
+  const auto keeper = keeper_seen_by(scenario, expectation.of);
+  const std::string service = keeper ? scenario.services[*keeper].name : expectation.of;
+  const Json& checks = result["checks"];
+  const std::string apart = expectation.check + " of " + service;
+  const std::string& name = checks.contains(apart) ? apart : expectation.check;
+  std::string verdict =
+      checks.contains(name) ? checks[name]["verdict"].get<std::string>() : "not judged";
+  const StalenessBound& bounds = expectation.staleness;
+  if (checks.contains(name) && (bounds.versions || bounds.within)) {
+    // The result says which bounds held; whatever is looser held, too.
+    const auto versions = checks[name]["versions"].get<std::uint32_t>();
+    const auto within = checks[name]["within"].get<double>();
+    const bool kept = versions <= bounds.versions.value_or(versions) &&
+                      within <= (bounds.within ? seconds(*bounds.within) : within);
+    verdict = kept ? "valid" : "invalid";
+  }
+  return {{"text", expectation.text},
+          {"value", verdict},
+          {"bound", expectation.verdict},
+          {"met", verdict == expectation.verdict}};
+}
+
+}  // namespace
+
+Json judge_expectations(const Scenario& scenario, const Json& result, bool& all_met) {
+  Json list = Json::array();
+  for (const Expectation& expectation : scenario.expectations) {
+    Json entry = expectation.check.empty() ? judge_metric(expectation, result)
+                                           : judge_check(scenario, expectation, result);
+    if (entry["met"].get<bool>()) {
+      if (const std::string why = missing_evidence(scenario, expectation, result); !why.empty()) {
+        entry["met"] = false;
+        entry["why"] = why;
+      }
+    }
+    if (!entry["met"].get<bool>()) all_met = false;
+    list.push_back(std::move(entry));
+  }
+  return list;
+}
+
+}  // namespace faultline

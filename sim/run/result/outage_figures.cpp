@@ -1,0 +1,144 @@
+#include "sim/run/result/outage_figures.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/run/metrics/tally.hpp"
+#include "sim/run/result/caveats.hpp"
+
+namespace faultline {
+namespace {
+
+Json outage_json(const std::vector<Outage>& outages, Time from, Time to) {
+  Duration longest{0};
+  Duration total{0};
+  for (const Outage& outage : outages) {
+    const Duration part = std::min(outage.to, to) - std::max(outage.from, from);
+    longest = std::max(longest, part);
+    total += std::max(part, Duration::zero());
+  }
+  return {{"longest", seconds(longest)}, {"total", seconds(total)}};
+}
+
+void add_understated(Json& names, const std::string& prefix, const Json& metrics) {
+  for (const std::string name : {"p50", "p90", "p99", "p999"}) {
+    if (percentile_hides_failures(metrics, "/latency/" + name)) {
+      names.push_back(std::string(prefix).append("latency.").append(name));
+    }
+  }
+}
+
+}  // namespace
+
+WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload) : run_(run) {
+  const History& history = run.history();
+  std::vector<OperationId> all;
+  std::map<OperationKind, std::size_t> kinds;  // with the number of operations of each
+  std::map<std::uint16_t, std::size_t> regions;
+  bool all_prompt = true;
+  for (OperationId id = 0; id < history.operations.size(); ++id) {
+    const Operation& operation = history.operations[id];
+    if (operation.workload != workload || operation.part) continue;
+    all.push_back(id);
+    ++kinds[operation.kind];
+    ++regions[operation.region];
+    all_prompt = all_prompt && was_served(operation) && operation.latency() <= shortest_outage;
+  }
+  const auto intended = [&](OperationId id) { return history.operations[id].intended; };
+  if (!std::ranges::is_sorted(all, {}, intended)) std::ranges::stable_sort(all, {}, intended);
+  late_ = late_threshold(history, all);
+
+  groups_.emplace_back();
+  for (const auto& kind : kinds) groups_.push_back({kind.first, std::nullopt, {}});
+  for (const auto& region : regions) {
+    groups_.push_back({std::nullopt, region.first, {}});
+    if (kinds.size() == 1 || regions.size() == 1) continue;
+    for (const auto& kind : kinds) groups_.push_back({kind.first, region.first, {}});
+  }
+  const Time from{run.scenario().warmup};
+  const Time to = run.cut_short_at(workload).value_or(Time{run.scenario().duration});
+  std::vector<Outage> of_any_group;
+  std::vector<OperationId> members;
+  for (Group& group : groups_) {
+    if (all_prompt || to <= from) break;
+    members.clear();
+    std::ranges::copy_if(all, std::back_inserter(members), [&](OperationId id) {
+      const Operation& operation = history.operations[id];
+      return group.kind.value_or(operation.kind) == operation.kind &&
+             group.region.value_or(operation.region) == operation.region;
+    });
+    const bool repeats_first = (group.kind || group.region) && members.size() == all.size();
+    group.outages = repeats_first ? groups_.front().outages
+                                  : find_outages(history, members, run.spans(), from, to);
+    of_any_group.insert(of_any_group.end(), group.outages.begin(), group.outages.end());
+  }
+  recoveries_ = find_recoveries(history, all, of_any_group, run.spans(), from, to);
+}
+
+void WorkloadOutages::add_to_phase(Json& metrics, std::size_t phase) const {
+  const bool whole = phase == run_.phases().size();
+  const Time from = whole ? Time{} : run_.phases()[phase].from;
+  const Time to = whole ? never : run_.phases()[phase].to;
+  for (const Group& group : groups_) {
+    if (group.kind && group.region) continue;
+    Json::json_pointer at;
+    if (group.kind) at = at / "kinds" / std::string(name_of(*group.kind));
+    if (group.region) at = at / "regions" / run_.history().regions[*group.region];
+    if (metrics.contains(at)) metrics[at]["outage"] = outage_json(group.outages, from, to);
+  }
+  std::optional<Duration> slowest;
+  for (const Recovery& recovery : recoveries_) {
+    const Time fired = run_.spans()[recovery.span].from;
+    if (fired < from || fired >= to) continue;
+    slowest =
+        std::max(slowest.value_or(Duration::zero()), recovery.after.value_or(Duration::max()));
+  }
+  metrics["recovery_time"] =
+      slowest && *slowest != Duration::max() ? Json(seconds(*slowest)) : Json(nullptr);
+}
+
+Json WorkloadOutages::outages() const {
+  Json list = Json::array();
+  for (const Group& group : groups_) {
+    if (group.outages.empty()) continue;
+    Json entry = {
+        {"kind", group.kind ? Json(std::string(name_of(*group.kind))) : Json(nullptr)},
+        {"region", group.region ? Json(run_.history().regions[*group.region]) : Json(nullptr)},
+        {"count", group.outages.size()}};
+    entry.update(outage_json(group.outages, Time{}, never));
+    entry["longest_from"] = seconds(std::ranges::max(group.outages, {}, &Outage::length).from);
+    entry["ongoing"] = group.outages.back().ongoing;
+    list.push_back(std::move(entry));
+  }
+  return list;
+}
+
+Json WorkloadOutages::recoveries() const {
+  Json list = Json::array();
+  for (const Recovery& recovery : recoveries_) {
+    const FaultSpan& span = run_.spans()[recovery.span];
+    list.push_back(
+        {{"fault", run_.scenario().faults[span.fault].label},
+         {"at", seconds(span.from)},
+         {"recovered_after", recovery.after ? Json(seconds(*recovery.after)) : Json(nullptr)}});
+  }
+  return list;
+}
+
+Json understated_percentiles(const Json& metrics) {
+  Json names = Json::array();
+  add_understated(names, "", metrics);
+  for (const std::string groups : {"kinds", "regions"}) {
+    if (!metrics.contains(groups)) continue;
+    for (const auto& [name, group] : metrics[groups].items()) {
+      add_understated(names, fmt::format("{}.{}.", groups, name), group);
+    }
+  }
+  return names;
+}
+
+}  // namespace faultline

@@ -1,0 +1,46 @@
+// A workload's outages and its recovery from each fault, as result.json has them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "sim/run/metrics/outage.hpp"
+#include "sim/run/run.hpp"
+#include "sim/scenario/reader/document.hpp"
+
+namespace faultline {
+
+class WorkloadOutages {
+ public:
+  WorkloadOutages(const Run& run, std::uint16_t workload);
+
+  /// See late_threshold().
+  Duration late() const { return late_; }
+  /// Adds `outage` to the metrics of a phase, also by kind and by region, and `recovery_time`. The
+  /// number of phases stands for "all".
+  void add_to_phase(Json& metrics, std::size_t phase) const;
+  /// One entry for each group of operations that had an outage.
+  Json outages() const;
+  /// One entry for each time a fault fired.
+  Json recoveries() const;
+
+ private:
+  /// The operations of one kind, of one region, of both, or all.
+  struct Group {
+    std::optional<OperationKind> kind;
+    std::optional<std::uint16_t> region;
+    std::vector<Outage> outages;
+  };
+
+  const Run& run_;
+  Duration late_{0};
+  std::vector<Group> groups_;
+  std::vector<Recovery> recoveries_;
+};
+
+/// The latency percentiles in the metrics of a phase that leave out more unanswered operations than
+/// lie above them: "latency.p99", "kinds.put.latency.p99".
+Json understated_percentiles(const Json& metrics);
+
+}  // namespace faultline

@@ -1,0 +1,30 @@
+#include "sim/run/result/query_figures.hpp"
+
+#include "sim/run/result/result.hpp"
+
+namespace faultline {
+
+std::vector<QueryAnswer> answers_to_queries(const Run& run, std::uint16_t workload) {
+  const Scenario& scenario = run.scenario();
+  const WorkloadSettings& asking = scenario.workloads[workload];
+  const auto keeper = keeper_seen_by(scenario, asking.name);
+  if (!keeper || asking.mix[static_cast<std::size_t>(OperationKind::query)] <= 0) return {};
+  // Others may have written the rows.
+  std::vector<std::uint16_t> writers;
+  for (std::uint16_t other = 0; other < scenario.workloads.size(); ++other) {
+    if (keeper_seen_by(scenario, scenario.workloads[other].name) == keeper) {
+      writers.push_back(other);
+    }
+  }
+  return measure_queries(run.history(), workload, asking.query.values, writers);
+}
+
+Json figures_of_queries(const QueryTally& tally) {
+  return {{"incomplete_fraction", or_null(tally.fraction(tally.incomplete))},
+          {"missed_rows", tally.missed_rows},
+          {"missed_time", seconds(tally.longest)},
+          {"outdated_fraction", or_null(tally.fraction(tally.outdated))},
+          {"outdated_rows", tally.outdated_rows}};
+}
+
+}  // namespace faultline

@@ -1,0 +1,566 @@
+#include "sim/run/result/result.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <future>
+#include <map>
+#include <numeric>
+
+#include <fmt/format.h>
+
+#include "sim/check/consistency/convergence.hpp"
+#include "sim/run/metrics/run_intervals.hpp"
+#include "sim/run/result/bottleneck.hpp"
+#include "sim/run/result/consistency.hpp"
+#include "sim/run/result/digest.hpp"
+#include "sim/run/result/expectations.hpp"
+#include "sim/run/result/measured_class.hpp"
+#include "sim/run/result/outage_figures.hpp"
+#include "sim/run/result/query_figures.hpp"
+#include "sim/run/result/usage_figures.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
+
+namespace faultline {
+namespace {
+
+Json to_json(LatencySummary latency) {
+  if (latency.count == 0) {
+    return {{"mean", nullptr}, {"p50", nullptr},  {"p90", nullptr},
+            {"p99", nullptr},  {"p999", nullptr}, {"max", nullptr}};
+  }
+  return {{"mean", latency.mean}, {"p50", latency.p50},   {"p90", latency.p90},
+          {"p99", latency.p99},   {"p999", latency.p999}, {"max", latency.max}};
+}
+
+Json to_json(Tally& tally) {
+  return {{"operations", tally.operations},
+          {"ok", tally.ok},
+          {"degraded", tally.degraded},
+          {"failed", tally.failed},
+          {"unknown", tally.unknown},
+          {"availability", or_null(tally.availability())},
+          {"latency", to_json(summarise(tally.latencies))}};
+}
+
+Json distribution_json(std::span<const Duration> sorted) {
+  Json points = Json::array();
+  for (const QuantilePoint& point : distribution_of(sorted)) {
+    points.push_back({point.quantile, point.seconds});
+  }
+  return points;
+}
+
+/// An interval of one run; a bound that there is not is null.
+Json interval_json(const RunFigure& figure) {
+  if (!figure.estimate) return {{"why", figure.why}};
+  const auto bound = [](double value) {
+    return std::isfinite(value) ? Json(value) : Json(nullptr);
+  };
+  return {{"value", figure.estimate->value},
+          {"low", bound(figure.estimate->low)},
+          {"high", bound(figure.estimate->high)},
+          {"stretches", figure.estimate->values}};
+}
+
+/// "/latency/p99" of "latency.p99".
+std::string pointer_in_phase(std::string metric) {
+  std::replace(metric.begin(), metric.end(), '.', '/');
+  return "/" + metric;
+}
+
+const char* letter(Claims::Partition claim) {
+  return claim == Claims::Partition::availability ? "A" : "C";
+}
+const char* letter(Claims::Else claim) { return claim == Claims::Else::latency ? "L" : "C"; }
+
+class Analyst {
+ public:
+  explicit Analyst(const Run& run)
+      : run_(run), scenario_(run.scenario()), history_(run.history()), load_(run, tallies_) {}
+
+  Analysis analyse() {
+    // All of them only read the run, and none sees what the others write.
+    auto judging = std::async(std::launch::async, [this] { return judge_all(); });
+    auto searching = std::async(std::launch::async, [this] { return find_all_lost_updates(); });
+    for (std::uint16_t i = 0; i < history_.workloads.size(); ++i) {
+      outages_.emplace_back(run_, i);
+      tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i)));
+      series_.emplace_back(history_, i, run_.interval(), Time{scenario_.duration});
+      intervals_.push_back(intervals(i));
+    }
+    add_lost_updates(searching.get());
+    add_consistency(judging.get());
+    for (std::uint16_t i = 0; i < history_.workloads.size(); ++i) add_workload(i);
+    analysis_.series.insert(analysis_.series.end(), run_.recorder().series().begin(),
+                            run_.recorder().series().end());
+    Json& result = analysis_.result;
+    result["faultline"] = version;
+    result["scenario"] = scenario_.name;
+    result["description"] = scenario_.description;
+    result["seed"] = scenario_.seed;
+    result["digests"] = {{"scenario", digest_of(scenario_.as_run.dump())},
+                         {"streams", digest_of(run_.stream_digests())}};
+    result["duration"] = seconds(scenario_.duration);
+    result["warmup"] = seconds(scenario_.warmup);
+    if (!scenario_.warmup_detection.is_null()) {
+      result["warmup_detection"] = scenario_.warmup_detection;
+    }
+    result["phases"] = phases();
+    result["faults"] = faults();
+    result["strikes"] = strikes();
+    result["workloads"] = std::move(workloads_);
+    result["services"] = services();
+    result["hosts"] = figures_of_hosts(run_);
+    result["links"] = figures_of_links(run_);
+    result["bottlenecks"] = load_.bottlenecks();
+    result["checks"] = std::move(checks_);
+    result["consistency"] = std::move(consistency_);
+    result["measured"] = std::move(measured_);
+    result["expectations"] = judge_expectations(scenario_, result, analysis_.expectations_met);
+    result["events"] = events();
+    result["events_omitted"] = run_.recorder().events_dropped() + run_.recorder().events().size() -
+                               result["events"].size();
+    result["engine"] = engine();
+    analysis_.tallies = std::move(tallies_);
+    return std::move(analysis_);
+  }
+
+ private:
+  Json phases() const {
+    Json list = Json::array();
+    for (const Phase& phase : run_.phases()) {
+      Json labels = Json::array();
+      for (const std::size_t fault : phase.active) labels.push_back(scenario_.faults[fault].label);
+      list.push_back({{"name", phase.name},
+                      {"from", seconds(phase.from)},
+                      {"to", seconds(phase.to)},
+                      {"faults", labels}});
+    }
+    return list;
+  }
+
+  Json faults() const {
+    Json list = Json::array();
+    for (const FaultSpan& span : run_.spans()) {
+      const FaultSettings& fault = scenario_.faults[span.fault];
+      list.push_back({{"label", fault.label},
+                      {"kind", fault.kind},
+                      {"what", fault.what},
+                      {"from", seconds(span.from)},
+                      {"to", instant(span.to)}});
+    }
+    return list;
+  }
+
+  Json strikes() const {
+    Json list = Json::array();
+    for (const Strike& strike : run_.strikes()) {
+      const FaultSettings& fault = scenario_.faults[run_.spans()[strike.span].fault];
+      list.push_back({{"label", fault.label},
+                      {"kind", fault.kind},
+                      {"what", fault.what},
+                      {"at", seconds(strike.at)},
+                      {"nodes", strike.nodes}});
+    }
+    return list;
+  }
+
+  // ---- workloads ----------------------------------------------------------------------------
+
+  void add_workload(std::uint16_t workload) {
+    for (const QueryAnswer& answer : answers_to_queries(run_, workload)) {
+      for_each_tally_of(answer.query, [&](PhaseTally& tally) { tally.queries.add(answer); });
+    }
+    std::vector<PhaseTally>& tallies = tallies_[workload];
+    const Series series = series_[workload].rows();
+    analysis_.series.insert(analysis_.series.end(), series.begin(), series.end());
+
+    const ConnectionSettings& connection = scenario_.workloads[workload].connection;
+    const std::optional<Time> cut_short = run_.cut_short_at(workload);
+    const Time end = cut_short.value_or(Time{scenario_.duration});
+    Json by_phase;
+    Json understated;
+    for (std::size_t i = 0; i < tallies.size(); ++i) {
+      Json& figures = by_phase[phase_name(i)] = phase_json(tallies[i], length_until(end, i));
+      outages_[workload].add_to_phase(figures, i);
+      understated[phase_name(i)] = understated_percentiles(figures);
+      if (!connection.connects()) continue;
+      figures["connections"] =
+          figures_of_connections(run_.recorder().workload_connections().tally(workload, i));
+    }
+    Json distributions;
+    distributions["all"] = distribution_json(tallies.back().all.latencies);
+    for (auto& [kind, tally] : tallies.back().kinds) {
+      distributions[std::string(name_of(kind))] = distribution_json(tally.latencies);
+    }
+    const std::string& name = history_.workloads[workload];
+    workloads_[name] = {
+        {"target", scenario_.workloads[workload].target}, {"phases", by_phase},
+        {"intervals", std::move(intervals_[workload])},   {"latency_distribution", distributions},
+        {"understated_percentiles", understated},         {"outages", outages_[workload].outages()},
+        {"recoveries", outages_[workload].recoveries()},  {"ended_early", cut_short.has_value()},
+        {"ended_at", instant(cut_short.value_or(never))}};
+  }
+
+  /// How sure the figures of this one run are, in the phase in which that can be told; each
+  /// {value, low, high, stretches}, or {why} there is no interval.
+  Json intervals(std::uint16_t workload) const {
+    Json by_phase = Json::object();
+    for (std::size_t i = 0; i < run_.phases().size(); ++i) {
+      const Phase& phase = run_.phases()[i];
+      if (!is_undisturbed(phase)) continue;
+      Json& figures = by_phase[phase.name];
+      for (const RunFigure& figure :
+           intervals_of_run(history_, workload, phase, tallies_[workload][i].all, late(workload))) {
+        figures[Json::json_pointer(pointer_in_phase(figure.metric))] = interval_json(figure);
+      }
+    }
+    return by_phase;
+  }
+
+  /// Of those who saw one service's data together.
+  void add_staleness(const std::vector<std::uint16_t>& workloads,
+                     const std::vector<ReadStaleness>& stale_reads) {
+    for (const std::uint16_t workload : workloads) {
+      for (PhaseTally& tally : tallies_[workload]) tally.staleness.reads = tally.answered_gets;
+    }
+    std::vector<OperationId> stale;
+    for (const ReadStaleness& read : stale_reads) {
+      stale.push_back(read.read);
+      const Operation& operation = history_.operations[read.read];
+      series_[operation.workload].add_stale(operation, read.behind, read.versions);
+      for_each_tally_of(
+          read.read, [&](PhaseTally& tally) { tally.staleness.add(read.behind, read.versions); });
+    }
+    const Phase& first = run_.phases().front();
+    if (!is_undisturbed(first)) return;
+    for (const std::uint16_t workload : workloads) {
+      const StalenessTally& tally = tallies_[workload].front().staleness;
+      if (tally.reads == 0) continue;
+      const RunFigure figure =
+          stale_fraction_of_run(history_, workload, first, stale, tally, late(workload));
+      intervals_[workload][first.name][figure.metric] = interval_json(figure);
+    }
+  }
+
+  /// A lost update counts in the phase in which it was asked for.
+  void add_lost_updates(const std::vector<OperationId>& writes) {
+    for (const OperationId write : writes) {
+      for_each_tally_of(write, [](PhaseTally& tally) { ++tally.lost_updates; });
+    }
+  }
+
+  /// That of the phase to which the operation belongs, and that of all phases.
+  template <class Visitor>
+  void for_each_tally_of(OperationId id, Visitor visit) {
+    const Operation& operation = history_.operations[id];
+    const auto phase = phase_of(run_.phases(), operation, late(operation.workload));
+    if (!phase) return;
+    visit(tallies_[operation.workload][*phase]);
+    visit(tallies_[operation.workload].back());
+  }
+
+  /// The service whose data the workload sees, whatever stands in front of it.
+  std::optional<std::uint32_t> keeper_of_target(std::size_t workload) const {
+    return keeper_of(scenario_.services, target_of(scenario_, workload));
+  }
+
+  std::string phase_name(std::size_t phase) const { return faultline::phase_name(run_, phase); }
+
+  Duration late(std::uint16_t workload) const { return outages_[workload].late(); }
+
+  /// In seconds; of a phase that has not begun by then all of it.
+  double length_until(Time end, std::size_t phase) const {
+    const bool one = phase < run_.phases().size();
+    const Time from = one ? run_.phases()[phase].from : Time{scenario_.warmup};
+    const double length = phase_length(run_, phase);
+    return end > from ? std::min(length, seconds(end - from)) : length;
+  }
+
+  Json phase_json(PhaseTally& tally, double length) const {
+    Json json = to_json(tally.all);
+    const Json latency = json["latency"];
+    json.erase("latency");
+    json["throughput"] = static_cast<double>(tally.answers + tally.refusals) / length;
+    json["goodput"] = static_cast<double>(tally.answers) / length;
+    json["latency"] = latency;
+    for (auto& [kind, of_kind] : tally.kinds)
+      json["kinds"][std::string(name_of(kind))] = to_json(of_kind);
+    if (tally.kinds.contains(OperationKind::query)) {
+      json["kinds"]["query"].update(figures_of_queries(tally.queries));
+    }
+    for (auto& [region, of_region] : tally.regions) {
+      json["regions"][history_.regions[region]] = to_json(of_region);
+    }
+    json["degraded_fraction"] = or_null(tally.all.by_operation(tally.all.degraded));
+    const StalenessTally& staleness = tally.staleness;
+    json["stale_reads"] = staleness.stale;
+    json["stale_fraction"] = or_null(staleness.fraction());
+    const double stale = std::max(1.0, static_cast<double>(staleness.stale));
+    json["staleness"] = {{"time_mean", staleness.time_total / stale},
+                         {"time_max", staleness.time_max},
+                         {"versions_mean", static_cast<double>(staleness.versions_total) / stale},
+                         {"versions_max", staleness.versions_max}};
+    json["lost_updates"] = tally.lost_updates;
+    json["attempts"] = or_null(tally.all.by_operation(tally.all.attempts));
+    json["in_flight_at_fault"] = tally.in_flight_at_fault;
+    return json;
+  }
+
+  // ---- services and hosts ---------------------------------------------------------------------
+
+  Json services() const {
+    Json all;
+    for (std::size_t i = 0; i < run_.services().size(); ++i)
+      all[scenario_.services[i].name] = service(i);
+    return all;
+  }
+
+  Json service(std::size_t index) const {
+    const Service& service = *run_.services()[index];
+    Json json;
+    json["model"] = std::string(service.settings().model->name());
+    json["copies"] = service.copies();
+    for (std::size_t i = 0; i < service.size(); ++i) {
+      json["nodes"].push_back(service.endpoint(i).name());
+    }
+    json["upstream"] = Json::array();
+    for (const std::uint32_t behind : scenario_.services[index].upstreams) {
+      json["upstream"].push_back(scenario_.services[behind].name);
+    }
+    json["notes"] = scenario_.services[index].notes;
+    json["claims"] = nullptr;
+    if (service.settings().model->keeps_data()) {
+      json["claims"] = {{"partition", letter(service.claims().on_partition)},
+                        {"else", letter(service.claims().otherwise)}};
+    }
+    const auto& tallies = run_.recorder().services()[index];
+    json["figures"] = own_figures(*tallies.front().figures);
+    for (std::size_t i = 0; i < tallies.size(); ++i) {
+      json["phases"][phase_name(i)] = service_phase(index, tallies[i], i);
+    }
+    json["request_rate_by_node"] = load_.request_rates(index);
+    json["convergence"] = convergence(index);
+    return json;
+  }
+
+  Json service_phase(std::size_t index, const ServiceTally& tally, std::size_t phase) const {
+    std::uint64_t operations = 0;
+    for (std::size_t workload = 0; workload < tallies_.size(); ++workload) {
+      const std::uint32_t target = target_of(scenario_, workload);
+      // Those who are told of what others write ask nothing of whoever stands behind.
+      if (scenario_.workloads[workload].subscription && target != index) continue;
+      if (reaches(scenario_.services, target, static_cast<std::uint32_t>(index))) {
+        operations += tallies_[workload][phase].all.operations;
+      }
+    }
+    const auto per_operation = [&](std::uint64_t amount) {
+      return operations == 0 ? Json(nullptr)
+                             : Json(static_cast<double>(amount) / static_cast<double>(operations));
+    };
+    Json figures = {{"messages", tally.messages},
+                    {"bytes", tally.bytes},
+                    {"messages_per_operation", per_operation(tally.messages)},
+                    {"bytes_per_operation", per_operation(tally.bytes)},
+                    {"requests", std::accumulate(tally.requests.begin(), tally.requests.end(),
+                                                 std::uint64_t{0})},
+                    {"imbalance", or_null(imbalance(tally.requests))}};
+    figures.update(load_.metrics(index, phase));
+    if (run_.services()[index]->settings().model->keeps_data()) {
+      figures.update(figures_of_replicas(index, tally));
+    }
+    const ServiceSettings& settings = scenario_.services[index];
+    if (has_connections(*settings.model, settings.parameters.get())) {
+      figures["connections"] =
+          figures_of_connections(run_.recorder().service_connections().tally(index, phase));
+    }
+    figures.update(figures_of_model(tally));
+    for (const auto& [region, of_region] : tally.regions) {
+      figures["regions"][scenario_.topology.regions[region]] = figures_of_model(of_region);
+    }
+    return figures;
+  }
+
+  /// How many times as many requests as the mean the busiest node, or copy, took.
+  static std::optional<double> imbalance(const std::vector<std::uint64_t>& requests) {
+    double all = 0;
+    double most = 0;
+    for (const std::uint64_t of_node : requests) {
+      all += static_cast<double>(of_node);
+      most = std::max(most, static_cast<double>(of_node));
+    }
+    if (all == 0) return std::nullopt;
+    return most * static_cast<double>(requests.size()) / all;
+  }
+
+  /// Those of the figures that not every service has which keeps data.
+  static Json own_figures(const Figures& figures) {
+    Json own = Json::array();
+    const Figures& shared = faultline::figures_of_replicas();
+    for (const EventKind* kind : figures.kinds()) {
+      const bool is_own = shared.position(*kind) == shared.kinds().size();
+      if (is_own && !kind->figure.empty()) own.push_back(std::string(kind->figure));
+    }
+    for (const Ratio& ratio : figures.ratios()) own.push_back(std::string(ratio.figure));
+    return own;
+  }
+
+  /// What its model counts.
+  static Json figures_of_model(const EventTally& tally) {
+    Json figures = Json::object();
+    for (const EventKind* kind : tally.figures->kinds()) {
+      if (kind->figure.empty()) continue;
+      const std::uint64_t amount = tally.count(*kind);
+      const bool is_time = kind->adds && kind->figure.ends_with("_time");
+      figures[std::string(kind->figure)] =
+          is_time ? Json(seconds(Duration(static_cast<std::int64_t>(amount)))) : Json(amount);
+    }
+    for (const Ratio& ratio : tally.figures->ratios()) {
+      figures[std::string(ratio.figure)] = or_null(tally.ratio(ratio.figure));
+    }
+    return figures;
+  }
+
+  Json figures_of_replicas(std::size_t index, const ServiceTally& tally) const {
+    const bool led = run_.recorder().led(index);
+    const bool lags = tally.lag_samples > 0;
+    const auto mean = [](Duration total, std::uint64_t number) {
+      return number == 0 ? Json(nullptr) : Json(seconds(total) / static_cast<double>(number));
+    };
+    const ReplicaLedger::Divergence& divergence = tally.divergence;
+    const Detection& detection = tally.detection;
+    return {{"leader_changes", led ? Json(tally.count(EventKind::leader_elected)) : Json(nullptr)},
+            {"time_without_leader", led ? Json(seconds(tally.leaderless)) : Json(nullptr)},
+            {"replication_lag_mean",
+             lags ? Json(tally.lag_total / static_cast<double>(tally.lag_samples)) : Json(nullptr)},
+            {"replication_lag_max", lags ? Json(tally.lag_max) : Json(nullptr)},
+            {"divergence_mean", mean(divergence.total, divergence.spans)},
+            {"divergence_max", divergence.spans == 0 && divergence.longest == Duration::zero()
+                                   ? Json(nullptr)
+                                   : Json(seconds(divergence.longest))},
+            {"false_suspicions", detection.false_suspicions},
+            {"false_deaths", detection.false_deaths},
+            {"detection_first", mean(detection.first_total, detection.crashes)},
+            {"detection_last",
+             detection.last == Duration::zero() ? Json(nullptr) : Json(seconds(detection.last))}};
+  }
+
+  Json convergence(std::size_t index) const {
+    Json after = Json::array();
+    if (!run_.services()[index]->settings().model->keeps_data()) {
+      return {{"diverged_keys_at_end", 0}, {"after", after}};
+    }
+    for (const Recorder::Healing& healing : run_.recorder().healings()) {
+      if (healing.service != index) continue;
+      const ReplicaLedger::Watch& watch = healing.watch;
+      after.push_back(
+          {{"fault", scenario_.faults[healing.fault].label},
+           {"healed_at", seconds(watch.from)},
+           {"diverged_keys", watch.keys},
+           {"converged_after",
+            watch.remaining == 0 ? Json(seconds(watch.last - watch.from)) : Json(nullptr)}});
+    }
+    const auto ended = std::ranges::count_if(
+        run_.spans(), [&](const FaultSpan& span) { return span.to < run_.end(); });
+    return {{"diverged_keys_at_end", diverged_keys(run_.replica_states(index)).size()},
+            {"after", after},
+            {"not_measured", static_cast<std::size_t>(ended) - after.size()}};
+  }
+
+  // ---- checks -----------------------------------------------------------------------------------
+
+  /// Whose data is judged: each service that keeps some, with the workloads that see it.
+  std::map<std::uint32_t, std::vector<std::uint16_t>> judged_data() const {
+    std::map<std::uint32_t, std::vector<std::uint16_t>> seen;
+    for (std::uint16_t workload = 0; workload < history_.workloads.size(); ++workload) {
+      if (scenario_.workloads[workload].subscription) continue;  // it asks for no data
+      if (const auto keeper = keeper_of_target(workload)) seen[*keeper].push_back(workload);
+    }
+    return seen;
+  }
+
+  std::vector<OperationId> find_all_lost_updates() const {
+    std::vector<OperationId> all;
+    for (const auto& [service, workloads] : judged_data()) {
+      const auto lost = find_lost_updates(run_, service, workloads);
+      all.insert(all.end(), lost.begin(), lost.end());
+    }
+    return all;
+  }
+
+  std::vector<ConsistencyReport> judge_all() const {
+    std::vector<ConsistencyReport> reports;
+    for (const auto& [service, workloads] : judged_data()) {
+      reports.push_back(report_consistency(run_, service, workloads));
+    }
+    return reports;
+  }
+
+  void add_consistency(std::vector<ConsistencyReport> reports) {
+    const auto data = judged_data();
+    auto report = reports.begin();
+    for (const auto& [service, workloads] : data) {
+      const std::string& name = scenario_.services[service].name;
+      const std::string suffix = data.size() > 1 ? " of " + name : "";
+      for (auto& [check, json] : report->checks.items()) checks_[check + suffix] = std::move(json);
+      consistency_[name] = std::move(report->hierarchy);
+      if (report->stale_reads) add_staleness(workloads, *report->stale_reads);
+      measured_[name] = measured_class(run_, service, workloads, tallies_, report->linearizable);
+      ++report;
+    }
+  }
+
+  // ---- the rest ---------------------------------------------------------------------------------
+
+  Json events() const {
+    Json list = Json::array();
+    for (const NodeEvent& event : run_.recorder().events()) {
+      if (list.size() == Recorder::most_events) break;
+      list.push_back({{"at", seconds(event.at)},
+                      {"service", scenario_.services[run_.recorder().service_of(event.node)].name},
+                      {"node", run_.world().endpoint(event.node).name()},
+                      {"event", std::string(event.kind.name)},
+                      {"number", event.number}});
+    }
+    return list;
+  }
+
+  Json engine() const {
+    Simulation& simulation = const_cast<Run&>(run_).simulation();
+    return {{"events", simulation.queue().events()},
+            {"messages", simulation.traffic().messages},
+            {"messages_lost", simulation.traffic().lost},
+            {"transfers", simulation.transfers()},
+            {"wall_seconds", run_.wall_seconds()},
+            {"simulated_seconds", seconds(run_.end())},
+            {"compiler", compiler}};
+  }
+
+  const Run& run_;
+  const Scenario& scenario_;
+  const History& history_;
+  Analysis analysis_;
+  Json workloads_;
+  Json checks_ = Json::object();
+  Json consistency_ = Json::object();             ///< by service
+  Json measured_ = Json::object();                ///< by service: its PACELC class
+  std::vector<std::vector<PhaseTally>> tallies_;  ///< by workload
+  std::vector<WorkloadOutages> outages_;          ///< by workload
+  std::vector<WorkloadSeries> series_;            ///< by workload
+  LoadAnalysis load_;
+  std::vector<Json> intervals_;  ///< by workload
+};
+
+}  // namespace
+
+Analysis analyse(const Run& run) { return Analyst(run).analyse(); }
+
+Json reproducible_part(Json result) {
+  result["engine"].erase("wall_seconds");
+  result["engine"].erase("compiler");
+  result.erase("warmup_detection");
+  for (auto& [name, service] : result["services"].items()) service.erase("notes");
+  return result;
+}
+
+}  // namespace faultline

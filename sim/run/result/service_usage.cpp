@@ -1,0 +1,156 @@
+#include "sim/run/result/service_usage.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace faultline {
+namespace {
+
+/// The time of a node's syncs if it commits in groups. Independent syncs overlap about as often as
+/// the disk is busy with them; a node that batches them has one in flight at a time.
+double batched_sync_seconds(const ResourceUse& from, const ResourceUse& to, double length) {
+  const double busy = seconds(to.sync - from.sync);
+  const auto overlapping = static_cast<double>(to.overlapping_syncs - from.overlapping_syncs);
+  const double if_independent = static_cast<double>(to.syncs - from.syncs) * busy / length;
+  return overlapping < if_independent / 4 ? busy : 0;
+}
+
+/// What one service has of one host's resource, in the resource's own unit.
+struct HostShare {
+  std::size_t service = 0;
+  double amount = 0;
+};
+
+}  // namespace
+
+/// Gathers a ResourceLoad host by host.
+class ServiceUsage::LoadBuilder {
+ public:
+  void add_place(double own, double total) {
+    load_.utilisation = std::max(load_.utilisation.value_or(0), own);
+    load_.on_saturated_host = load_.on_saturated_host || total >= saturation;
+    ++load_.places;
+  }
+  /// For a place at which the service is the largest user.
+  void add_peak(double total, std::vector<std::size_t> shared_with) {
+    peaks_.push_back(total);
+    if (total <= load_.peak) return;
+    load_.peak = total;
+    load_.shared_with = std::move(shared_with);
+  }
+  ResourceLoad finish() {
+    const double least = load_.peak >= saturation ? saturation : 0.9 * load_.peak;
+    load_.at_peak = static_cast<std::size_t>(
+        std::ranges::count_if(peaks_, [&](double total) { return total >= least; }));
+    return std::move(load_);
+  }
+
+ private:
+  ResourceLoad load_;
+  std::vector<double> peaks_;
+};
+
+ServiceUsage::ServiceUsage(Simulation& simulation, std::vector<Service*> services,
+                           std::size_t phases)
+    : simulation_(simulation),
+      services_(services.size()),
+      loads_(phases + 1, std::vector<ServiceLoad>(services.size())) {
+  for (std::size_t service = 0; service < services.size(); ++service) {
+    for (std::size_t node = 0; node < services[service]->size(); ++node) {
+      nodes_.push_back({&services[service]->endpoint(node), service});
+    }
+  }
+  std::ranges::stable_sort(nodes_, {}, [](const NodePlace& node) { return node.endpoint->host(); });
+}
+
+ServiceUsage::Snapshot ServiceUsage::snapshot() const {
+  Snapshot now{simulation_.queue().now(), {}};
+  now.nodes.reserve(nodes_.size());
+  for (const NodePlace& node : nodes_) {
+    const Endpoint& endpoint = *node.endpoint;
+    now.nodes.push_back({endpoint.meter().use(now.at), endpoint.bytes_sent(),
+                         usage_of(simulation_, endpoint.host()),
+                         endpoint.machine().core_seconds()});
+  }
+  return now;
+}
+
+void ServiceUsage::close_phase(std::size_t phase) {
+  const std::size_t all = loads_.size() - 1;
+  if (phase == all && !first_.nodes.empty()) return;  // the last phase is over
+  Snapshot now = snapshot();
+  if (phase == all) {
+    first_ = now;
+  } else {
+    loads_[phase] = measure(latest_, now);
+  }
+  if (phase + 1 == all) loads_[all] = all == 1 ? loads_[phase] : measure(first_, now);
+  latest_ = std::move(now);
+}
+
+std::vector<ServiceLoad> ServiceUsage::measure(const Snapshot& from, const Snapshot& to) const {
+  std::vector<ServiceLoad> loads(services_);
+  for (const Resource resource : all_resources) {
+    std::vector<LoadBuilder> builders(services_);
+    if (resource != Resource::threads) measure_hosts(resource, from, to, builders);
+    for (std::size_t i = 0; resource == Resource::threads && i < nodes_.size(); ++i) {
+      const ResourceUse& before = from.nodes[i].use;
+      const ResourceUse& after = to.nodes[i].use;
+      if (after.thread_seconds <= before.thread_seconds) continue;
+      const double busy = std::min(1.0, (after.busy_thread_seconds - before.busy_thread_seconds) /
+                                            (after.thread_seconds - before.thread_seconds));
+      builders[nodes_[i].service].add_place(busy, busy);
+      builders[nodes_[i].service].add_peak(busy, {});
+    }
+    for (std::size_t service = 0; service < services_; ++service) {
+      loads[service][static_cast<std::size_t>(resource)] = builders[service].finish();
+    }
+  }
+  return loads;
+}
+
+void ServiceUsage::measure_hosts(Resource resource, const Snapshot& from, const Snapshot& to,
+                                 std::vector<LoadBuilder>& builders) const {
+  const double length = seconds(to.at - from.at);
+  const auto used_by_node = [&](const NodeSnapshot& node) {
+    if (resource == Resource::network) return static_cast<double>(node.sent);
+    return seconds(resource == Resource::cpu ? node.use.cpu : node.use.disk);
+  };
+  const auto used_of_host = [&](const NodeSnapshot& node) {
+    if (resource == Resource::network) return seconds(node.host.uplink);
+    return seconds(resource == Resource::cpu ? node.host.core : node.host.disk);
+  };
+  std::vector<HostShare> shares;
+  for (std::size_t next = 0; next < nodes_.size();) {
+    const HostId host = nodes_[next].endpoint->host();
+    const double capacity = resource == Resource::cpu
+                                ? to.nodes[next].core_seconds - from.nodes[next].core_seconds
+                                : length;
+    const double busy = used_of_host(to.nodes[next]) - used_of_host(from.nodes[next]);
+    const double utilisation = capacity > 0 ? std::min(1.0, busy / capacity) : 0;
+    double total = utilisation;
+    double amount = 0;
+    shares.clear();
+    for (; next < nodes_.size() && nodes_[next].endpoint->host() == host; ++next) {
+      if (shares.empty() || shares.back().service != nodes_[next].service) {
+        shares.push_back({nodes_[next].service, 0});
+      }
+      const double used = used_by_node(to.nodes[next]) - used_by_node(from.nodes[next]);
+      shares.back().amount += used;
+      amount += used;
+      if (resource != Resource::disk) continue;
+      total -= batched_sync_seconds(from.nodes[next].use, to.nodes[next].use, length) / length;
+    }
+    std::vector<std::size_t> others;
+    const HostShare largest = std::ranges::max(shares, {}, &HostShare::amount);
+    for (const HostShare& share : shares) {
+      const double part =
+          amount > 0 ? share.amount / amount : 1 / static_cast<double>(shares.size());
+      builders[share.service].add_place(utilisation * part, total);
+      if (share.service != largest.service && part >= 0.1) others.push_back(share.service);
+    }
+    builders[largest.service].add_peak(total, std::move(others));
+  }
+}
+
+}  // namespace faultline

@@ -1,0 +1,44 @@
+// Result directories: every file is written beside its place and renamed, so that a reader never
+// sees half a file, whatever ends a run.
+#pragma once
+
+#include <functional>
+#include <iosfwd>
+#include <stdexcept>
+#include <string>
+
+#include "sim/run/result/result.hpp"
+
+namespace faultline {
+
+/// A folder or file that cannot be written; the message names it and the remedy.
+class CannotWrite : public std::runtime_error {
+ public:
+  /// "PLACE: WHAT: WHY (REMEDY)"
+  CannotWrite(const std::string& place, std::string_view what, std::string why,
+              std::string_view remedy);
+  const std::string& why() const { return why_; }  ///< "No space left on device"
+
+ private:
+  std::string why_;
+};
+
+/// Creates `folder` if need be and makes sure that files can be written in it. Throws CannotWrite.
+void prepare_folder(const std::string& folder);
+
+/// Whether a run has written into `folder`, if only a part of its files.
+bool holds_result(const std::string& folder);
+
+/// Writes a file through `write`, beside its place, then renames it. Throws CannotWrite.
+void write_file(const std::string& path, const std::function<void(std::ostream&)>& write);
+
+/// Writes result.json, scenario.json, history.jsonl, timeseries.csv; if the run was filmed, also
+/// messages.jsonl, trace.json and otlp.json. They replace all that an earlier run has left there,
+/// its report and the charts in that included; other files stay. On a disk that gets full as many
+/// are written as fit. Throws CannotWrite if not all do.
+void write_result(const Run& run, const Analysis& analysis, const std::string& folder);
+
+/// Writes `json` to a file, readable, in the way of write_file.
+void write_json(const std::string& path, const Json& json);
+
+}  // namespace faultline

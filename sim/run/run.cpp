@@ -1,0 +1,243 @@
+#include "sim/run/run.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <stdexcept>
+
+#include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/workload/population.hpp"
+#include "sim/scenario/workload/subscribers.hpp"
+
+namespace faultline {
+namespace {
+
+/// Whether some fault can take back what was written but not synced.
+bool can_lose_unsynced(const Scenario& scenario) {
+  return std::any_of(scenario.faults.begin(), scenario.faults.end(), [](const FaultSettings& f) {
+    const auto* crash = std::get_if<CrashFault>(&f.fault);
+    return crash != nullptr && crash->disk == DiskFate::unsynced_lost;
+  });
+}
+
+/// How many requests whoever asks a service may have at one of its nodes. A name has no nodes that
+/// do anything: it is what the services say that it stands for; if they differ, the least.
+std::optional<std::int64_t> window_of(const Scenario& scenario, std::uint32_t position) {
+  const ServiceSettings& service = scenario.services[position];
+  const void* const parameters = service.parameters.get();
+  if (service.model->resolver(parameters) == nullptr) return service.model->window(parameters);
+  std::optional<std::int64_t> least;
+  for (std::size_t i = 0; i < service.upstreams.size(); ++i) {
+    if (!service.model->passes_on(parameters, i, OperationKind::get)) continue;
+    const auto window = window_of(scenario, service.upstreams[i]);
+    if (window) least = std::min(*window, least.value_or(*window));
+  }
+  return least;
+}
+
+/// Whether some fault can take a node, and the writes on it, away from the others.
+bool can_lose_writes(const Scenario& scenario) {
+  return std::any_of(scenario.faults.begin(), scenario.faults.end(), [](const FaultSettings& f) {
+    return !std::holds_alternative<ClockFault>(f.fault);
+  });
+}
+
+World world_of(Simulation& simulation, std::uint64_t seed) {
+  return {simulation.queue(),
+          simulation.network(),
+          [&simulation](HostId host) -> Machine& { return simulation.machine(host); },
+          [&simulation](HostId from, HostId to) { return simulation.typical_latency(from, to); },
+          nullptr,
+          nullptr,
+          seed};
+}
+
+}  // namespace
+
+Run::Run(const Scenario& scenario, std::optional<FilmSettings> film)
+    : scenario_(scenario),
+      interval_(scenario.interval > Duration::zero() ? scenario.interval
+                                                     : default_interval(scenario.duration)),
+      spans_(unfold(scenario.faults, end(), scenario.seed)),
+      phases_(faultline::phases(scenario.faults, spans_, Time{scenario.warmup},
+                                Time{scenario.duration})),
+      simulation_(std::make_unique<Simulation>(scenario.topology)),
+      world_(world_of(*simulation_, scenario.seed)) {
+  if (scenario.detect_warmup) throw std::invalid_argument("the warm-up is not known yet");
+  if (film) film_.emplace(*film);
+  build_services();
+  build_sampler();
+  build_workloads();
+}
+
+Run::~Run() {
+  workloads_.clear();
+  for (const auto& service : services_) service->end();
+}
+
+void Run::build_services() {
+  const bool journaled = can_lose_unsynced(scenario_);
+  std::vector<Service*> services;
+  for (const ServiceSettings& settings : scenario_.services) {
+    services_.push_back(std::make_unique<Service>(
+        world_, simulation_->topology(),
+        Service::Settings{settings.name, settings.model, settings.parameters, settings.hosts,
+                          settings.copies, journaled}));
+    services.push_back(services_.back().get());
+  }
+  std::vector<const Service*> keepers;
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    const auto keeper = keeper_of(scenario_.services, static_cast<std::uint32_t>(i));
+    keepers.push_back(keeper ? services[*keeper] : nullptr);
+    services_[i]->set_keeper(keepers.back());
+  }
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    std::vector<Upstream> upstreams;
+    for (const std::uint32_t behind : scenario_.services[i].upstreams) {
+      upstreams.push_back(services_[behind]->as_upstream());
+      upstreams.back().window = window_of(scenario_, behind);
+    }
+    services_[i]->set_upstreams(upstreams, keepers[i]);
+  }
+  recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_);
+  world_.observer = recorder_.get();
+  if (can_lose_writes(scenario_)) recorder_->watch_writes();
+  injector_ = std::make_unique<FaultInjector>(*simulation_, services, scenario_.faults, spans_);
+}
+
+void Run::build_sampler() {
+  std::vector<std::uint32_t> service_of_node;
+  for (const Endpoint* node : world_.endpoints) {
+    service_of_node.push_back(static_cast<std::uint32_t>(recorder_->service_of(node->id())));
+  }
+  world_.tracer = &sampler_.emplace(world_.queue, history_, std::move(service_of_node),
+                                    film_ ? &*film_ : nullptr);
+}
+
+void Run::build_workloads() {
+  history_.regions = scenario_.topology.regions;
+  for (std::size_t i = 0; i < scenario_.workloads.size(); ++i) {
+    history_.workloads.push_back(scenario_.workloads[i].name);
+    const std::size_t first_client = world_.endpoints.size();
+    workloads_.push_back(make_workload(static_cast<std::uint16_t>(i)));
+    const std::size_t target = target_of(scenario_, i);
+    for (std::size_t client = first_client; client < world_.endpoints.size(); ++client) {
+      recorder_->count_client(target, i, *world_.endpoints[client]);
+    }
+  }
+}
+
+std::unique_ptr<Workload> Run::make_workload(std::uint16_t index) {
+  const WorkloadSettings& settings = scenario_.workloads[index];
+  const std::uint32_t target = target_of(scenario_, index);
+  if (!settings.subscription) {
+    return std::make_unique<Population>(world_, settings, *services_[target],
+                                        scenario_.client_hosts, history_, numbers_, index);
+  }
+  std::vector<std::uint16_t> authors;
+  for (std::uint16_t other = 0; other < scenario_.workloads.size(); ++other) {
+    const bool asks = !scenario_.workloads[other].subscription;
+    if (asks && reaches(scenario_.services, target_of(scenario_, other), target)) {
+      authors.push_back(other);
+    }
+  }
+  return std::make_unique<Subscribers>(world_, settings, *services_[target], scenario_.client_hosts,
+                                       history_, numbers_, index, std::move(authors));
+}
+
+/// When a fault ends, the keys that it left diverged are watched until they have converged.
+void Run::watch_healing() {
+  for (std::size_t i = 0; i < spans_.size(); ++i) {
+    if (spans_[i].to < end()) simulation_->queue().at(spans_[i].to, on_healing, this, i);
+  }
+}
+
+void Run::on_healing(void* run, std::uint64_t span) {
+  auto& self = *static_cast<Run*>(run);
+  self.recorder_->watch_convergence(self.spans_[span].fault);
+}
+
+void Run::simulate(std::function<void(double)> progress) {
+  recorder_->set_progress(std::move(progress));
+  const auto begun = std::chrono::steady_clock::now();
+  recorder_->start(end());
+  for (const auto& service : services_) service->start();
+  for (const auto& workload : workloads_) workload->start();
+  watch_healing();
+  simulation_->run(end());
+  for (const auto& workload : workloads_) workload->finish();
+  recorder_->finish();
+  wall_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
+  recorder_->count_lost_writes(history_, spans_);
+}
+
+std::optional<Time> Run::cut_short_at(std::size_t workload) const {
+  if (!workloads_[workload]->exhausted()) return std::nullopt;
+  Time last{};
+  for (const Operation& operation : history_.operations) {
+    if (operation.workload == workload) last = std::max(last, operation.intended);
+  }
+  return last;
+}
+
+StreamDigests Run::stream_digests() const {
+  StreamDigests digests;
+  for (const Endpoint* endpoint : world_.endpoints) endpoint->add_streams(digests);
+  for (const auto& service : services_) service->add_streams(digests);
+  for (const auto& workload : workloads_) workload->add_streams(digests);
+  return digests;
+}
+
+namespace {
+
+/// What a copy of a service holds of a key that it has never heard of.
+ReplicaLedger::Replicas nothing_of(Key key, std::uint32_t copy, const Service& service) {
+  ReplicaLedger::Replicas replicas{key, {}, {}, {}};
+  const std::size_t each = service.size() / service.copies();
+  for (std::size_t node = copy * each; node < (copy + 1) * each; ++node) {
+    replicas.nodes.push_back(service.endpoint(node).id());
+    replicas.values.push_back(nil);
+  }
+  return replicas;
+}
+
+}  // namespace
+
+ReplicaStates Run::replica_states(std::size_t service) const {
+  const Service& of = *services_[service];
+  std::vector<ReplicaLedger::Replicas> all;
+  for (std::uint32_t copy = 0; copy < of.copies(); ++copy) {
+    for (ReplicaLedger::Replicas& some : recorder_->ledgers(service)[copy].replicas()) {
+      // A key that has moved from one copy to another has left something behind, perhaps no more
+      // than a name. Where it should be now there may be nothing of it, if it was lost on the way.
+      const Value cleared = recorder_->cleared_at(service, copy, some.key);
+      std::replace(some.values.begin(), some.values.end(), cleared, nil);
+      const std::uint32_t keeper = recorder_->moved_to(service, some.key).value_or(copy);
+      if (keeper != copy) some = nothing_of(some.key, keeper, of);
+      all.push_back(std::move(some));
+    }
+  }
+  // A write that was late may have brought a key where it is not any more. It is where the newest
+  // value is: clients write ascending numbers.
+  if (of.copies() > 1) {
+    const auto newest = [](const ReplicaLedger::Replicas& replicas) {
+      return std::pair(*std::max_element(replicas.values.begin(), replicas.values.end()),
+                       replicas.changed);
+    };
+    std::stable_sort(all.begin(), all.end(), [&](const auto& a, const auto& b) {
+      return a.key != b.key ? a.key < b.key : newest(a) > newest(b);
+    });
+    const auto same_key = [](const auto& a, const auto& b) { return a.key == b.key; };
+    all.erase(std::unique(all.begin(), all.end(), same_key), all.end());
+  }
+  ReplicaStates states;
+  for (const auto& replicas : all) {
+    KeyState state{replicas.key, {}};
+    for (std::size_t i = 0; i < replicas.nodes.size(); ++i) {
+      if (of.up(of.number_of(replicas.nodes[i]))) state.held.push_back(replicas.values[i]);
+    }
+    states.push_back(std::move(state));
+  }
+  return states;
+}
+
+}  // namespace faultline

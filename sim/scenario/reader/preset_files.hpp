@@ -1,0 +1,17 @@
+// The text of presets/*.json, compiled in by cmake/presets.cmake. Private to sim/scenario/reader.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+namespace faultline {
+
+struct PresetFile {
+  std::string_view name;
+  std::string_view json;
+};
+
+/// Sorted by name.
+std::vector<PresetFile> preset_files();
+
+}  // namespace faultline

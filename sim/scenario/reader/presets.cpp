@@ -1,0 +1,52 @@
+#include "sim/scenario/reader/presets.hpp"
+
+#include "sim/scenario/reader/preset_files.hpp"
+
+namespace faultline {
+namespace {
+
+Preset parse_preset(const PresetFile& file) {
+  const Json json = Json::parse(file.json);
+  Preset preset;
+  preset.name = file.name;
+  json.at("summary").get_to(preset.summary);
+  json.at("model").get_to(preset.model);
+  json.at("sources").get_to(preset.sources);
+  json.at("not_modelled").get_to(preset.not_modelled);
+  preset.variants = json.at("variants");
+  for (const Json& entry : json.at("defaults")) {
+    PresetDefault& added = preset.defaults.emplace_back();
+    entry.at("parameter").get_to(added.parameter);
+    entry.at("basis").get_to(added.basis);
+    added.value = entry.at("value");
+    added.when = entry.contains("when") ? entry.at("when") : Json::object();
+    if (entry.contains("scales_with")) entry.at("scales_with").get_to(added.scales_with);
+  }
+  return preset;
+}
+
+}  // namespace
+
+const std::vector<Preset>& presets() {
+  static const std::vector<Preset> all = [] {
+    std::vector<Preset> parsed;
+    for (const PresetFile& file : preset_files()) parsed.push_back(parse_preset(file));
+    return parsed;
+  }();
+  return all;
+}
+
+std::vector<std::string> preset_names() {
+  std::vector<std::string> names;
+  for (const Preset& preset : presets()) names.push_back(preset.name);
+  return names;
+}
+
+const Preset* find_preset(std::string_view name) {
+  for (const Preset& preset : presets()) {
+    if (preset.name == name) return &preset;
+  }
+  return nullptr;
+}
+
+}  // namespace faultline

@@ -1,0 +1,41 @@
+// Presets of real systems: a model plus that system's documented defaults. docs/systems.md
+// describes the file format.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+/// A value for one parameter of the model, used unless the scenario sets that parameter.
+struct PresetDefault {
+  std::string parameter;
+  /// As in a scenario; or {"per_region": N}, which is N in each region, capped by its node count.
+  Json value;
+  std::string basis;  ///< the real system's setting that the value stands for
+  /// Conditions that must all hold: other parameters, and the values that they must have.
+  Json when;
+  /// Durations of the same preset. If the scenario overrides one, this one keeps its ratio to it.
+  std::vector<std::string> scales_with;
+};
+
+struct Preset {
+  std::string name;
+  std::string summary;
+  std::string model;
+  std::vector<std::string> sources;
+  std::vector<PresetDefault> defaults;
+  Json variants;  ///< common configurations by their real names, each an object of overrides
+  std::vector<std::string> not_modelled;
+};
+
+/// All built-in presets, sorted by name.
+const std::vector<Preset>& presets();
+std::vector<std::string> preset_names();
+/// Null if there is no such preset.
+const Preset* find_preset(std::string_view name);
+
+}  // namespace faultline

@@ -1,0 +1,18 @@
+// Reads a service's "preset" and applies its defaults. Private to sim/scenario/reader.
+#pragma once
+
+#include "sim/scenario/reader/presets.hpp"
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+
+/// The preset that the service at `at` names. Null, with a problem reported, if it is unknown or
+/// conflicts with the service's "model". Precondition: the service has a "preset".
+const Preset* read_preset(Reading& reading, const Located& at);
+
+/// Sets the parameters that the service at `at` leaves out. Call once its hosts and its own
+/// parameters are read, because defaults may depend on both.
+void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& service,
+                  const Located& at);
+
+}  // namespace faultline

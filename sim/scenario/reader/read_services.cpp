@@ -1,0 +1,559 @@
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/core/text.hpp"
+#include "sim/scenario/reader/read_preset.hpp"
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+namespace {
+
+const Model* find_model(Reading& reading, const Located& at) {
+  const auto name = reading.text(at);
+  if (!name) return nullptr;
+  std::vector<std::string> names;
+  for (const Model* model : reading.catalog) {
+    if (model->name() == *name) return model;
+    names.emplace_back(model->name());
+  }
+  const std::string hint = find_preset(*name) != nullptr
+                               ? fmt::format(R"(it is a preset: "preset": "{}")", *name)
+                               : reading.hint(*name, names);
+  reading.problem(at.pointer, fmt::format("there is no model \"{}\" ({})", *name, hint));
+  return nullptr;
+}
+
+/// The hosts of a service: those of the places it is "on" (all, if it does not say), in turn from
+/// each place, and at most "nodes" of them for each of its "copies".
+class Placement {
+ public:
+  explicit Placement(Reading& reading) : reading_(reading) {}
+
+  /// Fills in hosts and copies of `service`; no hosts if it is not known which there are.
+  void read(ObjectReader& object, ServiceSettings& service) {
+    const std::size_t before = reading_.count();
+    read_places(object);
+    const bool known = !in_doubt_ && before == reading_.count();
+    std::size_t most = 0;
+    for (const auto& hosts : places_) most += hosts.size();
+    const auto nodes = object.take("nodes");
+    const auto copies = object.take("copies");
+    if (known && most == 0) {
+      reading_.problem(object.pointer(), "there is no host for the service (give its region some)");
+    }
+    const bool counted = known && most > 0;
+    std::optional<std::size_t> copy_count = 1;
+    if (copies) copy_count = reading_.whole_number(*copies, 1, most_copies);
+    std::optional<std::size_t> each = std::max<std::size_t>(most / copy_count.value_or(1), 1);
+    if (nodes) each = reading_.whole_number(*nodes, 1, counted ? most : most_nodes);
+    if (!counted || !copy_count || !each) return;
+    const std::size_t total = *copy_count * *each;
+    if (total > most) {
+      reading_.problem(
+          copies->pointer,
+          fmt::format("{} copies of {} nodes need {} hosts, and there are {} (give the "
+                      "topology more, or at most {} copies)",
+                      *copy_count, *each, total, most, most / *each));
+      return;
+    }
+    service.hosts = take_in_turn(total);
+    if (service.hosts.size() == total) {
+      service.copies = static_cast<std::uint32_t>(*copy_count);
+    } else {
+      service.hosts.clear();  // one was named twice, which has been said
+    }
+  }
+
+ private:
+  static constexpr std::size_t most_copies = 1'000'000;
+  static constexpr std::size_t most_nodes = 200'000;  // where it is not known how many hosts
+
+  void read_places(ObjectReader& object) {
+    pointer_ = object.pointer();
+    if (const auto on = object.take("on")) {
+      pointer_ = on->pointer;
+      for (const auto& [name, pointer] : reading_.texts(*on, "a place")) {
+        places_.push_back(reading_.hosts(name, pointer, false));
+        in_doubt_ |= places_.back().empty() || reading_.hosts_in_doubt(name);
+      }
+      return;
+    }
+    in_doubt_ = reading_.hosts_in_doubt();
+    Json all = Json::array();
+    for (const std::string& region : reading_.regions_with_hosts()) {
+      places_.push_back(reading_.hosts(region, pointer_, false));
+      all.push_back(region);
+    }
+    reading_.fill(object.at("on"), all);
+  }
+
+  std::vector<HostId> take_in_turn(std::size_t most) {
+    std::vector<HostId> chosen;
+    std::vector<bool> taken(reading_.scenario.topology.hosts.size(), false);
+    for (std::size_t round = 0; chosen.size() < most; ++round) {
+      for (const auto& hosts : places_) {
+        if (round >= hosts.size() || chosen.size() == most) continue;
+        const std::size_t host = index_of(hosts[round]);
+        if (taken[host]) {
+          reading_.problem(pointer_, fmt::format("{} is named twice (a service has one node on a "
+                                                 "host)",
+                                                 reading_.scenario.topology.hosts[host].name));
+          return chosen;
+        }
+        taken[host] = true;
+        chosen.push_back(hosts[round]);
+      }
+    }
+    return chosen;
+  }
+
+  Reading& reading_;
+  std::string pointer_;
+  std::vector<std::vector<HostId>> places_;
+  bool in_doubt_ = false;
+};
+
+/// Nodes before there are any: their numbers stand for them.
+std::vector<EndpointId> numbered(std::span<const HostId> hosts) {
+  std::vector<EndpointId> nodes;
+  for (std::uint32_t i = 0; i < hosts.size(); ++i) nodes.push_back(static_cast<EndpointId>(i));
+  return nodes;
+}
+
+/// Where each node stands: `place` is Host::region or Host::zone.
+std::vector<std::uint32_t> places_of(const Reading& reading, std::span<const HostId> hosts,
+                                     std::uint32_t Host::*place) {
+  std::vector<std::uint32_t> places;
+  for (const HostId host : hosts) {
+    places.push_back(reading.scenario.topology.hosts[index_of(host)].*place);
+  }
+  return places;
+}
+
+/// What the model sees of its deployment before there are nodes; of several copies, what the first
+/// does. Precondition: what is behind the service is settled.
+ServiceView preview(const Reading& reading, const ServiceSettings& service) {
+  const auto hosts = std::span(service.hosts).first(service.nodes_each());
+  ServiceView view{name_of_copy(service.name, service.copies, 0), numbered(hosts),
+                   places_of(reading, hosts, &Host::region), reading.scenario.topology.regions,
+                   places_of(reading, hosts, &Host::zone)};
+  for (const std::uint32_t position : service.upstreams) {
+    const ServiceSettings& behind = reading.scenario.services[position];
+    const auto keeper = keeper_of(reading.scenario.services, position);
+    const ServiceSettings& data = keeper ? reading.scenario.services[*keeper] : behind;
+    const auto finds_rows = [](const ServiceSettings& one) {
+      return one.model->serves(one.parameters.get(), OperationKind::query);
+    };
+    view.upstreams.push_back(
+        {behind.name, keeper ? reading.scenario.services[*keeper].name : "", numbered(behind.hosts),
+         places_of(reading, behind.hosts, &Host::region),
+         places_of(reading, behind.hosts, &Host::zone),
+         behind.model->contact(behind.parameters.get()), behind.copies,
+         behind.model->resolver(behind.parameters.get()), finds_rows(behind) && finds_rows(data),
+         behind.model->takes_bundles(behind.parameters.get()),
+         behind.model->keeps_data() &&
+             behind.model->data_kind(behind.parameters.get()) == DataKind::registers});
+    if (behind.copies == 1 || reading.is_at_fault(pointer_to("/services", behind.name))) continue;
+    const Claims claims = behind.model->claims(behind.parameters.get(), preview(reading, behind));
+    view.upstreams.back().reads_lag = claims.otherwise == Claims::Else::latency;
+  }
+  return view;
+}
+
+/// Who divides keys among copies keeps its map where it asks for itself, and not for its clients.
+/// Two nodes that read different maps there look for a key in different places.
+void refuse_weak_map(Reading& reading, const ServiceSettings& service, const std::string& pointer) {
+  if (!service.model->finds_copies()) return;
+  for (std::size_t place = 0; place < service.upstreams.size(); ++place) {
+    bool asks_for_clients = false;
+    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+      asks_for_clients |= service.model->passes_on(service.parameters.get(), place,
+                                                   static_cast<OperationKind>(kind));
+    }
+    if (asks_for_clients) continue;
+    const ServiceSettings& map = reading.scenario.services[service.upstreams[place]];
+    if (reading.is_at_fault(pointer_to("/services", map.name))) continue;
+    const Claims claims = map.model->claims(map.parameters.get(), preview(reading, map));
+    if (map.model->keeps_data() && claims.on_partition == Claims::Partition::consistency &&
+        claims.otherwise == Claims::Else::consistency) {
+      continue;
+    }
+    reading.problem(
+        pointer_to(pointer, "upstream"),
+        fmt::format("\"{}\" keeps the map, and may tell an old one (choose a store that "
+                    "is always consistent, such as a raft of three nodes)",
+                    map.name));
+  }
+}
+
+/// What the model says to its parameters. If it is not known on how many hosts: what it finds wrong
+/// with few as well as with many.
+Settlement ask_model(const Reading& reading, ServiceSettings& service) {
+  const auto ask = [&] {
+    Settlement settlement;
+    service.model->settle(service.parameters.get(), preview(reading, service), settlement);
+    return settlement;
+  };
+  if (!service.hosts.empty()) return ask();
+  const auto ask_with = [&](std::size_t nodes) {
+    const auto& some = reading.scenario.client_hosts;
+    while (service.hosts.size() < nodes) {
+      service.hosts.push_back(some[service.hosts.size() % some.size()]);
+    }
+    return ask();
+  };
+  Settlement with_few = ask_with(3);
+  const Settlement with_many = ask_with(16);
+  service.hosts.clear();
+  std::erase_if(with_few.problems, [&](const Settlement::Problem& problem) {
+    return std::none_of(with_many.problems.begin(), with_many.problems.end(),
+                        [&](const auto& other) { return other.message == problem.message; });
+  });
+  return with_few;
+}
+
+/// Whether a parameter has part in the problem that could not be read, as has been said: the
+/// default that stands in its place is nobody's fault.
+bool is_doubtful(const Reading& reading, const ServiceSettings& service, const std::string& pointer,
+                 const Settlement::Problem& problem) {
+  if (reading.is_at_fault(pointer_to(pointer, problem.parameter))) return true;
+  if (problem.parameter == "upstream") return false;
+  const auto names = service.model->parameters().names();
+  return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
+    return problem.message.find(name) != std::string::npos &&
+           reading.is_at_fault(pointer_to(pointer, name));
+  });
+}
+
+void settle(Reading& reading, ServiceSettings& service, const std::string& pointer) {
+  const std::vector<std::string> notes = settle_keys(reading, service, pointer);
+  Settlement settlement = ask_model(reading, service);
+  service.notes.insert(service.notes.end(), notes.begin(), notes.end());
+  service.notes.insert(service.notes.end(), settlement.notes.begin(), settlement.notes.end());
+  std::erase_if(settlement.problems, [&](const Settlement::Problem& problem) {
+    return is_doubtful(reading, service, pointer, problem);
+  });
+  for (const Settlement::Problem& problem : settlement.problems) {
+    reading.problem(pointer_to(pointer, problem.parameter), problem.message);
+  }
+  if (auto note = compare_rows(reading, service)) service.notes.push_back(std::move(*note));
+  if (!reading.is_at_fault(pointer)) refuse_weak_map(reading, service, pointer);
+  const ParameterList& list = service.model->parameters();
+  for (const ParameterInfo& info : list.info()) {
+    const ParameterValue value = list.read(service.parameters.get(), info.name);
+    if (!std::holds_alternative<std::monostate>(value)) {
+      reading.fill(pointer_to(pointer, info.name), to_json(value));
+    }
+  }
+}
+
+/// Reads what the model has declared. Without filling in: what is left out may be derived when the
+/// service settles.
+void read_parameters(Reading& reading, ServiceSettings& service, ObjectReader& object) {
+  const ParameterList& list = service.model->parameters();
+  for (const ParameterInfo& info : list.info()) {
+    const auto value = object.take(info.name);
+    if (!value || !reading.assign(list, service.parameters.get(), info, *value)) continue;
+    const Duration end = reading.scenario.duration + reading.scenario.settle;
+    if (info.dates && reading.span(*value).value_or(Duration::zero()) >= end) {
+      reading.problem(value->pointer,
+                      fmt::format("the run is over by then (it ends at {})", print_duration(end)));
+    }
+  }
+}
+
+/// Takes the values of keys that nobody knows for those of the parameters that were probably meant:
+/// the keys are reported, and what is wrong besides shows all the same.
+void read_misspelt(Reading& reading, ServiceSettings& service, const Located& at) {
+  const ParameterList& list = service.model->parameters();
+  std::vector<std::string> names{"model", "preset", "upstream", "on", "nodes", "copies"};
+  for (const ParameterInfo& info : list.info()) names.push_back(info.name);
+  const auto is_known = [&](const std::string& key) {
+    return std::find(names.begin(), names.end(), key) != names.end();
+  };
+  for (const auto& [key, value] : at.value->items()) {
+    if (is_known(key)) continue;
+    const auto meant = nearest(key, names);
+    if (!meant || at.value->contains(*meant)) continue;
+    for (const ParameterInfo& info : list.info()) {
+      if (info.name != *meant) continue;
+      reading.assign(list, service.parameters.get(), info, {&value, pointer_to(at.pointer, key)});
+    }
+  }
+}
+
+/// What to say of a service without a model.
+std::string without_model(const Reading& reading, const std::string& service) {
+  if (reading.full()) return "";
+  std::vector<std::string> models;
+  for (const Model* known : reading.catalog) models.emplace_back(known->name());
+  std::vector<std::string> others;
+  for (const auto& [name, other] : reading.document.root()["services"].items()) {
+    if (name != service) others.push_back(name);
+  }
+  const auto meant = nearest(service, others);  // by --set, which adds what is not there
+  return fmt::format("the service has no \"model\" ({}one of {}) and no \"preset\" (one of {})",
+                     meant ? fmt::format("did you mean \"{}\"? else ", *meant) : "",
+                     fmt::join(models, ", "), fmt::join(preset_names(), ", "));
+}
+
+/// Reads all but what is behind the service. What cannot be read keeps its default.
+void read_service(Reading& reading, ServiceSettings& service, const Located& at) {
+  if (!reading.is_object(at, "a service (an object with a \"model\")")) return;
+  const Preset* preset = nullptr;
+  if (at.value->contains("preset")) {
+    preset = read_preset(reading, at);
+    if (preset == nullptr) return;
+    const Json model = preset->model;
+    service.model = find_model(reading, {&model, pointer_to(at.pointer, "preset")});
+    reading.fill(pointer_to(at.pointer, "model"), model);
+  } else if (const auto model = at.value->find("model"); model != at.value->end()) {
+    service.model = find_model(reading, {&*model, pointer_to(at.pointer, "model")});
+  } else {
+    reading.problem(at.pointer, without_model(reading, service.name));
+  }
+  if (service.model == nullptr) return;
+  service.parameters = service.model->make_parameters();
+  ObjectReader object(reading, at);
+  object.take("model");
+  object.take("preset");
+  object.take("upstream");
+  Placement(reading).read(object, service);
+  read_parameters(reading, service, object);
+  if (preset != nullptr) apply_preset(reading, *preset, service, at);
+  read_misspelt(reading, service, at);
+}
+
+/// The copies of a service have names of their own, which must not be those of others.
+void refuse_names_of_copies(Reading& reading, const ServiceSettings& service, const Located& at) {
+  if (service.copies == 1) return;
+  const auto refuse = [&](const std::string& other, const char* what) {
+    const auto copy = service.copy_named(other);
+    if (!copy || *copy >= service.copies) return;
+    reading.problem_at_key(at.pointer, service.name,
+                           fmt::format("one of its copies is called {}, and so is a {} (give "
+                                       "either another name)",
+                                       other, what));
+  };
+  for (const ServiceSettings& other : reading.scenario.services) refuse(other.name, "service");
+  for (const std::string& region : reading.scenario.topology.regions) refuse(region, "region");
+}
+
+/// Who looks after the service at `position`, if `service` is to do the same; else null.
+const ServiceSettings* looked_after_by(const Reading& reading, const ServiceSettings& service,
+                                       std::uint32_t position) {
+  const auto looks_after = [](const ServiceSettings& any) {
+    return any.model != nullptr && !any.model->answers();
+  };
+  if (!looks_after(service)) return nullptr;
+  for (const ServiceSettings& other : reading.scenario.services) {
+    const auto& behind = other.upstreams;
+    const bool same = std::find(behind.begin(), behind.end(), position) != behind.end();
+    if (same && &other != &service && looks_after(other)) return &other;
+  }
+  return nullptr;
+}
+
+void read_upstreams(Reading& reading, ServiceSettings& service, const Located& at) {
+  if (!at.value->is_object()) return;
+  const auto upstream = at.value->find("upstream");
+  if (upstream == at.value->end()) return;
+  const Located here{&*upstream, pointer_to(at.pointer, "upstream")};
+  for (const auto& [name, pointer] : reading.texts(here, "a service")) {
+    const auto position = reading.service(name, pointer);
+    if (!position) continue;
+    auto& known = service.upstreams;
+    if (std::find(known.begin(), known.end(), *position) != known.end()) {
+      reading.problem(pointer, fmt::format("\"{}\" is named twice", name));
+    } else if (service.model != nullptr && !service.model->finds_copies() &&
+               reading.scenario.services[*position].copies > 1) {
+      reading.problem(pointer, reading.needs_a_map(reading.scenario.services[*position]));
+    } else if (const Model* model = reading.scenario.services[*position].model;
+               model != nullptr && !model->answers()) {
+      reading.problem(pointer, reading.answers_nobody(reading.scenario.services[*position]));
+    } else if (const ServiceSettings* other = looked_after_by(reading, service, *position)) {
+      reading.problem(
+          pointer, fmt::format("\"{}\" looks after \"{}\" already (one can)", other->name, name));
+    } else {
+      known.push_back(*position);
+    }
+  }
+  if (service.model != nullptr && service.model->keeps_data() && !service.upstreams.empty()) {
+    reading.problem(here.pointer,
+                    fmt::format("{} keeps its data itself and asks nobody behind it (leave "
+                                "\"upstream\" out)",
+                                service.model->name()));
+  }
+}
+
+/// Whether a node of another service asks this one, by its name perhaps. Precondition: no service
+/// stands upstream of itself.
+bool is_asked_by_nodes(std::span<const ServiceSettings> services, std::uint32_t position) {
+  for (std::uint32_t i = 0; i < services.size(); ++i) {
+    const ServiceSettings& other = services[i];
+    const auto& behind = other.upstreams;
+    if (std::find(behind.begin(), behind.end(), position) == behind.end()) continue;
+    if (!other.model->answers()) continue;
+    const bool is_name = other.model->resolver(other.parameters.get()) != nullptr;
+    if (!is_name || is_asked_by_nodes(services, i)) return true;
+  }
+  return false;
+}
+
+/// A window has those wait who are in front, and clients do not. Precondition: all are settled.
+void refuse_unheeded_windows(Reading& reading, const std::string& pointer) {
+  const auto& services = reading.scenario.services;
+  for (std::uint32_t i = 0; i < services.size(); ++i) {
+    if (!services[i].model->window(services[i].parameters.get())) continue;
+    if (is_asked_by_nodes(services, i)) continue;
+    reading.problem(pointer_to(pointer, services[i].name),
+                    "only clients ask it, and they do not wait for its window (put a service in "
+                    "front of it, or leave the window out)");
+  }
+}
+
+/// Settles services from the back to the front: what a model derives may depend on what is behind.
+class Settling {
+ public:
+  Settling(Reading& reading, std::string pointer)
+      : reading_(reading),
+        pointer_(std::move(pointer)),
+        state_(reading.scenario.services.size(), State::waiting) {
+    reading.settled.assign(state_.size(), false);
+  }
+
+  void all() {
+    for (std::uint32_t i = 0; i < state_.size(); ++i) settled(i);
+  }
+
+ private:
+  enum class State { waiting, under_way, done };
+
+  /// Whether the service could be settled, and all that is behind it.
+  bool settled(std::uint32_t position) {
+    ServiceSettings& service = reading_.scenario.services[position];
+    const std::string pointer = pointer_to(pointer_, service.name);
+    const std::string upstream = pointer_to(pointer, "upstream");
+    if (state_[position] == State::done) return reading_.settled[position];
+    if (state_[position] == State::under_way) {
+      reading_.problem(upstream,
+                       "the service stands upstream of itself (requests would go in a circle)");
+      return false;
+    }
+    state_[position] = State::under_way;
+    bool known = service.model != nullptr;
+    for (const std::uint32_t behind : service.upstreams) {
+      known &= settled(behind) && !reading_.scenario.services[behind].hosts.empty();
+    }
+    state_[position] = State::done;
+    if (known) settle(reading_, service, pointer);
+    reading_.settled[position] = known && !reading_.is_at_fault(upstream);
+    return reading_.settled[position];
+  }
+
+  Reading& reading_;
+  std::string pointer_;
+  std::vector<State> state_;
+};
+
+}  // namespace
+
+std::string ServiceSettings::node_name(std::size_t number) const {
+  const auto copy = static_cast<std::uint32_t>(number / nodes_each());
+  return fmt::format("{}/{}", name_of_copy(name, copies, copy), number % nodes_each());
+}
+
+std::optional<std::size_t> ServiceSettings::copy_named(std::string_view deployment) const {
+  if (copies == 1) return deployment == name ? std::optional<std::size_t>(0) : std::nullopt;
+  if (deployment == name) return copies;
+  if (!deployment.starts_with(name + ".")) return std::nullopt;
+  return list_position(deployment.substr(name.size() + 1));
+}
+
+std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
+                                       std::uint32_t position) {
+  while (!services[position].model->keeps_data()) {
+    if (services[position].upstreams.empty()) return std::nullopt;
+    position = services[position].upstreams.front();
+  }
+  return position;
+}
+
+const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
+                                   const ServiceSettings& target, OperationKind kind) {
+  const ServiceSettings* at = &target;
+  for (std::size_t way = 0; !at->model->keeps_data() && way < at->upstreams.size();) {
+    if (at->model->passes_on(at->parameters.get(), way, kind)) {
+      at = &services[at->upstreams[way]];
+      way = 0;
+    } else {
+      ++way;
+    }
+  }
+  return *at;
+}
+
+std::uint32_t target_of(const Scenario& scenario, std::size_t workload) {
+  std::uint32_t target = 0;
+  while (scenario.services[target].name != scenario.workloads[workload].target) ++target;
+  return target;
+}
+
+std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject) {
+  std::string service = subject;
+  for (const WorkloadSettings& workload : scenario.workloads) {
+    if (workload.name == subject) service = workload.target;
+  }
+  for (std::uint32_t i = 0; i < scenario.services.size(); ++i) {
+    if (scenario.services[i].name == service) return keeper_of(scenario.services, i);
+  }
+  return std::nullopt;
+}
+
+bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to) {
+  std::vector<bool> reached(services.size(), false);
+  std::vector<std::uint32_t> unvisited{from};
+  while (!unvisited.empty()) {
+    const std::uint32_t at = unvisited.back();
+    unvisited.pop_back();
+    if (reached[at]) continue;
+    reached[at] = true;
+    unvisited.insert(unvisited.end(), services[at].upstreams.begin(), services[at].upstreams.end());
+  }
+  return reached[to];
+}
+
+void read_services(Reading& reading, ObjectReader& root) {
+  const auto at = root.take("services");
+  if (!at || !at->value->is_object() || at->value->empty()) {
+    reading.problem(at ? at->pointer : "",
+                    "the scenario needs \"services\" (as in {\"store\": {\"model\": \"quorum\"}})");
+    return;
+  }
+  const auto& regions = reading.scenario.topology.regions;
+  auto& services = reading.scenario.services;
+  for (const auto& [name, value] : at->value->items()) {
+    reading.check_name("service", name, at->pointer);
+    if (std::find(regions.begin(), regions.end(), name) != regions.end()) {
+      reading.problem_at_key(at->pointer, name,
+                             fmt::format("a region is called \"{}\", too (so {}/0 could be a node "
+                                         "or a host)",
+                                         name, name));
+    }
+    services.emplace_back().name = name;
+    read_service(reading, services.back(), {&value, pointer_to(at->pointer, name)});
+  }
+  for (const ServiceSettings& service : services) refuse_names_of_copies(reading, service, *at);
+  std::size_t position = 0;
+  for (const auto& [name, value] : at->value->items()) {
+    read_upstreams(reading, services[position++], {&value, pointer_to(at->pointer, name)});
+  }
+  Settling(reading, at->pointer).all();
+  const auto& settled = reading.settled;
+  if (std::find(settled.begin(), settled.end(), false) != settled.end()) return;
+  if (!reading.is_at_fault(at->pointer)) refuse_different_maps(reading, at->pointer);
+  refuse_unheeded_windows(reading, at->pointer);
+}
+
+}  // namespace faultline

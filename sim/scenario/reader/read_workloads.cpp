@@ -1,0 +1,551 @@
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <numeric>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/reader/client_sites.hpp"
+#include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/reader/tables.hpp"
+#include "sim/scenario/workload/arrivals.hpp"
+#include "sim/scenario/workload/ycsb.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr double lowest_rate = 1e-9;  // per second; at most one arrival in a run
+constexpr double highest_rate = 1e9;
+constexpr std::uintmax_t most_trace_bytes = 512U << 20U;
+
+/// Whether a parameter of connections makes a difference to those who subscribe.
+bool counts_for_subscribers(std::string_view parameter) {
+  static constexpr std::array<std::string_view, 5> all{"protocol", "tls", "resumption", "signature",
+                                                       "keep_alive"};
+  return std::find(all.begin(), all.end(), parameter) != all.end();
+}
+
+class WorkloadReader {
+ public:
+  WorkloadReader(Reading& reading, WorkloadSettings& settings)
+      : reading_(reading), settings_(settings) {}
+
+  void read(ObjectReader& object) {
+    if (object.has("subscribe")) return read_subscribers(object);
+    read_preset(object);  // first, so that what the file says itself wins
+    object.table(tables::workload(), &settings_);
+    read_target(object);
+    read_client_sites(reading_, object, settings_);
+    read_arrivals(object);
+    read_keys(object);
+    read_mix(object);
+    read_transaction(object);
+    read_query(object);
+    check_scans(object);
+    read_page(object);
+    read_backoff(object, "retry", retry_parameters());
+    read_connection(object);
+    read_start(object);
+    read_stop(object);
+  }
+
+ private:
+  /// Who asks for nothing has none of the parameters of requests.
+  void read_subscribers(ObjectReader& object) {
+    settings_.subscription.emplace();
+    object.table(tables::subscribers(), &settings_);
+    read_target(object);
+    read_client_sites(reading_, object, settings_);
+    read_keys(object);
+    object.child("subscribe", tables::subscription(), &*settings_.subscription);
+    read_backoff(object, "reconnect", backoff_parameters());
+    settings_.connection.protocol = Protocol::http_1_1;
+    read_connection(object);
+    read_start(object);
+    settings_.stop = Time{reading_.scenario.duration};
+    refuse_for_subscribers(object);
+  }
+
+  void refuse_for_subscribers(const ObjectReader& object) {
+    const SubscriptionSettings& subscription = *settings_.subscription;
+    const ConnectionSettings& connection = settings_.connection;
+    const auto refuse = [&](bool given, const char* part, const char* parameter,
+                            const char* message) {
+      if (given) reading_.problem(pointer_to(object.at(part), parameter), message);
+    };
+    const bool polls = subscription.by == Delivery::short_polling;
+    refuse(subscription.interval && !polls, "subscribe", "interval",
+           "nobody asks at intervals but short_polling (leave it out)");
+    refuse(subscription.resumes && subscription.by != Delivery::websocket, "subscribe", "resumes",
+           "the others always say what they had last (leave it out, or use websocket)");
+    refuse(connection.protocol == Protocol::udp, "connection", "protocol",
+           "news comes by connections (http/1.1, http/2 or http/3)");
+    refuse(connection.keep_alive && !polls, "connection", "keep_alive",
+           "the connection is always in use (leave it out, or use short_polling)");
+    for (const ParameterInfo& info : connection_parameters().info()) {
+      const ParameterValue value = connection_parameters().read(&connection, info.name);
+      refuse(!std::holds_alternative<std::monostate>(value) && !counts_for_subscribers(info.name),
+             "connection", info.name.c_str(),
+             "of subscribers' connections only the handshakes are simulated (leave it out)");
+    }
+  }
+
+  void read_backoff(ObjectReader& object, const char* name, const ParameterList& parameters) {
+    object.child(name, parameters, &settings_.retry);
+    if (settings_.retry.cap < settings_.retry.base) {
+      reading_.problem(object.at(name), "the cap of the backoff is below its base");
+    }
+  }
+
+  /// Nothing is filled in: without it there is none.
+  void read_connection(ObjectReader& object) {
+    if (!object.has("connection")) return;
+    object.child("connection", connection_parameters(), &settings_.connection);
+    for (const ConnectionProblem& problem : problems_of(settings_.connection)) {
+      reading_.problem(pointer_to(object.at("connection"), problem.parameter), problem.message);
+    }
+  }
+
+  void read_preset(ObjectReader& object) {
+    const auto at = object.take("preset");
+    if (!at) return;
+    const auto name = reading_.text(*at);
+    if (!name) return;
+    if (name->starts_with("ycsb-") && apply_ycsb(name->substr(5), settings_)) return;
+    reading_.problem(at->pointer,
+                     fmt::format("there is no preset {} (ycsb-a to ycsb-f)", describe(*at->value)));
+  }
+
+  void read_target(ObjectReader& object) {
+    const auto& services = reading_.scenario.services;
+    if (object.has("target")) {
+      // A target that is no text has been reported with the table.
+      const Located at = *object.take("target");
+      if (!at.value->is_string()) return;
+      const auto position = reading_.service(settings_.target, at.pointer);
+      if (position) refuse_target(services[*position], at.pointer);
+    } else if (services.size() == 1) {
+      settings_.target = services.front().name;
+      reading_.fill(object.at("target"), settings_.target);
+      refuse_target(services.front(), object.pointer());
+    } else if (!services.empty()) {
+      reading_.problem(object.pointer(), "the workload has no \"target\" (a service)");
+    }
+  }
+
+  /// Whom clients cannot ask.
+  void refuse_target(const ServiceSettings& target, const std::string& pointer) {
+    if (target.copies > 1) reading_.problem(pointer, reading_.needs_a_map(target));
+    if (target.model != nullptr && !target.model->answers()) {
+      reading_.problem(pointer, reading_.answers_nobody(target));
+    }
+    if (settings_.subscription && target.model != nullptr && !target.model->tells_news()) {
+      std::vector<std::string_view> others;
+      for (const Model* model : reading_.catalog) {
+        if (model->tells_news()) others.push_back(model->name());
+      }
+      reading_.problem(pointer, fmt::format("\"{}\" tells nobody what others write (subscribe to a "
+                                            "service in front of it: {})",
+                                            target.name, fmt::join(others, ", ")));
+    }
+  }
+
+  /// "arrivals": {"poisson": "2000/s"} and its kin.
+  void read_arrivals(ObjectReader& workload) {
+    const auto at = workload.take("arrivals");
+    if (!at) {
+      const double rate = std::get<PoissonArrivals>(settings_.arrivals).rate;
+      reading_.fill(workload.at("arrivals"), {{"poisson", print_quantity(rate, Unit::rate)}});
+      return;
+    }
+    if (!reading_.is_object(*at, "an object (such as {\"poisson\": \"2000/s\"})")) return;
+    ObjectReader object(reading_, *at);
+    std::size_t kinds = 0;
+    const auto kind = [&](const char* name, auto read_kind) {
+      if (const auto value = object.take(name)) {
+        ++kinds;
+        (this->*read_kind)(*value);
+      }
+    };
+    kind("poisson", &WorkloadReader::read_poisson);
+    kind("constant", &WorkloadReader::read_constant);
+    kind("bursts", &WorkloadReader::read_bursts);
+    kind("diurnal", &WorkloadReader::read_diurnal);
+    kind("trace", &WorkloadReader::read_trace);
+    kind("closed", &WorkloadReader::read_closed);
+    if (kinds != 1) {
+      reading_.problem(at->pointer, fmt::format("{} are given (one of poisson, constant, bursts, "
+                                                "diurnal, trace, closed)",
+                                                kinds == 0 ? "no arrivals" : "several arrivals"));
+    }
+  }
+
+  double rate(const Located& at) {
+    return reading_.number(at, Unit::rate, lowest_rate, highest_rate).value_or(1);
+  }
+  void read_poisson(const Located& at) { settings_.arrivals = PoissonArrivals{rate(at)}; }
+  void read_constant(const Located& at) { settings_.arrivals = ConstantArrivals{rate(at)}; }
+
+  void read_bursts(const Located& at) {
+    BurstArrivals bursts;
+    if (reading_.is_object(at, "an object (such as {\"rate\": \"100/s\"})")) {
+      ObjectReader(reading_, at).table(tables::bursts(), &bursts);
+    }
+    if (bursts.burst_length > bursts.period) {
+      reading_.problem(at.pointer, "a burst lasts longer than its period");
+    }
+    settings_.arrivals = bursts;
+  }
+
+  void read_diurnal(const Located& at) {
+    DiurnalArrivals diurnal;
+    if (reading_.is_object(at, "an object (such as {\"low\": \"100/s\"})")) {
+      ObjectReader(reading_, at).table(tables::diurnal(), &diurnal);
+    }
+    if (diurnal.low > diurnal.high) reading_.problem(at.pointer, "the low is above the high");
+    settings_.arrivals = diurnal;
+  }
+
+  void read_closed(const Located& at) {
+    ClosedLoop loop;
+    if (reading_.is_object(at, "an object (such as {\"think\": \"10ms\"})")) {
+      ObjectReader(reading_, at).table(tables::closed_loop(), &loop);
+    }
+    settings_.arrivals = loop;
+  }
+
+  void read_trace(const Located& at) {
+    const auto name = reading_.text(at);
+    if (!name) return;
+    const std::string path = reading_.path_of(*name);
+    std::error_code error;
+    const auto bytes = std::filesystem::file_size(path, error);
+    std::ifstream in(path, std::ios::binary);
+    if (!in || error) {
+      reading_.problem(at.pointer,
+                       fmt::format("cannot open {} (paths are relative to the scenario)", path));
+      return;
+    }
+    if (bytes > most_trace_bytes) {
+      reading_.problem(at.pointer,
+                       fmt::format("{} is larger than {} MiB", path, most_trace_bytes >> 20U));
+      return;
+    }
+    const std::string text{std::istreambuf_iterator<char>(in), {}};
+    std::vector<TraceProblem> problems;
+    TraceArrivals trace{*name, parse_trace(text, problems)};
+    for (const TraceProblem& problem : problems) {
+      reading_.problem(at.pointer, fmt::format("{}:{}:{}: {}", path, problem.line, problem.column,
+                                               problem.message));
+    }
+    settings_.arrivals = std::move(trace);
+    trace_pointer_ = at.pointer;
+  }
+
+  /// "keys": {"zipfian": 0.99, "count": 100000}, {"uniform": true}, {"hotspot": {...}}
+  void read_keys(ObjectReader& workload) {
+    const auto at = workload.take("keys");
+    KeySettings& keys = settings_.keys;
+    if (!at) {
+      Json all = written(tables::key_count(), &keys);
+      all.update(kind_of_keys());
+      reading_.fill(workload.at("keys"), std::move(all));
+      return;
+    }
+    if (!reading_.is_object(*at, "an object (such as {\"zipfian\": 0.99, \"count\": 100000})")) {
+      return;
+    }
+    ObjectReader object(reading_, *at);
+    object.table(tables::key_count(), &keys);
+    std::size_t kinds = 0;
+    const auto given = [&](const char* name, KeySettings::Kind kind) {
+      const auto value = object.take(name);
+      if (!value) return;
+      ++kinds;
+      keys.kind = kind;
+      read_key_kind(*value);
+    };
+    given("uniform", KeySettings::Kind::uniform);
+    given("zipfian", KeySettings::Kind::zipfian);
+    given("latest", KeySettings::Kind::latest);
+    given("hotspot", KeySettings::Kind::hotspot);
+    if (kinds > 1) {
+      reading_.problem(at->pointer,
+                       "several kinds of keys (one of uniform, zipfian, latest, hotspot)");
+    } else if (kinds == 0) {
+      const Json kind = kind_of_keys();
+      reading_.fill(object.at(kind.begin().key()), kind.front());
+    }
+  }
+
+  void read_key_kind(const Located& at) {
+    KeySettings& keys = settings_.keys;
+    if (keys.kind == KeySettings::Kind::hotspot) {
+      if (reading_.is_object(at, "an object (such as {\"keys\": 0.2, \"operations\": 0.8})")) {
+        ObjectReader(reading_, at).table(tables::hotspot(), &keys);
+      }
+    } else if (keys.kind == KeySettings::Kind::uniform) {
+      if (*at.value != true) reading_.problem(at.pointer, "write \"uniform\": true");
+    } else if (*at.value != true) {  // true: with the usual exponent
+      keys.exponent = reading_.number(at, Unit::none, 0, 10).value_or(keys.exponent);
+    }
+  }
+
+  Json kind_of_keys() const {
+    const KeySettings& keys = settings_.keys;
+    switch (keys.kind) {
+      case KeySettings::Kind::zipfian:
+        return {{"zipfian", keys.exponent}};
+      case KeySettings::Kind::latest:
+        return {{"latest", keys.exponent}};
+      case KeySettings::Kind::hotspot:
+        return {{"hotspot", written(tables::hotspot(), &keys)}};
+      case KeySettings::Kind::uniform:
+        break;
+    }
+    return {{"uniform", true}};
+  }
+
+  void read_mix(ObjectReader& object) {
+    const auto at = object.take("mix");
+    const auto weight = [this](OperationKind kind) -> double& {
+      return settings_.mix[static_cast<std::size_t>(kind)];
+    };
+    tables::Mix mix{weight(OperationKind::get),
+                    weight(OperationKind::put),
+                    weight(OperationKind::insert),
+                    weight(OperationKind::scan),
+                    weight(OperationKind::read_modify_write),
+                    weight(OperationKind::add),
+                    weight(OperationKind::remove),
+                    weight(OperationKind::transaction),
+                    weight(OperationKind::query)};
+    if (!at) {
+      reading_.fill(object.at("mix"), written(tables::mix(), &mix));
+      refuse_kinds(object.at("mix"));
+      return;
+    }
+    if (!reading_.is_object(*at, "an object of weights (such as {\"get\": 0.9, \"put\": 0.1})"))
+      return;
+    mix = {};
+    const std::size_t before = reading_.count();
+    ObjectReader(reading_, *at).table(tables::mix(), &mix);
+    settings_.mix = {mix.get, mix.put, mix.insert, mix.scan, mix.read_modify_write};
+    weight(OperationKind::add) = mix.add;
+    weight(OperationKind::remove) = mix.remove;
+    weight(OperationKind::transaction) = mix.transaction;
+    weight(OperationKind::query) = mix.query;
+    const double total = std::accumulate(settings_.mix.begin(), settings_.mix.end(), 0.0);
+    if (before == reading_.count() && total <= 0) {
+      reading_.problem(at->pointer, "no kind of operation has a weight above zero");
+    }
+    refuse_kinds(at->pointer);
+  }
+
+  /// "transaction": {"keys": 2, "writes": 1}; said of workloads that have some.
+  void read_transaction(ObjectReader& object) {
+    const bool any = asks_for(OperationKind::transaction);
+    const std::string pointer = object.at("transaction");
+    TransactionSettings& transaction = settings_.transaction;
+    if (!any && !object.has("transaction")) return;
+    object.child("transaction", tables::transaction(), &transaction);
+    if (!any) {
+      reading_.problem(pointer,
+                       "the workload has no transactions (as in \"mix\": {\"transaction\": 1})");
+    }
+    if (transaction.writes > transaction.keys) {
+      reading_.problem(pointer, fmt::format("it writes {} of {} keys (it writes what it has read)",
+                                            transaction.writes, transaction.keys));
+    }
+    if (transaction.keys > settings_.keys.count) {
+      reading_.problem(
+          pointer, fmt::format("it reads {} different keys, and there {} only {}", transaction.keys,
+                               settings_.keys.count == 1 ? "is" : "are", settings_.keys.count));
+    }
+  }
+
+  /// "query": {"values": 200}; said of workloads that have some.
+  void read_query(ObjectReader& object) {
+    const bool any = asks_for(OperationKind::query);
+    if (!any && !object.has("query")) return;
+    object.child("query", tables::query(), &settings_.query);
+    if (any) return;
+    reading_.problem(object.at("query"),
+                     "the workload has no queries (as in \"mix\": {\"query\": 1})");
+  }
+
+  /// Services read no more at once, whatever they are asked for.
+  void check_scans(const ObjectReader& object) {
+    const double length = settings_.scan_length.quantile(0.99);
+    if (!asks_for(OperationKind::scan) || length < longest_scan + 0.5) return;
+    reading_.problem(object.at("scan_length"),
+                     fmt::format("a scan of {} keys is too long (at most {}; more are several "
+                                 "pages)",
+                                 std::round(length), longest_scan));
+  }
+
+  /// "page": {"number": 50, "by": "offset"}; said of workloads that turn pages.
+  void read_page(ObjectReader& object) {
+    if (!object.has("page")) return;
+    const std::string pointer = object.at("page");
+    PageSettings& page = settings_.page;
+    object.child("page", tables::page(), &page);
+    if (!asks_for(OperationKind::scan)) {
+      reading_.problem(pointer, "the workload has no scans (as in \"mix\": {\"scan\": 1})");
+    }
+    // The last pages count, not the mean one: who asks for more than a scan reads, gets nothing.
+    const double read = page.number.quantile(0.99) * settings_.scan_length.mean();
+    if (page.by == PageSettings::By::offset && read > longest_scan) {
+      reading_.problem(pointer, fmt::format("to count up to there is to read {} keys, and a "
+                                            "scan reads at most {} (an earlier page, or by cursor)",
+                                            std::round(read), longest_scan));
+    }
+  }
+
+  /// Whether there are any of this kind: by the mix, or by a trace.
+  bool asks_for(OperationKind kind) const { return in_mix(kind) || in_trace(kind); }
+  bool in_mix(OperationKind kind) const {
+    return settings_.mix[static_cast<std::size_t>(kind)] > 0;
+  }
+  bool in_trace(OperationKind kind) const {
+    const auto* trace = std::get_if<TraceArrivals>(&settings_.arrivals);
+    return trace != nullptr &&
+           std::any_of(trace->entries.begin(), trace->entries.end(),
+                       [kind](const auto& entry) { return entry.has_kind && entry.kind == kind; });
+  }
+
+  static bool serves(const ServiceSettings& service, OperationKind kind) {
+    return service.model->serves(service.parameters.get(), kind);
+  }
+  /// What the service does not do must not be asked of it.
+  void refuse_kinds(const std::string& pointer) {
+    const auto& services = reading_.scenario.services;
+    const auto target = std::find_if(services.begin(), services.end(), [this](const auto& service) {
+      return service.name == settings_.target;
+    });
+    if (!reading_.is_settled(settings_.target)) return;
+    const auto does = [&](OperationKind kind) {
+      return serves(who_answers(services, *target, kind), kind);
+    };
+    std::string served;
+    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+      const auto each = static_cast<OperationKind>(kind);
+      if (does(each)) served += (served.empty() ? "" : ", ") + std::string(name_of(each));
+    }
+    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+      const auto each = static_cast<OperationKind>(kind);
+      if (does(each) || !asks_for(each)) continue;
+      reading_.problem(in_mix(each) ? pointer : trace_pointer_,
+                       fmt::format("\"{}\" does not serve {} ({}{})", target->name, name_of(each),
+                                   served, who_serves(each)));
+    }
+    refuse_to_pass_on(*target, OperationKind::scan, "scans", pointer);
+    refuse_to_pass_on(*target, OperationKind::transaction, "transactions", pointer);
+    refuse_to_pass_on(*target, OperationKind::query, "queries", pointer);
+    if (asks_for(OperationKind::scan)) {
+      refuse_joins_of_shards(reading_, who_answers(services, *target, OperationKind::scan),
+                             in_mix(OperationKind::scan) ? pointer : trace_pointer_);
+    }
+  }
+
+  /// The models that keep data and do such a thing as they are by default.
+  std::string who_serves(OperationKind kind) const {
+    std::vector<std::string_view> models;
+    for (const Model* model : reading_.catalog) {
+      const bool does = model->serves(model->make_parameters().get(), kind);
+      if (does && model->keeps_data()) models.push_back(model->name());
+    }
+    if (models.empty()) return "";
+    const bool needs_all = kind == OperationKind::transaction;
+    return fmt::format(
+        "; {} {}{}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do",
+        needs_all ? ", and divide keys among their own nodes: ask one directly" : "");
+  }
+
+  /// Who stands in between and does not know them sees one request, with one key.
+  void refuse_to_pass_on(const ServiceSettings& target, OperationKind kind, const char* many,
+                         const std::string& pointer) {
+    const ServiceSettings& asked = who_answers(reading_.scenario.services, target, kind);
+    if (!asks_for(kind) || !asked.model->keeps_data() || !serves(asked, kind)) return;
+    for (const ServiceSettings* front : in_front_of_data(target, kind)) {
+      if (serves(*front, kind)) continue;
+      const std::string instead = asked.copies == 1 ? fmt::format("ask \"{}\" itself", asked.name)
+                                                    : reading_.way_to_copies(asked);
+      reading_.problem(pointer,
+                       fmt::format("\"{}\" cannot pass on {} ({})", front->name, many, instead));
+    }
+  }
+
+  /// Whom a request of this kind may meet on its way to the data, `target` first.
+  std::vector<const ServiceSettings*> in_front_of_data(const ServiceSettings& target,
+                                                       OperationKind kind) const {
+    std::vector<const ServiceSettings*> met;
+    if (!target.model->keeps_data()) met.push_back(&target);
+    for (std::size_t i = 0; i < met.size(); ++i) {
+      const ServiceSettings& at = *met[i];
+      for (std::size_t way = 0; way < at.upstreams.size(); ++way) {
+        const ServiceSettings& next = reading_.scenario.services[at.upstreams[way]];
+        if (next.model->keeps_data() || !at.model->passes_on(at.parameters.get(), way, kind)) {
+          continue;
+        }
+        if (std::find(met.begin(), met.end(), &next) == met.end()) met.push_back(&next);
+      }
+    }
+    return met;
+  }
+
+  void read_start(ObjectReader& object) {
+    if (const auto at = object.take("start")) {
+      if (const auto span = reading_.span(*at)) settings_.start = Time{*span};
+    } else {
+      reading_.fill(object.at("start"), "0s");
+    }
+    const Time end{reading_.scenario.duration};
+    if (settings_.start >= end) {
+      reading_.problem(object.at("start"), "the workload starts when the run is over");
+    }
+  }
+
+  void read_stop(ObjectReader& object) {
+    const Time end{reading_.scenario.duration};
+    if (const auto at = object.take("stop")) {
+      if (const auto span = reading_.span(*at)) settings_.stop = Time{*span};
+      if (settings_.stop <= settings_.start) {
+        reading_.problem(at->pointer, "the workload stops before it starts");
+      }
+    }
+    settings_.stop = std::min(settings_.stop, end);
+  }
+
+  Reading& reading_;
+  WorkloadSettings& settings_;
+  std::string trace_pointer_;
+};
+
+}  // namespace
+
+void read_workloads(Reading& reading, ObjectReader& root) {
+  const auto at = root.take("workloads");
+  if (!at || !at->value->is_object() || at->value->empty()) {
+    reading.problem(
+        at ? at->pointer : "",
+        "the scenario needs \"workloads\" (as in {\"shoppers\": {\"target\": \"store\"}})");
+    return;
+  }
+  for (const auto& [name, value] : at->value->items()) {
+    reading.check_name("workload", name, at->pointer);
+    WorkloadSettings settings;
+    settings.name = name;
+    const Located here{&value, pointer_to(at->pointer, name)};
+    if (reading.is_object(here, "a workload (an object with a \"target\")")) {
+      ObjectReader object(reading, here);
+      WorkloadReader(reading, settings).read(object);
+    }
+    reading.scenario.workloads.push_back(std::move(settings));
+  }
+}
+
+}  // namespace faultline

@@ -1,0 +1,140 @@
+#include "sim/scenario/reader/reader.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/reader/shared_hosts.hpp"
+#include "sim/scenario/reader/tables.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr Duration::rep most_points = 100'000;  // of a time series
+constexpr std::size_t most_readings = 8;        // beside the first
+
+/// Of the time series: a readable span near a 120th of the duration, 1, 2 or 5 times a power of
+/// ten.
+Duration usual_interval(const Scenario& scenario) {
+  const double least = 2 * seconds(scenario.duration + scenario.settle) / most_points;
+  const double wanted = std::max(seconds(scenario.duration) / 120, least);
+  const double decade = std::pow(10, std::floor(std::log10(wanted)));
+  for (const double step : {1.0, 2.0, 5.0}) {
+    if (step * decade >= wanted * 0.999) return from_seconds(step * decade);
+  }
+  return from_seconds(10 * decade);
+}
+
+void read_folder(Reading& reading, ObjectReader& root) {
+  const auto at = root.take("folder");
+  if (!at) return;
+  if (const auto folder = reading.text(*at)) {
+    reading.folder = folder->starts_with('/') ? *folder : reading.folder + "/" + *folder;
+  }
+}
+
+bool is_diurnal(const WorkloadSettings& workload) {
+  return std::holds_alternative<DiurnalArrivals>(workload.arrivals);
+}
+
+/// For how long the workloads ask, and the run goes on after them.
+void read_length(Reading& reading) {
+  Scenario& scenario = reading.scenario;
+  if (reading.is_at_fault("/duration") || reading.is_at_fault("/settle")) {
+    reading.phases_in_doubt = true;
+    scenario.duration = std::chrono::hours(8760);  // nobody is told that the run is over by then
+  } else if (scenario.interval == Duration::zero()) {
+    scenario.interval = usual_interval(scenario);
+    reading.fill("/interval", print_duration(scenario.interval));
+  } else if ((scenario.duration + scenario.settle) / scenario.interval > most_points) {
+    reading.problem("/interval", fmt::format("gives time series more than {} points (make it "
+                                             "longer)",
+                                             most_points));
+  }
+}
+
+void read_warmup(Reading& reading, ObjectReader& root) {
+  Scenario& scenario = reading.scenario;
+  const auto at = root.take("warmup");
+  if (!at) return reading.fill(root.at("warmup"), print_duration(scenario.warmup));
+  scenario.detect_warmup = *at->value == "detect";
+  if (scenario.detect_warmup) return;
+  const auto span = reading.span(*at);
+  if (span && *span < scenario.duration) {
+    scenario.warmup = *span;
+    return;
+  }
+  reading.phases_in_doubt = true;
+  if (span) reading.problem("/warmup", "the warm-up is as long as the run (make it shorter)");
+}
+
+/// What never settles has no warm-up that could be found.
+void check_detection(Reading& reading) {
+  const auto& workloads = reading.scenario.workloads;
+  if (reading.scenario.detect_warmup &&
+      std::any_of(workloads.begin(), workloads.end(), is_diurnal)) {
+    reading.problem("/warmup",
+                    "a load that swings with the time of day never settles, so no "
+                    "warm-up can be found (give it as a span, such as \"10s\")");
+  }
+}
+
+void read_all(Reading& reading, const Located& whole) {
+  Scenario& scenario = reading.scenario;
+  ObjectReader root(reading, whole);
+  root.take("$schema");  // for editors
+  read_folder(reading, root);
+  root.table(tables::scenario(), &scenario);
+  if (scenario.name.empty()) {
+    scenario.name = std::filesystem::path(reading.document.name()).stem().string();
+    std::replace_if(
+        scenario.name.begin(), scenario.name.end(),
+        [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }, '?');
+    reading.fill("/name", scenario.name);
+  }
+  read_length(reading);
+  read_warmup(reading, root);
+  read_topology(reading, root);
+  read_services(reading, root);
+  read_workloads(reading, root);
+  check_detection(reading);
+  read_faults(reading, root);
+  read_expectations(reading, root);
+  read_sweep(reading, root);
+}
+
+void read_whole(Reading& reading) {
+  const Located whole{&reading.document.root(), ""};
+  if (reading.is_object(whole, "a scenario (an object in curly brackets)")) {
+    read_all(reading, whole);
+  }
+}
+
+}  // namespace
+
+Scenario read_scenario(const Document& document, const Catalog& catalog,
+                       const std::string& folder) {
+  Scenario scenario;
+  Reading reading(document, catalog, folder, scenario);
+  read_whole(reading);
+  // All values of a key that stands several times are judged, not the last alone.
+  for (std::size_t counting = 0; counting < most_readings; ++counting) {
+    const auto other = document.other_reading(counting);
+    if (!other) break;
+    Scenario its_scenario;
+    Reading its(*other, catalog, folder, its_scenario);
+    read_whole(its);
+    reading.compare_problems(its);
+  }
+  if (!reading.clean()) throw BadInput(reading.take_problems());
+  reading.finish();
+  announce_demand(scenario);
+  note_shared_hosts(scenario);
+  return scenario;
+}
+
+}  // namespace faultline

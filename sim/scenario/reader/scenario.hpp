@@ -1,0 +1,104 @@
+// A scenario as read, checked and resolved: everything a run needs, in the simulator's own terms.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/check/consistency/check.hpp"
+#include "sim/engine/topology.hpp"
+#include "sim/model/catalog.hpp"
+#include "sim/scenario/fault/settings.hpp"
+#include "sim/scenario/reader/axis.hpp"
+#include "sim/scenario/reader/json.hpp"
+#include "sim/scenario/workload/settings.hpp"
+
+namespace faultline {
+
+struct ServiceSettings {
+  std::string name;
+  const Model* model = nullptr;
+  std::shared_ptr<void> parameters;      ///< the model's struct, read and settled
+  std::vector<HostId> hosts;             ///< one node each, copy by copy
+  std::uint32_t copies = 1;              ///< deployments side by side (model/service.hpp)
+  std::vector<std::uint32_t> upstreams;  ///< positions of the services behind it; no circles
+  std::vector<std::string> notes;        ///< what settling derived
+
+  std::size_t nodes_each() const { return hosts.size() / copies; }
+  /// "store/2", or "shard.7/2"
+  std::string node_name(std::size_t number) const;
+  /// Which copy is called so: 7 for "shard.7". Of several copies the bare name means one that there
+  /// is not.
+  std::optional<std::size_t> copy_named(std::string_view deployment) const;
+};
+
+/// The position of the service whose data clients of `services[position]` see: itself, or the first
+/// behind it, and so on. Nothing if nobody there keeps data.
+std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
+                                       std::uint32_t position);
+/// Whether requests to `services[from]` may come to `services[to]`.
+bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to);
+
+/// A bound that a run must meet.
+struct Expectation {
+  std::string text;    ///< "latency.p99 of shoppers, before: below 120 ms"
+  std::string metric;  ///< dotted path into a workload's or service's phase in result.json; or
+  std::string check;   ///< the name of a check
+  std::string of;      ///< a workload or service; empty: the only workload
+  std::string phase = "all";
+  std::optional<double> below;  ///< base units (seconds, fractions, counts)
+  std::optional<double> above;
+  std::string verdict = "valid";  ///< for a check
+  StalenessBound staleness{};     ///< for the check bounded_staleness
+};
+
+enum class SweepPlanKind { grid, latin_hypercube, one_at_a_time };
+
+/// Which of its parameters a sweep of the scenario varies, and how.
+struct SweepSettings {
+  std::vector<Axis> axes;
+  SweepPlanKind plan = SweepPlanKind::grid;
+  std::uint64_t points = 100;  ///< of a Latin hypercube
+  std::uint64_t trials = 10;   ///< of each point
+};
+
+struct Scenario {
+  std::string name;
+  std::string description;
+  std::uint64_t seed = 1;
+  Duration duration = std::chrono::seconds(60);  ///< workloads ask until then
+  Duration warmup{0};                            ///< metrics begin here
+  /// The warm-up is not known: it is to be found before the run (experiment/warmup.hpp).
+  bool detect_warmup = false;
+  Json warmup_detection;  ///< how it was found, for results; null if it was given
+  /// How long the run goes on after the workloads have ended, so that what is in flight can arrive
+  /// and replicas can converge.
+  Duration settle = std::chrono::seconds(10);
+  Duration interval{0};  ///< of the time series; a readable span near duration / 120 unless given
+  Topology topology;
+  /// The host from which a region's clients ask, by region, and then those of clients in other
+  /// zones than a region's first. They are the last of topology.hosts.
+  std::vector<HostId> client_hosts;
+  std::vector<ServiceSettings> services;
+  std::vector<WorkloadSettings> workloads;
+  std::vector<FaultSettings> faults;
+  std::vector<Expectation> expectations;
+  std::optional<SweepSettings> sweep;
+  std::map<std::string, std::string> files;  ///< that it reads: their paths, by what it calls them
+  /// The scenario as run: the file with overrides applied and all defaults filled in.
+  Json as_run;
+};
+
+/// The position of the service that a workload asks.
+std::uint32_t target_of(const Scenario& scenario, std::size_t workload);
+
+/// The position of the service whose data is seen by a workload, or by the clients of a service,
+/// of this name. Nothing if there is no such name, or if nobody there keeps data.
+std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject);
+
+}  // namespace faultline
