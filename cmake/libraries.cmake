@@ -2,12 +2,47 @@
 # tests/style.sh checks that none points against the order of the groups.
 include_directories(${CMAKE_SOURCE_DIR})
 
-#   faultline_library(NAME SOURCES GLOB... [LINKS LIBRARY...])
+# Headers of others that nearly every source needs are compiled once, and once more with JSON.
+add_library(faultline_dependencies INTERFACE)
+target_link_libraries(faultline_dependencies INTERFACE fmt::fmt tsl::robin_map Boost::headers
+                                                       nlohmann_json::nlohmann_json)
+set(FAULTLINE_COMMON_HEADERS
+    <algorithm> <array> <chrono> <cmath> <coroutine> <deque> <functional> <map> <memory> <optional>
+    <set> <span> <string> <unordered_map> <variant> <vector> <fmt/format.h> <tsl/robin_map.h>)
+
+# Code that runs once a run, and not once an event, is optimised less.
+set(FAULTLINE_COLD $<$<NOT:$<CONFIG:Debug>>:-Og>)
+
+#   faultline_precompiled(NAME HEADERS HEADER... [OPTIONS OPTION...])
+function(faultline_precompiled name)
+  cmake_parse_arguments(arg "" "" "HEADERS;OPTIONS" ${ARGN})
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cpp CONTENT "")
+  add_library(precompiled_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/empty.cpp)
+  target_link_libraries(precompiled_${name} PRIVATE faultline_dependencies)
+  target_compile_options(precompiled_${name} PRIVATE ${arg_OPTIONS})
+  target_precompile_headers(precompiled_${name} PRIVATE ${FAULTLINE_COMMON_HEADERS} ${arg_HEADERS})
+endfunction()
+faultline_precompiled(hot)
+faultline_precompiled(cold HEADERS <filesystem> <fstream> <nlohmann/json.hpp>
+                      OPTIONS ${FAULTLINE_COLD})
+
+# Compiles TARGET with the precompiled headers of that NAME, and with their options.
+function(faultline_compile_as target name)
+  target_precompile_headers(${target} REUSE_FROM precompiled_${name})
+  target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:precompiled_${name},COMPILE_OPTIONS>)
+endfunction()
+
+#   faultline_library(NAME [COLD] SOURCES GLOB... [LINKS LIBRARY...])
 function(faultline_library name)
-  cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(arg "COLD" "" "SOURCES;LINKS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${arg_SOURCES})
   add_library(faultline_${name} STATIC ${sources})
-  target_link_libraries(faultline_${name} PUBLIC ${arg_LINKS})
+  target_link_libraries(faultline_${name} PUBLIC faultline_dependencies ${arg_LINKS})
+  if(arg_COLD)
+    faultline_compile_as(faultline_${name} cold)
+  else()
+    faultline_compile_as(faultline_${name} hot)
+  endif()
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_LIBRARIES faultline_${name})
 endfunction()
 

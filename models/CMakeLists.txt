@@ -1,9 +1,12 @@
-# A folder with a CMakeLists.txt is a family of models.
+# A folder with a CMakeLists.txt is a family of models. Its family.cpp defines register_FAMILY().
 file(GLOB families CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
 list(TRANSFORM families REPLACE "/.*" "")
 foreach(family IN LISTS families)
   add_subdirectory(${family})
+  string(APPEND declarations "void register_${family}(Registry& registry);\n")
+  string(APPEND registrations "    register_${family}(families);\n")
 endforeach()
 
-list(TRANSFORM families PREPEND faultline_ OUTPUT_VARIABLE family_libraries)
-faultline_library(models SOURCES *.cpp LINKS ${family_libraries})
+configure_file(catalog.cpp.in catalog.cpp @ONLY)
+list(TRANSFORM families PREPEND faultline_)
+faultline_library(models SOURCES ${CMAKE_CURRENT_BINARY_DIR}/catalog.cpp LINKS ${families})

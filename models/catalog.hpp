@@ -1,14 +1,13 @@
-// The one list of models. What plug-ins bring (sim/plugin) is added when the program starts.
+// What comes with faultline. What plug-ins bring is added when the program starts.
 #pragma once
 
-#include "sim/model/catalog.hpp"
+#include "sim/model/registry.hpp"
 
 namespace faultline {
 
-/// All models: those that come with faultline, then those that were added, in order.
-const Catalog& catalog();
+/// All that the family.cpp of each family has registered.
+Registry& registry();
 
-/// Precondition: no model has its name, and it lives as long as the program.
-void add_to_catalog(const Model& model);
+inline const Catalog& catalog() { return registry().models(); }
 
 }  // namespace faultline

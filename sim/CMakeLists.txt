@@ -1,12 +1,10 @@
 # The groups, lowest first. Each is one library or a few.
-faultline_library(core SOURCES core/*.cpp core/statistics/*.cpp
-                  LINKS fmt::fmt tsl::robin_map Boost::headers)
+faultline_library(core SOURCES core/*.cpp core/statistics/*.cpp)
 
 faultline_library(engine SOURCES engine/*.cpp engine/simgrid/*.cpp
                   LINKS faultline_core SimGrid::SimGrid)
 
-faultline_library(history SOURCES check/history/*.cpp
-                  LINKS faultline_core nlohmann_json::nlohmann_json)
+faultline_library(history SOURCES check/history/*.cpp LINKS faultline_core)
 faultline_library(consistency SOURCES check/consistency/*.cpp LINKS faultline_history)
 faultline_library(check SOURCES check/isolation/*.cpp LINKS faultline_consistency)
 
@@ -16,13 +14,13 @@ faultline_library(components SOURCES components/*/*.cpp components/*/*/*.cpp LIN
 
 faultline_library(workload SOURCES scenario/workload/*.cpp scenario/fault/*.cpp
                   LINKS faultline_components)
-faultline_library(scenario SOURCES scenario/reader/*.cpp LINKS faultline_workload)
+faultline_library(scenario COLD SOURCES scenario/reader/*.cpp LINKS faultline_workload)
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
 faultline_library(run SOURCES run/*.cpp run/*/*.cpp LINKS faultline_scenario Threads::Threads)
 
-faultline_library(experiment
+faultline_library(experiment COLD
                   SOURCES experiment/trials/*.cpp experiment/hunt/*.cpp experiment/sweep/*.cpp
                   LINKS faultline_run SQLite::SQLite3)
-faultline_library(jobs SOURCES experiment/jobs/*.cpp experiment/sweep/executors/*.cpp
+faultline_library(jobs COLD SOURCES experiment/jobs/*.cpp experiment/sweep/executors/*.cpp
                   LINKS faultline_experiment CLI11::CLI11)

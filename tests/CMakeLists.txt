@@ -76,7 +76,7 @@ endif()
 
 # What tools/new-model makes is built on the libraries of this build.
 get_property(libraries GLOBAL PROPERTY FAULTLINE_LIBRARIES)
-export(TARGETS ${libraries} FILE ${CMAKE_BINARY_DIR}/libraries.cmake)
+export(TARGETS faultline_dependencies ${libraries} FILE ${CMAKE_BINARY_DIR}/libraries.cmake)
 string(JOIN " " sanitize_options ${FAULTLINE_SANITIZE_OPTIONS})
 add_test(NAME new_model COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/new_model/new_model.sh
                                 ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER}

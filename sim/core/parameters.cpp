@@ -224,5 +224,81 @@ ParameterValue from_number(const ParameterInfo& info, double value) {
   return print_quantity(value, info.unit);
 }
 
+ParameterValue from_duration(const ParameterInfo&, Duration value) { return print_duration(value); }
+
+ParameterValue from_distribution(const ParameterInfo& info, const Distribution& value) {
+  if (info.unit == Unit::none && value.is_constant()) return value.mean();
+  return value.to_string(info.unit);
+}
+
+AnyParameter::AnyParameter() = default;
+AnyParameter::AnyParameter(const AnyParameter&) = default;
+AnyParameter::AnyParameter(AnyParameter&&) noexcept = default;
+AnyParameter& AnyParameter::operator=(const AnyParameter&) = default;
+AnyParameter& AnyParameter::operator=(AnyParameter&&) noexcept = default;
+AnyParameter::~AnyParameter() = default;
+
+AnyParameter::AnyParameter(std::string_view name, ParameterKind kind, Unit unit,
+                           std::string_view sentence) {
+  info.name = name;
+  info.kind = kind;
+  info.unit = unit;
+  info.sentence = sentence;
+}
+
+AnyLines::AnyLines() = default;
+AnyLines::AnyLines(const AnyParameter& line) : lines{line} {}
+AnyLines::AnyLines(const AnyLines&) = default;
+AnyLines& AnyLines::operator=(const AnyLines&) = default;
+AnyLines::~AnyLines() = default;
+
+AnyLines::AnyLines(const AnyLines& part, std::ptrdiff_t offset, const std::string& prefix)
+    : lines(part.lines) {
+  for (AnyParameter& line : lines) {
+    line.info.name.insert(0, prefix);
+    line.assign = [offset, assign = line.assign](
+                      AnySettings<void> settings, const ParameterInfo& info,
+                      const ParameterValue& value, const std::string& folder) {
+      assign(settings.at(offset), info, value, folder);
+    };
+    line.read = [offset, read = line.read](AnySettings<const void> settings,
+                                           const ParameterInfo& info) {
+      return read(settings.at(offset), info);
+    };
+  }
+}
+
+AnyTable::AnyTable() = default;
+AnyTable::AnyTable(const AnyTable&) = default;
+AnyTable& AnyTable::operator=(const AnyTable&) = default;
+AnyTable::~AnyTable() = default;
+
+void AnyTable::add(const AnyLines& some, const void* defaults) {
+  for (AnyParameter parameter : some.lines) {
+    parameter.info.default_value =
+        parameter.read(AnySettings<const void>(defaults), parameter.info);
+    info_.push_back(parameter.info);
+    all_.lines.push_back(std::move(parameter));
+  }
+}
+
+void AnyTable::assign(void* settings, std::string_view name, const ParameterValue& value,
+                      const std::string& folder) const {
+  const AnyParameter& parameter = line(name);
+  parameter.assign(AnySettings<void>(settings), parameter.info, value, folder);
+}
+
+ParameterValue AnyTable::read(const void* settings, std::string_view name) const {
+  const AnyParameter& parameter = line(name);
+  return parameter.read(AnySettings<const void>(settings), parameter.info);
+}
+
+const AnyParameter& AnyTable::line(std::string_view name) const {
+  for (const AnyParameter& parameter : all_.lines) {
+    if (parameter.info.name == name) return parameter;
+  }
+  throw BadValue("there is no parameter \"" + std::string(name) + "\"");
+}
+
 }  // namespace detail
 }  // namespace faultline

@@ -13,6 +13,8 @@
 // derived, or absent. Knows nothing of JSON: values come and go as ParameterValue.
 #pragma once
 
+#include <bit>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -118,15 +120,91 @@ struct Bare<std::optional<M>> {
   static constexpr bool optional = true;
 };
 
+// What follows is the same code for every struct of settings. The templates below only add the type
+// checks, which keeps the hundreds of lines of all tables quick to compile.
+
+/// A struct of settings whose type only its lines know. Void: void or const void.
+template <class Void>
+struct AnySettings {
+  explicit AnySettings(Void* settings) : address(settings) {}
+  template <class T>
+  requires(!std::is_same_v<std::remove_const_t<T>, AnySettings> && !std::is_pointer_v<T>)
+      AnySettings(T& settings)
+      : address(&settings) {}  // NOLINT: stands in for a reference
+  template <class T>
+  operator T&() const {  // NOLINT: likewise
+    return *static_cast<T*>(const_cast<void*>(address));
+  }
+  /// What lies `offset` bytes into it.
+  AnySettings at(std::ptrdiff_t offset) const {
+    return AnySettings(static_cast<Void*>(static_cast<char*>(const_cast<void*>(address)) + offset));
+  }
+
+  Void* address;
+};
+
+struct AnyParameter {
+  AnyParameter();
+  AnyParameter(std::string_view name, ParameterKind kind, Unit unit, std::string_view sentence);
+  AnyParameter(const AnyParameter&);
+  AnyParameter(AnyParameter&&) noexcept;
+  AnyParameter& operator=(const AnyParameter&);
+  AnyParameter& operator=(AnyParameter&&) noexcept;
+  ~AnyParameter();
+
+  ParameterInfo info;
+  std::function<void(AnySettings<void>, const ParameterInfo&, const ParameterValue&,
+                     const std::string&)>
+      assign;
+  std::function<ParameterValue(AnySettings<const void>, const ParameterInfo&)> read;
+};
+
+struct AnyLines {
+  AnyLines();
+  explicit AnyLines(const AnyParameter& line);
+  /// `part`: the lines of what lies `offset` bytes into the struct.
+  AnyLines(const AnyLines& part, std::ptrdiff_t offset, const std::string& prefix);
+  AnyLines(const AnyLines&);
+  AnyLines& operator=(const AnyLines&);
+  ~AnyLines();
+
+  std::vector<AnyParameter> lines;
+};
+
+class AnyTable : public ParameterList {
+ public:
+  AnyTable();
+  AnyTable(const AnyTable&);
+  AnyTable& operator=(const AnyTable&);
+  ~AnyTable() override;
+
+  void assign(void* settings, std::string_view name, const ParameterValue& value,
+              const std::string& folder = ".") const override;
+  ParameterValue read(const void* settings, std::string_view name) const override;
+  const AnyLines& any_lines() const { return all_; }
+
+ protected:
+  void add(const AnyLines& some, const void* defaults);
+
+ private:
+  const AnyParameter& line(std::string_view name) const;
+  AnyLines all_;
+};
+
+/// In the Itanium C++ ABI, which g++ and clang++ follow, a pointer to a member is its offset.
+template <class T, class M>
+std::ptrdiff_t offset_of(M T::*member) {
+  return std::bit_cast<std::ptrdiff_t>(member);
+}
+
 }  // namespace detail
 
 /// One line of a table.
 template <class T>
-class Parameter {
+class Parameter : public detail::AnyParameter {
  public:
-  ParameterInfo info;
-  std::function<void(T&, const ParameterInfo&, const ParameterValue&, const std::string&)> assign;
-  std::function<ParameterValue(const T&, const ParameterInfo&)> read;
+  Parameter() = default;
+  Parameter(detail::AnyParameter line) : AnyParameter(std::move(line)) {}  // NOLINT: adds the type
 
   Parameter& between(double minimum, double maximum) {
     info.minimum = minimum;
@@ -162,46 +240,26 @@ class Parameter {
 /// What a table is written down with: a line of its own, or all lines of a member's table (see
 /// included()).
 template <class T>
-class ParameterLines {
+class ParameterLines : public detail::AnyLines {
  public:
-  ParameterLines(Parameter<T> line) : lines{std::move(line)} {}  // NOLINT: stands in tables
-  explicit ParameterLines(std::vector<Parameter<T>> several) : lines(std::move(several)) {}
-  std::vector<Parameter<T>> lines;
+  ParameterLines(const Parameter<T>& line) : AnyLines(line) {}  // NOLINT: stands in tables
+  explicit ParameterLines(const std::vector<Parameter<T>>& several) {
+    lines.assign(several.begin(), several.end());
+  }
+  using AnyLines::AnyLines;
 };
 
 template <class T>
-class ParameterTable final : public ParameterList {
+class ParameterTable final : public detail::AnyTable {
  public:
-  ParameterTable(std::initializer_list<ParameterLines<T>> parameters) {
-    for (const ParameterLines<T>& some : parameters) {
-      parameters_.insert(parameters_.end(), some.lines.begin(), some.lines.end());
-    }
+  [[gnu::cold]] ParameterTable(std::initializer_list<ParameterLines<T>> parameters) {
     const T defaults{};
-    for (Parameter<T>& parameter : parameters_) {
-      parameter.info.default_value = parameter.read(defaults, parameter.info);
-      info_.push_back(parameter.info);
-    }
+    for (const ParameterLines<T>& some : parameters) add(some, &defaults);
   }
 
-  void assign(void* settings, std::string_view name, const ParameterValue& value,
-              const std::string& folder = ".") const override {
-    const Parameter<T>& parameter = line(name);
-    parameter.assign(*static_cast<T*>(settings), parameter.info, value, folder);
+  std::vector<Parameter<T>> lines() const {
+    return {any_lines().lines.begin(), any_lines().lines.end()};
   }
-  ParameterValue read(const void* settings, std::string_view name) const override {
-    const Parameter<T>& parameter = line(name);
-    return parameter.read(*static_cast<const T*>(settings), parameter.info);
-  }
-  const std::vector<Parameter<T>>& lines() const { return parameters_; }
-
- private:
-  const Parameter<T>& line(std::string_view name) const {
-    for (const Parameter<T>& parameter : parameters_) {
-      if (parameter.info.name == name) return parameter;
-    }
-    throw BadValue("there is no parameter \"" + std::string(name) + "\"");
-  }
-  std::vector<Parameter<T>> parameters_;
 };
 
 /// All lines of `table`, for a struct that has what they describe as a member: settings that many
@@ -210,144 +268,16 @@ class ParameterTable final : public ParameterList {
 template <class T, class Part>
 ParameterLines<T> included(Part T::*member, const ParameterTable<Part>& table,
                            const std::string& prefix = "") {
-  std::vector<Parameter<T>> lines;
-  for (const Parameter<Part>& line : table.lines()) {
-    Parameter<T>& wider = lines.emplace_back();
-    wider.info = line.info;
-    wider.info.name = prefix + line.info.name;
-    wider.assign = [member, assign = line.assign](T& settings, const ParameterInfo& info,
-                                                  const ParameterValue& value,
-                                                  const std::string& folder) {
-      assign(settings.*member, info, value, folder);
-    };
-    wider.read = [member, read = line.read](const T& settings, const ParameterInfo& info) {
-      return read(settings.*member, info);
-    };
-  }
-  return ParameterLines<T>(std::move(lines));
+  return ParameterLines<T>(table.any_lines(), detail::offset_of(member), prefix);
 }
 
 /// All lines of `table`, for a struct that derives from the one that they describe.
 template <class T, class Base>
 ParameterLines<T> inherited(const ParameterTable<Base>& table) {
-  std::vector<Parameter<T>> lines;
-  for (const Parameter<Base>& line : table.lines()) {
-    Parameter<T>& own = lines.emplace_back();
-    own.info = line.info;
-    own.assign = line.assign;
-    own.read = line.read;
-  }
-  return ParameterLines<T>(std::move(lines));
-}
-
-namespace detail {
-
-/// A line whose member of type M is converted by `to` (info, value, folder) and written back by
-/// `from`.
-template <class T, class M, class To, class From>
-Parameter<T> line(std::string name, M T::*member, ParameterKind kind, Unit unit,
-                  std::string sentence, To to, From from) {
-  Parameter<T> parameter;
-  parameter.info.name = std::move(name);
-  parameter.info.kind = kind;
-  parameter.info.unit = unit;
-  parameter.info.sentence = std::move(sentence);
-  parameter.assign = [member, to](T& settings, const ParameterInfo& info,
-                                  const ParameterValue& value, const std::string& folder) {
-    settings.*member = static_cast<typename Bare<M>::Type>(to(info, value, folder));
-  };
-  parameter.read = [member, from](const T& settings, const ParameterInfo& info) -> ParameterValue {
-    if constexpr (Bare<M>::optional) {
-      if (!(settings.*member)) return std::monostate{};
-      return from(info, *(settings.*member));
-    } else {
-      return from(info, settings.*member);
-    }
-  };
-  return parameter;
-}
-
-}  // namespace detail
-
-template <class T, class M>
-Parameter<T> integer(std::string name, M T::*member, std::string sentence) {
-  using Bare = typename detail::Bare<M>::Type;
-  static_assert(std::is_integral_v<Bare>);
-  auto parameter = detail::line(
-      std::move(name), member, ParameterKind::integer, Unit::none, std::move(sentence),
-      [](const ParameterInfo& info, const ParameterValue& value, const std::string&) {
-        return detail::to_integer(info, value);
-      },
-      [](const ParameterInfo&, Bare value) -> ParameterValue {
-        return static_cast<std::int64_t>(value);
-      });
-  parameter.info.minimum =
-      std::is_unsigned_v<Bare> ? 0.0 : static_cast<double>(std::numeric_limits<Bare>::min());
-  parameter.info.maximum =
-      std::min(9007199254740992.0, static_cast<double>(std::numeric_limits<Bare>::max()));
-  return parameter;
-}
-
-/// An integer whose member is a NodeCount, so that one of `keywords` may stand for it.
-template <class T, class M>
-Parameter<T> node_count(std::string name, M T::*member, std::string sentence,
-                        std::vector<ParameterInfo::Choice> keywords = {}) {
-  auto parameter = detail::line(
-      std::move(name), member, ParameterKind::integer, Unit::none, std::move(sentence),
-      [](const ParameterInfo& info, const ParameterValue& value, const std::string&) {
-        return detail::to_node_count(info, value);
-      },
-      detail::from_node_count);
-  parameter.info.choices = std::move(keywords);
-  return parameter;
-}
-
-template <class T, class M>
-Parameter<T> number(std::string name, M T::*member, Unit unit, std::string sentence) {
-  auto parameter = detail::line(
-      std::move(name), member, ParameterKind::number, unit, std::move(sentence),
-      [](const ParameterInfo& info, const ParameterValue& value, const std::string&) {
-        return detail::to_number(info, value);
-      },
-      [](const ParameterInfo& info, auto value) -> ParameterValue {
-        return detail::from_number(info, static_cast<double>(value));
-      });
-  if (unit == Unit::fraction) parameter.between(0.0, 1.0);
-  if (unit == Unit::size) parameter.at_least(0.0);
-  return parameter;
-}
-
-template <class T, class M>
-Parameter<T> duration(std::string name, M T::*member, std::string sentence) {
-  return detail::line(
-             std::move(name), member, ParameterKind::duration, Unit::duration, std::move(sentence),
-             [](const ParameterInfo& info, const ParameterValue& value, const std::string&) {
-               return detail::to_duration(info, value);
-             },
-             [](const ParameterInfo&, Duration value) -> ParameterValue {
-               return print_duration(value);
-             })
-      .at_least(Duration::zero());
-}
-
-template <class T, class M>
-Parameter<T> boolean(std::string name, M T::*member, std::string sentence) {
-  return detail::line(
-      std::move(name), member, ParameterKind::boolean, Unit::none, std::move(sentence),
-      [](const ParameterInfo&, const ParameterValue& value, const std::string&) {
-        return detail::to_boolean(value);
-      },
-      [](const ParameterInfo&, bool value) -> ParameterValue { return value; });
-}
-
-template <class T, class M>
-Parameter<T> text(std::string name, M T::*member, std::string sentence) {
-  return detail::line(
-      std::move(name), member, ParameterKind::text, Unit::none, std::move(sentence),
-      [](const ParameterInfo&, const ParameterValue& value, const std::string&) {
-        return detail::to_text(value);
-      },
-      [](const ParameterInfo&, const std::string& value) -> ParameterValue { return value; });
+  const T whole{};
+  const Base& base = whole;
+  const auto offset = reinterpret_cast<const char*>(&base) - reinterpret_cast<const char*>(&whole);
+  return ParameterLines<T>(table.any_lines(), offset, "");
 }
 
 /// A value of an enumeration by name, with a sentence on what it means.
@@ -358,15 +288,71 @@ struct ChoiceOf {
   std::string sentence;
 };
 
-template <class T, class M>
-Parameter<T> choice(std::string name, M T::*member, std::string sentence,
-                    std::vector<ChoiceOf<typename detail::Bare<M>::Type>> choices) {
-  using E = typename detail::Bare<M>::Type;
+namespace detail {
+
+/// A line whose member of type M is converted by `to` (info, value, folder) and written back by
+/// `from`.
+template <class M, class To, class From>
+[[gnu::cold, gnu::noinline]] AnyParameter line(std::string_view name, std::ptrdiff_t offset,
+                                               ParameterKind kind, Unit unit,
+                                               std::string_view sentence, To to, From from) {
+  AnyParameter parameter(name, kind, unit, sentence);
+  parameter.assign = [offset, to](AnySettings<void> settings, const ParameterInfo& info,
+                                  const ParameterValue& value, const std::string& folder) {
+    M& member = *static_cast<M*>(settings.at(offset).address);
+    member = static_cast<typename Bare<M>::Type>(to(info, value, folder));
+  };
+  parameter.read = [offset, from](AnySettings<const void> settings,
+                                  const ParameterInfo& info) -> ParameterValue {
+    const M& member = *static_cast<const M*>(settings.at(offset).address);
+    if constexpr (Bare<M>::optional) {
+      if (!member) return std::monostate{};
+      return from(info, *member);
+    } else {
+      return from(info, member);
+    }
+  };
+  return parameter;
+}
+
+/// `convert` (info, value) for a line that has no use for the folder.
+template <auto convert>
+struct WithoutFolder {
+  auto operator()(const ParameterInfo& info, const ParameterValue& value,
+                  const std::string&) const {
+    if constexpr (requires { convert(value); }) {
+      return convert(value);
+    } else {
+      return convert(info, value);
+    }
+  }
+};
+/// For a member that is written as the ParameterValue of type Written.
+template <class Written>
+struct WrittenAs {
+  template <class M>
+  ParameterValue operator()(const ParameterInfo&, const M& value) const {
+    return static_cast<Written>(value);
+  }
+};
+struct FromNumber {
+  template <class M>
+  ParameterValue operator()(const ParameterInfo& info, M value) const {
+    return from_number(info, static_cast<double>(value));
+  }
+};
+ParameterValue from_duration(const ParameterInfo& info, Duration value);
+ParameterValue from_distribution(const ParameterInfo& info, const Distribution& value);
+
+template <class M, class E>
+[[gnu::cold, gnu::noinline]] AnyParameter choice_line(std::string_view name, std::ptrdiff_t offset,
+                                                      std::string_view sentence,
+                                                      std::vector<ChoiceOf<E>> choices) {
   auto shared = std::make_shared<std::vector<ChoiceOf<E>>>(std::move(choices));
-  auto parameter = detail::line(
-      std::move(name), member, ParameterKind::choice, Unit::none, std::move(sentence),
+  AnyParameter parameter = line<M>(
+      name, offset, ParameterKind::choice, Unit::none, sentence,
       [shared](const ParameterInfo& info, const ParameterValue& value, const std::string&) {
-        return (*shared)[detail::to_choice(info, value)].value;
+        return (*shared)[to_choice(info, value)].value;
       },
       [shared](const ParameterInfo&, E value) -> ParameterValue {
         for (const auto& candidate : *shared) {
@@ -380,18 +366,79 @@ Parameter<T> choice(std::string name, M T::*member, std::string sentence,
   return parameter;
 }
 
+}  // namespace detail
+
+template <class T, class M>
+Parameter<T> integer(std::string_view name, M T::*member, std::string_view sentence) {
+  using Bare = typename detail::Bare<M>::Type;
+  static_assert(std::is_integral_v<Bare>);
+  Parameter<T> parameter = detail::line<M>(
+      name, detail::offset_of(member), ParameterKind::integer, Unit::none, sentence,
+      detail::WithoutFolder<detail::to_integer>{}, detail::WrittenAs<std::int64_t>{});
+  parameter.info.minimum =
+      std::is_unsigned_v<Bare> ? 0.0 : static_cast<double>(std::numeric_limits<Bare>::min());
+  parameter.info.maximum =
+      std::min(9007199254740992.0, static_cast<double>(std::numeric_limits<Bare>::max()));
+  return parameter;
+}
+
+/// An integer whose member is a NodeCount, so that one of `keywords` may stand for it.
+template <class T, class M>
+Parameter<T> node_count(std::string_view name, M T::*member, std::string_view sentence,
+                        std::vector<ParameterInfo::Choice> keywords = {}) {
+  Parameter<T> parameter =
+      detail::line<M>(name, detail::offset_of(member), ParameterKind::integer, Unit::none, sentence,
+                      detail::WithoutFolder<detail::to_node_count>{}, detail::from_node_count);
+  parameter.info.choices = std::move(keywords);
+  return parameter;
+}
+
+template <class T, class M>
+Parameter<T> number(std::string_view name, M T::*member, Unit unit, std::string_view sentence) {
+  Parameter<T> parameter =
+      detail::line<M>(name, detail::offset_of(member), ParameterKind::number, unit, sentence,
+                      detail::WithoutFolder<detail::to_number>{}, detail::FromNumber{});
+  if (unit == Unit::fraction) parameter.between(0.0, 1.0);
+  if (unit == Unit::size) parameter.at_least(0.0);
+  return parameter;
+}
+
+template <class T, class M>
+Parameter<T> duration(std::string_view name, M T::*member, std::string_view sentence) {
+  Parameter<T> parameter = detail::line<M>(
+      name, detail::offset_of(member), ParameterKind::duration, Unit::duration, sentence,
+      detail::WithoutFolder<detail::to_duration>{}, detail::from_duration);
+  parameter.at_least(Duration::zero());
+  return parameter;
+}
+
+template <class T, class M>
+Parameter<T> boolean(std::string_view name, M T::*member, std::string_view sentence) {
+  return detail::line<M>(name, detail::offset_of(member), ParameterKind::boolean, Unit::none,
+                         sentence, detail::WithoutFolder<detail::to_boolean>{},
+                         detail::WrittenAs<bool>{});
+}
+
+template <class T, class M>
+Parameter<T> text(std::string_view name, M T::*member, std::string_view sentence) {
+  return detail::line<M>(name, detail::offset_of(member), ParameterKind::text, Unit::none, sentence,
+                         detail::WithoutFolder<detail::to_text>{},
+                         detail::WrittenAs<std::string>{});
+}
+
+template <class T, class M>
+Parameter<T> choice(std::string_view name, M T::*member, std::string_view sentence,
+                    std::vector<ChoiceOf<typename detail::Bare<M>::Type>> choices) {
+  return detail::choice_line<M>(name, detail::offset_of(member), sentence, std::move(choices));
+}
+
 /// Of spans of time and sizes no draw may be negative, save those of a normal: they become zero.
 template <class T, class M>
-Parameter<T> distribution(std::string name, M T::*member, Unit unit, std::string sentence) {
-  auto parameter = detail::line(
-      std::move(name), member, ParameterKind::distribution, unit, std::move(sentence),
-      [](const ParameterInfo& info, const ParameterValue& value, const std::string& folder) {
-        return detail::to_distribution(info, value, folder);
-      },
-      [](const ParameterInfo& info, const Distribution& value) -> ParameterValue {
-        if (info.unit == Unit::none && value.is_constant()) return value.mean();
-        return value.to_string(info.unit);
-      });
+Parameter<T> distribution(std::string_view name, M T::*member, Unit unit,
+                          std::string_view sentence) {
+  Parameter<T> parameter =
+      detail::line<M>(name, detail::offset_of(member), ParameterKind::distribution, unit, sentence,
+                      detail::to_distribution, detail::from_distribution);
   if (unit == Unit::duration || unit == Unit::size) parameter.at_least(0.0);
   return parameter;
 }

@@ -30,7 +30,7 @@
 //     Quorum(Context&, const Parameters&, Durable&);
 //   };
 //
-// and models/catalog.cpp lists `model<quorum::Quorum>()`.
+// and the family.cpp of its family says `registry.add_model<quorum::Quorum>()`.
 //
 // A model that stands in front of others and keeps no data leaves out claims, replica_nodes and
 // Durable; its constructor is (Context&, const Parameters&). Its clients see the data of the

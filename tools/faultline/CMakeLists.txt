@@ -1,6 +1,7 @@
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp
                                     ${CMAKE_CURRENT_SOURCE_DIR}/sweep/*.cpp)
 add_executable(faultline ${sources})
+faultline_compile_as(faultline cold)
 target_include_directories(faultline PRIVATE ${CMAKE_BINARY_DIR}/include)
 add_dependencies(faultline faultline_plugin_headers)
 target_link_libraries(faultline PRIVATE faultline_jobs faultline_models CLI11::CLI11

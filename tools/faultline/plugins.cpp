@@ -139,7 +139,7 @@ void load(const std::string& path) {
   const void* home = home_of(reinterpret_cast<const void*>(entry));
   for (const Model* added : entry()->models) {
     check_model(path, *added, home);
-    add_to_catalog(*added);
+    registry().add_model(*added);
   }
 }
 

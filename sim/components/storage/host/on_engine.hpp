@@ -1,6 +1,6 @@
 // Any model that keeps data, on a storage engine if the scenario names one:
 //
-//   &model<OnEngine<raft::Raft>>(),         // in models/catalog.cpp
+//   registry.add_model<OnEngine<raft::Raft>>();         // in its family.cpp
 //
 // has the parameters of `Raft` and those of storage/settings.hpp, the figures of both, and a node's
 // files among what is durable. What is left for the model itself is to say when it looks at rows,

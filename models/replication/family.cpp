@@ -1,0 +1,29 @@
+#include "models/replication/causal/causal.hpp"
+#include "models/replication/chain_replication/chain_replication.hpp"
+#include "models/replication/epaxos/epaxos.hpp"
+#include "models/replication/gossip/gossip.hpp"
+#include "models/replication/leader_follower/leader_follower.hpp"
+#include "models/replication/multi_leader/multi_leader.hpp"
+#include "models/replication/multi_paxos/multi_paxos.hpp"
+#include "models/replication/primary_backup/primary_backup.hpp"
+#include "models/replication/quorum/quorum.hpp"
+#include "models/replication/raft/raft.hpp"
+#include "sim/components/storage/host/on_engine.hpp"
+#include "sim/model/registry.hpp"
+
+namespace faultline {
+
+void register_replication(Registry& registry) {
+  registry.add_model<OnEngine<causal::Causal>>();
+  registry.add_model<OnEngine<chain_replication::ChainReplication>>();
+  registry.add_model<OnEngine<epaxos::Epaxos>>();
+  registry.add_model<OnEngine<gossip::Gossip>>();
+  registry.add_model<leader_follower::LeaderFollower>();
+  registry.add_model<OnEngine<multi_leader::MultiLeader>>();
+  registry.add_model<OnEngine<multi_paxos::MultiPaxos>>();
+  registry.add_model<OnEngine<primary_backup::PrimaryBackup>>();
+  registry.add_model<quorum::Quorum>();
+  registry.add_model<OnEngine<raft::Raft>>();
+}
+
+}  // namespace faultline

@@ -1,0 +1,11 @@
+#include "sim/model/registry.hpp"
+
+#include <algorithm>
+
+namespace faultline {
+
+void Registry::add_model(const Model& added) {
+  models_.insert(std::ranges::upper_bound(models_, added.name(), {}, &Model::name), &added);
+}
+
+}  // namespace faultline
