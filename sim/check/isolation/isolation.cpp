@@ -148,10 +148,9 @@ IsolationResult check_isolation(const TransactionHistory& history,
   result.refused = problems_of(history);
   if (!result.refused.empty()) {
     for (std::size_t position = 0; position < isolation_level_count; ++position) {
-      result.levels.push_back({static_cast<IsolationLevel>(position),
-                               Verdict::unknown,
-                               {},
-                               "The history cannot be judged."});
+      IsolationVerdict& verdict = result.levels.emplace_back();
+      verdict.level = static_cast<IsolationLevel>(position);
+      verdict.reason = "The history cannot be judged.";
     }
     return result;
   }
