@@ -24,7 +24,8 @@ install(DIRECTORY ${FAULTLINE_STAGED_HEADERS} DESTINATION ${CMAKE_INSTALL_INCLUD
 add_library(faultline_plugin_package INTERFACE)
 set_target_properties(faultline_plugin_package PROPERTIES EXPORT_NAME plugin)
 target_include_directories(faultline_plugin_package INTERFACE
-                           $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
+                           $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>
+                           $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/faultline/tree>)
 target_compile_features(faultline_plugin_package INTERFACE cxx_std_20)
 target_compile_options(faultline_plugin_package INTERFACE -ffp-contract=off)
 target_link_libraries(faultline_plugin_package INTERFACE tsl::robin_map)

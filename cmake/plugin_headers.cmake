@@ -2,11 +2,13 @@
 # whether they were made for one another. The build stages them as they are installed.
 set(sim ${CMAKE_SOURCE_DIR}/sim)
 file(GLOB_RECURSE plugin_headers CONFIGURE_DEPENDS RELATIVE ${sim}
-     ${sim}/core/*.hpp ${sim}/model/*.hpp ${sim}/components/*.hpp)
+     ${sim}/core/*.hpp ${sim}/model/*.hpp ${sim}/components/*.hpp
+     ${sim}/scenario/workload/*.hpp)
 # Of these groups, what the others include: the engine's own business is SimGrid's, too.
 list(APPEND plugin_headers
      engine/machine.hpp engine/network.hpp engine/topology.hpp check/history/attribute.hpp
-     check/history/operation.hpp scenario/workload/parts.hpp)
+     check/history/operation.hpp check/consistency/check.hpp scenario/rules.hpp
+     scenario/service_settings.hpp)
 list(SORT plugin_headers)
 
 set(FAULTLINE_STAGED_HEADERS ${CMAKE_BINARY_DIR}/include/faultline)

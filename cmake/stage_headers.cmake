@@ -21,12 +21,14 @@ foreach(header IN LISTS headers)
   string(APPEND all "${header} ${digest}\n")
 endforeach()
 
+# With this folder on the include path, the sources of a built-in model compile as they are.
+file(MAKE_DIRECTORY ${TO}/tree)
+file(CREATE_LINK .. ${TO}/tree/sim SYMBOLIC)
+
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt moves REGEX "^[^#]")
 foreach(move IN LISTS moves)
-  string(REPLACE " " ";" targets "${move}")
-  list(POP_FRONT targets old)
-  list(TRANSFORM targets REPLACE "(.+)" "#include <faultline/\\1>\n")
-  file(WRITE ${TO}/${old} "#pragma once\n" ${targets})
+  string(REGEX MATCH "(.+) (.+)" move "${move}")
+  file(WRITE ${TO}/${CMAKE_MATCH_1} "#include <faultline/${CMAKE_MATCH_2}>\n")
 endforeach()
 
 string(SHA256 digest "${all}")

@@ -121,6 +121,11 @@ std::optional<std::string> print_in(const Suffix& suffix, double value, Unit uni
 
 }  // namespace
 
+std::string_view name_of(Unit unit) {
+  constexpr std::array names{"none", "duration", "size", "bandwidth", "rate", "fraction"};
+  return names.at(static_cast<std::size_t>(unit));
+}
+
 std::string_view example_of(Unit unit) {
   switch (unit) {
     case Unit::none:

@@ -20,6 +20,9 @@ enum class Unit {
   fraction    ///< 1 is all of it
 };
 
+/// As result files call it: "duration", "fraction".
+std::string_view name_of(Unit unit);
+
 /// What a value of this dimension looks like, for messages: "a span of time such as "200ms"".
 std::string_view example_of(Unit unit);
 

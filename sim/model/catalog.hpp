@@ -27,6 +27,8 @@
 //     static const ResolverSettings& resolver(const Parameters&);  // if it is a name
 //     static std::optional<std::int64_t> window(const Parameters&);  // if it has others wait
 //     static void expect_demand(Parameters&, const Demand&);  // if it starts warm
+//     using Implements = Interfaces<...>;                         // see interface.hpp
+//     using Needs = Interfaces<...>;                              // likewise
 //     Quorum(Context&, const Parameters&, Durable&);
 //   };
 //
@@ -37,6 +39,7 @@
 // service behind it, so that is what their histories are judged by.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -123,6 +126,9 @@ class Model {
   virtual std::optional<std::int64_t> window(const void* parameters) const = 0;
   /// Called after settle(), once for each workload whose requests reach the service from the start.
   virtual void expect_demand(void* /*parameters*/, const Demand& /*demand*/) const {}
+  /// The interfaces of its nodes, and those that its first upstream must have.
+  virtual InterfaceNames implements() const { return {}; }
+  virtual InterfaceNames needs() const { return {}; }
   virtual std::unique_ptr<DurableState> make_durable() const = 0;
   virtual std::unique_ptr<Node> make_node(Context& context, const void* parameters,
                                           DurableState& durable) const = 0;
@@ -183,8 +189,8 @@ class ModelOf final : public Model {
       return N::serves(of(parameters), kind);
     } else {
       // In front of others a request is passed on, whatever it is about.
-      return is_of_registers(kind) ||
-             (!keeps && (kind == OperationKind::transaction || kind == OperationKind::query));
+      return is_of_registers(kind) || (!keeps && (kind == OperationKind::transaction ||
+                                                  kind == OperationKind::query || is_custom(kind)));
     }
   }
   bool passes_on([[maybe_unused]] const void* parameters, std::size_t upstream,
@@ -271,6 +277,8 @@ class ModelOf final : public Model {
       N::expect_demand(*static_cast<Parameters*>(parameters), demand);
     }
   }
+  InterfaceNames implements() const override { return implemented_by<N>(); }
+  InterfaceNames needs() const override { return needed_by<N>(); }
   std::unique_ptr<DurableState> make_durable() const override {
     if constexpr (keeps) {
       return std::make_unique<typename N::Durable>();
@@ -288,6 +296,11 @@ class ModelOf final : public Model {
     }
   }
 };
+
+/// Whether the nodes of `model` have the interface of this name.
+inline bool implements(const Model& model, std::string_view interface_name) {
+  return std::ranges::count(model.implements(), interface_name) > 0;
+}
 
 /// The one catalog entry of a model.
 template <class N>

@@ -23,4 +23,15 @@ const Figures& figures_of_calls() {
   return all;
 }
 
+std::vector<std::pair<std::string_view, MetricStyle>> Figures::styles() const {
+  std::vector<std::pair<std::string_view, MetricStyle>> all;
+  for (const EventKind* kind : kinds_) {
+    if (kind->style) all.emplace_back(kind->figure, *kind->style);
+  }
+  for (const Ratio& ratio : ratios_) {
+    if (ratio.style) all.emplace_back(ratio.figure, *ratio.style);
+  }
+  return all;
+}
+
 }  // namespace faultline

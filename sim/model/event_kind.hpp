@@ -11,15 +11,32 @@
 //   }
 //   ...
 //   emit(cache_hit, request.key);
+//
+// counter_metric(), sum_metric() and gauge_metric() declare a metric with its unit and chart.
+// Results, expectations, the terminal and the report all read that one declaration:
+//
+//   inline constexpr EventKind backlog = gauge_metric("backlog", {.chart = "Unread messages"});
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "sim/core/units.hpp"
+
 namespace faultline {
+
+/// How a metric is shown.
+struct MetricStyle {
+  /// Durations are emitted in nanoseconds, and sizes in bytes.
+  Unit unit = Unit::none;
+  /// The title of its chart over time; empty: it has none. Gauges are drawn as they were sampled,
+  /// counters and sums per second, ratios for each interval.
+  std::string_view chart{};
+};
 
 struct EventKind {
   std::string_view name;  ///< in words; no other kind has it
@@ -33,6 +50,8 @@ struct EventKind {
   /// Nothing that happens, but something that a node has more or less of, and shows in its gauges:
   /// the figure is the most that all nodes together were seen to have.
   bool level = false;
+  /// None: it has no chart, and the end of its name tells its unit.
+  std::optional<MetricStyle> style{};
 
   friend constexpr bool operator==(const EventKind& a, const EventKind& b) {
     return a.name == b.name;
@@ -96,12 +115,32 @@ inline constexpr EventKind EventKind::call_withheld{"call withheld", "withheld"}
 inline constexpr EventKind EventKind::breaker_opened{"breaker opened", "breaker_openings", true};
 // clang-format on
 
+/// A metric that counts how often it is emitted.
+constexpr EventKind counter_metric(std::string_view name, MetricStyle style = {}) {
+  return {.name = name, .figure = name, .style = style};
+}
+/// A metric that adds up the numbers that it is emitted with.
+constexpr EventKind sum_metric(std::string_view name, MetricStyle style = {}) {
+  return {.name = name, .figure = name, .adds = true, .style = style};
+}
+/// A metric that nodes report in Node::gauges(). A phase has the highest sum over the nodes.
+constexpr EventKind gauge_metric(std::string_view name, MetricStyle style = {}) {
+  return {.name = name, .figure = name, .level = true, .style = style};
+}
+
+/// Whether its numbers are nanoseconds, which results give in seconds.
+constexpr bool is_duration(const EventKind& kind) {
+  return kind.style ? kind.style->unit == Unit::duration
+                    : kind.adds && kind.figure.ends_with("_time");
+}
+
 /// A figure made of others: how much of `among` is `of`. Its name ends in "_ratio", or in
 /// "_amplification" if it may be many times as much.
 struct Ratio {
   std::string_view figure;
   std::vector<const EventKind*> of;
   std::vector<const EventKind*> among;
+  std::optional<MetricStyle> style{};
 };
 
 /// What results count at the nodes of a service, in this order.
@@ -112,6 +151,8 @@ class Figures {
 
   const std::vector<const EventKind*>& kinds() const { return kinds_; }
   const std::vector<Ratio>& ratios() const { return ratios_; }
+  /// The metrics that are declared with a style, by name.
+  std::vector<std::pair<std::string_view, MetricStyle>> styles() const;
   /// The same, which results tell of each region's nodes, too.
   Figures by_region() const {
     Figures figures = *this;

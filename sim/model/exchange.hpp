@@ -179,6 +179,16 @@ using ExchangeOf = std::conditional_t<
     std::is_void_v<ReplyOf<Message>>, NoExchange,
     ExchangeRef<std::conditional_t<std::is_void_v<ReplyOf<Message>>, int, ReplyOf<Message>>>>;
 
+/// The sender of a message knows the model of a node, or else an interface that it implements.
+template <class Receiver, class AnyNode>
+Receiver& as(AnyNode& node) {
+  if constexpr (std::is_base_of_v<AnyNode, Receiver>) {
+    return static_cast<Receiver&>(node);
+  } else {
+    return dynamic_cast<Receiver&>(node);
+  }
+}
+
 /// A message on its way. While a handler of it waits for something the packet stays, and sends the
 /// reply when there is one.
 template <class Receiver, class Message>
@@ -188,7 +198,7 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
     bulk = is_bulk(content);
     arrive = [](Packet& packet) { static_cast<AskPacket&>(packet).on_arrival(); };
     release = [](Packet& packet) { delete &static_cast<AskPacket&>(packet); };
-    if constexpr (requires { content.key; }) {
+    if constexpr (std::is_base_of_v<Node, Receiver> && requires { content.key; }) {
       expect = [](const Packet& packet) {
         const auto& self = static_cast<const AskPacket&>(packet);
         const auto* node = static_cast<const Receiver*>(self.world.endpoint(self.receiver).node());
@@ -210,7 +220,7 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
     }
     if (trace != 0) world.tracer->received(world.queue.now(), trace);
     world.cause = Cause::message(trace);
-    auto& node = static_cast<Receiver&>(*self.node());
+    auto& node = as<Receiver>(*self.node());
     using Handled = decltype(node.on(sender, message));
     if constexpr (std::is_same_v<Handled, void>) {
       node.on(sender, message);

@@ -24,6 +24,7 @@
 #include "sim/model/addresses.hpp"
 #include "sim/model/bundle.hpp"
 #include "sim/model/context.hpp"
+#include "sim/model/interface.hpp"
 #include "sim/model/news.hpp"
 #include "sim/model/stored_rows.hpp"
 
@@ -246,6 +247,12 @@ class ModelNode : public Node {
   Task<std::optional<typename Message::Reply>> call(EndpointId receiver, Message message,
                                                     Duration timeout) {
     return faultline::call<Self>(context_.endpoint(), receiver, message, timeout);
+  }
+  /// The same to a node of any model that implements the interface I.
+  template <Interface I, class Message>
+  Task<std::optional<typename Message::Reply>> call(EndpointId receiver, Message message,
+                                                    Duration timeout) {
+    return faultline::call<I>(context_.endpoint(), receiver, message, timeout);
   }
   /// Sends `message` to one node; nobody answers.
   template <class Message>

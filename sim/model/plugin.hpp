@@ -5,7 +5,8 @@
 //   #include <faultline/plugin/plugin.hpp>
 //   #include "my_model.hpp"
 //
-//   FAULTLINE_PLUGIN(my_model::MyModel)       // or several, with commas
+//   FAULTLINE_PLUGIN(my_model::MyModel)       // or several, with commas: models, workloads,
+//                                              // checkers and rules (registry.hpp)
 //
 // and in CMake: find_package(faultline), faultline_add_plugin(my_model my_model.cpp).
 //
@@ -27,9 +28,10 @@
 // class is the program's is refused.
 #pragma once
 
+#include <type_traits>
 #include <version>
 
-#include "sim/model/catalog.hpp"
+#include "sim/model/registry.hpp"
 #include <faultline/headers_digest.hpp>
 
 /// The version of what plug-ins and program expect of one another. To be raised with every change
@@ -82,17 +84,32 @@ namespace faultline {
 
 struct Plugin {
   const char* stamp;  ///< where the file has it
-  Catalog models;
+  Registry added;
 };
 
-template <class... Models>
+template <class T>
+void add_to(Registry& registry) {
+  if constexpr (std::is_base_of_v<Node, T>) {
+    registry.add_model<T>();
+  } else if constexpr (std::is_convertible_v<T*, Workload*>) {
+    registry.add_workload<T>();
+  } else if constexpr (std::is_convertible_v<T*, ScenarioRules*>) {
+    registry.add_rules<T>();
+  } else {
+    registry.add_checker<T>();
+  }
+}
+
+template <class... Parts>
 Plugin plugin_of(const char* stamp) {
-  return Plugin{stamp, {&model<Models>()...}};
+  Plugin plugin{stamp, {}};
+  (add_to<Parts>(plugin.added), ...);
+  return plugin;
 }
 
 }  // namespace faultline
 
-/// Makes a shared library a plug-in with these models.
+/// Makes a shared library a plug-in with these classes.
 #define FAULTLINE_PLUGIN(...)                                                               \
   extern "C" [[gnu::visibility("default")]] const ::faultline::Plugin* faultline_plugin() { \
     static const ::faultline::Plugin plugin =                                               \

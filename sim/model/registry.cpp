@@ -4,7 +4,7 @@
 
 namespace faultline {
 
-void Registry::add_model(const Model& added) {
+void Registry::add(const Model& added) {
   models_.insert(std::ranges::upper_bound(models_, added.name(), {}, &Model::name), &added);
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <any>
 #include <array>
 #include <compare>
 #include <cstdint>
@@ -112,6 +113,27 @@ class Statements {
   Value first_;
 };
 
+/// The content of a request or a response of a custom kind: any type that both ends agree on.
+/// Services in between pass it on unread. Its weight belongs into the `size` beside it.
+class Body {
+ public:
+  template <class T>
+  static Body of(T content) {
+    Body body;
+    body.content_ = Shared<std::any>::make(std::move(content));
+    return body;
+  }
+  /// Null if there is none, or one of another type.
+  template <class T>
+  const T* as() const {
+    return std::any_cast<T>(content_.get());
+  }
+  friend bool operator==(const Body&, const Body&) = default;
+
+ private:
+  Shared<std::any> content_;
+};
+
 /// What few requests have beside all that others have, and how it came to whoever has it.
 struct Particulars {
   Shared<Statements> statements;  ///< of a transaction; else null
@@ -125,6 +147,7 @@ struct Particulars {
   std::uint32_t connection = 0;
   /// Whether it is one of many messages of one call, all of which came by that connection.
   bool streamed = false;
+  Body body;
 
   friend bool operator==(const Particulars&, const Particulars&) = default;
 };
@@ -164,6 +187,8 @@ struct Request {
   /// Every message copies its request: what few have is kept apart.
   const Particulars& particulars() const { return particulars_ ? *particulars_ : no_particulars; }
   const Shared<Statements>& statements() const { return particulars().statements; }
+  const Body& body() const { return particulars().body; }
+  void set_body(const Body& body) { set(&Particulars::body, body); }
   /// Says one of the particulars: request.set(&Particulars::twin, node).
   template <class T>
   void set(T Particulars::*what, const std::type_identity_t<T>& changed_to) {
@@ -224,14 +249,15 @@ struct Response {
   Token token;
   Outcome outcome = Outcome::ok;
   Error error = Error::none;
-  bool with_value = true;  ///< else it weighs only as much as the news that there is something
-  bool page_only = false;  ///< what a scan was to skip is in `size` no more
+  bool with_value : 1 = true;  ///< else it weighs only as much as the news that there is something
+  bool page_only : 1 = false;  ///< what a scan was to skip is in `size` no more
+  Quality quality = Quality::full;
   /// The node that was asked forwarded the request to this one, as it would every request of its
   /// kind (read or write): the client can go there directly.
   EndpointId leader = no_endpoint;
   /// Whoever was asked has not got the key: the client asks again, by this. Else null.
   Shared<MapNews> news;
-  Quality quality = Quality::full;
+  Body body;
 
   bool degraded() const { return quality != Quality::full; }
   /// Something that belongs to it is missing.

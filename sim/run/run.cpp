@@ -6,7 +6,6 @@
 
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/workload/population.hpp"
-#include "sim/scenario/workload/subscribers.hpp"
 
 namespace faultline {
 namespace {
@@ -129,19 +128,16 @@ void Run::build_workloads() {
 std::unique_ptr<Workload> Run::make_workload(std::uint16_t index) {
   const WorkloadSettings& settings = scenario_.workloads[index];
   const std::uint32_t target = target_of(scenario_, index);
-  if (!settings.subscription) {
-    return std::make_unique<Population>(world_, settings, *services_[target],
-                                        scenario_.client_hosts, history_, numbers_, index);
-  }
-  std::vector<std::uint16_t> authors;
+  WorkloadContext context{world_,   settings, *services_[target], scenario_.client_hosts, history_,
+                          numbers_, index};
   for (std::uint16_t other = 0; other < scenario_.workloads.size(); ++other) {
-    const bool asks = !scenario_.workloads[other].subscription;
+    const bool asks = !is_passive(scenario_.workloads[other]);
     if (asks && reaches(scenario_.services, target_of(scenario_, other), target)) {
-      authors.push_back(other);
+      context.senders.push_back(other);
     }
   }
-  return std::make_unique<Subscribers>(world_, settings, *services_[target], scenario_.client_hosts,
-                                       history_, numbers_, index, std::move(authors));
+  if (settings.type != nullptr) return settings.type->make(context);
+  return std::make_unique<Population>(context);
 }
 
 /// When a fault ends, the keys that it left diverged are watched until they have converged.
@@ -204,14 +200,15 @@ ReplicaLedger::Replicas nothing_of(Key key, std::uint32_t copy, const Service& s
 
 ReplicaStates Run::replica_states(std::size_t service) const {
   const Service& of = *services_[service];
+  const ReplicaTracker& tracker = recorder_->replicas(service);
   std::vector<ReplicaLedger::Replicas> all;
   for (std::uint32_t copy = 0; copy < of.copies(); ++copy) {
-    for (ReplicaLedger::Replicas& some : recorder_->ledgers(service)[copy].replicas()) {
+    for (ReplicaLedger::Replicas& some : tracker.ledgers()[copy].replicas()) {
       // A key that has moved from one copy to another has left something behind, perhaps no more
       // than a name. Where it should be now there may be nothing of it, if it was lost on the way.
-      const Value cleared = recorder_->cleared_at(service, copy, some.key);
+      const Value cleared = tracker.cleared_at(copy, some.key);
       std::replace(some.values.begin(), some.values.end(), cleared, nil);
-      const std::uint32_t keeper = recorder_->moved_to(service, some.key).value_or(copy);
+      const std::uint32_t keeper = tracker.moved_to(some.key).value_or(copy);
       if (keeper != copy) some = nothing_of(some.key, keeper, of);
       all.push_back(std::move(some));
     }

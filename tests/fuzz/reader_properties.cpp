@@ -51,7 +51,7 @@ std::string broken_problems(const BadInput& error) {
 /// Reads a scenario that may be bad; `broken` is set if it is refused in a wrong way.
 std::optional<Scenario> read(const std::string& text, std::string& broken) {
   try {
-    return read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+    return read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
   } catch (const BadInput& error) {
     broken = broken_problems(error);
     return std::nullopt;
@@ -64,7 +64,8 @@ std::string broken_scenario(const std::string& text) {
   if (!scenario) return broken;
   const std::string written = scenario->as_run.dump(1);
   try {
-    const Scenario again = read_scenario(Document::parse(written, "scenario.json"), catalog(), ".");
+    const Scenario again =
+        read_scenario(Document::parse(written, "scenario.json"), registry(), ".");
     if (again.as_run != scenario->as_run) {
       return "read again, the scenario as run is another: " + again.as_run.dump(1) + "\nwas " +
              written;

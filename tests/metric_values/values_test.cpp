@@ -60,7 +60,7 @@ Json all_cases() {
 Scenario scenario_of(const Json& test_case) {
   Json json = {{"duration", "10s"}, {"settle", "5s"}, {"interval", "1s"}};
   json.update(test_case["scenario"]);
-  return read_scenario(Document::parse(json.dump(), "scenario.json"), catalog(), cases_folder);
+  return read_scenario(Document::parse(json.dump(), "scenario.json"), registry(), cases_folder);
 }
 
 /// result.json, with the time series and each service's convergence filed like phases.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # tools/new-model in a copy of the tree: what it refuses, and that what it makes builds, passes its
-# test and runs its scenario. The copy is not built as a whole: the model stands on the rooms of the
-# build that is being tested. Prints what is wrong, and fails if anything is.
+# test and runs its scenario. The copy is not built as a whole: the model stands on the libraries of
+# the build that is being tested. Prints what is wrong, and fails if anything is.
 #
 #   tests/new_model/new_model.sh BUILD-FOLDER COMPILER [COMPILE-OPTIONS]
 set -uo pipefail
@@ -43,8 +43,10 @@ refuses() {
   (( status == 2 )) || complain "new-model $*: exit status $status, not 2"
   [[ $(wc -l < log) == 1 && $(< log) == *"$why"* ]] || complain "no \"$why\" in: $(< log)"
 }
-refuses "one name, please"
-refuses "one name, please" two names
+refuses "a name and a family, please"
+refuses "a name and a family, please" one two three
+refuses "is no family's name" paxos2 ../sim
+refuses "there is sim/engine already" paxos2 engine
 for bad in "" Raft two-phase 2pc _paxos paxos_ two__phase ../raft "a b" 'a;b'; do
   refuses "is no model's name" "$bad"
 done
@@ -59,32 +61,35 @@ refuses "is a word of the simulator: sim/model/request.hpp" succeeded
 diff -r tree before || complain "a name that is refused changes the tree"
 
 # ---- what it makes -------------------------------------------------------------------------------
-tree/tools/new-model "$name" > log 2>&1 || give_up "fails"
-refuses "there is models/$name already" "$name"
+tree/tools/new-model "$name" transactions > log 2>&1 || give_up "fails"
+refuses "$name already" "$name"
+model=models/transactions/$name
+registration=models/transactions/family.cpp
 diff -q -r tree before > log
-for file in models tests scenarios; do
+for file in {,tests/}models/transactions scenarios; do
   grep -qF "Only in tree/$file: $name" log || complain "no $file/$name"
 done
-for file in models/catalog.cpp tests/CMakeLists.txt; do
-  if diff {before,tree}/$file | grep '^<'; then complain "takes away from $file"; fi
-done
-(( $(wc -l < log) == 5 )) || complain "changes other files: $(< log)"
+if diff {before,tree}/$registration | grep '^<'; then complain "takes away from $registration"; fi
+grep -qF "add_model<$name::$class>" "tree/$registration" || complain "$name is not registered"
+(( $(wc -l < log) == 4 )) || complain "changes other files: $(< log)"
+tree/tools/new-model ledger accounting > log 2>&1 || give_up "fails to begin a family"
 
 if command -v clang-format > /dev/null; then
-  clang-format --dry-run -Werror tree/models/catalog.cpp "tree/models/$name"/* \
-    "tree/tests/$name"/*.cpp > log 2>&1 || complain "not formatted: $(< log)"
+  clang-format --dry-run -Werror tree/models/*/family.cpp "tree/$model"/* \
+    "tree/tests/$model"/*.cpp > log 2>&1 || complain "not formatted: $(< log)"
 fi
 # Style has nothing against it but what a person has to write.
 tree/tests/style.sh > log
 if grep -v "not written yet\|problems in" log; then complain "style: $(< log)"; fi
-for file in models tests scenarios; do
-  grep -q "^$file/$name/.*not written yet" log || complain "style knows nothing to write in $file"
+for file in "$model" "tests/$model" "scenarios/$name"; do
+  grep -q "^$file/.*not written yet" log || complain "style knows nothing to write in $file"
 done
 
 cmake -S tree -B whole -G Ninja -DCMAKE_CXX_COMPILER="$compiler" > log 2>&1 ||
   give_up "the tree cannot be configured"
 cmake --build whole --target help > log
 grep -q "^test_$name:" log || complain "the tree has no test_$name"
+grep -q "register_accounting(families)" whole/models/catalog.cpp || complain "no new family"
 
 cmake -S "$source/tests/new_model/project" -B made -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
   -DCMAKE_CXX_FLAGS="$options" -DTREE="$work/tree" -DNAME="$name" -DCLASS="$class" \

@@ -22,10 +22,10 @@ give_up() {
 # ---- an external project, as its author builds it ------------------------------------------------
 cmake --install "$build" --prefix "$work/prefix" > log 2>&1 || give_up "cannot be installed"
 faultline=$work/prefix/bin/faultline
-# build_project FOLDER SOURCE
+# build_project FOLDER SOURCE [CMAKE-OPTION]
 build_project() {
   cmake -S "$2" -B "$1" -DCMAKE_PREFIX_PATH="$work/prefix" -DCMAKE_CXX_COMPILER="$compiler" \
-    > log 2>&1 || give_up "$1 cannot be configured"
+    "${@:3}" > log 2>&1 || give_up "$1 cannot be configured"
   if grep -q Warning log; then complain "configuring warns: $(< log)"; fi
   cmake --build "$1" > log 2>&1 || give_up "$1 does not build"
 }
@@ -59,6 +59,20 @@ expect 0 compare "$scenario" "$scenario" --plugin "$plugin" --set /duration=25s 
 expect 1 run "$scenario" --plugin "$plugin" --trials 2 -j 2 --set /expect/4/above=1
 expect 0 hunt "$scenario" --plugin "$plugin" --claim convergence --seeds 1 --faults pause
 
+# Its workload, check and metric. An asynchronous copy 50 ms away misses writes that are read at once.
+back=("$source/project/read-back.json" --plugin "$plugin")
+expect 0 run "${back[@]}" --out back
+says "check reads back: held (0 of 1000 violate it)"
+grep -q "Writes that wait for other copies" back/metric-pending-writes-store.svg ||
+  complain "the plug-in's metric has no chart"
+lagging=(--set '/services/store={"model": "multi_leader"}'
+         --set '/expect=[{"check": "reads_back"}]')
+expect 1 run "${back[@]}" "${lagging[@]}" --set /workloads/probes/contact=round_robin
+says "missed the write before it"
+expect 0 run "${back[@]}" "${lagging[@]}" --set /workloads/probes/read_back/pause=1s
+expect 2 validate "${back[@]}" --set /workloads/probes/read_back/pause=soon
+warns "/workloads/probes/read_back/pause"
+
 # The report is drawn by what was installed, not by what lies in the source.
 expect 0 run "$scenario" --plugin "$plugin" --out result
 [[ -s result/report.html ]] || complain "the installed program draws no report"
@@ -66,6 +80,17 @@ mv prefix/share/faultline/report elsewhere
 expect 2 report result
 grep -qF "there is no $work/prefix/share/faultline/report/report.mjs" err ||
   complain "without its report program: $(< err)"
+
+# ---- plug-ins can do what built-in models can ----------------------------------------------------
+tree=$source/../..
+while read -r header; do
+  [[ -f prefix/include/faultline/$header ]] || complain "$header is needed, but not installed"
+done < <(grep -rhoP '^#include ("sim|<faultline)/\K[^">]+' "$tree/models" prefix/include | sort -u)
+build_project cache "$source/cache" -DMODEL="$tree/models/caching/cache"
+stampede=("$tree/scenarios/cache/stampede.json" --no-report --plugin cache/libcache_copy.so)
+expect 0 run "${stampede[@]}" --out built-in
+expect 0 run "${stampede[@]}" --out copied --set /services/early/model=cache_copy
+cmp {built-in,copied}/history.jsonl || complain "cache as a plug-in gives another history"
 
 # ---- what is refused -----------------------------------------------------------------------------
 refuses "there is no such plug-in" nowhere.so
@@ -87,6 +112,8 @@ head -c $(($(stat -c %s "$plugin") / 2)) "$plugin" > half.so
 refuses "half.so: is cut short" half.so
 build_project impostor "$source/impostor"
 refuses 'brings a model "quorum", which there is already' impostor/libimpostor.so
+altered key.so 's/\x00read_back\x00/\x00subscribe\x00/g'
+refuses 'key.so: brings a workload "subscribe", which there is already' key.so
 cp "$plugin" again.so
 # With clang the second one has a class of its own, and only its name is there already.
 there=' whose class is there already'

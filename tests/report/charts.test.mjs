@@ -489,3 +489,20 @@ test('of transactions the cycle is drawn, and nothing where there is none', asyn
   verdict.anomalies.pop();
   assert.equal(chartsOfVerdict(verdict)[0].spec, null);
 });
+
+test('a declared metric is drawn in its unit, if it has a chart', () => {
+  const run = madeUp('one');
+  run.result.services.store.metrics = {
+    oldest: {type: 'gauge', unit: 'duration', chart: 'Age of the oldest message'},
+    sent: {type: 'counter', unit: 'size', chart: 'Bytes sent'},
+    plain: {type: 'counter', unit: 'none', chart: null},
+  };
+  for (const metric of ['oldest', 'sent', 'plain']) {
+    run.series.push({time: 3, scope: 'service', name: 'store', metric, value: 0.25});
+  }
+  const charts = chartsOfRun(run);
+  assert.equal(at(named(charts, 'metric-oldest-store'), 4), 250);
+  assert.equal(at(named(charts, 'metric-sent-store'), 3.5), 0.25);
+  assert.match(JSON.stringify(named(charts, 'metric-sent-store')), /sent \(bytes per second\)/);
+  assert.equal(named(charts, 'metric-plain-store'), null);
+});

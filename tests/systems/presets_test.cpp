@@ -28,7 +28,7 @@ Document with_service(const std::string& service, const std::string& regions = t
 }
 
 Json scenario_as_run(const Document& document) {
-  return read_scenario(document, catalog(), ".").as_run;
+  return read_scenario(document, registry(), ".").as_run;
 }
 
 Json expanded(const std::string& service, const std::string& regions = three_hosts) {
@@ -142,7 +142,7 @@ TEST_CASE("a wrong preset is reported once, with its place and a remedy") {
 }
 
 TEST_CASE("the schema lists the presets, each with the parameters of its model") {
-  const Json service = schema_of(catalog())["properties"]["services"]["additionalProperties"];
+  const Json service = schema_of(registry())["properties"]["services"]["additionalProperties"];
   CHECK(service["properties"]["preset"]["enum"] == Json(preset_names()));
   const auto& cases = service["allOf"];
   const auto mongodb = std::find_if(cases.begin(), cases.end(), [](const Json& each) {
@@ -153,7 +153,7 @@ TEST_CASE("the schema lists the presets, each with the parameters of its model")
 }
 
 TEST_CASE("the schema accepts consistency levels and replicas by region") {
-  const Json service = schema_of(catalog())["properties"]["services"]["additionalProperties"];
+  const Json service = schema_of(registry())["properties"]["services"]["additionalProperties"];
   const auto& cases = service["allOf"];
   const auto cassandra = std::find_if(cases.begin(), cases.end(), [](const Json& each) {
     return each["if"]["properties"] == Json{{"preset", {{"const", "cassandra"}}}};

@@ -40,7 +40,7 @@ int main(int argc, char** argv) {
   const std::uint64_t keys = bench::positive_argument(argc, argv, 2, 10'000);
   try {
     const Scenario scenario =
-        read_scenario(Document::parse(scenario_text(operations, keys), "bench"), catalog(), ".");
+        read_scenario(Document::parse(scenario_text(operations, keys), "bench"), registry(), ".");
     const bench::Stopwatch stopwatch;
     Run run(scenario);
     run.simulate();

@@ -107,13 +107,7 @@ void require_known_operations(const History& history, const ObjectKind& kind,
                               const std::string& path) {
   for (std::size_t id = 0; id < history.operations.size(); ++id) {
     const OperationKind found = history.operations[id].kind;
-    if (found == OperationKind::scan || found == OperationKind::query ||
-        found == OperationKind::receive) {
-      continue;  // of many keys, or of none
-    }
-    if (found == OperationKind::read_modify_write || found == OperationKind::transaction) {
-      continue;  // their parts are there, too
-    }
+    if (!accesses_one_object(found)) continue;
     if (std::find(kind.operations.begin(), kind.operations.end(), found) != kind.operations.end()) {
       continue;
     }

@@ -47,6 +47,26 @@ const Json& check_of(const Json& result, const std::string& level, const std::st
   return result["checks"][result["checks"].contains(apart) ? apart : level];
 }
 
+/// Registered checks, which are no level of any service's hierarchy.
+void add_other_checks(std::string& text, const Json& result) {
+  std::set<const Json*> levels;
+  for (const auto& [service, consistency] : result["consistency"].items()) {
+    for (const Json& level : consistency["levels"])
+      levels.insert(&check_of(result, level["level"], service));
+  }
+  for (const auto& [name, check] : result["checks"].items()) {
+    if (levels.contains(&check)) continue;
+    const std::string verdict = check["verdict"];
+    const std::string word = verdict == "valid"     ? terminal::tinted("held", Tone::good)
+                             : verdict == "unknown" ? verdict
+                                                    : terminal::tinted("broken", Tone::bad);
+    text += fmt::format("check {}: {} ({} of {} violate it)\n", in_words(name), word,
+                        check["violations"].dump(), check["checked"].dump());
+    if (check.contains("reason")) text += terminal::paragraph(check["reason"]);
+    if (!check["witness"].empty()) text += terminal::paragraph(check["witness"][0]["explanation"]);
+  }
+}
+
 }  // namespace
 
 std::string in_words(std::string name) {
@@ -75,6 +95,7 @@ void add_consistency(std::string& text, const Json& result) {
     text += terminal::paragraph(in_words(weakest) + ": " +
                                 check["witness"][0]["explanation"].get<std::string>());
   }
+  add_other_checks(text, result);
 }
 
 }  // namespace faultline

@@ -164,9 +164,11 @@ std::string about_lost_writes(const Json& metrics, bool after_faults) {
   if (!metrics.contains("lost_writes")) return {};
   const auto lost = metrics["lost_writes"].get<std::uint64_t>();
   if (lost == 0) return after_faults ? "  no acknowledged write lost\n" : "";
-  const bool overwritten = !after_faults && metrics["conflicts"] > 0;
-  return warning_line(fmt::format("{} acknowledged write{} lost{}", lost, lost == 1 ? "" : "s",
-                                  overwritten ? " to concurrent writes of the same key" : ""));
+  const char* cause = !(metrics["conflicts"] > 0) ? ""
+                      : after_faults ? ", including those overwritten by a concurrent write"
+                                     : " to concurrent writes of the same key";
+  return warning_line(
+      fmt::format("{} acknowledged write{} lost{}", lost, lost == 1 ? "" : "s", cause));
 }
 
 }  // namespace faultline

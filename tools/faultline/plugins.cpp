@@ -15,6 +15,9 @@
 
 #include "models/catalog.hpp"
 #include "sim/model/plugin.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/schema.hpp"
+#include "sim/scenario/workload/workload.hpp"
 
 #include "tools/faultline/refuse.hpp"
 
@@ -97,26 +100,43 @@ const void* home_of(const void* address) {
   return dladdr(address, &info) != 0 ? info.dli_fbase : nullptr;
 }
 
-void check_model(const std::string& path, const Model& added, const void* home) {
-  const std::string name(added.name());
+/// `what`: "model", "workload" or "check".
+void check_name(const std::string& path, const char* what, std::string_view name) {
   const auto is_lower = [](char c) { return c >= 'a' && c <= 'z'; };
   const auto may_follow = [&](char c) { return is_lower(c) || (c >= '0' && c <= '9') || c == '_'; };
   if (name.empty() || !is_lower(name[0]) || !std::all_of(name.begin(), name.end(), may_follow)) {
-    refuse(path, fmt::format("brings a model \"{}\" (a name is a small letter, then small letters, "
+    refuse(path, fmt::format("brings a {} \"{}\" (a name is a small letter, then small letters, "
                              "digits and _)",
-                             name));
+                             what, name));
   }
+}
+
+[[noreturn]] void refuse_taken(const std::string& path, const char* what, std::string_view name) {
+  refuse(path,
+         fmt::format("brings a {} \"{}\", which there is already (name it otherwise)", what, name));
+}
+
+void check_model(const std::string& path, const Model& added, const void* home) {
+  const std::string name(added.name());
+  check_name(path, "model", name);
   // First the class: of one that the program has, the name would be the program's, too.
   if (home_of(&typeid(added)) != home) {
     refuse(path, fmt::format("brings a model \"{}\" whose class is there already, by namespace and "
                              "name (give it a namespace of its own)",
                              name));
   }
-  const Catalog& known = catalog();
-  if (std::any_of(known.begin(), known.end(), [&](auto* each) { return each->name() == name; })) {
-    refuse(path,
-           fmt::format("brings a model \"{}\", which there is already (name it otherwise)", name));
-  }
+  if (std::ranges::count(catalog(), name, &Model::name) > 0) refuse_taken(path, "model", name);
+}
+
+/// Its name becomes a key of workloads.
+void check_workload(const std::string& path, std::string_view name) {
+  check_name(path, "workload", name);
+  if (is_workload_key(registry(), name)) refuse_taken(path, "workload", name);
+}
+
+void check_checker(const std::string& path, std::string_view name) {
+  check_name(path, "check", name);
+  if (std::ranges::count(all_checks(registry()), name) > 0) refuse_taken(path, "check", name);
 }
 
 std::set<fs::path>& loaded_files() {
@@ -137,10 +157,20 @@ void load(const std::string& path) {
     refuse(path, "is no plug-in of faultline (FAULTLINE_PLUGIN in it is hidden)");
   }
   const void* home = home_of(reinterpret_cast<const void*>(entry));
-  for (const Model* added : entry()->models) {
-    check_model(path, *added, home);
-    registry().add_model(*added);
+  const Registry& added = entry()->added;
+  for (const Model* model : added.models()) {
+    check_model(path, *model, home);
+    registry().add(*model);
   }
+  for (const WorkloadType* workload : added.workloads()) {
+    check_workload(path, workload->name);
+    registry().add(*workload);
+  }
+  for (const Checker* checker : added.checkers()) {
+    check_checker(path, checker->name);
+    registry().add(*checker);
+  }
+  for (const ScenarioRules* rules : added.rules()) registry().add(*rules);
 }
 
 }  // namespace

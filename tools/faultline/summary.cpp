@@ -231,11 +231,12 @@ std::vector<std::string> facts_of_replicas(const Json& all) {
 }
 
 /// How a figure of a model is written.
-auto style_of(const std::string& figure) {
-  const Unit unit = unit_of_metric(figure);
-  return unit == Unit::duration   ? terminal::milliseconds
-         : unit == Unit::fraction ? terminal::percent
-                                  : terminal::count;
+auto style_of(const Json& service, const std::string& figure) {
+  const std::string unit = service.value(Json::json_pointer("/metrics") / figure / "unit",
+                                         std::string(name_of(unit_of_metric(figure))));
+  return unit == name_of(Unit::duration)   ? terminal::milliseconds
+         : unit == name_of(Unit::fraction) ? terminal::percent
+                                           : terminal::count;
 }
 
 /// What its model counts: whatever has happened at all.
@@ -245,7 +246,7 @@ std::vector<std::string> facts_of_model(const Json& service, const Json& all) {
     const auto name = figure.get<std::string>();
     const Json& value = all[name];
     if (!(value > 0)) continue;
-    facts.push_back(fmt::format("{}: {}", in_words(name), shown(value, style_of(name))));
+    facts.push_back(fmt::format("{}: {}", in_words(name), shown(value, style_of(service, name))));
   }
   return facts;
 }
@@ -452,7 +453,7 @@ void add_figures_of_models(Table& table, const std::vector<Json>& results) {
       for (const Json& result : results) {
         const Json value = result.contains(path) ? result[path] : Json();
         any |= value > 0;
-        row.push_back(shown(value, style_of(counted)));
+        row.push_back(shown(value, style_of(service, counted)));
       }
       if (any) rows.push_back(std::move(row));
     }

@@ -2,7 +2,7 @@
 // read. Rewritten with FAULTLINE_REWRITE_GOLDENS=1.
 //
 // TO BE WRITTEN: a conversation for every rule of the model, chaos and flaws as its neighbours have
-// them (../raft), and figures that are not ours: closed forms, published tables.
+// them (raft), and figures that are not ours: closed forms, published tables.
 #include <doctest/doctest.h>
 
 #include "models/family_name/model_name/model_name.hpp"

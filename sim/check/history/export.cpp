@@ -22,9 +22,7 @@ struct CallOrAnswer {
 };
 
 bool exported(const Operation& operation) {
-  return operation.kind != OperationKind::scan && operation.kind != OperationKind::query &&
-         operation.kind != OperationKind::read_modify_write &&
-         operation.kind != OperationKind::receive;
+  return accesses_one_object(operation.kind) || operation.kind == OperationKind::transaction;
 }
 
 /// How many parts stand behind an operation, and are not called by themselves.

@@ -103,9 +103,10 @@ constexpr std::array errors = {Error::none,
                                Error::connection_refused,
                                Error::connection_reset};
 
-constexpr std::array<std::string_view, 16> field_names = {
-    "id",       "session", "workload",  "region",  "kind",  "key",      "written", "observed",
-    "intended", "invoked", "completed", "outcome", "error", "attempts", "part",    "degraded"};
+constexpr std::array<std::string_view, 17> field_names = {
+    "id",      "session",  "workload", "region",   "kind",      "key",
+    "written", "observed", "intended", "invoked",  "completed", "outcome",
+    "error",   "attempts", "part",     "degraded", "custom"};
 
 /// One line under examination; every complaint names it.
 class Line {
@@ -255,13 +256,24 @@ void check_error(const Line& line, const Operation& operation) {
   }
 }
 
+/// A custom kind is marked as one, so that its history opens without the plug-in that defines it.
+OperationKind read_kind(const Line& line) {
+  const Json& kind = line.required("kind");
+  if (!line.flag("custom")) return line.choice(kind, "kind", kinds);
+  try {
+    return custom_kind(line.text("kind"));
+  } catch (const std::length_error& error) {
+    line.complain(error.what());
+  }
+}
+
 void read_operation(const Line& line, History& history) {
   Operation operation;
   const std::size_t id = history.operations.size();
   if (line.integer<std::size_t>("id", id) != id) {
     line.complain(fmt::format("\"id\" must be {}, the operation's position", id));
   }
-  operation.kind = line.choice(line.required("kind"), "kind", kinds);
+  operation.kind = read_kind(line);
   operation.outcome = line.choice(line.required("outcome"), "outcome", outcomes);
   if (const Json* error = line.field("error")) {
     operation.error = line.choice(*error, "error", errors);
@@ -331,6 +343,7 @@ void write_history(const History& history, std::ostream& out) {
                    FMT_COMPILE(R"(,"outcome":"{}","error":"{}","attempts":{},"part":{})"),
                    name_of(operation.outcome), name_of(operation.error), operation.attempts,
                    operation.part);
+    if (is_custom(operation.kind)) append(lines, R"(,"custom":true)");
     append(lines, operation.degraded ? ",\"degraded\":true}\n" : "}\n");
     if (lines.size() >= flush_size) {
       out.write(lines.data(), static_cast<std::streamsize>(lines.size()));

@@ -21,11 +21,7 @@ std::vector<bool> membership(std::size_t workloads, std::span<const std::uint16_
 KeyIndex::KeyIndex(const History& history, std::span<const std::uint16_t> workloads) {
   const std::vector<bool> member = membership(history.workloads.size(), workloads);
   const auto belongs = [&](const Operation& operation) {
-    if (operation.kind == OperationKind::scan || operation.kind == OperationKind::query ||
-        operation.kind == OperationKind::read_modify_write ||
-        operation.kind == OperationKind::transaction || operation.kind == OperationKind::receive) {
-      return false;
-    }
+    if (!accesses_one_object(operation.kind)) return false;
     const bool known = operation.workload < member.size();
     return known ? member[operation.workload] : workloads.empty();
   };

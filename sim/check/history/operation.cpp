@@ -1,6 +1,28 @@
 #include "sim/check/history/operation.hpp"
 
+#include <deque>
+#include <stdexcept>
+
 namespace faultline {
+namespace {
+
+std::deque<std::string>& custom_kind_names() {
+  static std::deque<std::string> names;
+  return names;
+}
+
+}  // namespace
+
+OperationKind custom_kind(std::string_view name) {
+  for (std::size_t kind = 0; kind < known_operation_kinds(); ++kind) {
+    if (name_of(static_cast<OperationKind>(kind)) == name) return static_cast<OperationKind>(kind);
+  }
+  if (known_operation_kinds() == 256) throw std::length_error("more than 256 kinds of operations");
+  custom_kind_names().emplace_back(name);
+  return static_cast<OperationKind>(known_operation_kinds() - 1);
+}
+
+std::size_t known_operation_kinds() { return operation_kinds + custom_kind_names().size(); }
 
 std::string_view name_of(OperationKind kind) {
   switch (kind) {
@@ -37,7 +59,7 @@ std::string_view name_of(OperationKind kind) {
     case OperationKind::receive:
       return "receive";
   }
-  return "?";
+  return custom_kind_names().at(static_cast<std::size_t>(kind) - operation_kinds);
 }
 
 std::string_view name_of(Outcome outcome) {

@@ -46,7 +46,24 @@ enum class OperationKind : std::uint8_t {
   /// check judges it.
   receive
 };
+/// The built-in ones.
 inline constexpr std::size_t operation_kinds = static_cast<std::size_t>(OperationKind::receive) + 1;
+
+/// A kind of operation that a family or a plug-in defines, such as "publish". The same name always
+/// gives the same kind, numbered after the built-in ones. Throws std::length_error beyond 256
+/// kinds.
+OperationKind custom_kind(std::string_view name);
+constexpr bool is_custom(OperationKind kind) { return kind > OperationKind::receive; }
+/// How many kinds there are now, custom ones included.
+std::size_t known_operation_kinds();
+
+/// Whether it reads or changes the object under one key, which is what consistency checks are
+/// about.
+constexpr bool accesses_one_object(OperationKind kind) {
+  using enum OperationKind;
+  return kind == get || kind == put || kind == insert ||
+         (kind >= compare_and_set && kind <= remove);
+}
 /// Whether it is what workloads do to values that are read and written as a whole.
 constexpr bool is_of_registers(OperationKind kind) {
   return kind <= OperationKind::read_modify_write;

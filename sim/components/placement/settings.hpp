@@ -59,8 +59,8 @@ struct PartitionerSettings {
 
 /// The same for whoever has them among the parameters of a scenario.
 const ParameterTable<PartitionerSettings>& partitioner_parameters();
-/// The line of a ParameterTable<P> for how many keys there are to partition. Who reads scenarios
-/// fills it in, for any model that has it beside "partitioner" (scenario/divided_services.cpp).
+/// The line of a ParameterTable<P> for how many keys there are to partition. The rules of
+/// sharding fill it in, for any model that has it beside "partitioner".
 template <class P>
 Parameter<P> keys_parameter(std::uint64_t P::*member) {
   return integer("keys", member,

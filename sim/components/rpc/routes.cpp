@@ -140,7 +140,7 @@ Routes settle_routes(const std::string& rules, std::span<const Upstream> service
   for (const Upstream& each : services) {
     if (each.keeper == services.front().keeper) continue;
     problem("upstream", fmt::format("\"{}\" has other data than \"{}\" (one store behind both, or "
-                                    "sharded)",
+                                    "a service that divides keys among them)",
                                     each.name, services.front().name));
     return {};
   }

@@ -56,7 +56,7 @@ class Routes {
     std::size_t service = 0;
 
     bool is_for(OperationKind kind) const {
-      return kinds == 0 || ((kinds >> static_cast<unsigned>(kind)) & 1U) != 0;
+      return kinds == 0 || (!is_custom(kind) && ((kinds >> static_cast<unsigned>(kind)) & 1U) != 0);
     }
     bool fits(const Request& request) const;
     /// Whether it decides for all operations of the kinds that it is for.

@@ -38,11 +38,12 @@ const ParameterTable<CallSettings>& call_parameters() {
           .between(0.01, 0.9999),
       duration("tie_after", &CallSettings::tie_after,
                "a read goes to two nodes, to the second so much later, and whoever begins with it "
-               "has the other one drop it (a microservice; others both do it); to one only if this "
+               "has the other one drop it (if its model drops requests; else both do it); to one "
+               "only if this "
                "is not given"),
       boolean("cancels", &CallSettings::cancels,
               "whether a node that was slower than another is told that its answer is not needed "
-              "(a microservice then drops it)"),
+              "(one with a request queue then drops it)"),
       boolean("deadlines", &CallSettings::deadlines,
               "whether to stop working for whoever has stopped waiting, and to tell those behind"),
       included(&CallSettings::connection, connection_parameters(), "connection_"),

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "sim/run/metrics/tally.hpp"
-#include "sim/scenario/fault/replica_groups.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 
 namespace faultline {
@@ -28,11 +27,8 @@ Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
       phases_(std::move(phases)),
       interval_(interval),
       phase_(phases_.size()),
-      reports_(services_.size()),
-      moved_(services_.size()),
       clients_(services_.size()),
       traffic_at_edge_(services_.size()),
-      leadership_(services_.size()),
       host_samples_(simulation.topology().hosts.size()),
       usage_(simulation, phases_.size()),
       service_usage_(simulation, services_, phases_.size()),
@@ -45,9 +41,10 @@ Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
     const Service::Settings& settings = service->settings();
     figures_.push_back(settings.model->figures(settings.parameters.get()));
     tallies_.emplace_back(phases_.size() + 1, ServiceTally(figures_.back()));
-    ledgers_.emplace_back();
+    replicas_.emplace_back(*service);
+    leaders_.emplace_back(*service);
+    charted_.emplace_back(figures_.back());
     for (std::uint32_t copy = 0; copy < service->copies(); ++copy) {
-      ledgers_[i].emplace_back([=](Key key) { return service->replica_nodes(key, copy); });
       const ServiceView& view = service->view(copy);
       for (std::size_t number = 0; number < view.nodes.size(); ++number) {
         const std::size_t node = index_of(view.nodes[number]);
@@ -62,8 +59,6 @@ Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
     for (std::size_t node = 0; node < service->size(); ++node) {
       service_connections_.count(i, service->endpoint(node));
     }
-    reports_[i].resize(service->copies());
-    cleared_.emplace_back(service->copies());
   }
 }
 
@@ -85,6 +80,7 @@ void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint6
       tally->regions.at(place.region).counts[position] += amount;
     }
   }
+  charted_[place.service].count(kind, number);
   if (!kind.listed) return;
   if (auto& finder = lost_writes_[place.service]) {
     if (begins_to_lead(kind)) finder->elected(at, node);
@@ -92,7 +88,8 @@ void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint6
     if (kind == EventKind::lost_write && at < phases_.back().to) finder->counted(number);
   }
   if (about_leaders(kind)) {
-    change_leaders(place, at, node, begins_to_lead(kind));
+    account_leaderless(place.service, at);
+    leaders_[place.service].change(node, begins_to_lead(kind));
   }
   if (kind == EventKind::member_suspected || kind == EventKind::member_dead) {
     judge_detector(place, at, kind, number);
@@ -102,35 +99,6 @@ void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint6
   } else {
     ++events_dropped_;
   }
-}
-
-void EventTally::add(const EventTally& other) {
-  for (std::size_t kind = 0; kind < counts.size(); ++kind) {
-    const bool level = figures->kinds()[kind]->level;
-    counts[kind] =
-        level ? std::max(counts[kind], other.counts[kind]) : counts[kind] + other.counts[kind];
-  }
-}
-
-std::optional<double> EventTally::ratio(std::string_view figure) const {
-  const auto sum = [this](const std::vector<const EventKind*>& kinds) {
-    double total = 0;
-    for (const EventKind* kind : kinds) total += static_cast<double>(count(*kind));
-    return total;
-  };
-  const auto& ratios = figures->ratios();
-  const auto ratio = std::find_if(ratios.begin(), ratios.end(),
-                                  [&](const Ratio& each) { return each.figure == figure; });
-  const double among = sum(ratio->among);
-  return among == 0 ? std::nullopt : std::optional(sum(ratio->of) / among);
-}
-
-void Detection::add(const Detection& other) {
-  false_suspicions += other.false_suspicions;
-  false_deaths += other.false_deaths;
-  crashes += other.crashes;
-  first_total += other.first_total;
-  last = std::max(last, other.last);
 }
 
 /// What the nodes cannot know: whether the one of whom they speak is up.
@@ -157,67 +125,24 @@ void Recorder::judge_detector(Place accuser, Time now, const EventKind& kind,
 }
 
 void Recorder::account_leaderless(std::size_t service, Time now) {
-  Leadership& leadership = leadership_[service];
-  ServiceTally* tally = current(service);
-  if (tally != nullptr && leadership.without > 0) {
-    tally->leaderless += now - leadership.accounted;
-  }
-  leadership.accounted = now;
-}
-
-/// Finds out who elects together.
-void Recorder::divide(const Service& service, Leadership& leadership) {
-  const auto groups = replica_groups_of(service, true).groups;
-  const std::size_t count = groups.size();
-  leadership.groups.resize(service.size());
-  for (std::size_t group = 0; group < count; ++group) {
-    for (const std::uint32_t node : groups[group]) leadership.groups[node] = group;
-  }
-  leadership.leaders.resize(count);
-  leadership.without = count;
-}
-
-void Recorder::change_leaders(Place place, Time now, EndpointId node, bool leads) {
-  account_leaderless(place.service, now);
-  const Service& service = *services_[place.service];
-  Leadership& leadership = leadership_[place.service];
-  if (leadership.groups.empty()) divide(service, leadership);
-  std::vector<EndpointId>& leaders = leadership.leaders[leadership.groups[service.number_of(node)]];
-  if (leaders.empty()) --leadership.without;
-  std::erase(leaders, node);
-  if (leads) {
-    leaders.push_back(node);
-    leadership.ever = true;
-  }
-  if (leaders.empty()) ++leadership.without;
+  const Duration leaderless = leaders_[service].take_leaderless(now);
+  if (ServiceTally* tally = current(service)) tally->leaderless += leaderless;
 }
 
 void Recorder::holds(EndpointId node, Key key, Value value) {
   const Place place = places_[index_of(node)];
   if (auto& finder = lost_writes_[place.service]) finder->holds(node, key, value);
-  auto& reports = reports_[place.service][place.copy];
-  reports.push_back({simulation_.queue().now(), node, key, value});
-  if (reports.size() < ReplicaLedger::most_reports) return;
-  ledgers_[place.service][place.copy].hold(reports);
-  reports.clear();
-}
-
-ReplicaLedger& Recorder::settle(std::size_t service, std::uint32_t copy) {
-  ledgers_[service][copy].hold(reports_[service][copy]);
-  reports_[service][copy].clear();
-  return ledgers_[service][copy];
+  replicas_[place.service].holds(place.copy, {simulation_.queue().now(), node, key, value});
 }
 
 void Recorder::settle_ledgers() {
-  for (std::size_t service = 0; service < ledgers_.size(); ++service) {
-    for (std::uint32_t copy = 0; copy < ledgers_[service].size(); ++copy) settle(service, copy);
-  }
+  for (ReplicaTracker& replicas : replicas_) replicas.flush_all();
 }
 
 /// The one that has the replica on `node`.
 ReplicaLedger& Recorder::settled_ledger(EndpointId node) {
   const Place place = places_[index_of(node)];
-  return settle(place.service, place.copy);
+  return replicas_[place.service].flush(place.copy);
 }
 
 void Recorder::emptied(EndpointId node) {
@@ -238,32 +163,12 @@ void Recorder::restarted(EndpointId node) {
 
 void Recorder::moved(Key key, EndpointId node, CameAlong what) {
   const Place place = places_[index_of(node)];
-  FlatMap<Key, std::uint32_t>& copies = moved_[place.service];
-  // A key that was never written has no place yet: its first write gives it one.
-  if (what == CameAlong::nothing && !copies.contains(key)) return;
-  copies[key] = place.copy;
-  if (what == CameAlong::all) cleared_[place.service][place.copy].erase(key);
+  replicas_[place.service].moved(key, place.copy, what);
 }
 
 void Recorder::cleared(Key key, Value value, EndpointId node) {
   const Place place = places_[index_of(node)];
-  cleared_[place.service][place.copy][key] = value;
-}
-
-Value Recorder::cleared_at(std::size_t service, std::uint32_t copy, Key key) const {
-  const auto place = cleared_[service][copy].find(key);
-  return place == cleared_[service][copy].end() ? nil : place->second;
-}
-
-std::optional<std::uint32_t> Recorder::moved_to(std::size_t service, Key key) const {
-  const auto place = moved_[service].find(key);
-  return place == moved_[service].end() ? std::nullopt : std::optional(place->second);
-}
-
-std::size_t Recorder::diverged(std::size_t service) const {
-  std::size_t keys = 0;
-  for (const ReplicaLedger& ledger : ledgers_[service]) keys += ledger.diverged();
-  return keys;
+  replicas_[place.service].cleared(key, value, place.copy);
 }
 
 void Recorder::count_client(std::size_t service, std::size_t workload, const Endpoint& client) {
@@ -272,13 +177,9 @@ void Recorder::count_client(std::size_t service, std::size_t workload, const End
 }
 
 void Recorder::watch_convergence(std::size_t fault) {
-  settle_ledgers();
-  const Time now = simulation_.queue().now();
   std::size_t number = 0;
-  for (auto& of_service : ledgers_) {
-    for (ReplicaLedger& ledger : of_service) number = ledger.watch(now);
-  }
-  if (!ledgers_.empty() && number < ledgers_.front().front().watches().size()) {
+  for (ReplicaTracker& replicas : replicas_) number = replicas.watch(simulation_.queue().now());
+  if (!replicas_.empty() && number < replicas_.front().ledgers().front().watches().size()) {
     watches_.emplace_back(number, fault);
   }
 }
@@ -287,11 +188,7 @@ std::vector<Recorder::Healing> Recorder::healings() const {
   std::vector<Healing> all;
   for (std::size_t service = 0; service < services_.size(); ++service) {
     for (const auto& [number, fault] : watches_) {
-      Healing healing{service, fault, ledgers_[service].front().watches()[number]};
-      for (std::size_t copy = 1; copy < ledgers_[service].size(); ++copy) {
-        healing.watch.add(ledgers_[service][copy].watches()[number]);
-      }
-      all.push_back(healing);
+      all.push_back({service, fault, replicas_[service].watched(number)});
     }
   }
   return all;
@@ -349,12 +246,7 @@ void Recorder::enter_phase(std::size_t phase) {
         tally->requests[by_copy ? of.copy_of(node) : node] += tally->by_node.back();
       }
     }
-    ReplicaLedger::Divergence divergence;
-    for (ReplicaLedger& ledger : ledgers_[service]) {
-      divergence.add(ledger.take_divergence());
-      divergence.longest =
-          std::max(divergence.longest, ledger.longest_open_divergence(simulation_.queue().now()));
-    }
+    const auto divergence = replicas_[service].take_divergence(simulation_.queue().now());
     if (ServiceTally* tally = current(service)) tally->divergence = divergence;
     traffic_at_edge_[service] = std::move(now);
   }
@@ -368,28 +260,7 @@ void Recorder::enter_phase(std::size_t phase) {
 void Recorder::finish() {
   enter_phase(phases_.size());
   for (auto& phases : tallies_) {
-    ServiceTally& all = phases.back();
-    all.requests.resize(phases.front().requests.size());
-    all.by_node.resize(phases.front().by_node.size());
-    for (std::size_t i = 0; i + 1 < phases.size(); ++i) {
-      const ServiceTally& phase = phases[i];
-      all.messages += phase.messages;
-      all.bytes += phase.bytes;
-      for (std::size_t node = 0; node < phase.requests.size(); ++node) {
-        all.requests[node] += phase.requests[node];
-      }
-      for (std::size_t node = 0; node < phase.by_node.size(); ++node) {
-        all.by_node[node] += phase.by_node[node];
-      }
-      all.add(phase);
-      for (const auto& [region, tally] : phase.regions) all.regions.at(region).add(tally);
-      all.leaderless += phase.leaderless;
-      all.lag_total += phase.lag_total;
-      all.lag_max = std::max(all.lag_max, phase.lag_max);
-      all.lag_samples += phase.lag_samples;
-      all.divergence.add(phase.divergence);
-      all.detection.add(phase.detection);
-    }
+    for (std::size_t i = 0; i + 1 < phases.size(); ++i) phases.back().add_phase(phases[i]);
   }
 }
 
@@ -444,27 +315,23 @@ void Recorder::sample() {
   const Time at = now - interval_;
   for (std::size_t i = 0; i < services_.size(); ++i) {
     sample_levels(i, at);
+    charted_[i].close_interval(at, interval_, services_[i]->name(), series_);
     const Service& service = *services_[i];
-    Leadership& leadership = leadership_[i];
-    std::vector<std::size_t> leaders(1);
+    std::vector<std::size_t> leading;
     double lag = -1;
     const std::size_t shown = service.has_gauges() ? service.size() : 0;
     for (std::size_t number = 0; number < shown; ++number) {
       const Node* node = service.node(number);
       if (node == nullptr) continue;
       const Gauges gauges = node->gauges();
-      if (gauges.leads) {
-        if (leadership.groups.empty()) divide(service, leadership);
-        leaders.resize(leadership.leaders.size());
-        ++leaders[leadership.groups[number]];
-      }
+      if (gauges.leads) leading.push_back(number);
       if (gauges.replication_lag) lag = std::max(lag, seconds(*gauges.replication_lag));
     }
+    const std::size_t leaders = leaders_[i].leaders_of_worst_group(leading);
     if (!service.settings().model->keeps_data()) continue;
-    add(at, "service", service.name(), "diverged_keys", static_cast<double>(diverged(i)));
-    // Of several groups, the worst: one with two leaders, or one with none.
-    const auto [fewest, most] = std::minmax_element(leaders.begin(), leaders.end());
-    add(at, "service", service.name(), "leaders", static_cast<double>(*most > 1 ? *most : *fewest));
+    add(at, "service", service.name(), "diverged_keys",
+        static_cast<double>(replicas_[i].diverged_keys()));
+    add(at, "service", service.name(), "leaders", static_cast<double>(leaders));
     if (lag >= 0) add(at, "service", service.name(), "replication_lag", lag);
     if (ServiceTally* tally = current(i)) {
       if (lag >= 0) {
@@ -499,7 +366,7 @@ void Recorder::sample_levels(std::size_t service, std::optional<Time> interval) 
     if (tally != nullptr) tally->counts[i] = std::max(tally->counts[i], sums[i]);
     if (!interval) continue;
     add(*interval, "service", services_[service]->name(), kinds[i]->figure,
-        static_cast<double>(sums[i]));
+        in_base_unit(*kinds[i], sums[i]));
   }
 }
 

@@ -126,7 +126,8 @@ std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workl
                                      const std::vector<Phase>& phases, Duration late) {
   std::vector<PhaseTally> tallies(phases.size() + 1);
   const std::size_t regions = std::max<std::size_t>(1, history.regions.size());
-  std::vector<Cell> cells(phases.size() * regions * operation_kinds);
+  const std::size_t kinds = known_operation_kinds();
+  std::vector<Cell> cells(phases.size() * regions * kinds);
   std::vector<Success> successes;
   successes.reserve(history.operations.size());
   for (const Operation& operation : history.operations) {
@@ -136,8 +137,8 @@ std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workl
     if (!operation.part) count_completion(operation, phases, tallies);
     const auto phase = phase_of(phases, operation, late);
     if (!phase) continue;
-    const std::size_t place = (*phase * regions + operation.region) * operation_kinds +
-                              static_cast<std::size_t>(operation.kind);
+    const std::size_t place =
+        (*phase * regions + operation.region) * kinds + static_cast<std::size_t>(operation.kind);
     if (read_data) ++cells[place].answered_gets;
     if (operation.part) continue;
     cells[place].counts.count(operation);
@@ -150,8 +151,8 @@ std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workl
   }
   for (std::size_t place = 0; place < cells.size(); ++place) {
     Cell& cell = cells[place];
-    const auto kind = static_cast<OperationKind>(place % operation_kinds);
-    const std::size_t row = place / operation_kinds;
+    const auto kind = static_cast<OperationKind>(place % kinds);
+    const std::size_t row = place / kinds;
     const auto region = static_cast<std::uint32_t>(row % regions);
     auto population = cell.populations.begin();
     for (PhaseTally* tally : {&tallies[row / regions], &tallies.back()}) {

@@ -39,7 +39,7 @@ std::vector<std::size_t> LoadAnalysis::workloads_of(std::optional<std::size_t> s
   const Scenario& scenario = run_.scenario();
   std::vector<std::size_t> workloads;
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
-    if (scenario.workloads[i].subscription) continue;
+    if (is_passive(scenario.workloads[i])) continue;
     if (!service ||
         reaches(scenario.services, target_of(scenario, i), static_cast<std::uint32_t>(*service))) {
       workloads.push_back(i);

@@ -156,15 +156,20 @@ ConsistencyReport report_transactions(const History& history, const CheckOptions
   return report;
 }
 
+std::string names_of(const History& history, const std::vector<std::uint16_t>& workloads) {
+  std::string of;
+  for (const std::uint16_t workload : workloads) {
+    of += (of.empty() ? "" : ", ") + history.workloads[workload];
+  }
+  return of;
+}
+
 }  // namespace
 
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
                                      std::vector<std::uint16_t> workloads) {
   const History& history = run.history();
-  std::string of;
-  for (const std::uint16_t workload : workloads) {
-    of += (of.empty() ? "" : ", ") + history.workloads[workload];
-  }
+  const std::string of = names_of(history, workloads);
   CheckOptions options;
   options.workloads = std::move(workloads);
   const ReplicaStates states = run.replica_states(service);
@@ -185,6 +190,31 @@ ConsistencyReport report_consistency(const Run& run, std::size_t service,
   report.linearizable = hierarchy.find("linearizable")->result.verdict == Verdict::valid;
   report.stale_reads = std::move(hierarchy.stale_reads);
   return report;
+}
+
+Json run_checkers(const Run& run) {
+  const Scenario& scenario = run.scenario();
+  Json checks = Json::object();
+  for (std::uint32_t service = 0; service < scenario.services.size(); ++service) {
+    CheckOptions options;
+    for (std::uint16_t workload = 0; workload < scenario.workloads.size(); ++workload) {
+      if (reaches(scenario.services, target_of(scenario, workload), service)) {
+        options.workloads.push_back(workload);
+      }
+    }
+    if (options.workloads.empty()) continue;
+    for (const Checker* checker : scenario.services[service].checkers) {
+      CheckResult result = checker->check(run.history(), options);
+      if (result.checked == 0) leave_unknown(result, "There was no operation to check.");
+      const auto uses = std::ranges::count_if(scenario.services, [&](const ServiceSettings& other) {
+        return std::ranges::count(other.checkers, checker) > 0;
+      });
+      const std::string suffix = uses > 1 ? " of " + scenario.services[service].name : "";
+      checks[std::string(checker->name) + suffix] =
+          check_json(run.history(), result, names_of(run.history(), options.workloads));
+    }
+  }
+  return checks;
 }
 
 std::set<OperationId> find_lost_updates(const Run& run, std::size_t service,

@@ -24,6 +24,9 @@ struct ConsistencyReport {
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
                                      std::vector<std::uint16_t> workloads);
 
+/// The results of the registered checkers, by name; "NAME of SERVICE" if it applies to several.
+Json run_checkers(const Run& run);
+
 /// The updates that are gone of those that `workloads` have made of one service's data: overwritten
 /// in ignorance, or rolled back.
 std::set<OperationId> find_lost_updates(const Run& run, std::size_t service,

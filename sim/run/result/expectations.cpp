@@ -37,7 +37,8 @@ const Json* follow(const Json& from, const std::string& path, std::string& why) 
 std::vector<std::string> workloads_behind(const Scenario& scenario,
                                           const Expectation& expectation) {
   std::optional<std::uint32_t> service;
-  if (!expectation.check.empty()) service = keeper_seen_by(scenario, expectation.of);
+  if (!expectation.check.empty())
+    service = checked_service(scenario, expectation.of, expectation.check);
   for (std::uint32_t i = 0; i < scenario.services.size() && !service; ++i) {
     if (scenario.services[i].name == expectation.of) service = i;
   }
@@ -121,7 +122,7 @@ Json judge_metric(const Expectation& expectation, const Json& result) {
 
 Json judge_check(const Scenario& scenario, const Expectation& expectation, const Json& result) {
   // With several services, checks are named after the one that keeps the data.
-  const auto keeper = keeper_seen_by(scenario, expectation.of);
+  const auto keeper = checked_service(scenario, expectation.of, expectation.check);
   const std::string service = keeper ? scenario.services[*keeper].name : expectation.of;
   const Json& checks = result["checks"];
   const std::string apart = expectation.check + " of " + service;

@@ -90,6 +90,7 @@ class Analyst {
     }
     add_lost_updates(searching.get());
     add_consistency(judging.get());
+    checks_.update(run_checkers(run_));
     for (std::uint16_t i = 0; i < history_.workloads.size(); ++i) add_workload(i);
     analysis_.series.insert(analysis_.series.end(), run_.recorder().series().begin(),
                             run_.recorder().series().end());
@@ -336,6 +337,9 @@ class Analyst {
     }
     const auto& tallies = run_.recorder().services()[index];
     json["figures"] = own_figures(*tallies.front().figures);
+    if (const Json declared = declared_metrics(*tallies.front().figures); !declared.empty()) {
+      json["metrics"] = declared;
+    }
     for (std::size_t i = 0; i < tallies.size(); ++i) {
       json["phases"][phase_name(i)] = service_phase(index, tallies[i], i);
     }
@@ -349,7 +353,7 @@ class Analyst {
     for (std::size_t workload = 0; workload < tallies_.size(); ++workload) {
       const std::uint32_t target = target_of(scenario_, workload);
       // Those who are told of what others write ask nothing of whoever stands behind.
-      if (scenario_.workloads[workload].subscription && target != index) continue;
+      if (is_passive(scenario_.workloads[workload]) && target != index) continue;
       if (reaches(scenario_.services, target, static_cast<std::uint32_t>(index))) {
         operations += tallies_[workload][phase].all.operations;
       }
@@ -405,15 +409,29 @@ class Analyst {
     return own;
   }
 
+  /// How to show the metrics that its model declares with a style.
+  static Json declared_metrics(const Figures& figures) {
+    Json all = Json::object();
+    const auto add = [&](const auto& metric, const char* type) {
+      if (!metric.style) return;
+      const std::string chart(metric.style->chart);
+      all[std::string(metric.figure)] = {{"type", type},
+                                         {"unit", std::string(name_of(metric.style->unit))},
+                                         {"chart", chart.empty() ? Json(nullptr) : Json(chart)}};
+    };
+    for (const EventKind* kind : figures.kinds()) add(*kind, kind->level ? "gauge" : "counter");
+    for (const Ratio& ratio : figures.ratios()) add(ratio, "ratio");
+    return all;
+  }
+
   /// What its model counts.
   static Json figures_of_model(const EventTally& tally) {
     Json figures = Json::object();
     for (const EventKind* kind : tally.figures->kinds()) {
       if (kind->figure.empty()) continue;
       const std::uint64_t amount = tally.count(*kind);
-      const bool is_time = kind->adds && kind->figure.ends_with("_time");
       figures[std::string(kind->figure)] =
-          is_time ? Json(seconds(Duration(static_cast<std::int64_t>(amount)))) : Json(amount);
+          is_duration(*kind) ? Json(in_base_unit(*kind, amount)) : Json(amount);
     }
     for (const Ratio& ratio : tally.figures->ratios()) {
       figures[std::string(ratio.figure)] = or_null(tally.ratio(ratio.figure));
@@ -473,7 +491,7 @@ class Analyst {
   std::map<std::uint32_t, std::vector<std::uint16_t>> judged_data() const {
     std::map<std::uint32_t, std::vector<std::uint16_t>> seen;
     for (std::uint16_t workload = 0; workload < history_.workloads.size(); ++workload) {
-      if (scenario_.workloads[workload].subscription) continue;  // it asks for no data
+      if (is_passive(scenario_.workloads[workload])) continue;  // it asks for no data
       if (const auto keeper = keeper_of_target(workload)) seen[*keeper].push_back(workload);
     }
     return seen;

@@ -74,7 +74,7 @@ void announce_demand(Scenario& scenario) {
     Time first_start = never;
     for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
       const WorkloadSettings& workload = scenario.workloads[i];
-      if (workload.subscription) continue;
+      if (workload.type != nullptr) continue;
       if (!reaches(scenario.services, target_of(scenario, i), position)) continue;
       asking.push_back(&workload);
       first_start = std::min(first_start, workload.start);

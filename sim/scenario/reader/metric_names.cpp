@@ -10,35 +10,90 @@
 #include "sim/check/isolation/isolation_checks.hpp"
 
 namespace faultline {
+namespace {
+
+/// A built-in metric, by its path within a phase. Models declare theirs: sim/model/event_kind.hpp.
+struct Metric {
+  std::string_view path;
+  Unit unit = Unit::none;
+};
+
+constexpr std::array of_workloads{
+    Metric{"operations"},
+    Metric{"ok"},
+    Metric{"degraded"},
+    Metric{"failed"},
+    Metric{"unknown"},
+    Metric{"availability", Unit::fraction},
+    Metric{"degraded_fraction", Unit::fraction},
+    Metric{"throughput", Unit::rate},
+    Metric{"goodput", Unit::rate},
+    Metric{"latency.mean", Unit::duration},
+    Metric{"latency.p50", Unit::duration},
+    Metric{"latency.p90", Unit::duration},
+    Metric{"latency.p99", Unit::duration},
+    Metric{"latency.p999", Unit::duration},
+    Metric{"latency.max", Unit::duration},
+    Metric{"stale_reads"},
+    Metric{"stale_fraction", Unit::fraction},
+    Metric{"staleness.time_mean", Unit::duration},
+    Metric{"staleness.time_max", Unit::duration},
+    Metric{"staleness.versions_mean"},
+    Metric{"lost_updates"},
+    Metric{"staleness.versions_max"},
+    Metric{"attempts"},
+    Metric{"in_flight_at_fault"},
+    Metric{"outage.longest", Unit::duration},
+    Metric{"outage.total", Unit::duration},
+    Metric{"recovery_time", Unit::duration},
+};
+constexpr std::array of_queries{
+    Metric{"incomplete_fraction", Unit::fraction},
+    Metric{"missed_rows"},
+    Metric{"missed_time", Unit::duration},
+    Metric{"outdated_fraction", Unit::fraction},
+    Metric{"outdated_rows"},
+};
+constexpr std::array of_services{
+    Metric{"messages"},
+    Metric{"bytes", Unit::size},
+    Metric{"messages_per_operation"},
+    Metric{"bytes_per_operation", Unit::size},
+    Metric{"requests"},
+    Metric{"imbalance"},
+    Metric{"request_rate", Unit::rate},
+    Metric{"request_rate_max", Unit::rate},
+    Metric{"queue_time", Unit::duration},
+    Metric{"service_time", Unit::duration},
+    Metric{"latency_share", Unit::fraction},
+    Metric{"cpu_utilisation", Unit::fraction},
+    Metric{"disk_utilisation", Unit::fraction},
+    Metric{"network_utilisation", Unit::fraction},
+    Metric{"thread_utilisation", Unit::fraction},
+};
+constexpr std::array of_replicas{
+    Metric{"leader_changes"},
+    Metric{"time_without_leader", Unit::duration},
+    Metric{"replication_lag_mean", Unit::duration},
+    Metric{"replication_lag_max", Unit::duration},
+    Metric{"divergence_mean", Unit::duration},
+    Metric{"divergence_max", Unit::duration},
+    Metric{"false_suspicions"},
+    Metric{"false_deaths"},
+    Metric{"detection_first", Unit::duration},
+    Metric{"detection_last", Unit::duration},
+};
+
+std::vector<std::string> paths_of(std::span<const Metric> metrics) {
+  std::vector<std::string> paths;
+  for (const Metric& metric : metrics) paths.emplace_back(metric.path);
+  return paths;
+}
+
+}  // namespace
 
 const std::vector<std::string>& workload_metrics() {
-  static const std::vector<std::string> names{"operations",
-                                              "ok",
-                                              "degraded",
-                                              "failed",
-                                              "unknown",
-                                              "availability",
-                                              "degraded_fraction",
-                                              "throughput",
-                                              "goodput",
-                                              "latency.mean",
-                                              "latency.p50",
-                                              "latency.p90",
-                                              "latency.p99",
-                                              "latency.p999",
-                                              "latency.max",
-                                              "stale_reads",
-                                              "stale_fraction",
-                                              "staleness.time_mean",
-                                              "staleness.time_max",
-                                              "staleness.versions_mean",
-                                              "lost_updates",
-                                              "staleness.versions_max",
-                                              "attempts",
-                                              "in_flight_at_fault",
-                                              "outage.longest",
-                                              "outage.total",
-                                              "recovery_time"};
+  static const std::vector<std::string> names = paths_of(of_workloads);
   return names;
 }
 
@@ -61,28 +116,9 @@ bool has_connections(const Model& model, const void* parameters) {
 std::vector<std::string> service_metrics(const Model& model, const void* parameters,
                                          const std::vector<std::string>& regions) {
   if (parameters == nullptr) return service_metrics(model, model.make_parameters().get(), regions);
-  std::vector<std::string> all{"messages",
-                               "bytes",
-                               "messages_per_operation",
-                               "bytes_per_operation",
-                               "requests",
-                               "imbalance",
-                               "request_rate",
-                               "request_rate_max",
-                               "queue_time",
-                               "service_time",
-                               "latency_share",
-                               "cpu_utilisation",
-                               "disk_utilisation",
-                               "network_utilisation",
-                               "thread_utilisation"};
+  std::vector<std::string> all = paths_of(of_services);
   if (model.keeps_data()) {
-    for (const char* name :
-         {"leader_changes", "time_without_leader", "replication_lag_mean", "replication_lag_max",
-          "divergence_mean", "divergence_max", "false_suspicions", "false_deaths",
-          "detection_first", "detection_last"}) {
-      all.emplace_back(name);
-    }
+    for (const Metric& metric : of_replicas) all.emplace_back(metric.path);
   }
   if (has_connections(model, parameters)) {
     all.insert(all.end(), connection_metrics().begin(), connection_metrics().end());
@@ -112,47 +148,34 @@ const std::vector<std::string>& grouped_metrics() {
 }
 
 const std::vector<std::string>& query_metrics() {
-  static const std::vector<std::string> names{"incomplete_fraction", "missed_rows", "missed_time",
-                                              "outdated_fraction", "outdated_rows"};
+  static const std::vector<std::string> names = paths_of(of_queries);
   return names;
 }
 
-Unit unit_of_metric(std::string_view metric) {
-  const std::size_t dot = metric.rfind('.');
-  const std::string_view group = dot == std::string_view::npos ? "" : metric.substr(0, dot);
-  const std::string_view name = dot == std::string_view::npos ? metric : metric.substr(dot + 1);
-  const auto is_one_of = [&](const auto& names) {
-    return std::find(names.begin(), names.end(), name) != names.end();
+Unit unit_of_metric(std::string_view metric, const ServiceSettings* service) {
+  // What stands before it is a kind of operation or a region.
+  const auto is = [&](std::string_view path) {
+    return metric == path || metric.ends_with("." + std::string(path));
   };
-  static constexpr std::array<std::string_view, 9> spans{
-      "time_mean",       "time_max",       "time_without_leader", "replication_lag_mean",
-      "divergence_mean", "divergence_max", "replication_lag_max", "detection_first",
-      "detection_last"};
-  static constexpr std::array<std::string_view, 10> shares{
-      "availability",        "stale_fraction",    "degraded_fraction", "incomplete_fraction",
-      "outdated_fraction",   "latency_share",     "cpu_utilisation",   "disk_utilisation",
-      "network_utilisation", "thread_utilisation"};
-  static constexpr std::array<std::string_view, 4> rates{"throughput", "goodput", "request_rate",
-                                                         "request_rate_max"};
-  static constexpr std::array<std::string_view, 2> sizes{"bytes", "bytes_per_operation"};
-  static constexpr std::array<std::string_view, 6> latencies{"mean", "p50",  "p90",
-                                                             "p99",  "p999", "max"};
-  // A region may be called "latency", too, and has figures of other names.
-  // Figures that a model counts itself say it in their names (model/event_kind.hpp).
-  if (name.ends_with("_time")) return Unit::duration;
-  if (name.ends_with("_ratio")) return Unit::fraction;
-  if (name.ends_with("_bytes")) return Unit::size;
-  if (is_one_of(spans) || (group.ends_with("latency") && is_one_of(latencies))) {
-    return Unit::duration;
+  if (service != nullptr) {
+    for (const auto& [name, style] : service->model->figures(service->parameters.get()).styles()) {
+      if (is(name)) return style.unit;
+    }
   }
-  if (group.ends_with("outage") && (name == "longest" || name == "total")) return Unit::duration;
-  if (is_one_of(shares)) return Unit::fraction;
-  if (is_one_of(rates)) return Unit::rate;
-  return is_one_of(sizes) ? Unit::size : Unit::none;
+  for (const std::span<const Metric> list : std::initializer_list<std::span<const Metric>>{
+           of_workloads, of_queries, of_services, of_replicas}) {
+    for (const Metric& each : list) {
+      if (is(each.path)) return each.unit;
+    }
+  }
+  if (metric.ends_with("_time")) return Unit::duration;
+  if (metric.ends_with("_ratio")) return Unit::fraction;
+  return metric.ends_with("_bytes") ? Unit::size : Unit::none;
 }
 
-double parse_bound(std::string_view text, const std::string& metric) {
-  const Unit unit = unit_of_metric(metric);
+double parse_bound(std::string_view text, const std::string& metric,
+                   const ServiceSettings* service) {
+  const Unit unit = unit_of_metric(metric, service);
   try {
     if (parse_quantity(text, Unit::none) == 0) return 0;
   } catch (const BadValue&) {
@@ -189,6 +212,23 @@ std::vector<std::string> checks_of(DataKind kind) {
   return names;
 }
 
+std::vector<std::string> checks_of(const ServiceSettings& service) {
+  std::vector<std::string> names;
+  if (service.model->keeps_data())
+    names = checks_of(service.model->data_kind(service.parameters.get()));
+  for (const Checker* checker : service.checkers) names.emplace_back(checker->name);
+  return names;
+}
+
+std::vector<std::string> all_checks(const Registry& registry) {
+  std::vector<std::string> names;
+  for (const DataKind kind : {DataKind::registers, DataKind::set, DataKind::transactional}) {
+    for (std::string& name : checks_of(kind)) names.push_back(std::move(name));
+  }
+  for (const Checker* checker : registry.checkers()) names.emplace_back(checker->name);
+  return names;
+}
+
 std::vector<std::string> all_workload_metrics(const std::vector<std::string>& regions) {
   std::vector<std::string> names = workload_metrics();
   names.insert(names.end(), connection_metrics().begin(), connection_metrics().end());
@@ -198,6 +238,10 @@ std::vector<std::string> all_workload_metrics(const std::vector<std::string>& re
           OperationKind::read_modify_write, OperationKind::transaction, OperationKind::query,
           OperationKind::receive}) {
       names.push_back("kinds." + std::string(name_of(kind)) + "." + metric);
+    }
+    for (std::size_t kind = operation_kinds; kind < known_operation_kinds(); ++kind) {
+      names.push_back(
+          fmt::format("kinds.{}.{}", name_of(static_cast<OperationKind>(kind)), metric));
     }
     for (const std::string& region : regions) names.push_back("regions." + region + "." + metric);
   }

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/core/units.hpp"
-#include "sim/model/catalog.hpp"
+#include "sim/scenario/service_settings.hpp"
 
 namespace faultline {
 
@@ -28,15 +28,20 @@ const std::vector<std::string>& grouped_metrics();
 /// What a workload that has queries has of them besides: "kinds.query.incomplete_fraction".
 const std::vector<std::string>& query_metrics();
 
-/// What such a figure is measured in.
-Unit unit_of_metric(std::string_view metric);
+/// What such a figure is measured in. `service`: whose metric it is, if not a workload's.
+Unit unit_of_metric(std::string_view metric, const ServiceSettings* service = nullptr);
 
 /// A bound on a figure as people write it: "50ms" of latencies, "5%" or "0.05" of shares. In base
 /// units. Only 0 may lack a unit that the figure has. Throws BadValue, which names the remedy.
-double parse_bound(std::string_view text, const std::string& metric);
+double parse_bound(std::string_view text, const std::string& metric,
+                   const ServiceSettings* service = nullptr);
 
 /// By what a service with such data is judged: "linearizable", "serializable", "convergence".
 std::vector<std::string> checks_of(DataKind kind);
+/// Those of its data, if it keeps any, and its registered ones.
+std::vector<std::string> checks_of(const ServiceSettings& service);
+/// Those of any service.
+std::vector<std::string> all_checks(const Registry& registry);
 
 /// All that may be said of a workload whose clients stand in some of `regions`.
 std::vector<std::string> all_workload_metrics(const std::vector<std::string>& regions);

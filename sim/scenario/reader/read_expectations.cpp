@@ -11,14 +11,17 @@ namespace faultline {
 namespace {
 
 /// A bound on a metric, in the metric's unit.
-std::optional<double> bound(Reading& reading, const Located& at, const std::string& metric) {
+std::optional<double> bound(Reading& reading, const Located& at, const Expectation& expectation) {
+  const auto& services = reading.scenario.services;
+  const auto service = std::ranges::find(services, expectation.of, &ServiceSettings::name);
+  const bool of_service = service != services.end() && service->model != nullptr;
   const Json& value = *at.value;
   std::optional<double> result;
   if (value.is_number() || value.is_string()) {
     reading.attempt(at.pointer, [&] {
       result = parse_bound(
           value.is_string() ? value.get<std::string>() : fmt::format("{}", value.get<double>()),
-          metric);
+          expectation.metric, of_service ? &*service : nullptr);
     });
   } else {
     reading.problem(at.pointer, fmt::format("{} is not a bound (such as 0.99, \"120ms\" or \"5%\")",
@@ -101,13 +104,7 @@ class ExpectationReader {
 
   void read_check(ObjectReader& object, Expectation& expectation) const {
     static const std::vector<std::string> verdicts{"valid", "invalid", "unknown"};
-    static const std::vector<std::string> checks = [] {
-      std::vector<std::string> names;
-      for (const DataKind kind : {DataKind::registers, DataKind::set, DataKind::transactional}) {
-        for (std::string& name : checks_of(kind)) names.push_back(std::move(name));
-      }
-      return names;
-    }();
+    const std::vector<std::string> checks = all_checks(reading_.registry);
     if (!expectation.check.empty() &&
         check_known(reading_, "check", expectation.check, checks, object.at("check")) &&
         is_settled(expectation.of)) {
@@ -133,7 +130,7 @@ class ExpectationReader {
 
   /// Whether what is expected of somebody is what he is judged by.
   void check_judged(ObjectReader& object, const Expectation& expectation) const {
-    const auto keeper = keeper_seen_by(reading_.scenario, expectation.of);
+    const auto keeper = checked_service(reading_.scenario, expectation.of, expectation.check);
     if (!keeper) {
       reading_.problem(object.at("check"),
                        fmt::format("nobody keeps data behind \"{}\", so nothing is promised (a "
@@ -142,7 +139,7 @@ class ExpectationReader {
       return;
     }
     const ServiceSettings& service = reading_.scenario.services[*keeper];
-    const auto known = checks_of(service.model->data_kind(service.parameters.get()));
+    const auto known = checks_of(service);
     if (std::find(known.begin(), known.end(), expectation.check) != known.end()) return;
     reading_.problem(object.at("check"),
                      fmt::format("what {} keeps is not judged by {} (by {})", service.model->name(),
@@ -206,7 +203,7 @@ class ExpectationReader {
     const auto read_bound = [&](const char* key, std::optional<double>& into) {
       const auto value = object.take(key);
       if (!value) return;
-      if (known) into = bound(reading_, *value, expectation.metric);
+      if (known) into = bound(reading_, *value, expectation);
       const bool is_text = value->value->is_string();
       expectation.text +=
           fmt::format("{}{} {}", separator, key,

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
+#include "sim/scenario/reader/draft.hpp"
 #include "sim/scenario/reader/read_preset.hpp"
 #include "sim/scenario/reader/reading.hpp"
 
@@ -131,62 +132,6 @@ std::vector<std::uint32_t> places_of(const Reading& reading, std::span<const Hos
   return places;
 }
 
-/// What the model sees of its deployment before there are nodes; of several copies, what the first
-/// does. Precondition: what is behind the service is settled.
-ServiceView preview(const Reading& reading, const ServiceSettings& service) {
-  const auto hosts = std::span(service.hosts).first(service.nodes_each());
-  ServiceView view{name_of_copy(service.name, service.copies, 0), numbered(hosts),
-                   places_of(reading, hosts, &Host::region), reading.scenario.topology.regions,
-                   places_of(reading, hosts, &Host::zone)};
-  for (const std::uint32_t position : service.upstreams) {
-    const ServiceSettings& behind = reading.scenario.services[position];
-    const auto keeper = keeper_of(reading.scenario.services, position);
-    const ServiceSettings& data = keeper ? reading.scenario.services[*keeper] : behind;
-    const auto finds_rows = [](const ServiceSettings& one) {
-      return one.model->serves(one.parameters.get(), OperationKind::query);
-    };
-    view.upstreams.push_back(
-        {behind.name, keeper ? reading.scenario.services[*keeper].name : "", numbered(behind.hosts),
-         places_of(reading, behind.hosts, &Host::region),
-         places_of(reading, behind.hosts, &Host::zone),
-         behind.model->contact(behind.parameters.get()), behind.copies,
-         behind.model->resolver(behind.parameters.get()), finds_rows(behind) && finds_rows(data),
-         behind.model->takes_bundles(behind.parameters.get()),
-         behind.model->keeps_data() &&
-             behind.model->data_kind(behind.parameters.get()) == DataKind::registers});
-    if (behind.copies == 1 || reading.is_at_fault(pointer_to("/services", behind.name))) continue;
-    const Claims claims = behind.model->claims(behind.parameters.get(), preview(reading, behind));
-    view.upstreams.back().reads_lag = claims.otherwise == Claims::Else::latency;
-  }
-  return view;
-}
-
-/// Who divides keys among copies keeps its map where it asks for itself, and not for its clients.
-/// Two nodes that read different maps there look for a key in different places.
-void refuse_weak_map(Reading& reading, const ServiceSettings& service, const std::string& pointer) {
-  if (!service.model->finds_copies()) return;
-  for (std::size_t place = 0; place < service.upstreams.size(); ++place) {
-    bool asks_for_clients = false;
-    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
-      asks_for_clients |= service.model->passes_on(service.parameters.get(), place,
-                                                   static_cast<OperationKind>(kind));
-    }
-    if (asks_for_clients) continue;
-    const ServiceSettings& map = reading.scenario.services[service.upstreams[place]];
-    if (reading.is_at_fault(pointer_to("/services", map.name))) continue;
-    const Claims claims = map.model->claims(map.parameters.get(), preview(reading, map));
-    if (map.model->keeps_data() && claims.on_partition == Claims::Partition::consistency &&
-        claims.otherwise == Claims::Else::consistency) {
-      continue;
-    }
-    reading.problem(
-        pointer_to(pointer, "upstream"),
-        fmt::format("\"{}\" keeps the map, and may tell an old one (choose a store that "
-                    "is always consistent, such as a raft of three nodes)",
-                    map.name));
-  }
-}
-
 /// What the model says to its parameters. If it is not known on how many hosts: what it finds wrong
 /// with few as well as with many.
 Settlement ask_model(const Reading& reading, ServiceSettings& service) {
@@ -227,9 +172,9 @@ bool is_doubtful(const Reading& reading, const ServiceSettings& service, const s
 }
 
 void settle(Reading& reading, ServiceSettings& service, const std::string& pointer) {
-  const std::vector<std::string> notes = settle_keys(reading, service, pointer);
+  ReadingDraft draft(reading);
+  for (const ScenarioRules* rules : reading.registry.rules()) rules->before_settle(draft, service);
   Settlement settlement = ask_model(reading, service);
-  service.notes.insert(service.notes.end(), notes.begin(), notes.end());
   service.notes.insert(service.notes.end(), settlement.notes.begin(), settlement.notes.end());
   std::erase_if(settlement.problems, [&](const Settlement::Problem& problem) {
     return is_doubtful(reading, service, pointer, problem);
@@ -237,8 +182,11 @@ void settle(Reading& reading, ServiceSettings& service, const std::string& point
   for (const Settlement::Problem& problem : settlement.problems) {
     reading.problem(pointer_to(pointer, problem.parameter), problem.message);
   }
-  if (auto note = compare_rows(reading, service)) service.notes.push_back(std::move(*note));
-  if (!reading.is_at_fault(pointer)) refuse_weak_map(reading, service, pointer);
+  for (const ScenarioRules* rules : reading.registry.rules()) rules->after_settle(draft, service);
+  if (!service.upstreams.empty()) {
+    reading.require_interfaces(service.model->needs(), draft.services()[service.upstreams.front()],
+                               pointer_to(pointer, "upstream"));
+  }
   const ParameterList& list = service.model->parameters();
   for (const ParameterInfo& info : list.info()) {
     const ParameterValue value = list.read(service.parameters.get(), info.name);
@@ -315,6 +263,9 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at)
   }
   if (service.model == nullptr) return;
   service.parameters = service.model->make_parameters();
+  for (const Checker* checker : reading.registry.checkers()) {
+    if (checker->applies_to(*service.model)) service.checkers.push_back(checker);
+  }
   ObjectReader object(reading, at);
   object.take("model");
   object.take("preset");
@@ -459,6 +410,34 @@ class Settling {
 
 }  // namespace
 
+ServiceView preview(const Reading& reading, const ServiceSettings& service) {
+  const auto hosts = std::span(service.hosts).first(service.nodes_each());
+  ServiceView view{name_of_copy(service.name, service.copies, 0), numbered(hosts),
+                   places_of(reading, hosts, &Host::region), reading.scenario.topology.regions,
+                   places_of(reading, hosts, &Host::zone)};
+  for (const std::uint32_t position : service.upstreams) {
+    const ServiceSettings& behind = reading.scenario.services[position];
+    const auto keeper = keeper_of(reading.scenario.services, position);
+    const ServiceSettings& data = keeper ? reading.scenario.services[*keeper] : behind;
+    const auto finds_rows = [](const ServiceSettings& one) {
+      return one.model->serves(one.parameters.get(), OperationKind::query);
+    };
+    view.upstreams.push_back(
+        {behind.name, keeper ? reading.scenario.services[*keeper].name : "", numbered(behind.hosts),
+         places_of(reading, behind.hosts, &Host::region),
+         places_of(reading, behind.hosts, &Host::zone),
+         behind.model->contact(behind.parameters.get()), behind.copies,
+         behind.model->resolver(behind.parameters.get()), finds_rows(behind) && finds_rows(data),
+         behind.model->takes_bundles(behind.parameters.get()),
+         behind.model->keeps_data() &&
+             behind.model->data_kind(behind.parameters.get()) == DataKind::registers});
+    if (behind.copies == 1 || reading.is_at_fault(pointer_to("/services", behind.name))) continue;
+    const Claims claims = behind.model->claims(behind.parameters.get(), preview(reading, behind));
+    view.upstreams.back().reads_lag = claims.otherwise == Claims::Else::latency;
+  }
+  return view;
+}
+
 std::string ServiceSettings::node_name(std::size_t number) const {
   const auto copy = static_cast<std::uint32_t>(number / nodes_each());
   return fmt::format("{}/{}", name_of_copy(name, copies, copy), number % nodes_each());
@@ -500,15 +479,36 @@ std::uint32_t target_of(const Scenario& scenario, std::size_t workload) {
   return target;
 }
 
-std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject) {
+namespace {
+
+/// The position of the service of this name, or of the target of such a workload.
+std::optional<std::uint32_t> service_meant(const Scenario& scenario, const std::string& subject) {
   std::string service = subject;
   for (const WorkloadSettings& workload : scenario.workloads) {
     if (workload.name == subject) service = workload.target;
   }
   for (std::uint32_t i = 0; i < scenario.services.size(); ++i) {
-    if (scenario.services[i].name == service) return keeper_of(scenario.services, i);
+    if (scenario.services[i].name == service) return i;
   }
   return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject) {
+  const auto service = service_meant(scenario, subject);
+  return service ? keeper_of(scenario.services, *service) : std::nullopt;
+}
+
+std::optional<std::uint32_t> checked_service(const Scenario& scenario, const std::string& subject,
+                                             std::string_view check) {
+  const auto from = service_meant(scenario, subject);
+  for (std::uint32_t i = 0; from && i < scenario.services.size(); ++i) {
+    const bool has_it =
+        std::ranges::count(scenario.services[i].checkers, check, &Checker::name) > 0;
+    if (has_it && reaches(scenario.services, *from, i)) return i;
+  }
+  return keeper_seen_by(scenario, subject);
 }
 
 bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to) {
@@ -528,7 +528,7 @@ void read_services(Reading& reading, ObjectReader& root) {
   const auto at = root.take("services");
   if (!at || !at->value->is_object() || at->value->empty()) {
     reading.problem(at ? at->pointer : "",
-                    "the scenario needs \"services\" (as in {\"store\": {\"model\": \"quorum\"}})");
+                    "the scenario needs \"services\" (as in {\"store\": {\"preset\": \"etcd\"}})");
     return;
   }
   const auto& regions = reading.scenario.topology.regions;
@@ -552,7 +552,10 @@ void read_services(Reading& reading, ObjectReader& root) {
   Settling(reading, at->pointer).all();
   const auto& settled = reading.settled;
   if (std::find(settled.begin(), settled.end(), false) != settled.end()) return;
-  if (!reading.is_at_fault(at->pointer)) refuse_different_maps(reading, at->pointer);
+  if (!reading.is_at_fault(at->pointer)) {
+    ReadingDraft draft(reading);
+    for (const ScenarioRules* rules : reading.registry.rules()) rules->check_services(draft);
+  }
   refuse_unheeded_windows(reading, at->pointer);
 }
 

@@ -74,7 +74,7 @@ std::optional<std::string> unknown_key(const Reading& reading, const Axis& axis,
   Document point = Document::parse(root.dump(), reading.document.name());
   point.set(axis.pointer(), axis.value_at(0).dump());
   try {
-    read_scenario(point, reading.catalog, reading.folder);
+    read_scenario(point, reading.registry, reading.folder);
   } catch (const BadInput& error) {
     for (const Problem& problem : error.problems()) {
       if (problem.pointer == axis.pointer() && problem.message.starts_with("unknown key")) {

@@ -7,11 +7,13 @@
 #include <numeric>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/scenario/reader/client_sites.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/tables.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
+#include "sim/scenario/workload/workload.hpp"
 #include "sim/scenario/workload/ycsb.hpp"
 
 namespace faultline {
@@ -21,20 +23,15 @@ constexpr double lowest_rate = 1e-9;  // per second; at most one arrival in a ru
 constexpr double highest_rate = 1e9;
 constexpr std::uintmax_t most_trace_bytes = 512U << 20U;
 
-/// Whether a parameter of connections makes a difference to those who subscribe.
-bool counts_for_subscribers(std::string_view parameter) {
-  static constexpr std::array<std::string_view, 5> all{"protocol", "tls", "resumption", "signature",
-                                                       "keep_alive"};
-  return std::find(all.begin(), all.end(), parameter) != all.end();
-}
-
 class WorkloadReader {
  public:
   WorkloadReader(Reading& reading, WorkloadSettings& settings)
       : reading_(reading), settings_(settings) {}
 
   void read(ObjectReader& object) {
-    if (object.has("subscribe")) return read_subscribers(object);
+    for (const WorkloadType* type : reading_.registry.workloads()) {
+      if (object.has(std::string(type->name))) return read_typed(object, *type);
+    }
     read_preset(object);  // first, so that what the file says itself wins
     object.table(tables::workload(), &settings_);
     read_target(object);
@@ -53,47 +50,57 @@ class WorkloadReader {
   }
 
  private:
-  /// Who asks for nothing has none of the parameters of requests.
-  void read_subscribers(ObjectReader& object) {
-    settings_.subscription.emplace();
-    object.table(tables::subscribers(), &settings_);
+  /// The order is that in which defaults are filled in, which the digest of a scenario depends on.
+  void read_typed(ObjectReader& object, const WorkloadType& type) {
+    const WorkloadTraits& traits = type.traits;
+    settings_.type = &type;
+    settings_.parameters = type.make_parameters();
+    settings_.mix = {};
+    object.table(tables::typed_workload(traits.passive), &settings_);
     read_target(object);
     read_client_sites(reading_, object, settings_);
+    if (!traits.passive) read_arrivals(object);
     read_keys(object);
-    object.child("subscribe", tables::subscription(), &*settings_.subscription);
-    read_backoff(object, "reconnect", backoff_parameters());
-    settings_.connection.protocol = Protocol::http_1_1;
+    object.child(std::string(type.name), type.parameters, settings_.parameters.get());
+    if (!traits.backoff_key.empty()) {
+      read_backoff(object, std::string(traits.backoff_key), backoff_parameters());
+    } else if (!traits.passive) {
+      read_backoff(object, "retry", retry_parameters());
+    }
+    settings_.connection.protocol = traits.protocol;
     read_connection(object);
     read_start(object);
     settings_.stop = Time{reading_.scenario.duration};
-    refuse_for_subscribers(object);
+    if (!traits.passive) read_stop(object);
+    settle_typed(object, type);
   }
 
-  void refuse_for_subscribers(const ObjectReader& object) {
-    const SubscriptionSettings& subscription = *settings_.subscription;
-    const ConnectionSettings& connection = settings_.connection;
-    const auto refuse = [&](bool given, const char* part, const char* parameter,
-                            const char* message) {
-      if (given) reading_.problem(pointer_to(object.at(part), parameter), message);
-    };
-    const bool polls = subscription.by == Delivery::short_polling;
-    refuse(subscription.interval && !polls, "subscribe", "interval",
-           "nobody asks at intervals but short_polling (leave it out)");
-    refuse(subscription.resumes && subscription.by != Delivery::websocket, "subscribe", "resumes",
-           "the others always say what they had last (leave it out, or use websocket)");
-    refuse(connection.protocol == Protocol::udp, "connection", "protocol",
-           "news comes by connections (http/1.1, http/2 or http/3)");
-    refuse(connection.keep_alive && !polls, "connection", "keep_alive",
-           "the connection is always in use (leave it out, or use short_polling)");
-    for (const ParameterInfo& info : connection_parameters().info()) {
-      const ParameterValue value = connection_parameters().read(&connection, info.name);
-      refuse(!std::holds_alternative<std::monostate>(value) && !counts_for_subscribers(info.name),
-             "connection", info.name.c_str(),
-             "of subscribers' connections only the handshakes are simulated (leave it out)");
+  void settle_typed(ObjectReader& object, const WorkloadType& type) {
+    const auto& services = reading_.scenario.services;
+    const auto target = std::ranges::find(services, settings_.target, &ServiceSettings::name);
+    const Model* model = target == services.end() ? nullptr : target->model;
+    const std::string at_target = object.has("target") ? object.at("target") : object.pointer();
+    if (model != nullptr) reading_.require_interfaces(type.needs, *target, at_target);
+    for (const OperationKind kind : type.traits.kinds) {
+      if (!reading_.is_settled(settings_.target)) break;
+      if (!serves(who_answers(services, *target, kind), kind)) {
+        reading_.problem(at_target,
+                         fmt::format("\"{}\" does not serve {} (choose another target{})",
+                                     target->name, name_of(kind), who_serves(kind)));
+      }
+      refuse_to_pass_on(*target, kind, name_of(kind), at_target);
+    }
+    Settlement settlement;
+    type.settle({settings_, model, reading_.catalog}, settlement);
+    for (const Settlement::Problem& problem : settlement.problems) {
+      const bool of_target = problem.parameter == "target";
+      reading_.problem(of_target ? at_target : object.pointer() + "/" + problem.parameter,
+                       problem.message);
     }
   }
 
-  void read_backoff(ObjectReader& object, const char* name, const ParameterList& parameters) {
+  void read_backoff(ObjectReader& object, const std::string& name,
+                    const ParameterList& parameters) {
     object.child(name, parameters, &settings_.retry);
     if (settings_.retry.cap < settings_.retry.base) {
       reading_.problem(object.at(name), "the cap of the backoff is below its base");
@@ -141,15 +148,6 @@ class WorkloadReader {
     if (target.copies > 1) reading_.problem(pointer, reading_.needs_a_map(target));
     if (target.model != nullptr && !target.model->answers()) {
       reading_.problem(pointer, reading_.answers_nobody(target));
-    }
-    if (settings_.subscription && target.model != nullptr && !target.model->tells_news()) {
-      std::vector<std::string_view> others;
-      for (const Model* model : reading_.catalog) {
-        if (model->tells_news()) others.push_back(model->name());
-      }
-      reading_.problem(pointer, fmt::format("\"{}\" tells nobody what others write (subscribe to a "
-                                            "service in front of it: {})",
-                                            target.name, fmt::join(others, ", ")));
     }
   }
 
@@ -406,7 +404,11 @@ class WorkloadReader {
   }
 
   /// Whether there are any of this kind: by the mix, or by a trace.
-  bool asks_for(OperationKind kind) const { return in_mix(kind) || in_trace(kind); }
+  bool asks_for(OperationKind kind) const {
+    if (settings_.type != nullptr)
+      return std::ranges::count(settings_.type->traits.kinds, kind) > 0;
+    return in_mix(kind) || in_trace(kind);
+  }
   bool in_mix(OperationKind kind) const {
     return settings_.mix[static_cast<std::size_t>(kind)] > 0;
   }
@@ -445,9 +447,14 @@ class WorkloadReader {
     refuse_to_pass_on(*target, OperationKind::scan, "scans", pointer);
     refuse_to_pass_on(*target, OperationKind::transaction, "transactions", pointer);
     refuse_to_pass_on(*target, OperationKind::query, "queries", pointer);
-    if (asks_for(OperationKind::scan)) {
-      refuse_joins_of_shards(reading_, who_answers(services, *target, OperationKind::scan),
-                             in_mix(OperationKind::scan) ? pointer : trace_pointer_);
+    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+      const auto each = static_cast<OperationKind>(kind);
+      if (!asks_for(each)) continue;
+      for (const ScenarioRules* rules : reading_.registry.rules()) {
+        if (const auto why = rules->refuse_requests(who_answers(services, *target, each), each)) {
+          reading_.problem(in_mix(each) ? pointer : trace_pointer_, *why);
+        }
+      }
     }
   }
 
@@ -466,7 +473,7 @@ class WorkloadReader {
   }
 
   /// Who stands in between and does not know them sees one request, with one key.
-  void refuse_to_pass_on(const ServiceSettings& target, OperationKind kind, const char* many,
+  void refuse_to_pass_on(const ServiceSettings& target, OperationKind kind, std::string_view many,
                          const std::string& pointer) {
     const ServiceSettings& asked = who_answers(reading_.scenario.services, target, kind);
     if (!asks_for(kind) || !asked.model->keeps_data() || !serves(asked, kind)) return;

@@ -116,17 +116,17 @@ void read_whole(Reading& reading) {
 
 }  // namespace
 
-Scenario read_scenario(const Document& document, const Catalog& catalog,
+Scenario read_scenario(const Document& document, const Registry& registry,
                        const std::string& folder) {
   Scenario scenario;
-  Reading reading(document, catalog, folder, scenario);
+  Reading reading(document, registry, folder, scenario);
   read_whole(reading);
   // All values of a key that stands several times are judged, not the last alone.
   for (std::size_t counting = 0; counting < most_readings; ++counting) {
     const auto other = document.other_reading(counting);
     if (!other) break;
     Scenario its_scenario;
-    Reading its(*other, catalog, folder, its_scenario);
+    Reading its(*other, registry, folder, its_scenario);
     read_whole(its);
     reading.compare_problems(its);
   }

@@ -9,8 +9,9 @@
 
 namespace faultline {
 
-/// Reads `document` with the models of `catalog`. Paths in it are relative to `folder`. Throws
+/// Reads `document` with what `registry` has. Paths in it are relative to `folder`. Throws
 /// BadInput with every problem found.
-Scenario read_scenario(const Document& document, const Catalog& catalog, const std::string& folder);
+Scenario read_scenario(const Document& document, const Registry& registry,
+                       const std::string& folder);
 
 }  // namespace faultline

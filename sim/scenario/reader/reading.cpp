@@ -95,9 +95,9 @@ std::string describe(const Json& json) {
   return "\"" + text + "\"";
 }
 
-Reading::Reading(const Document& d, const Catalog& c, std::string f, Scenario& s)
+Reading::Reading(const Document& d, const Registry& r, std::string f, Scenario& s)
     : document(d),
-      catalog(c),
+      registry(r),
       folder(std::move(f)),
       scenario(s),
       problems_(d.problems()),
@@ -444,6 +444,19 @@ std::string Reading::needs_a_map(const ServiceSettings& service) const {
 std::string Reading::answers_nobody(const ServiceSettings& service) const {
   return fmt::format("\"{}\" takes no requests: it looks after the service behind it (ask that)",
                      service.name);
+}
+
+void Reading::require_interfaces(InterfaceNames needed, const ServiceSettings& service,
+                                 const std::string& pointer) {
+  for (const std::string_view name : needed) {
+    if (implements(*service.model, name)) continue;
+    std::vector<std::string_view> models;
+    for (const Model* model : catalog) {
+      if (implements(*model, name)) models.push_back(model->name());
+    }
+    problem(pointer, fmt::format("\"{}\" is no {} (choose a service with one of these models: {})",
+                                 service.name, name, fmt::join(models, ", ")));
+  }
 }
 
 std::optional<std::uint32_t> Reading::service(const std::string& name, const std::string& pointer) {

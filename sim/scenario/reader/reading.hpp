@@ -14,6 +14,7 @@
 #include "sim/core/parameters.hpp"
 #include "sim/scenario/reader/document.hpp"
 #include "sim/scenario/reader/scenario.hpp"
+#include "sim/scenario/rules.hpp"
 
 namespace faultline {
 
@@ -29,10 +30,12 @@ std::string describe(const Json& json);
 
 class Reading {
  public:
-  Reading(const Document& document, const Catalog& catalog, std::string folder, Scenario& scenario);
+  Reading(const Document& document, const Registry& registry, std::string folder,
+          Scenario& scenario);
 
   const Document& document;
-  const Catalog& catalog;
+  const Registry& registry;
+  const Catalog& catalog = registry.models();
   std::string folder;
   Scenario& scenario;
 
@@ -120,6 +123,9 @@ class Reading {
   std::string needs_a_map(const ServiceSettings& service) const;
   /// What is wrong if somebody asks a service that takes no requests.
   std::string answers_nobody(const ServiceSettings& service) const;
+  /// Reports each of these interfaces that the model of `service` does not implement.
+  void require_interfaces(InterfaceNames needed, const ServiceSettings& service,
+                          const std::string& pointer);
   /// The hosts that a place means: a region ("eu-west-1"), a zone ("eu-west-1/a"), a host
   /// ("eu-west-1/0") or a node's host ("store/2"). A region includes its clients' host if asked.
   std::vector<HostId> hosts(const std::string& place, const std::string& pointer,
@@ -186,22 +192,9 @@ Json written(const ParameterList& list, const void* settings);
 const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
                                    const ServiceSettings& target, OperationKind kind);
 
-/// Who divides keys by a partitioner lays them out for as many as there are (its parameter `keys`):
-/// as many as workloads ask for, if the file does not say. `pointer`: of the service. What there is
-/// to say of it.
-std::vector<std::string> settle_keys(const Reading& reading, ServiceSettings& service,
-                                     const std::string& pointer);
-/// A full store says how many rows its shards have, and so do their storage engines. What there is
-/// to say if the two differ. Precondition: the service is settled, and what is behind it.
-std::optional<std::string> compare_rows(const Reading& reading, const ServiceSettings& service);
-/// Who divides keys among copies knows which has a key. Two who think otherwise of the same copies,
-/// or keep their maps under the same keys, undo each other's work. `pointer`: of all services,
-/// which are settled.
-void refuse_different_maps(Reading& reading, const std::string& pointer);
-/// A storage engine that knows what belongs to a row finds all of it on its own disk. So every
-/// shard that a scan comes to would do the whole join by itself. `pointer`: of who scans `shard`.
-void refuse_joins_of_shards(Reading& reading, const ServiceSettings& shard,
-                            const std::string& pointer);
+/// What the model sees of its deployment before there are nodes; of several copies, what the first
+/// does. Precondition: what is behind the service is settled.
+ServiceView preview(const Reading& reading, const ServiceSettings& service);
 
 /// Calls Model::expect_demand() of every service. Precondition: the scenario is valid.
 void announce_demand(Scenario& scenario);

@@ -12,37 +12,13 @@
 
 #include "sim/check/consistency/check.hpp"
 #include "sim/engine/topology.hpp"
-#include "sim/model/catalog.hpp"
 #include "sim/scenario/fault/settings.hpp"
 #include "sim/scenario/reader/axis.hpp"
 #include "sim/scenario/reader/json.hpp"
+#include "sim/scenario/service_settings.hpp"
 #include "sim/scenario/workload/settings.hpp"
 
 namespace faultline {
-
-struct ServiceSettings {
-  std::string name;
-  const Model* model = nullptr;
-  std::shared_ptr<void> parameters;      ///< the model's struct, read and settled
-  std::vector<HostId> hosts;             ///< one node each, copy by copy
-  std::uint32_t copies = 1;              ///< deployments side by side (model/service.hpp)
-  std::vector<std::uint32_t> upstreams;  ///< positions of the services behind it; no circles
-  std::vector<std::string> notes;        ///< what settling derived
-
-  std::size_t nodes_each() const { return hosts.size() / copies; }
-  /// "store/2", or "shard.7/2"
-  std::string node_name(std::size_t number) const;
-  /// Which copy is called so: 7 for "shard.7". Of several copies the bare name means one that there
-  /// is not.
-  std::optional<std::size_t> copy_named(std::string_view deployment) const;
-};
-
-/// The position of the service whose data clients of `services[position]` see: itself, or the first
-/// behind it, and so on. Nothing if nobody there keeps data.
-std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
-                                       std::uint32_t position);
-/// Whether requests to `services[from]` may come to `services[to]`.
-bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to);
 
 /// A bound that a run must meet.
 struct Expectation {
@@ -100,5 +76,10 @@ std::uint32_t target_of(const Scenario& scenario, std::size_t workload);
 /// The position of the service whose data is seen by a workload, or by the clients of a service,
 /// of this name. Nothing if there is no such name, or if nobody there keeps data.
 std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject);
+
+/// The position of the service whose `check` is meant if it is expected of a workload or service of
+/// this name: the first that they reach of those with such a registered checker, else their keeper.
+std::optional<std::uint32_t> checked_service(const Scenario& scenario, const std::string& subject,
+                                             std::string_view check);
 
 }  // namespace faultline

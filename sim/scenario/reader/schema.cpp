@@ -6,6 +6,7 @@
 
 #include "sim/scenario/reader/presets.hpp"
 #include "sim/scenario/reader/tables.hpp"
+#include "sim/scenario/workload/workload.hpp"
 
 namespace faultline {
 namespace {
@@ -326,13 +327,13 @@ Json keys_schema() {
                     {"hotspot", object_of(tables::hotspot())}});
 }
 
-Json workload_schema() {
+Json workload_schema(const Registry& registry) {
   Json shares =
       by_name({{"anyOf", {{{"type", "number"}, {"minimum", 0}}, quantity(Unit::fraction)}}},
               "shares of the clients by region");
   const Json presets = {"ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d", "ycsb-e", "ycsb-f",
                         "ycsb-A", "ycsb-B", "ycsb-C", "ycsb-D", "ycsb-E", "ycsb-F"};
-  return object_of(
+  Json schema = object_of(
       tables::workload(),
       {{"preset", {{"enum", presets}, {"description", "mix, keys and sizes of a YCSB workload"}}},
        {"from",
@@ -345,14 +346,19 @@ Json workload_schema() {
        {"query", described(object_of(tables::query()), "what a query asks for")},
        {"page", described(object_of(tables::page()), "which page of a list a scan reads")},
        {"retry", described(object_of(retry_parameters()), "what clients do when it fails")},
-       {"subscribe", described(object_of(tables::subscription()),
-                               "they ask for nothing, but want to hear what others write")},
-       {"reconnect", described(object_of(backoff_parameters()),
-                               "for how long subscribers wait until they come back")},
        {"connection",
         described(object_of(connection_parameters()), "how each session talks to the service")},
        {"start", described(reference("duration"), "when the clients begin")},
        {"stop", described(reference("duration"), "when they end; by default with the run")}});
+  Json& properties = schema["properties"];
+  for (const WorkloadType* type : registry.workloads()) {
+    properties[std::string(type->name)] =
+        described(object_of(type->parameters), std::string(type->summary));
+    if (type->traits.backoff_key.empty()) continue;
+    properties[std::string(type->traits.backoff_key)] =
+        described(object_of(backoff_parameters()), std::string(type->traits.backoff_summary));
+  }
+  return schema;
 }
 
 /// A fault on hosts: names, or an object with the target and more.
@@ -439,7 +445,7 @@ Json list_of(Json item, const char* sentence) {
 
 }  // namespace
 
-Json schema_of(const Catalog& catalog) {
+Json schema_of(const Registry& registry) {
   const Json text = {{"type", "string"}};
   Json schema = {{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                  {"title", "faultline scenario"}};
@@ -450,14 +456,19 @@ Json schema_of(const Catalog& catalog) {
        {"warmup", warmup_schema()},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
-       {"services", by_name(service_schema(catalog), "models deployed on hosts, by name")},
-       {"workloads", by_name(workload_schema(), "populations of clients, by name")},
+       {"services",
+        by_name(service_schema(registry.models()), "models deployed on hosts, by name")},
+       {"workloads", by_name(workload_schema(registry), "populations of clients, by name")},
        {"faults", list_of(fault_schema(), "dated changes for the worse")},
        {"expect", list_of(expectation_schema(), "what a run must show")},
        {"sweep", sweep_schema()}},
       {"topology", "services", "workloads"}));
   schema["$defs"] = definitions();
   return schema;
+}
+
+bool is_workload_key(const Registry& registry, std::string_view key) {
+  return workload_schema(registry)["properties"].contains(key);
 }
 
 }  // namespace faultline

@@ -138,44 +138,20 @@ const ParameterTable<WorkloadSettings>& workload() {
   return table;
 }
 
-const ParameterTable<WorkloadSettings>& subscribers() {
-  static const ParameterTable<WorkloadSettings> table = [] {
+const ParameterTable<WorkloadSettings>& typed_workload(bool passive) {
+  const auto lines_named = [](std::initializer_list<std::string_view> names) {
     std::vector<Parameter<WorkloadSettings>> lines = workload().lines();
-    std::erase_if(lines, [](const Parameter<WorkloadSettings>& line) {
-      const std::string& name = line.info.name;
-      return name != "target" && name != "sessions" && name != "contact" &&
-             name != "most_operations";
+    std::erase_if(lines, [&](const Parameter<WorkloadSettings>& line) {
+      return std::find(names.begin(), names.end(), line.info.name) == names.end();
     });
-    return ParameterTable<WorkloadSettings>{ParameterLines<WorkloadSettings>(std::move(lines))};
-  }();
-  return table;
-}
-
-const ParameterTable<SubscriptionSettings>& subscription() {
-  static const ParameterTable<SubscriptionSettings> table{
-      choice("by", &SubscriptionSettings::by, "how they hear of writes",
-             {{"short_polling", Delivery::short_polling, "they ask every so often"},
-              {"long_polling", Delivery::long_polling,
-               "they ask, are answered when there is news, or after a while, and ask again"},
-              {"server_sent_events", Delivery::server_sent_events,
-               "they ask once, and the answer never ends"},
-              {"websocket", Delivery::websocket,
-               "over a connection on which both may say something at any time"}}),
-      duration("interval", &SubscriptionSettings::interval,
-               "short polling: from one question to the next; 10s if it is not given")
-          .at_least(1ms),
-      boolean("resumes", &SubscriptionSettings::resumes,
-              "websocket: whether who comes back says what he had last, and gets what came after "
-              "it, as with the others; true if it is not given"),
-      period("timeout", &SubscriptionSettings::timeout,
-             "for how long an answer or a heartbeat may be overdue until they turn to another "
-             "node"),
-      duration("ramp_up", &SubscriptionSettings::ramp_up,
-               "the span over which they come, evenly and at random"),
-      number("headers", &SubscriptionSettings::headers, Unit::size,
-             "of HTTP, on each question, and as much on its answer"),
+    return ParameterLines<WorkloadSettings>(lines);
   };
-  return table;
+  static const ParameterTable<WorkloadSettings> common{
+      lines_named({"target", "sessions", "contact", "most_operations"})};
+  static const ParameterTable<WorkloadSettings> calling{
+      ParameterLines<WorkloadSettings>(common.lines()),
+      lines_named({"timeout", "client", "hedge_after"})};
+  return passive ? common : calling;
 }
 
 const ParameterTable<Mix>& mix() {

@@ -28,9 +28,8 @@ const ParameterTable<ClockSettings>& clock();
 const ParameterTable<PathSettings>& path();
 const ParameterTable<NetworkSettings>& network();
 const ParameterTable<WorkloadSettings>& workload();
-/// Those of them that are about subscribers, too.
-const ParameterTable<WorkloadSettings>& subscribers();
-const ParameterTable<SubscriptionSettings>& subscription();
+/// Those of them that a workload of a registered type has (WorkloadTraits::passive).
+const ParameterTable<WorkloadSettings>& typed_workload(bool passive);
 const ParameterTable<Mix>& mix();
 const ParameterTable<TransactionSettings>& transaction();
 const ParameterTable<QuerySettings>& query();

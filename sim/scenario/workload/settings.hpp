@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,7 +19,6 @@
 #include "sim/core/shared.hpp"
 #include "sim/core/time.hpp"
 #include "sim/engine/topology.hpp"
-#include "sim/model/news.hpp"
 #include "sim/model/request.hpp"
 
 namespace faultline {
@@ -104,22 +104,13 @@ struct PageSettings {
   By by = By::cursor;
 };
 
-/// How those who ask for nothing, but want to hear what others write, hear of it; see
-/// scenario/tables.cpp for meanings in words.
-struct SubscriptionSettings {
-  Delivery by = Delivery::websocket;
-  std::optional<Duration> interval;  ///< of short polling
-  std::optional<bool> resumes;       ///< of WebSockets
-  Duration timeout = std::chrono::seconds(5);
-  Duration ramp_up = std::chrono::seconds(10);
-  Bytes headers = 435;
-};
-
 /// Where some of a workload's clients are.
 struct ClientSite {
   std::string name;  ///< of the region or the zone
   std::uint32_t region = 0;
 };
+
+struct WorkloadType;
 
 struct WorkloadSettings {
   std::string name;
@@ -154,9 +145,9 @@ struct WorkloadSettings {
   /// How a session picks the node to ask; the model's own rule unless the scenario says otherwise.
   enum class ContactRule { model, nearest, random, round_robin, by_key };
   ContactRule contact = ContactRule::model;
-  /// Its clients are subscribers (subscribers.hpp). Arrivals, mix and all that is about requests
-  /// mean nothing then.
-  std::optional<SubscriptionSettings> subscription;
+  /// Null: its clients send the requests of `mix` (population.hpp).
+  const WorkloadType* type = nullptr;
+  std::shared_ptr<void> parameters;  ///< of the type
   Time start{};
   Time stop = never;
   std::uint64_t most_operations = 10'000'000;  ///< the workload ends there and the result says so

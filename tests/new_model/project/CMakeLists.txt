@@ -1,5 +1,5 @@
-# What tools/new-model has made, built on the rooms of a build that is there already, so that only
-# the model is compiled: its test, the catalogue that lists it, and a plug-in, to run its scenario.
+# What tools/new-model has made, built on the libraries of a build that is there already, so that
+# only the model is compiled: its test, a new family, and a plug-in, to run its scenario.
 #
 #   -DTREE=the tree with the model, -DNAME=its name, -DCLASS=its class, -DBUILD=the build
 cmake_minimum_required(VERSION 3.25)
@@ -16,31 +16,26 @@ find_package(SimGrid REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(Boost REQUIRED)
 find_package(Threads REQUIRED)
-include(${BUILD}/rooms.cmake)
+find_package(SQLite3 REQUIRED)
+find_package(CLI11 REQUIRED)
+include(${BUILD}/libraries.cmake)
+include_directories(${TREE} ${BUILD}/include)
 
-file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/include/faultline)
-file(CREATE_LINK ${TREE}/models/${NAME} ${CMAKE_BINARY_DIR}/include/faultline/${NAME} SYMBOLIC)
-include_directories(${CMAKE_BINARY_DIR}/include)
-
-file(GLOB sources ${TREE}/models/${NAME}/*.cpp)
-file(GLOB tests ${TREE}/tests/${NAME}/*_test.cpp)
+set(folder models/transactions/${NAME})
+file(GLOB sources ${TREE}/${folder}/*.cpp)
+file(GLOB tests ${TREE}/tests/${folder}/*_test.cpp)
 add_library(model OBJECT ${sources})  # part of the test and of the plug-in
 set_target_properties(model PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(model PRIVATE faultline_model)
 add_executable(new_model_test $<TARGET_OBJECTS:model> ${tests} ${TREE}/tests/main.cpp)
-target_include_directories(new_model_test PRIVATE ${TREE}/tests)
-target_compile_definitions(new_model_test PRIVATE FAULTLINE_TEST_DIR="${TREE}/tests/${NAME}")
-target_link_libraries(new_model_test PRIVATE faultline_model doctest::doctest)
+target_compile_definitions(new_model_test PRIVATE FAULTLINE_TEST_DIR="${TREE}/tests/${folder}")
+target_link_libraries(new_model_test PRIVATE faultline_workload doctest::doctest)
 
-add_library(catalog OBJECT ${TREE}/models/catalog.cpp)
-target_link_libraries(catalog PRIVATE faultline_models)
+add_library(family OBJECT ${TREE}/models/accounting/family.cpp)
 
 file(CONFIGURE OUTPUT plugin.cpp @ONLY CONTENT
-"#include <faultline/@NAME@/@NAME@.hpp>
-#include <faultline/plugin/plugin.hpp>
+"#include \"@folder@/@NAME@.hpp\"
+#include \"sim/model/plugin.hpp\"
 FAULTLINE_PLUGIN(faultline::@NAME@::@CLASS@)
 ")
 add_library(new_model MODULE $<TARGET_OBJECTS:model> ${CMAKE_BINARY_DIR}/plugin.cpp)
-foreach(room core engine history model plugin)  # headers only: the program has the rest
-  target_include_directories(new_model PRIVATE ${BUILD}/include/${room})
-endforeach()

@@ -1,6 +1,8 @@
 #include "read_one_write_all.hpp"
 
-#include <faultline/plugin/plugin.hpp>
+#include <faultline/model/plugin.hpp>
+
+#include "read_back.hpp"
 
 namespace read_one_write_all {
 
@@ -27,7 +29,9 @@ Task<Response> ReadOneWriteAll::write(Request request) {
   const Store store{request.key, copy};
   const std::vector<EndpointId> others = context_.peers();
   auto stored = ask(others, store);
+  ++pending_;
   const bool everywhere = co_await stored.all(parameters_.timeout);
+  --pending_;
   // Who did not answer may have it all the same: it cannot be said that the write did not happen.
   co_return everywhere ? succeeded() : undecided(Error::unavailable);
 }
@@ -46,4 +50,5 @@ void ReadOneWriteAll::take(Key key, const Copy& copy) {
 
 }  // namespace read_one_write_all
 
-FAULTLINE_PLUGIN(read_one_write_all::ReadOneWriteAll)
+FAULTLINE_PLUGIN(read_one_write_all::ReadOneWriteAll, read_one_write_all::ReadBack,
+                 read_one_write_all::ReadBackCheck)

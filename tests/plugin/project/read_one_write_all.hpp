@@ -21,8 +21,8 @@
 #include <string_view>
 #include <vector>
 
+#include <faultline/components/clocks/version.hpp>
 #include <faultline/model/catalog.hpp>
-#include <faultline/model/version.hpp>
 
 namespace read_one_write_all {
 
@@ -64,6 +64,10 @@ struct Store {
   Copy copy;
 };
 
+/// Writes that wait for other copies. The declaration is all that results and reports need.
+inline constexpr faultline::EventKind pending_writes =
+    faultline::gauge_metric("pending_writes", {.chart = "Writes that wait for other copies"});
+
 class ReadOneWriteAll : public faultline::ModelNode<ReadOneWriteAll> {
  public:
   using Parameters = read_one_write_all::Parameters;
@@ -74,6 +78,9 @@ class ReadOneWriteAll : public faultline::ModelNode<ReadOneWriteAll> {
       "writes.";
 
   static const faultline::ParameterTable<Parameters>& parameters();
+  static faultline::Figures figures(const Parameters&) {
+    return faultline::Figures({&pending_writes});
+  }
   static void settle(Parameters&, const ServiceView&, faultline::Settlement&) {}
   static faultline::Claims claims(const Parameters&, const ServiceView&) { return {}; }
   static faultline::Contact contact(const Parameters&) { return faultline::Contact::nearest; }
@@ -85,6 +92,7 @@ class ReadOneWriteAll : public faultline::ModelNode<ReadOneWriteAll> {
       : ModelNode(context), parameters_(parameters), durable_(durable) {}
 
   Task<Response> serve(Request request) override;
+  faultline::Gauges gauges() const override { return {false, {}, {{&pending_writes, pending_}}}; }
   using ModelNode::on;
   Stored on(EndpointId from, const Store& store);
 
@@ -94,6 +102,7 @@ class ReadOneWriteAll : public faultline::ModelNode<ReadOneWriteAll> {
 
   const Parameters& parameters_;
   Durable& durable_;
+  std::uint64_t pending_ = 0;
 };
 
 }  // namespace read_one_write_all

@@ -32,7 +32,7 @@ Scenario read_bank(const std::string& model, const std::string& parameters,
           "workloads": {{"clients": {{"mix": {{"transaction": 1}}, "keys": {}}}}}}})json",
                                   hosts, model, parameters, keys),
                       "x.json"),
-      catalog(), ".");
+      registry(), ".");
 }
 
 }  // namespace

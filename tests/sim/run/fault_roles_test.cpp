@@ -32,7 +32,7 @@ Scenario scenario_with(const std::string& services, const std::string& faults,
                                   "arrivals": {{"poisson": "1/s"}}}}}},
            "faults": [{}]}})",
       regions, services, faults);
-  return read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+  return read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
 }
 
 /// A run whose injector the test can inspect, and that stops at chosen times for checks.

@@ -34,7 +34,7 @@ struct Attempt {
              "workloads": {{"users": {{"target": "{}", "mix": {{"{}": 1}}}}}}}})",
         rows, copies, before, target, name_of(kind));
     try {
-      read_scenario(Document::parse(text, "x.json"), catalog(), ".");
+      read_scenario(Document::parse(text, "x.json"), registry(), ".");
     } catch (const BadInput& error) {
       return error.what();
     }

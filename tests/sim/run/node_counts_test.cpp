@@ -13,7 +13,7 @@ Scenario with_quorum(const std::string& parameters) {
       "links": [{"between": ["east", "west"], "latency": "30ms"}]},
       "workloads": {"app": {}}, "services": {"db": {"model": "quorum", )" +
                            parameters + "}}}";
-  return read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+  return read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
 }
 
 /// "POINTER: MESSAGE" of each problem.
@@ -33,7 +33,7 @@ TEST_CASE("levels and replicas by region are kept in the scenario as run, which 
   CHECK(db["write_quorum"] == "EACH_QUORUM");
   CHECK(db["read_quorum"] == "LOCAL_QUORUM");
   CHECK(db["replicas"].dump() == R"({"east":3,"west":3})");
-  CHECK(read_scenario(Document::parse(as_run.dump(), "again.json"), catalog(), ".").as_run ==
+  CHECK(read_scenario(Document::parse(as_run.dump(), "again.json"), registry(), ".").as_run ==
         as_run);
 }
 

@@ -23,7 +23,7 @@ std::string bank(const std::string& service, const std::string& workload) {
 /// What the reader says of a scenario that it refuses.
 std::string complaints(const std::string& text) {
   try {
-    read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+    read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
   } catch (const BadInput& error) {
     std::string all;
     for (const Problem& problem : error.problems()) all += problem.message + "\n";

@@ -17,7 +17,7 @@ class WholeRun {
   explicit WholeRun(const std::string& text, std::optional<FilmSettings> film = std::nullopt)
       : WholeRun(Document::parse(text, "scenario.json"), std::move(film)) {}
   explicit WholeRun(const Document& document, std::optional<FilmSettings> film = std::nullopt)
-      : scenario_(read_scenario(document, catalog(), ".")), run_(scenario_, std::move(film)) {
+      : scenario_(read_scenario(document, registry(), ".")), run_(scenario_, std::move(film)) {
     run_.simulate();
   }
   const Scenario& scenario() const { return scenario_; }

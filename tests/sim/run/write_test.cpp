@@ -70,7 +70,7 @@ TEST_CASE("a result directory holds the run, readable again") {
 
   CHECK(Json::parse(file_text(folder + "/result.json")) == analysis.result);
   const Scenario again =
-      read_scenario(Document::read(folder + "/scenario.json"), catalog(), folder);
+      read_scenario(Document::read(folder + "/scenario.json"), registry(), folder);
   CHECK(again.as_run == world.run().scenario().as_run);
 
   std::ifstream file(folder + "/history.jsonl");

@@ -20,6 +20,7 @@ import {
   staleReads,
   stalenessOverTime,
 } from './consistency.mjs';
+import {declaredChart} from './declared.mjs';
 import {differencesOf, figuresOf} from './differences.mjs';
 import {hierarchy} from './hierarchy.mjs';
 import {latencyDistribution, latencyOverTime} from './latency.mjs';
@@ -211,6 +212,13 @@ function chartsOverTime(run) {
           absent: null,
           spec: sizeOverTime(run, s),
         })),
+        ...services.flatMap((s, i) =>
+          Object.keys(run.result.services[s].metrics ?? {}).map((metric) => ({
+            name: `metric-${fileName(metric)}-${fileNames(services)[i]}`,
+            absent: null,
+            spec: declaredChart(run, s, metric),
+          })),
+        ),
         {
           name: 'spacetime',
           absent: 'no check failed, so there is no violation to show',

@@ -146,10 +146,12 @@ function checks(result) {
 }
 
 /** What the service's model counts: whatever has happened at all. */
-function factsOfModel({figures}, all) {
+function factsOfModel({figures, metrics}, all) {
   const shown = (name) => {
-    if (name.endsWith('_ratio')) return percent(all[name]);
-    return name.endsWith('_time') ? span(all[name]) : count(all[name]);
+    const unit = metrics?.[name]?.unit;
+    if (unit ? unit === 'fraction' : name.endsWith('_ratio')) return percent(all[name]);
+    const isSpan = unit ? unit === 'duration' : name.endsWith('_time');
+    return isSpan ? span(all[name]) : count(all[name]);
   };
   return figures
     .filter((name) => all[name] > 0)

@@ -10,7 +10,7 @@ namespace {
 
 std::string refusal(const Feed& feed) {
   try {
-    read_scenario(Document::parse(feed.text(), "scenario.json"), catalog(), ".");
+    read_scenario(Document::parse(feed.text(), "scenario.json"), registry(), ".");
   } catch (const BadInput& error) {
     return error.what();
   }
@@ -47,7 +47,7 @@ TEST_CASE("nobody subscribes to who tells no news") {
       "services": {"store": {"model": "quorum"}},
       "workloads": {"readers": {"target": "store", "subscribe": {}}}})json";
   try {
-    read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+    read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
     FAIL("was read");
   } catch (const BadInput& error) {
     const std::string said = error.what();

@@ -18,7 +18,7 @@ Json run_busy(const std::string& index, secondary_index::Flaw flaw = secondary_i
           "arrivals": {"poisson": "900/s"}, "keys": {"count": 40},
           "mix": {"get": 1, "put": 1, "query": 1}, "query": {"values": 10}})",
            R"(, "duration": "4s", "settle": "1s")", "mixture(0.9: 0.2ms, 0.1: 10ms)");
-  Scenario scenario = read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+  Scenario scenario = read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
   static_cast<secondary_index::Parameters*>(scenario.services[0].parameters.get())->flaw = flaw;
   Run run(scenario);
   run.simulate();

@@ -21,7 +21,7 @@ std::string problems_with(const std::string& index, const std::string& mix = R"(
             "workloads": {"users": {"target": "store", "mix": )" +
                                       mix + "}}}",
                                   "x.json"),
-                  catalog(), ".");
+                  registry(), ".");
   } catch (const BadInput& error) {
     return error.what();
   }

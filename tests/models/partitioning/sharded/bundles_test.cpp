@@ -185,7 +185,7 @@ TEST_CASE("a deposed leader that hands out what it has is caught") {
   Scenario scenario = read_scenario(
       Document::parse(with_deposed_leaders(R"("model": "raft", "check_quorum": false)"),
                       "scenario.json"),
-      catalog(), ".");
+      registry(), ".");
   void* const shards = scenario.services[1].parameters.get();
   static_cast<OnEngine<raft::Raft>::Parameters*>(shards)->flaw = raft::Flaw::reads_unconfirmed;
   Run run(scenario);

@@ -344,7 +344,7 @@ TEST_CASE("only shards that keep rows can be full") {
   Json scenario = four_full_shards("microservice");
   scenario["services"]["store"]["upstream"] = "shard";
   CHECK_THROWS_WITH(
-      read_scenario(Document::parse(scenario.dump(), "scenario.json"), catalog(), "."),
+      read_scenario(Document::parse(scenario.dump(), "scenario.json"), registry(), "."),
       doctest::Contains("/services/store/row_size: shard keeps no plain rows"));
 }
 

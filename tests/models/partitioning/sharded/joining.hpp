@@ -50,7 +50,7 @@ inline std::string joining(const std::string& more = "", const std::string& fron
 
 /// A run with a protocol that may be broken.
 inline Json run_flawed(const std::string& text, sharded::Flaw flaw) {
-  Scenario scenario = read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+  Scenario scenario = read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
   static_cast<sharded::Parameters*>(scenario.services[0].parameters.get())->flaw = flaw;
   Run run(scenario);
   run.simulate();

@@ -83,7 +83,7 @@ TEST_CASE("who moves keys before all routers know of it is caught") {
 // scenarios/sharded/write-both.json says why.
 TEST_CASE("writing to both shards while a key moves loses updates") {
   const std::string file = FAULTLINE_SOURCE_DIR "/scenarios/sharded/write-both.json";
-  const Scenario scenario = read_scenario(Document::read(file), catalog(), ".");
+  const Scenario scenario = read_scenario(Document::read(file), registry(), ".");
   Run run(scenario);
   run.simulate();
   CHECK(analyse(run).expectations_met);

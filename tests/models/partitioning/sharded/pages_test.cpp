@@ -38,7 +38,7 @@ std::string page_problems(const std::string& workload) {
         "services": {"store": {"model": "raft"}}, "workloads": {"users": {)" +
                                       workload + "}}}",
                                   "x.json"),
-                  catalog(), ".");
+                  registry(), ".");
   } catch (const BadInput& error) {
     return error.what();
   }

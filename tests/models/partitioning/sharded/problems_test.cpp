@@ -16,7 +16,7 @@ Scenario read(const std::string& services, const std::string& workload) {
       Document::parse(R"({"topology": {"regions": {"here": 6}}, "services": {)" + services +
                           R"(}, "workloads": {"users": )" + workload + "}}",
                       "x.json"),
-      catalog(), ".");
+      registry(), ".");
 }
 
 /// All problems, or "fine".
@@ -288,7 +288,7 @@ TEST_CASE("nodes of copies have names that faults can use") {
               "faults": [{"at": "1s", "crash": ")" +
                                         node + R"("}]})",
                                     "x.json"),
-                    catalog(), ".");
+                    registry(), ".");
     } catch (const BadInput& error) {
       return std::string(error.what());
     }

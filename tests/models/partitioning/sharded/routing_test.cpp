@@ -34,7 +34,7 @@ void check_places(const WholeRun& world) {
   const ServiceSettings& front = world.run().scenario().services[0];
   const auto& map =
       static_cast<const sharded::Parameters*>(front.parameters.get())->course->map_at(0);
-  const auto& shards = world.run().recorder().ledgers(1);
+  const auto& shards = world.run().recorder().replicas(1).ledgers();
   REQUIRE(shards.size() == 4);
   std::size_t keys = 0;
   for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
@@ -67,7 +67,7 @@ Json run_crowd(sharded::Flaw flaw) {
                                  "mix": {"get": 125, "put": 1},
                                  "arrivals": {"poisson": "2500/s"}}}})json",
                                                     "scenario.json"),
-                                    catalog(), ".");
+                                    registry(), ".");
   static_cast<sharded::Parameters*>(scenario.services[0].parameters.get())->flaw = flaw;
   Run run(scenario);
   run.simulate();

@@ -60,7 +60,7 @@ std::string refusal(const std::string& more_services, const std::string& target)
       "workloads": {"clients": {"target": ")json" +
                            target + R"json("}}})json";
   try {
-    read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+    read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
     return "";
   } catch (const std::exception& error) {
     return error.what();

@@ -35,7 +35,7 @@ TEST_CASE("a window for which nobody would wait is refused") {
         "workloads": {{"buyers": {{"target": "{}", "mix": {{"get": 1}}}}}}}})json",
         in_front, target);
     try {
-      read_scenario(Document::parse(text, "x.json"), catalog(), ".");
+      read_scenario(Document::parse(text, "x.json"), registry(), ".");
       return std::string();
     } catch (const BadInput& error) {
       return std::string(error.what());

@@ -25,7 +25,7 @@ const char* const text = R"({
 })";
 
 Scenario scenario_of(const Json& json) {
-  return read_scenario(Document::parse(json.dump(), "test.json"), catalog(), ".");
+  return read_scenario(Document::parse(json.dump(), "test.json"), registry(), ".");
 }
 
 TEST_CASE("every random schedule is one that scenarios accept, and no two are alike") {

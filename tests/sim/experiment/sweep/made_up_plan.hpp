@@ -18,7 +18,7 @@ inline SweepPlan made_up_plan(const std::string& sweep) {
     "services": {"store": {"model": "quorum"}},
     "workloads": {"clients": {"target": "store", "arrivals": {"poisson": "200/s"}}},
     "sweep": )" + sweep + "}";
-  return {Document::parse(text, "made-up.json"), catalog(), "."};
+  return {Document::parse(text, "made-up.json"), registry(), "."};
 }
 
 /// A trial with this figure of the clients, and a latency for its p50.

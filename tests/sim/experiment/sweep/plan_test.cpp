@@ -120,7 +120,7 @@ TEST_CASE("a plan comes back from its file the same") {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("plan-{}.json", getpid())).string();
   plan.save(path);
-  const SweepPlan again = SweepPlan::load(path, catalog());
+  const SweepPlan again = SweepPlan::load(path, registry());
   std::filesystem::remove(path);
   CHECK(again.json() == plan.json());
   CHECK(again.points() == plan.points());

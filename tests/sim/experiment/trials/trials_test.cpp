@@ -191,7 +191,7 @@ TEST_CASE("what a trial has measured is there even if its whole result cannot be
                           "services": {"store": {"model": "quorum"}},
                           "workloads": {"clients": {"target": "store"}}})",
                                     "scenario.json"),
-                    catalog(), ".");
+                    registry(), ".");
   const std::filesystem::path path =
       std::filesystem::temp_directory_path() / ("faultline-trial-" + std::to_string(getpid()));
   TrialJob job{&scenario, 7, path.string(), "/proc/nowhere", false, {}, path.string() + ".csv"};

@@ -30,7 +30,7 @@ Scenario scenario_with(const std::string& more = "") {
                     "late": {"target": "store", "start": "50s"}})" +
                                            more + "}",
                                        "scenario.json"),
-                       catalog(), ".");
+                       registry(), ".");
 }
 
 /// A five every 100 ms from `begin` on, of which those before `settled` took ten times as long.

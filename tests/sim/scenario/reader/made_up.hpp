@@ -6,8 +6,8 @@
 #include <string>
 
 #include "sim/core/parameters.hpp"
-#include "sim/model/catalog.hpp"
 #include "sim/model/node.hpp"
+#include "sim/model/registry.hpp"
 
 namespace faultline::testing {
 
@@ -131,9 +131,15 @@ class MadeUpCalculator : public ModelNode<MadeUpCalculator> {
   Task<Response> serve(Request) override { co_return Response{}; }
 };
 
-inline const Catalog& made_up_catalog() {
-  static const Catalog catalog{&model<MadeUp>(), &model<MadeUpProxy>(), &model<MadeUpCalculator>()};
-  return catalog;
+inline const Registry& made_up_registry() {
+  static const Registry all = [] {
+    Registry models;
+    models.add_model<MadeUp>();
+    models.add_model<MadeUpProxy>();
+    models.add_model<MadeUpCalculator>();
+    return models;
+  }();
+  return all;
 }
 
 }  // namespace faultline::testing

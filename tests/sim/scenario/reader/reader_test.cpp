@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 const fs::path folder = FAULTLINE_TEST_DIR;
 
 Scenario read(const Document& document) {
-  return read_scenario(document, made_up_catalog(), folder.string());
+  return read_scenario(document, made_up_registry(), folder.string());
 }
 Scenario read_text(const std::string& text) { return read(Document::parse(text, "x.json")); }
 

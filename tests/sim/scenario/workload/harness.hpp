@@ -105,8 +105,9 @@ class Stage {
       clients.push_back(static_cast<HostId>(nodes + region));
     }
     service = std::make_unique<Service>(world_, topology, deployed);
-    population = std::make_unique<Population>(world_, settings, *service, clients, history, numbers,
-                                              std::uint16_t{0});
+    settings_ = settings;
+    population = std::make_unique<Population>(
+        WorkloadContext{world_, settings_, *service, clients, history, numbers, 0});
   }
 
   Duration latency(HostId from, HostId to) const {
@@ -114,6 +115,7 @@ class Stage {
     return node < latencies_.size() ? latencies_[node] : Duration{0};
   }
 
+  WorkloadSettings settings_;
   std::vector<Duration> latencies_;
   std::uint32_t regions_;
   FixedNetwork network_{queue, [this](HostId from, HostId to) { return latency(from, to); }};

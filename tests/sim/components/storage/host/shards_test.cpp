@@ -25,7 +25,7 @@ std::string scenario(const std::string& store, const std::string& shard, const s
 }
 
 Scenario read(const std::string& text) {
-  return read_scenario(Document::parse(text, "scenario.json"), catalog(), ".");
+  return read_scenario(Document::parse(text, "scenario.json"), registry(), ".");
 }
 
 const std::string by_range = R"("partitioner": "range")";

@@ -1,7 +1,7 @@
 // Clients who ask for nothing: they want to hear what others write (model/news.hpp). Each is
 // subscribed to one key.
 //
-//   Subscribers readers(world, settings, notifier, client_hosts, history, numbers, 1, {0});
+//   Subscribers readers(context, subscription);
 //   readers.start();
 //   ... run the event queue ...
 //   readers.finish();               // `history` now holds what they have heard, and what not
@@ -43,13 +43,28 @@
 
 namespace faultline {
 
+/// How those who ask for nothing, but want to hear what others write, hear of it; see
+/// subscription.cpp for meanings in words.
+struct SubscriptionSettings {
+  Delivery by = Delivery::websocket;
+  std::optional<Duration> interval;  ///< of short polling
+  std::optional<bool> resumes;       ///< of WebSockets
+  Duration timeout = std::chrono::seconds(5);
+  Duration ramp_up = std::chrono::seconds(10);
+  Bytes headers = 435;
+};
+
 class Subscribers final : public Workload {
  public:
-  /// As of a Population; `settings` has a subscription. `authors`: the workloads, as positions in
-  /// History::workloads, whose writes come to `target`.
-  Subscribers(World& world, const WorkloadSettings& settings, const Service& target,
-              std::span<const HostId> client_hosts, History& history, SessionNumbers& numbers,
-              std::uint16_t index, std::vector<std::uint16_t> authors);
+  using Parameters = SubscriptionSettings;
+  static constexpr std::string_view name = "subscribe";
+  static constexpr std::string_view summary =
+      "they ask for nothing, but want to hear what others write";
+  static const ParameterTable<Parameters>& parameters();
+  static WorkloadTraits traits();
+  static void settle(const Parameters& subscription, const WorkloadDraft& draft, Settlement& out);
+
+  Subscribers(const WorkloadContext& context, const Parameters& subscription);
   ~Subscribers() override;
 
   void start() override;
@@ -117,11 +132,12 @@ class Subscribers final : public Workload {
   static std::vector<Publication>::iterator place_of(Topic& topic, NewsId news);
 
   EndpointId node_for(std::uint32_t number) const;
-  Delivery by() const { return settings_.subscription->by; }
+  Delivery by() const { return subscription_.by; }
   Time now() const { return world_.queue.now(); }
 
   World& world_;
-  const WorkloadSettings settings_;
+  const WorkloadSettings& settings_;
+  const SubscriptionSettings& subscription_;
   History& history_;
   const std::uint16_t index_;
   const std::vector<std::uint16_t> authors_;

@@ -1,4 +1,4 @@
-#include "sim/scenario/workload/subscribers.hpp"
+#include "models/messaging/notifier/subscribers.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -31,14 +31,14 @@ class Subscribers::Ear final : public Listener {
 
 /// All subscribers of one region.
 struct Subscribers::Region {
-  Region(Subscribers& all, const std::string& name, HostId host, std::uint32_t in_region,
+  Region(Subscribers& all, const std::string& label, HostId host, std::uint32_t in_region,
          NodeOrder nodes)
-      : endpoint(all.world_, name, host),
+      : endpoint(all.world_, label, host),
         number(static_cast<std::uint16_t>(in_region)),
         order(std::move(nodes)),
         context(endpoint, service, 0, all.streams_.backoff),
         ear(context, all),
-        connections(endpoint, all.settings_.subscription->timeout) {
+        connections(endpoint, all.subscription_.timeout) {
     endpoint.start(&ear);
   }
 
@@ -57,19 +57,18 @@ Subscribers::Streams::Streams(std::uint64_t seed, const std::string& workload)
       contact(seed, workload + "/contact"),
       backoff(seed, workload + "/backoff") {}
 
-Subscribers::Subscribers(World& world, const WorkloadSettings& settings, const Service& target,
-                         std::span<const HostId> client_hosts, History& history,
-                         SessionNumbers& numbers, std::uint16_t index,
-                         std::vector<std::uint16_t> authors)
-    : world_(world),
-      settings_(settings),
-      history_(history),
-      index_(index),
-      authors_(std::move(authors)),
-      streams_(world.seed, settings.name),
+Subscribers::Subscribers(const WorkloadContext& context, const Parameters& subscription)
+    : world_(context.world),
+      settings_(context.settings),
+      subscription_(subscription),
+      history_(context.history),
+      index_(context.index),
+      authors_(context.senders),
+      streams_(world_.seed, settings_.name),
       choices_(streams_.contact.next()),
-      first_session_(numbers.next) {
-  numbers.next += settings_.sessions;
+      first_session_(context.numbers.next) {
+  context.numbers.next += settings_.sessions;
+  const Service& target = context.target;
   const auto& region_names = target.view().region_names;
   std::map<std::uint32_t, std::uint16_t> places;  // of regions
   FlatMap<Key, std::uint32_t> topic_of;
@@ -79,7 +78,7 @@ Subscribers::Subscribers(World& world, const WorkloadSettings& settings, const S
     const auto [place, fresh] =
         places.try_emplace(region, static_cast<std::uint16_t>(regions_.size()));
     if (fresh) {
-      const HostId host = client_hosts[region];
+      const HostId host = context.client_hosts[region];
       const ClientSite site = site_of(settings_, region, region_names);
       regions_.push_back(std::make_unique<Region>(
           *this, settings_.name + "@" + site.name, host, site.region,
@@ -108,7 +107,7 @@ void Subscribers::add_streams(StreamDigests& digests) const {
 
 /// They come one after the other, at random over a while.
 void Subscribers::start() {
-  const double ramp_up = seconds(settings_.subscription->ramp_up);
+  const double ramp_up = seconds(subscription_.ramp_up);
   for (std::uint32_t number = 0; number < subscribers_.size(); ++number) {
     const Time comes = settings_.start + from_seconds(ramp_up * streams_.arrivals.uniform());
     subscribers_[number].since = comes;
@@ -173,7 +172,7 @@ void Subscribers::ask(std::uint32_t number) {
   wish.subscriber = number;
   wish.request = ++self.request;
   wish.by = by();
-  wish.size = wish.answer_size = settings_.subscription->headers;
+  wish.size = wish.answer_size = subscription_.headers;
   wish.connects = std::exchange(self.connects, false);
   Region& region = *regions_[self.region];
   ConnectionCounts& counts = region.endpoint.connections();
@@ -194,9 +193,8 @@ void Subscribers::ask(std::uint32_t number) {
   const bool held = by() == Delivery::long_polling && !wish.connects;
   self.stage = held ? Stage::listening : Stage::asking;
   world_.queue.cancel(self.timer);
-  self.timer =
-      world_.queue.timeout(settings_.subscription->timeout + (held ? silence_ : Duration::zero()),
-                           on_time, this, number);
+  self.timer = world_.queue.timeout(subscription_.timeout + (held ? silence_ : Duration::zero()),
+                                    on_time, this, number);
   tell<Node>(region.endpoint, self.node, wish, region.connections.get());
 }
 
@@ -214,7 +212,7 @@ void Subscribers::ask_again(std::uint32_t number) {
 /// Whoever has a connection open hears something now and then, or it is of no use.
 void Subscribers::check_silence(std::uint32_t number) {
   const Subscriber& self = subscribers_[number];
-  const Duration left = self.heard + silence_ + settings_.subscription->timeout - now();
+  const Duration left = self.heard + silence_ + subscription_.timeout - now();
   if (left > Duration::zero()) {
     wait(number, Stage::listening, left);
   } else {
@@ -227,7 +225,7 @@ void Subscribers::leave(std::uint32_t number) {
   Subscriber& self = subscribers_[number];
   close_connection(self);
   ++self.moves;
-  if (!settings_.subscription->resumes.value_or(true)) self.last = only_new;
+  if (!subscription_.resumes.value_or(true)) self.last = only_new;
   BackoffSequence& backoff = backoffs_.try_emplace(number, settings_.retry).first->second;
   wait(number, Stage::away, backoff.next(streams_.backoff));
 }
@@ -269,7 +267,7 @@ void Subscribers::go_on(std::uint32_t number, const Notification& told) {
   } else if (by() == Delivery::long_polling || told.more) {
     ask(number);
   } else {
-    const Duration interval = settings_.subscription->interval.value_or(usual_interval);
+    const Duration interval = subscription_.interval.value_or(usual_interval);
     wait(number, Stage::resting, std::max(asked + interval - now(), Duration::zero()));
   }
 }

@@ -1,0 +1,17 @@
+// Rules for services that divide keys, among their own nodes or the copies of another service.
+#pragma once
+
+#include "sim/scenario/rules.hpp"
+
+namespace faultline {
+
+class ShardingRules final : public ScenarioRules {
+ public:
+  void before_settle(const ScenarioDraft& draft, ServiceSettings& service) const override;
+  void after_settle(ScenarioDraft& draft, ServiceSettings& service) const override;
+  void check_services(ScenarioDraft& draft) const override;
+  std::optional<std::string> refuse_requests(const ServiceSettings& shard,
+                                             OperationKind kind) const override;
+};
+
+}  // namespace faultline

@@ -1,0 +1,50 @@
+// Interfaces: messages that the nodes of several models answer, beyond what every Node does. A
+// family declares one, and whoever calls it need not know the receiver's model.
+//
+//   struct Broker {
+//     static constexpr std::string_view interface_name = "broker";
+//     virtual ~Broker() = default;
+//     virtual Task<Records> on(EndpointId from, Fetch fetch) = 0;
+//   };
+//   class Log : public ModelNode<Log>, public Broker {
+//     using Implements = Interfaces<Broker>;
+//   };
+//   class Worker : public ModelNode<Worker> {      // or a workload
+//     using Needs = Interfaces<Broker>;            // of its first upstream, or of its target
+//     ... co_await call<Broker>(node, Fetch{offset}, timeout);
+//   };
+//
+// A scenario in which a service lacks what its caller needs is refused.
+#pragma once
+
+#include <array>
+#include <span>
+#include <string_view>
+
+namespace faultline {
+
+template <class I>
+concept Interface = requires {
+  I::interface_name;
+};
+
+template <Interface... All>
+struct Interfaces {
+  static constexpr std::array<std::string_view, sizeof...(All)> names{All::interface_name...};
+};
+
+using InterfaceNames = std::span<const std::string_view>;
+
+template <class T>
+InterfaceNames implemented_by() {
+  if constexpr (requires { typename T::Implements; }) return T::Implements::names;
+  return {};
+}
+
+template <class T>
+InterfaceNames needed_by() {
+  if constexpr (requires { typename T::Needs; }) return T::Needs::names;
+  return {};
+}
+
+}  // namespace faultline

@@ -1,0 +1,35 @@
+#include "sim/run/metrics/charted_counters.hpp"
+
+#include <algorithm>
+
+namespace faultline {
+namespace {
+
+bool has_chart(const std::optional<MetricStyle>& style) { return style && !style->chart.empty(); }
+
+}  // namespace
+
+double in_base_unit(const EventKind& kind, std::uint64_t amount) {
+  return is_duration(kind) ? seconds(Duration(static_cast<std::int64_t>(amount)))
+                           : static_cast<double>(amount);
+}
+
+ChartedCounters::ChartedCounters(const Figures& figures)
+    : interval_(figures), any_(!figures.styles().empty()) {}
+
+void ChartedCounters::close_interval(Time at, Duration length, const std::string& service,
+                                     Series& series) {
+  if (!any_) return;
+  for (const EventKind* kind : interval_.figures->kinds()) {
+    if (kind->level || !has_chart(kind->style)) continue;
+    const double rate = in_base_unit(*kind, interval_.count(*kind)) / seconds(length);
+    series.push_back({at, "service", service, kind->figure, rate});
+  }
+  for (const Ratio& ratio : interval_.figures->ratios()) {
+    const auto value = has_chart(ratio.style) ? interval_.ratio(ratio.figure) : std::nullopt;
+    if (value) series.push_back({at, "service", service, ratio.figure, *value});
+  }
+  std::ranges::fill(interval_.counts, 0);
+}
+
+}  // namespace faultline

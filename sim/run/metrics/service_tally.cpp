@@ -1,0 +1,57 @@
+#include "sim/run/metrics/service_tally.hpp"
+
+#include <algorithm>
+
+namespace faultline {
+
+void EventTally::add(const EventTally& other) {
+  for (std::size_t kind = 0; kind < counts.size(); ++kind) {
+    const bool level = figures->kinds()[kind]->level;
+    counts[kind] =
+        level ? std::max(counts[kind], other.counts[kind]) : counts[kind] + other.counts[kind];
+  }
+}
+
+std::optional<double> EventTally::ratio(std::string_view figure) const {
+  const auto sum = [this](const std::vector<const EventKind*>& kinds) {
+    double total = 0;
+    for (const EventKind* kind : kinds) total += static_cast<double>(count(*kind));
+    return total;
+  };
+  const auto& ratios = figures->ratios();
+  const auto ratio = std::find_if(ratios.begin(), ratios.end(),
+                                  [&](const Ratio& each) { return each.figure == figure; });
+  const double among = sum(ratio->among);
+  return among == 0 ? std::nullopt : std::optional(sum(ratio->of) / among);
+}
+
+void Detection::add(const Detection& other) {
+  false_suspicions += other.false_suspicions;
+  false_deaths += other.false_deaths;
+  crashes += other.crashes;
+  first_total += other.first_total;
+  last = std::max(last, other.last);
+}
+
+void ServiceTally::add_phase(const ServiceTally& phase) {
+  requests.resize(std::max(requests.size(), phase.requests.size()));
+  by_node.resize(std::max(by_node.size(), phase.by_node.size()));
+  messages += phase.messages;
+  bytes += phase.bytes;
+  for (std::size_t node = 0; node < phase.requests.size(); ++node) {
+    requests[node] += phase.requests[node];
+  }
+  for (std::size_t node = 0; node < phase.by_node.size(); ++node) {
+    by_node[node] += phase.by_node[node];
+  }
+  add(phase);
+  for (const auto& [region, tally] : phase.regions) regions.at(region).add(tally);
+  leaderless += phase.leaderless;
+  lag_total += phase.lag_total;
+  lag_max = std::max(lag_max, phase.lag_max);
+  lag_samples += phase.lag_samples;
+  divergence.add(phase.divergence);
+  detection.add(phase.detection);
+}
+
+}  // namespace faultline

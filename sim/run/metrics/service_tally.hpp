@@ -1,0 +1,62 @@
+// What is counted of a service in one phase.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "sim/model/event_kind.hpp"
+#include "sim/run/metrics/ledger.hpp"
+
+namespace faultline {
+
+/// How well nodes tell the dead from the living (EventKind::member_suspected and the like). Who
+/// stands still counts as neither.
+struct Detection {
+  std::uint64_t false_suspicions = 0;  ///< of nodes that were up
+  std::uint64_t false_deaths = 0;      ///< how often a node held one for dead that was up
+  std::uint64_t crashes = 0;           ///< that somebody has noticed
+  Duration first_total{0};  ///< from each of these crashes to the first who held the node for dead
+  Duration last{0};         ///< the longest from a crash to anybody who did
+
+  void add(const Detection& other);
+};
+
+/// How often what a model counts has happened.
+struct EventTally {
+  explicit EventTally(const Figures& counted) : figures(&counted), counts(counted.kinds().size()) {}
+
+  const Figures* figures;             ///< of the model
+  std::vector<std::uint64_t> counts;  ///< of figures->kinds(): events, or the sum of their numbers
+
+  /// Of a kind that the model counts.
+  std::uint64_t count(const EventKind& kind) const { return counts.at(figures->position(kind)); }
+  /// One of figures->ratios(); none if nothing has happened of which it could be a share.
+  std::optional<double> ratio(std::string_view figure) const;
+  void add(const EventTally& other);
+};
+
+/// A service's figures in one phase.
+struct ServiceTally : EventTally {
+  using EventTally::EventTally;
+
+  /// Of the nodes in each region that has some, if the figures tell that.
+  std::map<std::uint32_t, EventTally> regions;
+  std::uint64_t messages = 0;
+  Bytes bytes = 0;
+  /// That each node took, whoever sent them; of a service in several copies, that each copy took.
+  std::vector<std::uint64_t> requests;
+  std::vector<std::uint64_t> by_node;  ///< the same, by node also where there are copies
+  Duration leaderless{0};              ///< time in which some key had no leader
+  double lag_total = 0;                ///< seconds, over lag_samples
+  double lag_max = 0;
+  std::uint64_t lag_samples = 0;
+  ReplicaLedger::Divergence divergence;
+  Detection detection;
+
+  /// Adds a phase to the sum of all.
+  void add_phase(const ServiceTally& phase);
+};
+
+}  // namespace faultline

@@ -1,0 +1,72 @@
+#include "sim/scenario/reader/draft.hpp"
+
+#include <algorithm>
+
+namespace faultline {
+namespace {
+
+/// A member of a value that may be no object; null if it has none of this name.
+Json member(const Json& of, const std::string& name) {
+  return of.is_object() && of.contains(name) ? of[name] : Json();
+}
+
+/// The service that a workload asks, if that is known already.
+std::optional<std::uint32_t> target_of(const Json& workload,
+                                       std::span<const ServiceSettings> services) {
+  const Json target = member(workload, "target");
+  if (target.is_null() && services.size() == 1) return 0;
+  for (std::uint32_t i = 0; i < services.size(); ++i) {
+    if (target == services[i].name) return i;
+  }
+  return std::nullopt;
+}
+
+std::int64_t keys_of(const Json& workload) {
+  const KeySettings usual;
+  const Json keys = member(workload, "keys");
+  const auto number = [&](const char* name, std::uint64_t otherwise) {
+    const Json given = member(keys, name);
+    const double value = given.is_number() ? given.get<double>() : static_cast<double>(otherwise);
+    return static_cast<std::int64_t>(std::clamp(value, 0.0, 1e9));
+  };
+  return number("first", usual.first) + number("count", usual.count);
+}
+
+std::string pointer_of(const ServiceSettings& service) {
+  return pointer_to("/services", service.name);
+}
+
+}  // namespace
+
+bool ReadingDraft::is_given(const ServiceSettings& service, std::string_view key) const {
+  return reading_.document.root().contains(
+      Json::json_pointer(pointer_to(pointer_of(service), key)));
+}
+
+bool ReadingDraft::has_problem(const ServiceSettings& service) const {
+  return reading_.is_at_fault(pointer_of(service));
+}
+
+Claims ReadingDraft::claims(const ServiceSettings& service) const {
+  return service.model->claims(service.parameters.get(), preview(reading_, service));
+}
+
+/// Workloads are read later, since they depend on services: what is wrong with them is said then.
+std::int64_t ReadingDraft::keys_asked_for(const ServiceSettings& service) const {
+  const auto position = static_cast<std::uint32_t>(&service - services().data());
+  std::int64_t most = 0;
+  const Json workloads = member(reading_.document.root(), "workloads");
+  for (const Json& workload : workloads) {
+    const auto target = target_of(workload, services());
+    if (!target || !reaches(services(), *target, position)) continue;
+    most = std::max(most, keys_of(workload));
+  }
+  return most;
+}
+
+void ReadingDraft::refuse(const ServiceSettings& service, std::string_view key,
+                          std::string message) {
+  reading_.problem(pointer_to(pointer_of(service), key), std::move(message));
+}
+
+}  // namespace faultline

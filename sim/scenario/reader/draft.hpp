@@ -1,0 +1,23 @@
+// What the rules of families (sim/scenario/rules.hpp) see of a reading.
+#pragma once
+
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+
+class ReadingDraft final : public ScenarioDraft {
+ public:
+  explicit ReadingDraft(Reading& reading) : reading_(reading) {}
+
+  std::span<const ServiceSettings> services() const override { return reading_.scenario.services; }
+  bool is_given(const ServiceSettings& service, std::string_view key) const override;
+  bool has_problem(const ServiceSettings& service) const override;
+  Claims claims(const ServiceSettings& service) const override;
+  std::int64_t keys_asked_for(const ServiceSettings& service) const override;
+  void refuse(const ServiceSettings& service, std::string_view key, std::string message) override;
+
+ private:
+  Reading& reading_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,41 @@
+// A service as a scenario describes it, and how services stand to one another.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/model/registry.hpp"
+
+namespace faultline {
+
+struct ServiceSettings {
+  std::string name;
+  const Model* model = nullptr;
+  std::shared_ptr<void> parameters;        ///< the model's struct, read and settled
+  std::vector<HostId> hosts;               ///< one node each, copy by copy
+  std::uint32_t copies = 1;                ///< deployments side by side (model/service.hpp)
+  std::vector<std::uint32_t> upstreams;    ///< positions of the services behind it; no circles
+  std::vector<std::string> notes;          ///< what settling derived
+  std::vector<const Checker*> checkers{};  ///< the registered ones that apply to it
+
+  std::size_t nodes_each() const { return hosts.size() / copies; }
+  /// "store/2", or "shard.7/2"
+  std::string node_name(std::size_t number) const;
+  /// Which copy is called so: 7 for "shard.7". Of several copies the bare name means one that there
+  /// is not.
+  std::optional<std::size_t> copy_named(std::string_view deployment) const;
+};
+
+/// The position of the service whose data clients of `services[position]` see: itself, or the first
+/// behind it, and so on. Nothing if nobody there keeps data.
+std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
+                                       std::uint32_t position);
+/// Whether requests to `services[from]` may come to `services[to]`.
+bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to);
+
+}  // namespace faultline

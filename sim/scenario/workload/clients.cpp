@@ -1,0 +1,237 @@
+#include "sim/scenario/workload/clients.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/components/naming/resolver.hpp"
+#include "sim/scenario/workload/whom_to_ask.hpp"
+
+namespace faultline {
+namespace {
+
+/// The nodes of a service as they stand before the copies of the one behind it.
+Upstream guards_of(const Service& service) {
+  const ServiceView& view = service.view();
+  Upstream guards;
+  guards.nodes = view.nodes;
+  guards.regions = view.regions;
+  guards.zones = view.zones;
+  guards.contact = service.contact();
+  guards.copies = view.upstreams.front().copies;
+  return guards;
+}
+
+/// Clients send a write again even if it may have happened.
+CallSettings calls_of(const WorkloadSettings& settings) {
+  CallSettings calls;
+  calls.timeout = settings.timeout;
+  calls.client = settings.client;
+  calls.retry = settings.retry;
+  calls.retry_writes = true;
+  if (settings.hedge_after > Duration::zero()) calls.hedge_after = settings.hedge_after;
+  return calls;
+}
+
+/// The service that clients call, with all the nodes that a shard map may lead them to.
+Upstream called_by_clients(const Service& target, const Upstream& mapped) {
+  Upstream called;
+  called.name = target.name();
+  // Behind a map there are replicas, whichever nodes it is that are asked.
+  if (target.settings().model->keeps_data() || !mapped.nodes.empty()) called.keeper = called.name;
+  called.nodes = target.view().nodes;
+  called.nodes.insert(called.nodes.end(), mapped.nodes.begin(), mapped.nodes.end());
+  called.resolver = target.resolver();
+  return called;
+}
+
+/// The sites that have sessions, in ascending order.
+std::vector<std::uint32_t> sites_in_use(const std::vector<std::uint32_t>& of_sessions) {
+  std::vector<std::uint32_t> sites = of_sessions;
+  std::sort(sites.begin(), sites.end());
+  sites.erase(std::unique(sites.begin(), sites.end()), sites.end());
+  return sites;
+}
+
+SessionPool make_sessions(const WorkloadSettings& settings, SessionNumbers& numbers) {
+  std::vector<std::uint32_t> clients =
+      deal_sessions(std::max(settings.sessions, 1U), settings.from);
+  const std::vector<std::uint32_t> sites = sites_in_use(clients);
+  for (std::uint32_t& client : clients) {
+    client = static_cast<std::uint32_t>(std::lower_bound(sites.begin(), sites.end(), client) -
+                                        sites.begin());
+  }
+  return {clients, static_cast<std::uint32_t>(sites.size()), settings.most_sessions, numbers};
+}
+
+}  // namespace
+
+Clients::Client::Client(Clients& all, const ClientSite& site, HostId host, NodeOrder nodes,
+                        const Upstream& called)
+    : endpoint(all.world_, all.settings_.name + "@" + site.name, host),
+      caller(endpoint, all.backoff_, called, all.calls_),
+      region(static_cast<std::uint16_t>(site.region)),
+      order(std::move(nodes)) {}
+
+struct Clients::Bearings {
+  Resolver resolver;
+  std::optional<NodeOrder> order;  ///< of those that the last operation could ask
+};
+
+Clients::Clients(const WorkloadContext& context)
+    : world_(context.world),
+      settings_(context.settings),
+      calls_(calls_of(settings_)),
+      log_(context),
+      backoff_(world_.seed, settings_.name + "/backoff"),
+      sessions_(make_sessions(settings_, context.numbers)),
+      tokens_(context.target.token_scope()) {
+  const Service& target = context.target;
+  map_ = target.key_map();
+  if (map_) behind_ = map_->changes() ? guards_of(target) : target.view().upstreams.front();
+  if (target.resolver() != nullptr) {
+    name_.emplace();
+    name_->nodes = target.view().nodes;
+    name_->contact = target.contact();
+    name_->resolver = target.resolver();
+  }
+  const Contact rule = rule_of(settings_, target.contact());
+  const Upstream called = called_by_clients(target, behind_);
+  for (const std::uint32_t site :
+       sites_in_use(deal_sessions(std::max(settings_.sessions, 1U), settings_.from))) {
+    const HostId host = context.client_hosts[site];
+    clients_.push_back(
+        std::make_unique<Client>(*this, site_of(settings_, site, target.view().region_names), host,
+                                 order_from(host, world_, rule, target.view().nodes), called));
+    clients_.back()->copies.resize(map_ ? behind_.copies : 0);
+  }
+}
+
+/// Tasks of clients wait in what their sessions know of addresses, and so end first.
+Clients::~Clients() {
+  for (const auto& client : clients_) client->endpoint.stop();
+}
+
+void Clients::add_streams(StreamDigests& digests) const {
+  digests[settings_.name + "/backoff"] = backoff_.digest();
+}
+
+Request Clients::request(std::size_t session, OperationKind kind, Key key) {
+  Request request;
+  request.kind = kind;
+  request.key = key;
+  request.criticality = settings_.criticality;
+  request.session = sessions_[session].number;
+  if (may_be_lost()) request.map = sessions_[session].map;
+  // Tokens are about keys, and a query names none.
+  if (kind != OperationKind::query) request.token = tokens_.find(request.session, key);
+  return request;
+}
+
+Route Clients::route_of(std::size_t session, const Request& request, std::uint64_t draw) {
+  SessionPool::Session& asking = sessions_[session];
+  return {nodes_for(session, request), asking.turn++, draw, request.key};
+}
+
+/// The nodes that can answer: those of the target, or of the copy that the map says.
+const NodeOrder& Clients::nodes_for(std::size_t session, const Request& request) {
+  Client& client = client_of(session);
+  const auto copy = map_ && !sessions_[session].lost ? map_->copy_for(request) : std::nullopt;
+  if (!copy) return client.order;
+  std::optional<NodeOrder>& order = client.copies[*copy];
+  if (!order) {
+    order = order_from(client.endpoint.host(), world_, rule_of(settings_, behind_.contact),
+                       behind_.copy(*copy).nodes);
+  }
+  return *order;
+}
+
+/// Counts the attempts of an operation, and keeps the session's shard map up to date. A rule that
+/// the workload has chosen is not given up for the leader.
+class Clients::Selection final : public NodeSelection {
+ public:
+  Selection(Clients& all, std::size_t session, Request& request, const Route& route)
+      : NodeSelection(route, request.reads(), all.client_of(session).caller.health(),
+                      all.settings_.contact == WorkloadSettings::ContactRule::model),
+        all_(all),
+        session_(session),
+        request_(request) {}
+
+  std::optional<EndpointId> next() override {
+    all_.log_.count_attempt(request_.operation);
+    return NodeSelection::next();
+  }
+
+  /// If the shard that the map led to is silent, it may be gone, and any node knows who has its
+  /// keys.
+  void ended(EndpointId /*node*/, Ending ending, Duration /*took*/) override {
+    bool& lost = all_.sessions_[session_].lost;
+    if (ending == Ending::well) lost = false;
+    if (ending != Ending::silent || !all_.may_be_lost() || std::exchange(lost, true)) return;
+    reroute(all_.nodes_for(session_, request_));
+  }
+
+  bool redirected(Request& request, const MapNews& update) override {
+    if (!all_.may_be_lost()) return false;
+    SessionPool::Session& session = all_.sessions_[session_];
+    all_.map_->learn(update);
+    request.map = request_.map = session.map = update.version;
+    session.lost = false;
+    reroute(all_.nodes_for(session_, request_));
+    return true;
+  }
+
+ private:
+  Clients& all_;
+  std::size_t session_;
+  Request& request_;
+};
+
+/// Null: requests are datagrams.
+Transport* Clients::transport_of(std::size_t session) {
+  if (!settings_.connection.protocol) return nullptr;
+  if (connections_.size() <= session) connections_.resize(sessions_.size());
+  TransportRef& connections = connections_[session];
+  if (connections.get() == nullptr) {
+    connections = connect(client_of(session).endpoint, settings_.connection, settings_.timeout);
+  }
+  return connections.get();
+}
+
+/// Has the operation ask the addresses that the target's name stands for now. False if it has none.
+Task<bool> Clients::look_up(std::size_t session, Route& route) {
+  if (bearings_.size() <= session) bearings_.resize(session + 1);
+  std::unique_ptr<Bearings>& bearings = bearings_[session];
+  Endpoint& endpoint = client_of(session).endpoint;
+  if (!bearings) {
+    bearings.reset(new Bearings{
+        {endpoint, *name_, sessions_[session].number, client_of(session).caller.health()},
+        std::nullopt});
+  }
+  Bearings& known = *bearings;
+  std::optional<Addresses> found = known.resolver.kept();
+  if (!found) found = co_await known.resolver.ask(settings_.timeout);
+  const auto nodes = found->nodes();
+  if (nodes.empty()) co_return false;
+  known.order = order_from(endpoint.host(), world_, rule_of(settings_, known.resolver.contact()),
+                           {nodes.begin(), nodes.end()});
+  route = route.over(*known.order);
+  co_return true;
+}
+
+Task<Response> Clients::call(std::size_t session, Request& request, std::uint64_t draw) {
+  Route route = route_of(session, request, draw);
+  world_.cause = Cause::operation(request.operation);
+  if (name_) {
+    const bool found = co_await look_up(session, route);
+    if (!found) co_return refused(Error::unavailable);
+  }
+  Selection nodes(*this, session, request, route);
+  Response response =
+      co_await client_of(session).caller.call(request, nodes, transport_of(session));
+  const bool has_token = response.accepted() && response.quality != Quality::substitute &&
+                         request.kind != OperationKind::query;
+  if (has_token) tokens_.remember(request.session, request.key, response.token);
+  co_return response;
+}
+
+}  // namespace faultline

@@ -1,0 +1,97 @@
+// The clients of a workload: their sessions, and the way of each request to a node of the target.
+//
+//   Request request = clients.request(session, kind, key);
+//   clients.log().begin(request, clients.region_of(session), now);
+//   const bool done = clients.log().end(request.operation, co_await clients.call(session,
+//   request));
+//
+// One endpoint stands for all clients of a region or a zone. An operation is a task there, which
+// calls the service as other services do (sim/components/rpc/caller.hpp).
+//
+// Maps. If clients find their data by themselves, each session has a copy of the map, which may be
+// old (model/key_map.hpp). Who is told so asks again at once: that is no retry, but it is a send.
+//
+// Names. If the target is a name, each session is a machine of its own that looks it up, keeps the
+// addresses for as long as it may, and asks these, in their order unless the workload has a rule.
+// An operation whose target has no address has failed.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "sim/components/rpc/caller.hpp"
+#include "sim/components/transport/connect.hpp"
+#include "sim/scenario/workload/operation_log.hpp"
+#include "sim/scenario/workload/token_cache.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+namespace faultline {
+
+class Clients {
+ public:
+  explicit Clients(const WorkloadContext& context);
+  Clients(const Clients&) = delete;
+  Clients& operator=(const Clients&) = delete;
+  /// Ends the tasks of all endpoints.
+  ~Clients();
+
+  SessionPool& sessions() { return sessions_; }
+  const SessionPool& sessions() const { return sessions_; }
+  /// How many endpoints there are; SessionPool::Session::client is one of them.
+  std::size_t sites() const { return clients_.size(); }
+  /// Where the tasks of a session run.
+  Endpoint& endpoint_of(std::size_t session) { return client_of(session).endpoint; }
+  std::uint16_t region_of(std::size_t session) { return client_of(session).region; }
+  OperationLog& log() { return log_; }
+
+  /// A request with what the session knows: its token and the version of its shard map.
+  Request request(std::size_t session, OperationKind kind, Key key);
+  /// Sends a request that has begun in the log until it is answered or given up. `request` lives in
+  /// the frame of the task that waits for this one. `draw` picks a node where that is left to
+  /// chance.
+  Task<Response> call(std::size_t session, Request& request, std::uint64_t draw);
+
+  void add_streams(StreamDigests& digests) const;
+
+ private:
+  /// All clients of one region or zone.
+  struct Client {
+    Client(Clients& all, const ClientSite& site, HostId host, NodeOrder nodes,
+           const Upstream& called);
+
+    Endpoint endpoint;
+    Caller caller;
+    std::uint16_t region;
+    NodeOrder order;
+    std::vector<std::optional<NodeOrder>> copies;  ///< behind the target, by number, once asked
+  };
+  /// What a session knows of the addresses behind the target's name.
+  struct Bearings;
+  /// The nodes that one request of a session is sent to.
+  class Selection;
+
+  Client& client_of(std::size_t session) { return *clients_[sessions_[session].client]; }
+  Route route_of(std::size_t session, const Request& request, std::uint64_t draw);
+  const NodeOrder& nodes_for(std::size_t session, const Request& request);
+  bool may_be_lost() const { return map_ && map_->changes(); }
+  Transport* transport_of(std::size_t session);
+  Task<bool> look_up(std::size_t session, Route& route);
+
+  World& world_;
+  const WorkloadSettings& settings_;
+  const CallSettings calls_;
+  OperationLog log_;
+  RandomStream backoff_;
+  std::vector<std::unique_ptr<Client>> clients_;
+  std::unique_ptr<KeyMap> map_;                      ///< null: clients ask the nodes of the target
+  Upstream behind_;                                  ///< whom the map leads to
+  std::optional<Upstream> name_;                     ///< the target, if it is a name
+  std::vector<std::unique_ptr<Bearings>> bearings_;  ///< by session, once it has looked up the name
+  SessionPool sessions_;
+  std::vector<TransportRef> connections_;  ///< by session, if they have any
+  TokenCache tokens_;
+};
+
+}  // namespace faultline

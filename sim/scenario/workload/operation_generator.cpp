@@ -1,0 +1,131 @@
+#include "sim/scenario/workload/operation_generator.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+namespace faultline {
+namespace {
+
+/// A drawn number of things: the nearest whole number, at least `least`.
+std::uint64_t whole(double drawn, std::uint64_t least) {
+  constexpr double most = 1e15;
+  if (!(drawn > static_cast<double>(least))) return least;
+  return static_cast<std::uint64_t>(std::llround(std::min(drawn, most)));
+}
+
+bool writes(OperationKind kind) {
+  return kind == OperationKind::put || kind == OperationKind::insert ||
+         kind == OperationKind::read_modify_write;
+}
+
+}  // namespace
+
+OperationGenerator::OperationGenerator(const WorkloadSettings& settings, std::uint64_t seed)
+    : settings_(settings),
+      streams_{{seed, settings.name + "/keys"},
+               {seed, settings.name + "/mix"},
+               {seed, settings.name + "/sizes"},
+               {seed, settings.name + "/contact"},
+               {seed, settings.name + "/operands"}},
+      keys_(settings.keys) {
+  double sum = 0;
+  for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+    cumulative_mix_[kind] = sum += std::max(0.0, settings_.mix[kind]);
+  }
+}
+
+void OperationGenerator::add_streams(StreamDigests& digests) const {
+  digests[settings_.name + "/keys"] = streams_.keys.digest();
+  digests[settings_.name + "/mix"] = streams_.mix.digest();
+  digests[settings_.name + "/sizes"] = streams_.sizes.digest();
+  digests[settings_.name + "/contact"] = streams_.contact.digest();
+  digests[settings_.name + "/operands"] = streams_.operands.digest();
+}
+
+double OperationGenerator::records_per_operation() const {
+  const double weights = cumulative_mix_.back();
+  const auto share = [&](OperationKind kind) {
+    return weights > 0 ? settings_.mix[static_cast<std::size_t>(kind)] / weights : 0;
+  };
+  return 1 + 2 * share(OperationKind::read_modify_write) +
+         (settings_.transaction.keys + settings_.transaction.writes) *
+             share(OperationKind::transaction);
+}
+
+OperationGenerator::Plan OperationGenerator::draw(Time intended,
+                                                  const TraceArrivals::Entry* entry) {
+  Plan plan{intended, 0, 0, streams_.contact.next(), 1, OperationKind::get, nil};
+  plan.kind = entry != nullptr && entry->has_kind ? entry->kind : draw_kind();
+  if (entry != nullptr && entry->has_key) {
+    plan.key = entry->key;
+  } else if (plan.kind == OperationKind::insert) {
+    plan.key = keys_.insert();
+  } else {
+    plan.key = keys_.choose(streams_.keys);
+  }
+  if (plan.kind == OperationKind::add || plan.kind == OperationKind::remove) {
+    plan.operand = 1 + streams_.operands.below(settings_.operands);
+  } else if (writes(plan.kind)) {
+    plan.size = whole(settings_.value_size.sample(streams_.sizes), 0);
+  } else if (plan.kind == OperationKind::scan) {
+    plan.length = static_cast<std::uint32_t>(
+        std::min<std::uint64_t>(whole(settings_.scan_length.sample(streams_.sizes), 1),
+                                std::numeric_limits<std::uint32_t>::max()));
+    turn_to_page(plan);
+  }
+  if (plan.kind == OperationKind::query) {
+    plan.key = streams_.operands.below(settings_.query.values);
+    plan.length = settings_.query.values;
+  }
+  if (plan.kind == OperationKind::transaction) {
+    const bool recorded = entry != nullptr && entry->more_keys;
+    plan.more_keys = recorded ? *entry->more_keys : draw_more_keys(plan.key);
+    const auto keys = static_cast<std::uint32_t>(1 + plan.more_keys.size());
+    plan.writes = std::min(settings_.transaction.writes, keys);
+    if (recorded) plan.writes = entry->writes.value_or(plan.writes);
+    for (std::uint32_t i = 0; i < plan.writes; ++i) {
+      plan.size += whole(settings_.value_size.sample(streams_.sizes), 0);
+    }
+  }
+  return plan;
+}
+
+/// Who has read the pages before knows with which key the next one begins. Who asks for it by its
+/// number has the service count up to there.
+void OperationGenerator::turn_to_page(Plan& plan) {
+  const std::uint64_t pages = whole(settings_.page.number.sample(streams_.sizes), 1) - 1;
+  const std::uint64_t keys = pages * std::min(plan.length, longest_scan);
+  if (settings_.page.by == PageSettings::By::cursor) {
+    plan.key += keys;
+  } else {
+    plan.skip = static_cast<std::uint16_t>(std::min<std::uint64_t>(keys, longest_scan));
+    plan.length += plan.skip;
+  }
+}
+
+/// Those of a transaction beside its first, all different. Where (nearly) everybody asks for the
+/// same few, their neighbours have to do.
+std::vector<Key> OperationGenerator::draw_more_keys(Key first) {
+  constexpr int most_draws = 1000;
+  const KeySettings& all = settings_.keys;
+  std::vector<Key> keys{first};
+  for (int draws = 0; keys.size() < settings_.transaction.keys; ++draws) {
+    const Key key = draws < most_draws
+                        ? keys_.choose(streams_.keys)
+                        : all.first + (first - all.first + static_cast<Key>(draws)) % all.count;
+    if (std::find(keys.begin(), keys.end(), key) == keys.end()) keys.push_back(key);
+  }
+  keys.erase(keys.begin());
+  return keys;
+}
+
+OperationKind OperationGenerator::draw_kind() {
+  const double point = streams_.mix.uniform() * cumulative_mix_.back();
+  for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+    if (point < cumulative_mix_[kind]) return static_cast<OperationKind>(kind);
+  }
+  return OperationKind::get;
+}
+
+}  // namespace faultline

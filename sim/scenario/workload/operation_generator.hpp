@@ -1,0 +1,55 @@
+// What the clients of a workload ask: the kind, keys and sizes of each operation, drawn by its mix.
+// Each comes from a stream of its own, so the k-th operation is the same whatever the service does.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <vector>
+
+#include "sim/core/random.hpp"
+#include "sim/scenario/workload/key_chooser.hpp"
+#include "sim/scenario/workload/settings.hpp"
+
+namespace faultline {
+
+class OperationGenerator {
+ public:
+  /// What is to be asked, fixed on arrival.
+  struct Plan {
+    Time intended;
+    Key key;
+    Bytes size;
+    std::uint64_t draw;
+    std::uint32_t length;  ///< as Request::length
+    OperationKind kind;
+    Value operand;                 ///< of an add or a remove
+    std::vector<Key> more_keys{};  ///< of a transaction
+    std::uint32_t writes = 0;      ///< of a transaction
+    std::uint16_t skip = 0;        ///< of a scan; see Request
+  };
+
+  /// `settings` must outlive it.
+  OperationGenerator(const WorkloadSettings& settings, std::uint64_t seed);
+
+  /// `entry`: what a trace says of the operation; may be null.
+  Plan draw(Time intended, const TraceArrivals::Entry* entry);
+  /// How many records an operation adds to the history on average, its parts included.
+  double records_per_operation() const;
+  void add_streams(StreamDigests& digests) const;
+
+ private:
+  struct Streams {
+    RandomStream keys, mix, sizes, contact, operands;
+  };
+
+  std::vector<Key> draw_more_keys(Key first);
+  void turn_to_page(Plan& plan);
+  OperationKind draw_kind();
+
+  const WorkloadSettings& settings_;
+  Streams streams_;
+  KeyChooser keys_;
+  std::array<double, operation_kinds> cumulative_mix_{};
+};
+
+}  // namespace faultline

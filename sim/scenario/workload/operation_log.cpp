@@ -1,0 +1,75 @@
+#include "sim/scenario/workload/operation_log.hpp"
+
+#include <limits>
+#include <vector>
+
+#include "sim/scenario/workload/parts.hpp"
+
+namespace faultline {
+
+OperationId OperationLog::begin(Request& request, std::uint16_t region, Time intended, bool part) {
+  const auto number = static_cast<OperationId>(history_.operations.size());
+  Operation& operation = history_.operations.emplace_back();
+  operation.intended = intended;
+  operation.invoked = queue_.now();
+  operation.key = request.key;
+  operation.session = request.session;
+  operation.workload = workload_;
+  operation.region = region;
+  operation.kind = request.kind;
+  operation.part = part;
+  // A value that is written but once in the run: the operation's number, from 1 because 0 is nil.
+  if (operation.writes()) request.value = Value{number} + 1;
+  if (operation.writes() || operation.updates() || is_custom(operation.kind))
+    operation.written = request.value;
+  request.operation = number;
+  return number;
+}
+
+void OperationLog::count_attempt(OperationId operation) {
+  std::uint8_t& attempts = history_.operations[operation].attempts;
+  if (attempts < std::numeric_limits<std::uint8_t>::max()) ++attempts;
+}
+
+void OperationLog::close(OperationId number, Outcome outcome, Error error) {
+  Operation& operation = history_.operations[number];
+  operation.completed = queue_.now();
+  operation.outcome = outcome;
+  operation.error = error;
+  close_parts(history_, number, {});
+}
+
+bool OperationLog::end(OperationId number, const Response& response) {
+  if (!response.accepted()) {
+    close(number, response.outcome, response.error);
+    return false;
+  }
+  Operation& operation = history_.operations[number];
+  operation.degraded = response.degraded();
+  if (response.quality == Quality::substitute) {
+    close(number, Outcome::failed, Error::unavailable);
+    return false;
+  }
+  close(number, Outcome::ok, Error::none);
+  if (operation.kind == OperationKind::query) {
+    std::vector<Value> found;
+    if (response.rows) {
+      for (const FoundRow& row : *response.rows) found.push_back(row.value);
+    }
+    note_observed(operation, found);
+    return true;
+  }
+  if (operation.reads() || is_custom(operation.kind)) note_observed(operation, response.observed());
+  close_parts(history_, number, response.observed());
+  return true;
+}
+
+void OperationLog::note_observed(Operation& operation, std::span<const Value> observed) {
+  if (observed.empty()) return;
+  operation.observed = observed.front();
+  operation.more_begin = static_cast<std::uint32_t>(history_.more.size());
+  operation.more_count = static_cast<std::uint16_t>(observed.size() - 1);
+  history_.more.insert(history_.more.end(), observed.begin() + 1, observed.end());
+}
+
+}  // namespace faultline
