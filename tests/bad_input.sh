@@ -29,7 +29,7 @@ refused() {
   done
 }
 
-cp -r "$tests"/scenario/{problems/*.json,platforms,bad_trace.csv} .
+cp -r "$tests"/sim/scenario/reader/{problems/*.json,platforms,bad_trace.csv} .
 for file in *.json; do refused "$file"; done
 
 # Everything that can be wrong, in one file: nothing hides the rest.

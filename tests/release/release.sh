@@ -71,7 +71,7 @@ expect 2 run store.json --set /duration=soon
 expect 2 run store.json --no-such-flag
 expect 2 validate nowhere.json
 expect 0 check old/web/history.jsonl
-expect 4 check "$here/../check/hard.edn" --model cas-register --bound 3
+expect 4 check "$here/../sim/check/consistency/hard.edn" --model cas-register --bound 3
 expect 0 export old/run/history.jsonl --as edn
 expect 1 "${search[@]}" --where "operations > 1000000"
 expect 4 "${search[@]}" --where "operations > 120"
