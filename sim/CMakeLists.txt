@@ -19,8 +19,5 @@ include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
 faultline_library(run SOURCES run/*.cpp run/*/*.cpp LINKS faultline_scenario Threads::Threads)
 
-faultline_library(experiment COLD
-                  SOURCES experiment/trials/*.cpp experiment/hunt/*.cpp experiment/sweep/*.cpp
+faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp
                   LINKS faultline_run SQLite::SQLite3)
-faultline_library(jobs COLD SOURCES experiment/jobs/*.cpp experiment/sweep/executors/*.cpp
-                  LINKS faultline_experiment CLI11::CLI11)

@@ -4,7 +4,7 @@ add_executable(faultline ${sources})
 faultline_compile_as(faultline cold)
 target_include_directories(faultline PRIVATE ${CMAKE_BINARY_DIR}/include)
 add_dependencies(faultline faultline_plugin_headers)
-target_link_libraries(faultline PRIVATE faultline_jobs faultline_models CLI11::CLI11
+target_link_libraries(faultline PRIVATE faultline_experiment faultline_models CLI11::CLI11
                                         ${CMAKE_DL_LIBS})
 
 # Plug-ins find in the program itself what their models stand on: all of its libraries, and by name.

@@ -18,11 +18,13 @@
 #include "sim/check/history/export.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/check/isolation/isolation.hpp"
+#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/document.hpp"
 
-#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/console.hpp"
 #include "tools/faultline/terminal.hpp"
 
 namespace faultline {
@@ -251,7 +253,7 @@ int show(const Json& json, Verdict verdict, const JudgeOptions& options,
   std::cout.flush();
   if (options.out.empty()) return status_of(verdict);
   write_json(options.out + "/verdict.json", json);
-  const bool drawn = draw_verdict(options.out);
+  const bool drawn = draw_verdict(options.out, console());
   if (!options.json) {
     const std::string picture = options.out + "/witness.svg";
     const bool drawn_one = drawn && std::filesystem::exists(picture);

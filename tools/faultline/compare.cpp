@@ -9,17 +9,19 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/comparison.hpp"
+#include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/write.hpp"
 
-#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/console.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
 #include "tools/faultline/trials.hpp"
-#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {
@@ -47,7 +49,7 @@ void tell_apart(std::vector<Scenario>& scenarios, const Json& folders) {
 
 /// Draws all that a comparison has left in `out`. Whether that can be done here.
 bool draw_all(const std::string& out, const std::vector<std::string>& folders) {
-  return draw_report(folders) && draw_comparison(out, folders);
+  return draw_report(folders, console()) && draw_comparison(out, folders, console());
 }
 
 /// The longest outage of each workload in single runs; empty if none of them has faults.
@@ -106,13 +108,13 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
   int status = exit_ok;
   std::vector<Json> results;
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    const int one = run_into(scenarios[i], folders[i], options.files());
+    const int one = run_into(scenarios[i], folders[i], options.files(), console());
     if (one > exit_unmet) return one;
     status = std::max(status, one);
     results.push_back(read_result(folders[i]));
   }
   const Json summary = comparison_of(results, names_of(folders));
-  if (!scratch) try_to_write([&] { write_json(out + "/comparison.json", summary); });
+  if (!scratch) try_to_write([&] { write_json(out + "/comparison.json", summary); }, console());
   if (options.json) {
     for (std::size_t i = 0; i < results.size(); ++i) results[i]["as_run"] = scenarios[i].as_run;
     print_json(results);
@@ -148,7 +150,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
     places.push_back({scratch.back().path(), folders[i]});
   }
   // As many of each, also where one is precise sooner: differences are those of pairs.
-  const auto [sets, status] = run_trials_of(all, options, places);
+  const auto [sets, status] = run_trials_of(all, trial_options(options), places, console());
   if (sets.empty()) return status;
   const bool with_faults = std::any_of(scenarios.begin(), scenarios.end(),
                                        [](const Scenario& each) { return !each.faults.empty(); });
@@ -156,8 +158,8 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
                               compared_metrics(with_faults));
   scratch.clear();  // what is to be written may need the room
   if (!options.out.empty()) {
-    try_to_write([&] { write_json(options.out + "/comparison.json", result); });
-    for (std::size_t i = 0; i < sets.size(); ++i) write_trials(sets[i], folders[i]);
+    try_to_write([&] { write_json(options.out + "/comparison.json", result); }, console());
+    for (std::size_t i = 0; i < sets.size(); ++i) write_trials(sets[i], folders[i], console());
   }
   if (options.json) {
     for (std::size_t i = 0; i < sets.size(); ++i) {
@@ -210,7 +212,7 @@ int compare_command(RunOptions options) {
   std::vector<Scenario> scenarios = read_all(options);
   tell_apart(scenarios, names_of(folders_for(options, "", true)));
   check_trial_options(options, scenarios);
-  const int settled = find_warmups(scenarios, options.scenarios, options.jobs, true);
+  const int settled = find_warmups(scenarios, options.scenarios, options.jobs, true, console());
   if (settled != exit_ok) return settled;
   return options.repeats() ? compare_trials_of(options, scenarios)
                            : compare_single_runs(options, scenarios);

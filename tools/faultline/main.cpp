@@ -10,19 +10,22 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
+#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/presets.hpp"
 #include "sim/scenario/reader/schema.hpp"
 
 #include "tools/faultline/check.hpp"
 #include "tools/faultline/compare.hpp"
+#include "tools/faultline/console.hpp"
 #include "tools/faultline/hunt.hpp"
 #include "tools/faultline/output.hpp"
 #include "tools/faultline/placement.hpp"
 #include "tools/faultline/plugins.hpp"
 #include "tools/faultline/presets.hpp"
-#include "tools/faultline/refuse.hpp"
 #include "tools/faultline/report.hpp"
 #include "tools/faultline/reproduce.hpp"
 #include "tools/faultline/run_options.hpp"
@@ -33,7 +36,6 @@
 #include "tools/faultline/sweep/worker.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trials.hpp"
-#include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {
@@ -42,7 +44,7 @@ int run_command(const RunOptions& options) {
   if (options.repeats()) return trials_command(options);
   std::vector<Scenario> scenarios = read_all(options);
   check_trial_options(options, scenarios);
-  const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false);
+  const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
   if (settled != exit_ok) return settled;
   std::optional<ScratchFolder> scratch;
   if (options.out.empty()) scratch.emplace();
@@ -56,7 +58,7 @@ int run_command(const RunOptions& options) {
   int status = exit_ok;
   Json all = Json::array();
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    const int one = run_into(scenarios[i], folders[i], options.files());
+    const int one = run_into(scenarios[i], folders[i], options.files(), console());
     if (one > exit_unmet) return one;
     status = std::max(status, one);
     Json result = read_result(folders[i]);
@@ -72,7 +74,7 @@ int run_command(const RunOptions& options) {
     print_json(all.size() == 1 ? all[0] : all);
   }
   if (scratch) return status;
-  const bool drawn = !options.no_report && draw_report(folders);
+  const bool drawn = !options.no_report && draw_report(folders, console());
   if (!options.json) {
     for (const std::string& folder : folders) {
       fmt::print("\n{} {}/{}\n", drawn ? "report" : "results", folder,
@@ -189,7 +191,7 @@ void add_check_options(CLI::App& command, JudgeOptions& options) {
       "example: faultline check history.edn --model cas-register --initial 0");
 }
 
-void add_hunt_options(CLI::App& command, HuntOptions& options) {
+void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   command.add_option("SCENARIO", options.scenario, "a scenario file")->required();
   command.add_option("--claim", options.claim, "the check that is to break")->capture_default_str();
   command.add_option("--seeds", options.seeds, "random schedules to try")->capture_default_str();
@@ -340,7 +342,7 @@ int parse_and_run(int argc, char** argv) {
       ->capture_default_str();
   exports->add_option("--out", exporting.out, "a file, instead of standard output");
   exports->footer("example: faultline export result/history.jsonl --as edn --out history.edn");
-  HuntOptions hunting;
+  HuntCommandOptions hunting;
   CLI::App* hunt = app.add_subcommand(
       "hunt", "throws random faults until a claim breaks; finds the least of them");
   add_hunt_options(*hunt, hunting);

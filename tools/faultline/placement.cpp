@@ -9,10 +9,10 @@
 #include "sim/components/placement/range_map.hpp"
 #include "sim/core/units.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/write.hpp"
 
-#include "tools/faultline/refuse.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/terminal.hpp"
 

@@ -6,10 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 
-#include "tools/faultline/refuse.hpp"
-#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/console.hpp"
 
 namespace faultline {
 namespace {
@@ -49,8 +51,8 @@ int report_command(const std::vector<std::string>& folders) {
       alone.push_back(folder);
     }
   }
-  if (!draw_report(alone)) return exit_bad_input;
-  for (const auto& [folder, compared] : comparisons) draw_comparison(folder, compared);
+  if (!draw_report(alone, console())) return exit_bad_input;
+  for (const auto& [folder, compared] : comparisons) draw_comparison(folder, compared, console());
   for (const std::string& folder : folders) {
     if (holds(folder, "sweep.json")) fmt::print("report {}/sweep.html\n", folder);
     if (comparisons.count(folder) > 0 || holds(folder, "result.json")) {

@@ -1,24 +1,16 @@
 #include "tools/faultline/run_options.hpp"
 
-#include <cerrno>
-#include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
 #include <set>
 
 #include <CLI/CLI.hpp>
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
-#include <unistd.h>
 
 #include "models/catalog.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
-
-#include "tools/faultline/refuse.hpp"
 
 namespace faultline {
 
@@ -77,9 +69,7 @@ std::vector<Scenario> read_all(const RunOptions& options) {
     try {
       Document document = Document::read(path);
       apply_overrides(document, options.overrides, options.seed);
-      const fs::path folder = fs::path(path).parent_path();
-      scenarios.push_back(
-          read_scenario(document, catalog(), folder.empty() ? "." : folder.string()));
+      scenarios.push_back(read_scenario(document, catalog(), folder_of_file(path)));
     } catch (const BadInput& error) {
       problems.insert(problems.end(), error.problems().begin(), error.problems().end());
     }
@@ -87,18 +77,6 @@ std::vector<Scenario> read_all(const RunOptions& options) {
   if (!options.out.empty()) add_endangered(options, problems);
   if (!problems.empty()) throw BadInput(std::move(problems));
   return scenarios;
-}
-
-Json read_result(const std::string& folder) {
-  std::ifstream in(folder + "/result.json");
-  if (!in) {
-    refuse(folder, "holds no result.json (name a folder that `run --out` has written)");
-  }
-  Json result = Json::parse(in, nullptr, false);
-  if (result.is_discarded()) {
-    refuse(folder + "/result.json", "is not JSON (run again)");
-  }
-  return result;
 }
 
 void print_json(const Json& json) {
@@ -117,41 +95,6 @@ std::vector<std::string> folders_for(const RunOptions& options, const std::strin
     folders.push_back(out + "/" + name);
   }
   return folders;
-}
-
-HeldFolder::HeldFolder(const std::string& folder) {
-  prepare_folder(folder);
-  folder_ = open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  // The lock is on the folder itself: nothing is left when the process goes. A file system without
-  // locks keeps nobody out.
-  if (folder_ >= 0 && flock(folder_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-    close(folder_);
-    refuse("--out " + folder, "another run writes there (wait for it, or name another)");
-  }
-  std::error_code error;
-  fs::remove(folder + "/comparison.json", error);
-}
-
-HeldFolder::~HeldFolder() {
-  if (folder_ >= 0) close(folder_);
-}
-
-ScratchFolder::ScratchFolder() {
-  std::error_code error;
-  const fs::path place = fs::temp_directory_path(error);
-  std::string pattern = (place / "faultline-XXXXXX").string();
-  if (error || mkdtemp(pattern.data()) == nullptr) {
-    const char* named = std::getenv("TMPDIR");
-    throw CannotWrite(named != nullptr ? named : "/tmp", "cannot make a temporary folder there",
-                      error ? error.message() : std::strerror(errno),
-                      "set TMPDIR to a folder that can be written");
-  }
-  path_ = pattern;
-}
-
-ScratchFolder::~ScratchFolder() {
-  std::error_code error;
-  fs::remove_all(path_, error);
 }
 
 }  // namespace faultline

@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/trials/trials.hpp"
 #include "sim/scenario/reader/scenario.hpp"
 
@@ -27,7 +28,6 @@ struct RunOptions {
   bool no_report = false;
 
   std::optional<std::int64_t> trials;
-  std::vector<std::uint64_t> seeds;  ///< of the trials, if they are run again; empty = drawn
   std::int64_t jobs = 1;
   std::string precision;             ///< a share; empty = as many trials as asked for
   std::vector<std::string> metrics;  ///< to be so precise; empty = the usual
@@ -56,41 +56,11 @@ void check_range(const std::string& option, std::int64_t value, std::int64_t mos
 /// Reads every scenario before anything runs. Throws BadInput with what is wrong with all of them.
 std::vector<Scenario> read_all(const RunOptions& options);
 
-/// Throws BadInput if there is none.
-Json read_result(const std::string& folder);
-
 /// Prints `json` to standard output, readable.
 void print_json(const Json& json);
 
 /// A folder for each scenario under `out`, named after its file.
 std::vector<std::string> folders_for(const RunOptions& options, const std::string& out,
                                      bool always_under);
-
-/// Makes a folder for results and keeps other runs out of it, so that no two write the same files.
-/// What was compared there earlier goes.
-class HeldFolder {
- public:
-  /// Throws BadInput if another run holds it, CannotWrite.
-  explicit HeldFolder(const std::string& folder);
-  ~HeldFolder();
-  HeldFolder(const HeldFolder&) = delete;
-  HeldFolder& operator=(const HeldFolder&) = delete;
-
- private:
-  int folder_;
-};
-
-/// A folder that goes away again, for runs whose files nobody asked for.
-class ScratchFolder {
- public:
-  ScratchFolder();
-  ~ScratchFolder();
-  ScratchFolder(const ScratchFolder&) = delete;
-  ScratchFolder& operator=(const ScratchFolder&) = delete;
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-};
 
 }  // namespace faultline

@@ -1,20 +1,11 @@
-// "warmup": "detect": pilots of the scenarios that ask for it, before anything else runs.
+// The terminal text for "warmup": "detect".
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <vector>
 
-#include "sim/scenario/reader/scenario.hpp"
+#include "sim/scenario/reader/json.hpp"
 
 namespace faultline {
-
-/// Gives every scenario that asks for it the warm-up that is found, by so many `jobs`. With
-/// `common`, all that ask for it get the longest, so that they leave out the same. Throws BadInput
-/// where none can be found, for all scenarios at once, by their `names`. An exit status above unmet
-/// if a pilot fails.
-int find_warmups(std::vector<Scenario>& scenarios, const std::vector<std::string>& names,
-                 std::int64_t jobs, bool common);
 
 /// What was found, for a line of a summary of `result` or of trials; empty if nothing was asked.
 std::string warmup_found(const Json& result);

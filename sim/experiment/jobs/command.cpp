@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <wordexp.h>
 
-#include "tools/faultline/refuse.hpp"
+#include "sim/experiment/refuse.hpp"
 
 namespace faultline {
 

@@ -1,25 +1,14 @@
 #include "tools/faultline/sweep/frontier.hpp"
 
-#include <algorithm>
-#include <cmath>
-#include <filesystem>
-#include <map>
-
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "sim/experiment/jobs/jobs.hpp"
-#include "sim/experiment/sweep/executors/runner.hpp"
-#include "sim/experiment/sweep/frontier.hpp"
-#include "sim/experiment/sweep/results.hpp"
-#include "sim/run/result/caveats.hpp"
-#include "sim/run/result/write.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/sweep/frontier_search.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
 
-#include "tools/faultline/last_word.hpp"
-#include "tools/faultline/refuse.hpp"
+#include "tools/faultline/console.hpp"
 #include "tools/faultline/run_options.hpp"
-#include "tools/faultline/sweep/points.hpp"
 #include "tools/faultline/sweep/summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
@@ -27,28 +16,8 @@
 namespace faultline {
 namespace {
 
-struct Question {
-  std::vector<FrontierBound> bounds;
-  std::vector<FrontierCost> costs;
-  std::vector<std::uint64_t> looks;
-  double confidence = usual_confidence;  ///< of one interval, corrected for all of them
-
-  const FigureName* measured_cost() const {
-    return costs.back().figure ? &*costs.back().figure : nullptr;
-  }
-};
-
-/// What is known of a point that was tried.
-struct Tried {
-  FrontierVerdict verdict = FrontierVerdict::undecided;
-  /// Than one that meets, or equally cheap: it does not matter whether this one does.
-  bool dearer = false;
-  std::uint64_t trials = 0;
-  Json figures = Json::object();  ///< by the text of a bound or a measured cost
-};
-
-Question read_question(const FrontierOptions& options, const SweepPlan& plan) {
-  Question question;
+FrontierQuestion read_question(const FrontierOptions& options, const SweepPlan& plan) {
+  FrontierQuestion question;
   const auto read = [](const char* option, const std::string& text, const auto& how) {
     try {
       how();
@@ -73,230 +42,15 @@ Question read_question(const FrontierOptions& options, const SweepPlan& plan) {
   return question;
 }
 
-/// Throws BadInput if a cost is no number at some point.
-void check_costs(const Question& question, const SweepPlan& plan,
-                 const std::vector<std::uint64_t>& points) {
-  for (const FrontierCost& cost : question.costs) {
-    if (cost.figure) continue;
-    try {
-      for (const std::uint64_t point : points) cost_of_point(cost, plan, point);
-    } catch (const BadValue& error) {
-      refuse("--minimise " + cost.text, error.what());
-    }
-  }
-}
-
-class Frontier {
+/// Prints the result of a finished search.
+class FrontierPrinter {
  public:
-  Frontier(const SweepPlan& plan, Question question, const FrontierOptions& options,
-           const std::string& out, std::vector<std::uint64_t> points, Executor* executor)
-      : plan_(plan),
-        executor_(executor),
-        question_(std::move(question)),
-        options_(options),
-        points_(std::move(points)),
-        sweep_(plan, out, options.resume) {}
-
-  int run() {
-    sweep_.collector().recover_runs();
-    const std::string result_file = sweep_.folder().path() + "/frontier.json";
-    if (std::filesystem::exists(result_file)) {
-      read_back(result_file);
-    } else if (const int status = search(); status != exit_ok) {
-      return status;
-    }
-    const Json result = result_json();
-    // First, since the latencies behind it go with the summaries.
-    write_json(result_file, result);
-    for (const auto& [point, of_point] : tried_) {
-      if (sweep_.tables().status_of_point(point) == "open") {
-        sweep_.collector().summarise(point, of_point.trials);
-      }
-    }
-    write_sweep(plan_, sweep_.tables(), sweep_.folder().path());
-    sweep_.collector().remove_tasks();
-    return say(result);
-  }
-
- private:
-  int search() {
-    for (const auto& tier : cost_tiers(question_.costs, plan_, points_)) {
-      if (const int status = decide(tier); status != exit_ok) return status;
-      const auto meets = [&](std::uint64_t point) {
-        return tried_[point].verdict == FrontierVerdict::meets;
-      };
-      if (std::any_of(tier.begin(), tier.end(), meets)) break;
-    }
-    return exit_ok;
-  }
-
-  /// What a search that is over has found.
-  void read_back(const std::string& file) {
-    const Json result = Document::read(file).root();
-    for (const Json& point : result["points"]) {
-      if (!point.contains("trials")) continue;
-      Tried& tried = tried_[point["point"].get<std::uint64_t>()];
-      tried.trials = point["trials"].get<std::uint64_t>();
-      tried.figures = point["figures"];
-      for (const FrontierVerdict verdict :
-           {FrontierVerdict::meets, FrontierVerdict::fails, FrontierVerdict::cut_short}) {
-        if (point["verdict"] == name_of(verdict)) tried.verdict = verdict;
-      }
-      tried.dearer = point["verdict"] == "dearer" || point["verdict"] == "equally cheap";
-    }
-  }
-
-  /// Runs trials of the tier's points until all are decided, or have had the most.
-  int decide(const std::vector<std::uint64_t>& tier) {
-    std::vector<std::uint64_t> open = tier;
-    for (const std::uint64_t trials : question_.looks) {
-      if (open.empty()) break;
-      if (const int status = run_until(open, trials); status != exit_ok) return status;
-      for (const std::uint64_t point : open) look_at(point, trials);
-      std::erase_if(open, [&](std::uint64_t point) {
-        Tried& tried = tried_[point];
-        if (tried.verdict != FrontierVerdict::undecided) return true;
-        tried.dearer = surely_dearer(point, tier);
-        return tried.dearer;
-      });
-    }
-    return exit_ok;
-  }
-
-  int run_until(const std::vector<std::uint64_t>& points, std::uint64_t trials) {
-    std::vector<std::uint64_t> missing;
-    for (const std::uint64_t point : points) {
-      for (std::uint64_t trial = 1; trial <= trials; ++trial) {
-        const std::uint64_t number = plan_.number_of(point, trial);
-        if (!sweep_.tables().is_done(number)) missing.push_back(number);
-      }
-    }
-    terminal::Progress bar(fmt::format("{} points, {} trials", points.size(), trials));
-    std::optional<LastWord> word;
-    if (!options_.out.empty()) {
-      word.emplace(what_is_kept);
-    }
-    std::size_t begun = 0;
-    std::size_t ended = 0;
-    SweepRunner runner{plan_,    sweep_.folder(), sweep_.tables(), sweep_.collector(),
-                       options_, executor_};
-    return runner.run(
-        [&]() -> std::optional<std::uint64_t> {
-          if (begun == missing.size()) return std::nullopt;
-          return missing[begun++];
-        },
-        [&](const SweepTask&) {
-          bar.show(static_cast<double>(++ended) / static_cast<double>(missing.size()));
-        });
-  }
-
-  void look_at(std::uint64_t point, std::uint64_t number) {
-    const std::vector<Trial> trials = sweep_.collector().trials(point, number);
-    Tried& tried = tried_[point];
-    tried.verdict = judge_point(question_.bounds, trials, question_.confidence);
-    tried.trials = number;
-    const auto note = [&](const std::string& text, const FigureName& figure,
-                          const std::optional<Estimate>& estimate) {
-      Json& json = tried.figures[text] = estimate_json(estimate);
-      if (estimate && std::isinf(estimate->value)) json["value"] = nullptr;
-      if (const double share = share_unanswered(figure, trials); share > 0)
-        json["unanswered"] = share;
-    };
-    for (const FrontierBound& bound : question_.bounds) {
-      note(bound.text, bound.figure, estimate_of_bound(bound, trials, question_.confidence));
-    }
-    const auto* cost = question_.measured_cost();
-    if (cost == nullptr) return;
-    note(cost->text, *cost, estimate_of_figure(*cost, trials, question_.confidence));
-    const bool is_candidate =
-        tried.verdict == FrontierVerdict::meets || tried.verdict == FrontierVerdict::undecided;
-    if (is_candidate && !tried.figures[cost->text]["value"].is_number()) {
-      refuse(
-          "--minimise " + cost->text,
-          fmt::format("point {} ({}) has no such figure, so its cost is not known (name another)",
-                      point, plan_.words(point)));
-    }
-  }
-
-  /// The share of requests without an answer, if the measured cost is a latency that hides them;
-  /// else 0. A mean or a maximum may hide as many as p99 may.
-  double failures_behind_cost(std::uint64_t point) const {
-    const auto* cost = question_.measured_cost();
-    if (cost == nullptr) return 0;
-    const double share = tried_.at(point).figures[cost->text].value("unanswered", 0.0);
-    const double quantile = quantile_named(Json::json_pointer(cost->pointer)).value_or(0.99);
-    return failures_exceed_tail(1 - share, quantile) ? share : 0;
-  }
-
-  /// Whether another point of the tier keeps the bounds and is certainly cheaper, so that no more
-  /// need be known of this one.
-  bool surely_dearer(std::uint64_t point, const std::vector<std::uint64_t>& tier) {
-    const auto* cost = question_.measured_cost();
-    return std::any_of(tier.begin(), tier.end(), [&](std::uint64_t other) {
-      if (tried_[other].verdict != FrontierVerdict::meets) return false;
-      if (cost == nullptr) return true;  // equally cheap: the answer is there
-      if (failures_behind_cost(other) > 0) return false;
-      if (failures_behind_cost(point) > 0) return true;
-      const Json& low = tried_[point].figures[cost->text]["low"];
-      const Json& high = tried_[other].figures[cost->text]["high"];
-      return low.is_number() && high.is_number() && high < low;
-    });
-  }
-
-  /// The cheapest that meets; of equally cheap ones the first. A latency that hides failures is
-  /// dearer than any that hides fewer.
-  std::optional<std::uint64_t> answer() const {
-    std::optional<std::uint64_t> best;
-    const auto* cost = question_.measured_cost();
-    const auto measured = [&](std::uint64_t point) {
-      return std::pair(failures_behind_cost(point),
-                       tried_.at(point).figures[cost->text]["value"].get<double>());
-    };
-    for (const auto& [point, of_point] : tried_) {
-      if (of_point.verdict != FrontierVerdict::meets) continue;
-      if (!best || (cost != nullptr && measured(point) < measured(*best))) best = point;
-    }
-    return best;
-  }
-
-  Json point_json(std::uint64_t point) const {
-    Json json = {{"point", point}, {"values", values_by_pointer(plan_, point)}};
-    for (const FrontierCost& cost : question_.costs) {
-      if (!cost.figure) json["costs"][cost.text] = cost_of_point(cost, plan_, point);
-    }
-    const auto found = tried_.find(point);
-    const bool dearer = found == tried_.end() || found->second.dearer;
-    const bool alike = found != tried_.end() && question_.measured_cost() == nullptr;
-    json["verdict"] = !dearer ? name_of(found->second.verdict) : alike ? "equally cheap" : "dearer";
-    if (found == tried_.end()) return json;
-    json["trials"] = found->second.trials;
-    json["figures"] = found->second.figures;
-    return json;
-  }
-
-  Json result_json() const {
-    Json json = sweep_head(plan_);
-    json.erase("trials");
-    json["question"] = plan_.question();
-    json["confidence_of_each_interval"] = question_.confidence;
-    const auto best = answer();
-    json["answer"] = best ? point_json(*best) : Json(nullptr);
-    json["points"] = Json::array();
-    for (const auto& tier : cost_tiers(question_.costs, plan_, points_)) {
-      for (const std::uint64_t point : tier) json["points"].push_back(point_json(point));
-    }
-    return json;
-  }
-
-  static FigureStyle style_of(const FigureName& figure) {
-    if (figure.metric.find("latency") != std::string::npos) return as_milliseconds;
-    if (figure.metric == "availability" || figure.metric == "stale_fraction") return as_percent;
-    return as_count;
-  }
+  FrontierPrinter(const SweepPlan& plan, const FrontierOptions& options, FrontierSearch& search)
+      : plan_(plan), options_(options), search_(search), question_(search.question()) {}
 
   int say(const Json& result) {
     const std::string caveats =
-        shared_host_warnings(plan_.base()) + sweep_caveats(sweep_.tables().database());
+        shared_host_warnings(plan_.base()) + sweep_caveats(search_.database());
     if (options_.json) {
       print_json(result);
       fmt::print(stderr, "{}", caveats);
@@ -306,28 +60,16 @@ class Frontier {
       if (!options_.out.empty()) fmt::print("\nresults {}/frontier.json\n", options_.out);
     }
     if (!result["answer"].is_null()) return exit_ok;
-    const std::size_t open = count(FrontierVerdict::undecided) + count(FrontierVerdict::cut_short);
+    const std::size_t open =
+        search_.count(FrontierVerdict::undecided) + search_.count(FrontierVerdict::cut_short);
     return open > 0 ? exit_undecided : exit_unmet;
   }
 
-  std::size_t count(FrontierVerdict verdict) const {
-    return static_cast<std::size_t>(std::count_if(
-        tried_.begin(), tried_.end(),
-        [&](const auto& of) { return of.second.verdict == verdict && !of.second.dearer; }));
-  }
-
-  /// Of the others that keep the bounds, how many are not surely dearer by a measured cost.
-  std::size_t as_cheap_as(std::uint64_t best) const {
-    const auto* cost = question_.measured_cost();
-    if (cost == nullptr) return 0;
-    const Json& high = tried_.at(best).figures[cost->text]["high"];
-    return static_cast<std::size_t>(
-        std::count_if(tried_.begin(), tried_.end(), [&](const auto& other) {
-          const Json& low = other.second.figures[cost->text]["low"];
-          return other.first != best && other.second.verdict == FrontierVerdict::meets &&
-                 failures_behind_cost(other.first) <= failures_behind_cost(best) &&
-                 !(low.is_number() && high.is_number() && low > high);
-        }));
+ private:
+  static FigureStyle style_of(const FigureName& figure) {
+    if (figure.metric.find("latency") != std::string::npos) return as_milliseconds;
+    if (figure.metric == "availability" || figure.metric == "stale_fraction") return as_percent;
+    return as_count;
   }
 
   static std::string bound_cell(const Json& figure, const FrontierBound& bound) {
@@ -357,7 +99,7 @@ class Frontier {
       }
       if (const auto* cost = question_.measured_cost()) {
         row.push_back(plus_minus(point["figures"][cost->text], style_of(*cost)) +
-                      (failures_behind_cost(point["point"]) > 0 ? failures_mark : ""));
+                      (search_.failures_behind_cost(point["point"]) > 0 ? failures_mark : ""));
       }
       row.push_back(point["verdict"].get<std::string>());
       const bool meets = row.back() == "meets";
@@ -368,7 +110,7 @@ class Frontier {
   }
 
   std::string caveat(std::uint64_t point, const FrontierBound& bound) const {
-    const Tried& tried = tried_.at(point);
+    const TriedPoint& tried = search_.tried().at(point);
     const Json& figure = tried.figures[bound.text];
     if (figure["low"].is_null() || figure["low"] != figure["high"]) return "";
     return alike_in_all(fmt::format("\"{}\"", bound.text), tried.trials);
@@ -377,32 +119,33 @@ class Frontier {
   std::string conclusion(const Json& result) const {
     std::string text;
     if (result["answer"].is_null()) {
-      text = count(FrontierVerdict::undecided) > 0
+      text = search_.count(FrontierVerdict::undecided) > 0
                  ? "no point surely keeps the bounds, but some may (raise --max-trials)\n"
-             : count(FrontierVerdict::cut_short) > 0 ? "no point is known to keep the bounds\n"
-                                                     : "every point surely breaks a bound\n";
+             : search_.count(FrontierVerdict::cut_short) > 0
+                 ? "no point is known to keep the bounds\n"
+                 : "every point surely breaks a bound\n";
     } else {
       const auto best = result["answer"]["point"].get<std::uint64_t>();
       text = fmt::format("the cheapest that surely keeps the bounds: point {}, {}\n", best,
                          plan_.words(best));
       for (const FrontierBound& bound : question_.bounds) text += caveat(best, bound);
-      if (const std::size_t near = as_cheap_as(best); near > 0) {
+      if (const std::size_t near = search_.as_cheap_as(best); near > 0) {
         text += fmt::format("{} may cost no more: the intervals of their {} overlap\n", near,
                             question_.costs.back().text);
       }
-      if (const std::size_t others = count(FrontierVerdict::meets) - 1; others > 0) {
+      if (const std::size_t others = search_.count(FrontierVerdict::meets) - 1; others > 0) {
         text += fmt::format("{} more {} them among those tried\n", others,
                             others == 1 ? "keeps" : "keep");
       }
-      if (const std::size_t open = count(FrontierVerdict::undecided); open > 0) {
+      if (const std::size_t open = search_.count(FrontierVerdict::undecided); open > 0) {
         text += fmt::format("{} {} undecided and may be as cheap, or cheaper\n", open,
                             open == 1 ? "is" : "are");
       }
     }
-    if (const std::size_t cut = count(FrontierVerdict::cut_short); cut > 0) {
+    if (const std::size_t cut = search_.count(FrontierVerdict::cut_short); cut > 0) {
       text += fmt::format("{} cannot be judged: a bound is about time that was not seen\n", cut);
     }
-    const std::size_t dearer = points_.size() - tried_.size();
+    const std::size_t dearer = search_.untried();
     if (dearer > 0) text += fmt::format("{} are dearer and were not run\n", dearer);
     text +=
         fmt::format("all verdicts at once have a confidence of 95 %: each interval has {:.4g} %\n",
@@ -411,12 +154,9 @@ class Frontier {
   }
 
   const SweepPlan& plan_;
-  Executor* executor_;  ///< nothing: processes of this machine
-  Question question_;
   const FrontierOptions& options_;
-  std::vector<std::uint64_t> points_;
-  std::map<std::uint64_t, Tried> tried_;
-  OpenSweep sweep_;
+  FrontierSearch& search_;
+  const FrontierQuestion& question_;
 };
 
 }  // namespace
@@ -464,7 +204,7 @@ int frontier_command(FrontierOptions options) {
   SweepOptions planned = options;
   planned.trials = options.most_trials;
   SweepPlan plan = plan_of(planned);
-  Question question = read_question(options, plan);
+  FrontierQuestion question = read_question(options, plan);
   plan.set_question({{"where", options.where},
                      {"minimise", options.minimise},
                      {"first_trials", options.first_trials},
@@ -474,19 +214,12 @@ int frontier_command(FrontierOptions options) {
   if (!options.resume) ask_whether_so_many(plan, options, options.first_trials);
   std::set<std::uint64_t> left_out;
   if (const int status = settle_points(plan, options, left_out); status != exit_ok) return status;
-  std::vector<std::uint64_t> points;
-  for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    if (left_out.count(point) == 0) points.push_back(point);
-  }
-  check_costs(question, plan, points);
-  const double statements =
-      static_cast<double>(points.size()) *
-      static_cast<double>(question.bounds.size() + (question.measured_cost() != nullptr ? 1 : 0)) *
-      static_cast<double>(question.looks.size());
-  question.confidence = 1 - (1 - usual_confidence) / statements;
+  std::vector<std::uint64_t> points = settle_question(question, plan, left_out);
   try {
-    return Frontier(plan, std::move(question), options, out, std::move(points), executor.get())
-        .run();
+    FrontierSearch search(plan, std::move(question), options, out, std::move(points),
+                          executor.get(), console());
+    if (const int status = search.run(); status != exit_ok) return status;
+    return FrontierPrinter(plan, options, search).say(search.result());
   } catch (const CannotWriteSweep& error) {
     if (!scratch) throw;
     refuse(out, "cannot be written: " + error.why() +

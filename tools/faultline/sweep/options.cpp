@@ -1,21 +1,19 @@
 #include "tools/faultline/sweep/options.hpp"
 
-#include <filesystem>
-#include <fstream>
 #include <iostream>
 #include <set>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "models/catalog.hpp"
-#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
+#include "sim/experiment/sweep/points.hpp"
 
+#include "tools/faultline/console.hpp"
 #include "tools/faultline/plugins.hpp"
-#include "tools/faultline/refuse.hpp"
 #include "tools/faultline/run_options.hpp"
 
 namespace faultline {
@@ -135,12 +133,11 @@ SweepPlan plan_from(Document document, const std::string& folder, const SweepOpt
 
 SweepPlan plan_of(const SweepOptions& options) {
   if (options.scenario.empty()) refuse("SCENARIO", "is missing (name a scenario file)");
-  const std::string folder = std::filesystem::path(options.scenario).parent_path();
-  return plan_from(Document::read(options.scenario), folder.empty() ? "." : folder, options);
+  return plan_from(Document::read(options.scenario), folder_of_file(options.scenario), options);
 }
 
 SweepPlan plan_as_begun(const SweepOptions& options) {
-  const SweepPlan begun = load_plan(options.out);
+  const SweepPlan begun = load_plan(options.out, registry());
   const Json file = begun.json();
   const std::string place = SweepFolder(options.out).plan_file();
   SweepPlan plan = plan_from(Document::parse(file["scenario"].dump(), place),
@@ -150,13 +147,19 @@ SweepPlan plan_as_begun(const SweepOptions& options) {
   return plan;
 }
 
+int settle_points(SweepPlan& plan, const SweepOptions& options, std::set<std::uint64_t>& left_out) {
+  const PointChecks checks{options.scenario, options.skip_invalid,
+                           [&](Problem problem) { return of_option(std::move(problem), options); }};
+  return settle_points(plan, options, checks, registry(), console(), left_out);
+}
+
 void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std::uint64_t trials) {
   const std::uint64_t runs = plan.points() * trials;
   if (runs <= many_runs || options.yes) return;
   std::string words =
       fmt::format("{} points with {} {} each are {} runs", in_groups(plan.points()),
                   in_groups(trials), trials == 1 ? "trial" : "trials", in_groups(runs));
-  if (const auto seconds = seconds_of_run(plan.base())) {
+  if (const auto seconds = seconds_of_run(plan.base(), console())) {
     const double all = *seconds * static_cast<double>(runs);
     words +=
         fmt::format(", about {} with {} {}", span_in_words(all / static_cast<double>(options.jobs)),
@@ -173,46 +176,6 @@ void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std
   if (answer != "y" && answer != "yes") refuse(options.scenario, "not started");
 }
 
-namespace {
-
-constexpr const char* executor_name = "executor.json";
-
-std::string executor_file(const SweepFolder& folder) {
-  return folder.tasks_folder() + "/" + executor_name;
-}
-
-/// What the options leave open is as they said before.
-void recall_executor(SweepOptions& options) {
-  const std::string path = executor_file(SweepFolder(options.out));
-  struct stat file {};
-  // What somebody else has written there would be a command that nobody here has chosen.
-  if (stat(path.c_str(), &file) != 0 || file.st_uid != geteuid()) return;
-  Json before = Json::parse(std::ifstream(path), nullptr, false);
-  // A power failure may have cut it short, and no result depends on it.
-  if (!before.is_object() || !before["executor"].is_string() || !before["options"].is_string())
-    return;
-  const auto name = before.value("executor", "local");
-  if (!options.executor.name.empty() && options.executor.name != name) return;
-  options.executor.name = name;
-  if (options.executor.words.empty()) options.executor.words = before.value("options", "");
-  if (options.jobs_given || !before["jobs"].is_number_integer()) return;
-  options.jobs = before.value("jobs", options.jobs);
-  options.jobs_given = true;
-}
-
-}  // namespace
-
-void note_executor(const SweepOptions& options, const SweepFolder& folder) {
-  Json now = {{"executor", options.executor.name}, {"options", options.executor.words}};
-  if (options.jobs_given) now["jobs"] = options.jobs;
-  folder.write_task_file(executor_name, [&](std::ostream& out) { out << now; });
-}
-
-void forget_executor(const SweepFolder& folder) {
-  std::error_code error;
-  std::filesystem::remove(executor_file(folder), error);
-}
-
 std::unique_ptr<Executor> executor_of(SweepOptions& options) {
   if (options.resume) recall_executor(options);
   if (options.executor.name.empty()) options.executor.name = "local";
@@ -224,7 +187,7 @@ std::unique_ptr<Executor> executor_of(SweepOptions& options) {
   }
   if (options.jobs_given) wanted.workers = static_cast<std::uint64_t>(options.jobs);
   wanted.plugins = loaded_plugins();
-  return find_executor(wanted, options.out);
+  return find_executor(wanted, options.out, console());
 }
 
 }  // namespace faultline

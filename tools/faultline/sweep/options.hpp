@@ -4,11 +4,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "sim/experiment/sweep/executors/executor.hpp"
-#include "sim/experiment/sweep/folder.hpp"
+#include "sim/experiment/sweep/executors/run_options.hpp"
 
 namespace CLI {
 class App;
@@ -16,7 +16,7 @@ class App;
 
 namespace faultline {
 
-struct SweepOptions {
+struct SweepOptions : SweepRunOptions {
   std::string scenario;  ///< a file
   std::vector<std::string> overrides;
   std::optional<std::uint64_t> seed;
@@ -24,11 +24,6 @@ struct SweepOptions {
   std::string plan;               ///< empty = as the scenario says
   std::optional<std::uint64_t> points;
   std::optional<std::uint64_t> trials;
-  std::int64_t jobs = 1;
-  bool jobs_given = false;
-  ExecutorOptions executor;
-  std::string out;
-  bool resume = false;
   bool skip_invalid = false;
   bool yes = false;
 };
@@ -45,6 +40,9 @@ SweepPlan plan_as_begun(const SweepOptions& options);
 /// A problem with what an option has put into the scenario is one with the option.
 Problem of_option(Problem problem, const SweepOptions& options);
 
+/// settle_points() of sim/experiment/sweep/points.hpp, with problems attributed to their options.
+int settle_points(SweepPlan& plan, const SweepOptions& options, std::set<std::uint64_t>& left_out);
+
 /// Asks on a terminal before more runs than anybody starts by mistake, each point `trials` times;
 /// throws BadInput if there is none, or the answer is no.
 void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std::uint64_t trials);
@@ -53,9 +51,5 @@ void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std
 /// settled in them: as it was, if a sweep is resumed. Throws BadInput if the engine is not there,
 /// or -j cannot be.
 std::unique_ptr<Executor> executor_of(SweepOptions& options);
-/// Notes that in the sweep's folder, for whoever resumes. Throws CannotWriteSweep.
-void note_executor(const SweepOptions& options, const SweepFolder& folder);
-/// Nor is it to be tried again, if the engine has taken no work that way.
-void forget_executor(const SweepFolder& folder);
 
 }  // namespace faultline

@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/folder.hpp"
 #include "sim/experiment/sweep/results.hpp"
 
-#include "tools/faultline/refuse.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/sweep/summary.hpp"
 #include "tools/faultline/terminal.hpp"

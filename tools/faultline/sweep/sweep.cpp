@@ -5,116 +5,53 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "sim/experiment/jobs/jobs.hpp"
-#include "sim/experiment/sweep/executors/runner.hpp"
+#include "models/catalog.hpp"
+#include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/results.hpp"
+#include "sim/experiment/sweep/sweep.hpp"
 #include "sim/run/result/write.hpp"
 
-#include "tools/faultline/last_word.hpp"
-#include "tools/faultline/refuse.hpp"
-#include "tools/faultline/run_options.hpp"
-#include "tools/faultline/sweep/points.hpp"
+#include "tools/faultline/console.hpp"
 #include "tools/faultline/sweep/summary.hpp"
-#include "tools/faultline/terminal.hpp"
 #include "tools/faultline/warmups.hpp"
 
 namespace faultline {
 namespace {
 
-/// Which tasks are still to be run, one after the other.
-class MissingTasks {
- public:
-  MissingTasks(const SweepPlan& plan, const SweepTables& tables,
-               const std::set<std::uint64_t>& left_out)
-      : plan_(plan), tables_(tables), left_out_(left_out) {}
-
-  std::optional<std::uint64_t> next() {
-    while (++number_ <= plan_.tasks()) {
-      if (left_out_.count(plan_.task(number_).point) == 0 && !tables_.is_done(number_)) {
-        return number_;
-      }
-    }
-    return std::nullopt;
+void print_sweep(const SweepPlan& plan, const SweepCommandOptions& options,
+                 const std::set<std::uint64_t>& left_out, Sweep& sweep) {
+  constexpr std::size_t most_rows = 60;  // more than a screen is for `query`
+  fmt::print("{}{}", sweep_summary(sweep.database(), most_rows), warmup_found(sweep_head(plan)));
+  const SweepSettings& settings = plan.settings();
+  if (settings.plan == SweepPlanKind::latin_hypercube && plan.points() < settings.points) {
+    fmt::print("of {} points of the Latin hypercube {} differ: each of these was run once\n",
+               settings.points, plan.points());
   }
-
- private:
-  const SweepPlan& plan_;
-  const SweepTables& tables_;
-  const std::set<std::uint64_t>& left_out_;
-  std::uint64_t number_ = 0;
-};
-
-class Sweep {
- public:
-  Sweep(const SweepPlan& plan, const SweepCommandOptions& options,
-        const std::set<std::uint64_t>& left_out, std::unique_ptr<Executor> executor)
-      : plan_(plan),
-        executor_(std::move(executor)),
-        options_(options),
-        left_out_(left_out),
-        runs_(plan.tasks() - left_out.size() * plan.trials()),
-        sweep_(plan, options.out, options.resume) {}
-
-  int run() {
-    sweep_.collector().recover();
-    sweep_.tables().record_left_out(left_out_);
-    done_ = sweep_.tables().count_done();
-    if (options_.resume) fmt::print("{} of {} runs were done already\n", done_, runs_);
-    if (options_.no_run) {
-      fmt::print("{} runs: faultline sweep-task {} 1..{}, then sweep-collect\n", runs_,
-                 options_.out, plan_.tasks());
-      return exit_ok;
-    }
-    const int status = run_missing();
-    if (status == exit_bad_input) return status;
-    write_sweep(plan_, sweep_.tables(), options_.out);
-    if (sweep_.tables().count_done() == runs_) sweep_.collector().remove_tasks();
-    say();
-    if (status != exit_ok || options_.no_report) return status;
-    std::cout.flush();
-    if (draw_sweep(options_.out)) fmt::print("report {}/sweep.html\n", options_.out);
-    return status;
+  if (!left_out.empty()) {
+    fmt::print("{} of {} points are left out: no valid scenarios\n", left_out.size(),
+               plan.points());
   }
+  fmt::print("\nresults {0}/sweep.sqlite, {0}/sweep.json, {0}/sweep.csv\n", options.out);
+}
 
- private:
-  int run_missing() {
-    const LastWord word(what_is_kept);
-    MissingTasks missing(plan_, sweep_.tables(), left_out_);
-    terminal::Progress bar(fmt::format("{}, {} runs", plan_.base().name, runs_));
-    SweepRunner runner{plan_,    sweep_.folder(), sweep_.tables(), sweep_.collector(),
-                       options_, executor_.get()};
-    return runner.run([&] { return missing.next(); },
-                      [&](const SweepTask& task) {
-                        sweep_.collector().summarise_if_complete(task.point);
-                        bar.show(static_cast<double>(++done_) / static_cast<double>(runs_));
-                      });
+int run_sweep(const SweepPlan& plan, const SweepCommandOptions& options,
+              const std::set<std::uint64_t>& left_out, Executor* executor) {
+  Sweep sweep(plan, options, left_out);
+  if (options.resume) fmt::print("{} of {} runs were done already\n", sweep.done(), sweep.runs());
+  if (options.no_run) {
+    fmt::print("{} runs: faultline sweep-task {} 1..{}, then sweep-collect\n", sweep.runs(),
+               options.out, plan.tasks());
+    return exit_ok;
   }
-
-  void say() {
-    fmt::print("{}{}", sweep_summary(sweep_.tables().database(), most_rows),
-               warmup_found(sweep_head(plan_)));
-    const SweepSettings& settings = plan_.settings();
-    if (settings.plan == SweepPlanKind::latin_hypercube && plan_.points() < settings.points) {
-      fmt::print("of {} points of the Latin hypercube {} differ: each of these was run once\n",
-                 settings.points, plan_.points());
-    }
-    if (!left_out_.empty()) {
-      fmt::print("{} of {} points are left out: no valid scenarios\n", left_out_.size(),
-                 plan_.points());
-    }
-    fmt::print("\nresults {0}/sweep.sqlite, {0}/sweep.json, {0}/sweep.csv\n", options_.out);
-  }
-
-  static constexpr std::size_t most_rows = 60;  // more than a screen is for `query`
-
-  const SweepPlan& plan_;
-  std::unique_ptr<Executor> executor_;  ///< nothing: processes of this machine
-  const SweepCommandOptions& options_;
-  const std::set<std::uint64_t>& left_out_;
-  std::uint64_t runs_;
-  std::uint64_t done_ = 0;
-  OpenSweep sweep_;
-};
+  const int status = sweep.run(executor, console());
+  if (status == exit_bad_input) return status;
+  print_sweep(plan, options, left_out, sweep);
+  if (status != exit_ok || options.no_report) return status;
+  std::cout.flush();
+  if (draw_sweep(options.out, console())) fmt::print("report {}/sweep.html\n", options.out);
+  return status;
+}
 
 }  // namespace
 
@@ -176,11 +113,11 @@ int sweep_command(SweepCommandOptions options) {
   if (const int settled = settle_points(plan, options, left_out); settled != exit_ok) {
     return settled;
   }
-  return Sweep(plan, options, left_out, std::move(executor)).run();
+  return run_sweep(plan, options, left_out, executor.get());
 }
 
 int sweep_task_command(const SweepPieceOptions& options) {
-  const SweepPlan plan = load_plan(options.folder);
+  const SweepPlan plan = load_plan(options.folder, registry());
   if (options.task < 1 || options.task > plan.tasks()) {
     refuse(fmt::format("sweep-task {}", options.task),
            fmt::format("no number from 1 to {}, which are the tasks of the plan", plan.tasks()));
@@ -198,7 +135,7 @@ int sweep_task_command(const SweepPieceOptions& options) {
 }
 
 int sweep_collect_command(const SweepPieceOptions& options) {
-  const SweepPlan plan = load_plan(options.folder);
+  const SweepPlan plan = load_plan(options.folder, registry());
   OpenSweep sweep(plan, options.folder, true);
   sweep.collector().recover();
   std::uint64_t left_out = 0;

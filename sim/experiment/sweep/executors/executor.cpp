@@ -13,9 +13,8 @@
 
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/slurm.hpp"
-
-#include "tools/faultline/refuse.hpp"
 
 namespace faultline {
 namespace {
@@ -38,8 +37,8 @@ void read_nothing() {
 /// from the environment that Open MPI gives it. It must be Open MPI's mpirun for that.
 class MpiExecutor : public Executor {
  public:
-  MpiExecutor(const ExecutorOptions& options, std::string folder)
-      : options_(options), folder_(std::move(folder)) {
+  MpiExecutor(const ExecutorOptions& options, std::string folder, Progress& progress)
+      : options_(options), folder_(std::move(folder)), progress_(progress) {
     words_ = words_of_option("--executor-options", options.words);
     if (!has_command("mpirun")) {
       refuse("--executor mpi",
@@ -75,10 +74,10 @@ class MpiExecutor : public Executor {
           setpgid(0, 0);
           read_nothing();  // the terminal is not this group's to read
           become_command(command);
-          fmt::print(stderr, "mpirun cannot be started\n");
+          progress_.warn("mpirun cannot be started");
           return exit_internal;
         },
-        poll);
+        progress_, poll);
     constexpr int by_signal = 128;  // and its number: a rank had begun, and was killed
     return status == exit_ok || status > by_signal;  // else it has said why
   }
@@ -101,12 +100,14 @@ class MpiExecutor : public Executor {
 
   ExecutorOptions options_;
   std::string folder_;
+  Progress& progress_;
   std::vector<std::string> words_;
 };
 
 }  // namespace
 
-std::unique_ptr<Executor> find_executor(const ExecutorOptions& options, const std::string& folder) {
+std::unique_ptr<Executor> find_executor(const ExecutorOptions& options, const std::string& folder,
+                                        Progress& progress) {
   if (options.name == "local") {
     if (options.words.empty()) return nullptr;
     refuse("--executor-options", "says nothing without --executor slurm or mpi");
@@ -119,8 +120,8 @@ std::unique_ptr<Executor> find_executor(const ExecutorOptions& options, const st
   }
   // Workers start elsewhere.
   const std::string whole = std::filesystem::absolute(folder).lexically_normal();
-  if (options.name == "slurm") return std::make_unique<SlurmExecutor>(options, whole);
-  return std::make_unique<MpiExecutor>(options, whole);
+  if (options.name == "slurm") return std::make_unique<SlurmExecutor>(options, whole, progress);
+  return std::make_unique<MpiExecutor>(options, whole, progress);
 }
 
 std::vector<std::string> worker_command(const ExecutorOptions& options, const std::string& folder) {

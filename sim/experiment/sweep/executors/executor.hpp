@@ -16,6 +16,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/experiment/jobs/progress.hpp"
+
 namespace faultline {
 
 struct ExecutorOptions {
@@ -32,12 +34,13 @@ class Executor {
   /// it, or throws BadInput. To be called before pending tasks are listed.
   virtual void finish_earlier(const std::function<void()>& poll) = 0;
   /// Has so many pending tasks carried out, and calls `poll` now and then until nothing more will
-  /// come. False if the engine takes no work, with a line on standard error.
+  /// come. False if the engine takes no work, with a warning.
   virtual bool run(std::uint64_t pending, const std::function<void()>& poll) = 0;
 };
 
 /// Nothing if it is "local". Throws BadInput if the engine is not there, or does not answer.
-std::unique_ptr<Executor> find_executor(const ExecutorOptions& options, const std::string& folder);
+std::unique_ptr<Executor> find_executor(const ExecutorOptions& options, const std::string& folder,
+                                        Progress& progress);
 
 /// The command of a worker, as words: its share is still to be said.
 std::vector<std::string> worker_command(const ExecutorOptions& options, const std::string& folder);

@@ -6,12 +6,10 @@
 
 #include <fmt/format.h>
 
-#include "models/catalog.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/slurm.hpp"
+#include "sim/experiment/sweep/executors/worker.hpp"
 #include "sim/run/result/write.hpp"
-
-#include "tools/faultline/refuse.hpp"
-#include "tools/faultline/sweep/worker.hpp"
 
 namespace faultline {
 namespace {
@@ -49,11 +47,11 @@ SweepTables tables_in(const SweepFolder& folder, const SweepPlan& plan, bool res
 
 }  // namespace
 
-SweepPlan load_plan(const std::string& folder) {
+SweepPlan load_plan(const std::string& folder, const Registry& registry) {
   const SweepFolder sweep(folder);
   if (!sweep.holds_sweep())
     refuse(folder, "holds no plan.json (name a folder that sweep has made)");
-  return SweepPlan::load(sweep.plan_file(), catalog());
+  return SweepPlan::load(sweep.plan_file(), registry.models());
 }
 
 OpenSweep::OpenSweep(const SweepPlan& plan, const std::string& path, bool resume)
@@ -100,14 +98,14 @@ int SweepRunner::run_elsewhere(const Next& next, const Finished& finished) {
   const auto done = std::count_if(pending.begin(), pending.end(), is_done);
   if (!taken && done == 0) {  // nothing was begun
     forget_executor(folder);
-    fmt::print(stderr, "{}\n", what_is_kept);
+    progress.warn(what_is_kept);
     return exit_bad_input;
   }
   const std::size_t missing = pending.size() - static_cast<std::size_t>(done);
   if (missing == 0) return exit_ok;
   heed_word();
-  fmt::print(stderr, "{} of {} runs have left no result (--resume runs them again)\n", missing,
-             pending.size());
+  progress.warn(fmt::format("{} of {} runs have left no result (--resume runs them again)", missing,
+                            pending.size()));
   return exit_internal;
 }
 
@@ -117,27 +115,29 @@ int SweepRunner::run_here(const Next& next, const Finished& finished) {
   int worst = exit_ok;
   bool stopped = false;
   collector.begin_batch();
-  run_in_processes(
-      {static_cast<std::size_t>(options.jobs), next,
-       [&](std::uint64_t number) { return carry_out_alone(plan, number, folder); },
-       [&](std::uint64_t number, const ProcessEnd& end) {
-         const SweepTask task = plan.task(number);
-         worst = std::max(worst, end.status);
-         if (end.status == exit_ok && collector.take_in(task)) {
-           finished(task);
-           collector.write_batch();
-           return true;
-         }
-         stopped |= end.status == exit_bad_input;  // as on a full disk
-         if (stopped) return false;
-         worst = exit_internal;
-         const std::uint64_t seed = seed_of_trial(plan.scenario(task.point).seed, task.trial);
-         tables.record_failure(task, seed, words_of(end));
-         fmt::print(stderr, "run {} (point {}: {}; trial {}): {} (--resume runs it again)\n",
-                    number, task.point, plan.words(task.point), task.trial, words_of(end));
-         collector.write_batch();
-         return true;
-       }});
+  run_in_processes({static_cast<std::size_t>(options.jobs), next,
+                    [&](std::uint64_t number) { return carry_out_alone(plan, number, folder); },
+                    [&](std::uint64_t number, const ProcessEnd& end) {
+                      const SweepTask task = plan.task(number);
+                      worst = std::max(worst, end.status);
+                      if (end.status == exit_ok && collector.take_in(task)) {
+                        finished(task);
+                        collector.write_batch();
+                        return true;
+                      }
+                      stopped |= end.status == exit_bad_input;  // as on a full disk
+                      if (stopped) return false;
+                      worst = exit_internal;
+                      const std::uint64_t seed =
+                          seed_of_trial(plan.scenario(task.point).seed, task.trial);
+                      tables.record_failure(task, seed, words_of(end));
+                      progress.warn(fmt::format(
+                          "run {} (point {}: {}; trial {}): {} (--resume runs it again)", number,
+                          task.point, plan.words(task.point), task.trial, words_of(end)));
+                      collector.write_batch();
+                      return true;
+                    }},
+                   progress);
   heed_word();  // what is not in the tables yet is in tasks/
   if (stopped) return exit_bad_input;
   collector.end_batch();

@@ -6,9 +6,9 @@
 #include <optional>
 
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/sweep/executors/run_options.hpp"
 #include "sim/experiment/sweep/folder.hpp"
-
-#include "tools/faultline/sweep/options.hpp"
+#include "sim/model/registry.hpp"
 
 namespace faultline {
 
@@ -20,13 +20,14 @@ struct SweepRunner {
   const SweepFolder& folder;
   SweepTables& tables;
   SweepCollector& collector;
-  const SweepOptions& options;
+  const SweepRunOptions& options;
+  Progress& progress;
   Executor* executor = nullptr;  ///< nothing: processes of this machine
 
   /// Runs the tasks that `next` gives until it gives no more, and calls `finished` after each that
-  /// has ended well, when it is in the tables. A task that leaves nothing is said on standard
-  /// error; the others go on. exit_bad_input if it had to stop, else the largest exit status.
-  /// Throws CannotWriteSweep.
+  /// has ended well, when it is in the tables. A task that leaves nothing gets a warning; the
+  /// others go on. exit_bad_input if it had to stop, else the largest exit status. Throws
+  /// CannotWriteSweep.
   int run(const Next& next, const Finished& finished);
 
  private:
@@ -41,7 +42,7 @@ inline constexpr const char* what_is_kept =
     "stopped; all finished runs are kept: go on with --resume";
 
 /// The plan in a sweep's folder. Throws BadInput.
-SweepPlan load_plan(const std::string& folder);
+SweepPlan load_plan(const std::string& folder, const Registry& registry);
 
 /// A sweep's folder, locked, with its tables as far as they are: new, or gone on with.
 class OpenSweep {

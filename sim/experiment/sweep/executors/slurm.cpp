@@ -5,7 +5,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <optional>
 #include <sstream>
 #include <thread>
 #include <utility>
@@ -14,10 +13,8 @@
 #include <unistd.h>
 
 #include "sim/experiment/jobs/command.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/folder.hpp"
-
-#include "tools/faultline/last_word.hpp"
-#include "tools/faultline/refuse.hpp"
 
 namespace faultline {
 namespace {
@@ -117,8 +114,12 @@ void refuse_options_of_sweep(const std::vector<std::string>& words) {
 
 }  // namespace
 
-SlurmExecutor::SlurmExecutor(const ExecutorOptions& options, const std::string& folder)
-    : options_(options), folder_(folder), tasks_(SweepFolder(folder).tasks_folder()) {
+SlurmExecutor::SlurmExecutor(const ExecutorOptions& options, const std::string& folder,
+                             Progress& progress)
+    : options_(options),
+      folder_(folder),
+      tasks_(SweepFolder(folder).tasks_folder()),
+      progress_(progress) {
   if (folder.find_first_of("%\\") != std::string::npos) {
     refuse("--executor slurm",
            fmt::format("Slurm reads % and \\ in the path {} as something else (name another --out)",
@@ -154,8 +155,8 @@ void SlurmExecutor::finish_earlier(const std::function<void()>& poll) {
            "once would run the same)");
   }
   if (look.job.empty()) return forget_job(tasks_);
-  fmt::print(stderr, "job {0} of this sweep still goes on: waiting for it (scancel {0} ends it)\n",
-             look.job);
+  progress_.warn(fmt::format(
+      "job {0} of this sweep still goes on: waiting for it (scancel {0} ends it)", look.job));
   wait(poll);
 }
 
@@ -169,7 +170,7 @@ bool SlurmExecutor::run(std::uint64_t pending, const std::function<void()>& poll
       job_name, [&](std::ostream& out) { out << clusters_in(words_) << "\n"; });
   const CommandResult answer = call_command(command, patience_seconds);
   if (answer.status != 0) {
-    fmt::print(stderr, "--executor slurm: {}\n", answer.said);
+    progress_.warn(fmt::format("--executor slurm: {}", answer.said));
     return false;
   }
   wait(poll);
@@ -202,7 +203,7 @@ void SlurmExecutor::wait(const std::function<void()>& poll) const {
         "for it again, scancel {0}ends it",
         job);
   };
-  std::optional<LastWord> word(going_on(""));  // until its number is known
+  auto word = progress_.if_interrupted(going_on(""));  // until its number is known
   bool named = false;
   int silent = 0;
   std::string told;    // why nothing runs, as said
@@ -213,18 +214,21 @@ void SlurmExecutor::wait(const std::function<void()>& poll) const {
     poll();
     silent = look.answered ? 0 : silent + 1;
     if (silent == most_silent_looks) {
-      fmt::print(stderr, "Slurm has ceased to answer; the job of this sweep may go on\n");
+      progress_.warn("Slurm has ceased to answer; the job of this sweep may go on");
       return;
     }
     if (!look.answered) continue;
     if (look.job.empty()) return forget_job(tasks_);
-    if (!std::exchange(named, true)) word.emplace(going_on(look.job + " "));
+    if (!std::exchange(named, true)) {
+      word.reset();  // first, since notices nest
+      word = progress_.if_interrupted(going_on(look.job + " "));
+    }
     const std::string reason = look.running ? "" : look.reason;
     if (!reason.empty() && reason == before && reason != told) {
-      fmt::print(stderr,
-                 "job {0} waits, Slurm says why: {1} (squeue and scontrol show job {0} say more; "
-                 "scontrol release {0} lets go what is held, scancel {0} ends it)\n",
-                 look.job, reason);
+      progress_.warn(fmt::format(
+          "job {0} waits, Slurm says why: {1} (squeue and scontrol show job {0} say more; "
+          "scontrol release {0} lets go what is held, scancel {0} ends it)",
+          look.job, reason));
       told = reason;
     }
     before = reason;

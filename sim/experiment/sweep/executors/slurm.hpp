@@ -18,7 +18,7 @@ namespace faultline {
 class SlurmExecutor : public Executor {
  public:
   /// `folder`: with its whole path. Throws BadInput if Slurm is not there.
-  SlurmExecutor(const ExecutorOptions& options, const std::string& folder);
+  SlurmExecutor(const ExecutorOptions& options, const std::string& folder, Progress& progress);
 
   void finish_earlier(const std::function<void()>& poll) override;
   bool run(std::uint64_t pending, const std::function<void()>& poll) override;
@@ -31,6 +31,7 @@ class SlurmExecutor : public Executor {
   ExecutorOptions options_;
   std::string folder_;
   std::string tasks_;
+  Progress& progress_;
   std::vector<std::string> words_;
   std::uint64_t most_workers_ = 1;  ///< of one array
 };

@@ -1,4 +1,4 @@
-#include "tools/faultline/sweep/points.hpp"
+#include "sim/experiment/sweep/points.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -10,9 +10,7 @@
 
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
-
-#include "tools/faultline/terminal.hpp"
-#include "tools/faultline/warmups.hpp"
+#include "sim/experiment/trials/pilots.hpp"
 
 namespace faultline {
 namespace {
@@ -83,7 +81,7 @@ class Handover {
 
 /// Of the points from `first` to `last`.
 Flaws flaws_among(std::uint64_t first, std::uint64_t last, const SweepPlan& plan,
-                  const SweepOptions& options) {
+                  const PointChecks& checks) {
   Flaws flaws;
   for (std::uint64_t point = first; point <= last; ++point) {
     try {
@@ -91,7 +89,7 @@ Flaws flaws_among(std::uint64_t first, std::uint64_t last, const SweepPlan& plan
     } catch (const BadInput& error) {
       std::vector<Problem> problems;
       for (const Problem& problem : error.problems()) {
-        problems.push_back(of_option(plan.problem(problem, point), options));
+        problems.push_back(checks.locate(plan.problem(problem, point)));
         problems.back().pointer = problem.pointer;
       }
       flaws.add(point, problems);
@@ -102,14 +100,14 @@ Flaws flaws_among(std::uint64_t first, std::uint64_t last, const SweepPlan& plan
 
 /// Reads the points on all processors that there are: to read one takes 0.1 ms, and there may be a
 /// million.
-Flaws flaws_of(const SweepPlan& plan, const SweepOptions& options) {
+Flaws flaws_of(const SweepPlan& plan, const PointChecks& checks, Progress& progress) {
   const std::uint64_t size = std::max(least_part, (plan.points() - 1) / most_parts + 1);
   const std::uint64_t parts = (plan.points() - 1) / size + 1;
   const auto read = [&](std::uint64_t part) {
-    return flaws_among(part * size + 1, std::min((part + 1) * size, plan.points()), plan, options);
+    return flaws_among(part * size + 1, std::min((part + 1) * size, plan.points()), plan, checks);
   };
   const std::vector<Handover> found(parts);
-  terminal::Progress bar(fmt::format("{}, reading the points", plan.base().name));
+  const auto bar = progress.stage(fmt::format("{}, reading the points", plan.base().name));
   std::uint64_t begun = 0;
   std::uint64_t ended = 0;
   run_in_processes({std::max(std::thread::hardware_concurrency(), 1U),
@@ -122,9 +120,10 @@ Flaws flaws_of(const SweepPlan& plan, const SweepOptions& options) {
                       return exit_ok;
                     },
                     [&](std::uint64_t, const ProcessEnd&) {
-                      bar.show(static_cast<double>(++ended) / static_cast<double>(parts));
+                      bar->show(static_cast<double>(++ended) / static_cast<double>(parts));
                       return true;
-                    }});
+                    }},
+                   progress);
   Flaws all;
   for (std::uint64_t part = 0; part < parts; ++part) {
     const Json there = found[part].take();
@@ -144,18 +143,19 @@ std::string who_has(const Json& flaw, const SweepPlan& plan) {
 
 }  // namespace
 
-std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const SweepOptions& options) {
-  const Flaws flaws = flaws_of(plan, options);
+std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const PointChecks& checks,
+                                       Progress& progress) {
+  const Flaws flaws = flaws_of(plan, checks, progress);
   const auto invalid = flaws.found()["points"].get<std::set<std::uint64_t>>();
   const bool none_left = invalid.size() == plan.points();
-  if (invalid.empty() || (options.skip_invalid && !none_left)) return invalid;
+  if (invalid.empty() || (checks.skip_invalid && !none_left)) return invalid;
   std::vector<Problem> problems;
   for (const Json& flaw : flaws.found()["problems"]) {
     if (problems.size() == most_problems) break;
     problems.push_back({flaw["file"], flaw["line"], flaw["column"], flaw["pointer"],
                         flaw["message"].get<std::string>() + who_has(flaw, plan)});
   }
-  problems.push_back({options.scenario, 0, 0, "",
+  problems.push_back({checks.scenario, 0, 0, "",
                       none_left ? std::string("no point is a valid scenario (mend what is said "
                                               "above)")
                                 : fmt::format("{} of {} points are no valid scenarios "
@@ -189,8 +189,8 @@ double longest_in(const Scenario& scenario) {
   return longest;
 }
 
-int find_common_warmup(SweepPlan& plan, const SweepOptions& options,
-                       const std::set<std::uint64_t>& left_out) {
+int find_common_warmup(SweepPlan& plan, const SweepRunOptions& options,
+                       const std::set<std::uint64_t>& left_out, Progress& progress) {
   std::vector<Scenario> scenarios;
   std::vector<std::string> names;
   for (const std::uint64_t point : piloted_points(plan, left_out)) {
@@ -202,7 +202,8 @@ int find_common_warmup(SweepPlan& plan, const SweepOptions& options,
   // Pilots are few, and run here whoever runs the sweep.
   const std::int64_t jobs =
       options.executor.name == "local" ? options.jobs : std::thread::hardware_concurrency();
-  const int status = find_warmups(scenarios, names, std::max<std::int64_t>(jobs, 1), true);
+  const int status =
+      find_warmups(scenarios, names, std::max<std::int64_t>(jobs, 1), true, progress);
   if (status != exit_ok || scenarios.empty()) return status;
   const auto longest = std::max_element(
       scenarios.begin(), scenarios.end(),
@@ -216,14 +217,15 @@ int find_common_warmup(SweepPlan& plan, const SweepOptions& options,
 
 }  // namespace
 
-int settle_points(SweepPlan& plan, const SweepOptions& options, std::set<std::uint64_t>& left_out) {
-  if (plan.wants_warmup() && options.resume) plan.take_warmup(load_plan(options.out));
-  left_out = invalid_points(plan, options);
+int settle_points(SweepPlan& plan, const SweepRunOptions& options, const PointChecks& checks,
+                  const Registry& registry, Progress& progress, std::set<std::uint64_t>& left_out) {
+  if (plan.wants_warmup() && options.resume) plan.take_warmup(load_plan(options.out, registry));
+  left_out = invalid_points(plan, checks, progress);
   if (!plan.wants_warmup()) return exit_ok;
-  if (const int status = find_common_warmup(plan, options, left_out); status != exit_ok) {
+  if (const int status = find_common_warmup(plan, options, left_out, progress); status != exit_ok) {
     return status;
   }
-  left_out = invalid_points(plan, options);  // some may be shorter than their warm-up
+  left_out = invalid_points(plan, checks, progress);  // some may be shorter than their warm-up
   return exit_ok;
 }
 

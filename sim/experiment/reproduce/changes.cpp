@@ -1,13 +1,12 @@
-#include "tools/faultline/changes.hpp"
+#include "sim/experiment/reproduce/changes.hpp"
 
 #include <algorithm>
 #include <string_view>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/scenario/reader/document.hpp"
-
-#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {
@@ -134,25 +133,6 @@ Changes changes_in_series(const std::string& stored, const std::string& now) {
   return first_changed_line(stored_lines, lines, [](std::string_view a, std::string_view b) {
     return a == b || (b.starts_with(a) && b[a.size()] == ',');
   });
-}
-
-bool print_changes(const std::string& file, const Changes& changes) {
-  constexpr std::size_t max_listed = 5;
-  const std::vector<std::string>& lines = changes.lines;
-  fmt::print("{:<21} {}\n", file, lines.empty() ? "the same" : "differs");
-  for (std::size_t i = 0; i < std::min(lines.size(), max_listed); ++i) {
-    fmt::print("  {}\n", lines[i]);
-  }
-  if (lines.size() > max_listed) {
-    fmt::print("{}", terminal::paragraph(fmt::format("and {} more; changed are: {}",
-                                                     lines.size() - max_listed,
-                                                     fmt::join(changes.metrics, ", "))));
-  }
-  if (!changes.added.empty()) {
-    fmt::print("  values that are new in this version, and not compared: {}\n",
-               changes.added.size());
-  }
-  return lines.empty();
 }
 
 }  // namespace faultline

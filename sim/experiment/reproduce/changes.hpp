@@ -25,7 +25,4 @@ Changes changes_in_history(const std::string& stored, const std::string& now);
 /// changed.
 Changes changes_in_series(const std::string& stored, const std::string& now);
 
-/// Prints whether `file` is the same, and what has changed in it. True if nothing has.
-bool print_changes(const std::string& file, const Changes& changes);
-
 }  // namespace faultline

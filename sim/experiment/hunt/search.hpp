@@ -1,0 +1,39 @@
+// Runs a scenario under random fault schedules until a check is violated, then shrinks the scenario
+// for as long as the violation remains.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/experiment/jobs/progress.hpp"
+#include "sim/model/registry.hpp"
+
+namespace faultline {
+
+struct HuntOptions {
+  std::string scenario;                ///< a file
+  std::string claim = "linearizable";  ///< the name of a check
+  std::vector<std::string> hazards;    ///< what to throw; empty = the usual
+  std::uint64_t seeds = 100;           ///< schedules to try
+  std::uint64_t first_seed = 1;
+  std::size_t jobs = 1;         ///< runs at the same time
+  std::size_t shrinking = 300;  ///< the most runs spent on making it smaller
+};
+
+struct HuntResult {
+  std::optional<Json> smallest;  ///< the smallest violating scenario found; none if the check held
+  std::size_t undecided = 0;     ///< if there is none: the runs that the checker could not decide
+};
+
+/// Receives the first violating scenario, before it is shrunk.
+using HuntFound = std::function<void(const Json& scenario)>;
+
+/// The result does not depend on the number of jobs. Precondition: at least one job. Throws
+/// BadInput.
+HuntResult hunt_for_violation(const HuntOptions& options, const Registry& registry,
+                              Progress& progress, const HuntFound& found);
+
+}  // namespace faultline

@@ -1,0 +1,74 @@
+#include "sim/experiment/jobs/drawing.hpp"
+
+#include <cstdlib>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/experiment/jobs/command.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+
+namespace faultline {
+namespace {
+
+/// The program of the report, beside the folder of this one: PREFIX/bin and PREFIX/share when
+/// installed, and the same two in a build tree.
+std::string report_program() {
+  if (const char* named = std::getenv("FAULTLINE_REPORT")) return named;
+  const auto self = std::filesystem::read_symlink("/proc/self/exe");
+  return self.parent_path().parent_path() / "share/faultline/report/report.mjs";
+}
+
+/// What node ends with if it cannot even load the program: it is too old, or packages are missing.
+constexpr int node_failed = 1;
+
+bool call_report(const std::vector<std::string>& arguments, Progress& progress) {
+  if (!all_written()) return false;  // there is no room for a report either
+  const std::string program = report_program();
+  const auto cannot = [&](const std::string& why) {
+    progress.warn(fmt::format("the report was not drawn: {}", why));
+    return false;
+  };
+  if (!std::filesystem::exists(program)) {
+    return cannot(fmt::format("there is no {} (install faultline again)", program));
+  }
+  if (!has_command("node")) {
+    return cannot("there is no node (install version 18 or later; faultline report draws it then)");
+  }
+  std::vector<std::string> words{"node", program};
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  const int status = in_child(
+      [&] {
+        become_command(words);
+        return node_failed;
+      },
+      progress);
+  if (status == node_failed) {
+    return cannot("node cannot run its program (version 18 or later can; tools/setup installs it)");
+  }
+  if (status != exit_ok) throw NotDrawn{status};
+  return true;
+}
+
+}  // namespace
+
+bool draw_report(const std::vector<std::string>& folders, Progress& progress) {
+  return call_report(folders, progress);
+}
+
+bool draw_verdict(const std::string& folder, Progress& progress) {
+  return call_report({"--verdict", folder}, progress);
+}
+
+bool draw_sweep(const std::string& folder, Progress& progress) {
+  return call_report({"--sweep", folder}, progress);
+}
+
+bool draw_comparison(const std::string& out, const std::vector<std::string>& folders,
+                     Progress& progress) {
+  std::vector<std::string> arguments{"--compare", out};
+  arguments.insert(arguments.end(), folders.begin(), folders.end());
+  return call_report(arguments, progress);
+}
+
+}  // namespace faultline

@@ -1,0 +1,43 @@
+// The folders that runs read from and write into.
+#pragma once
+
+#include <string>
+
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+/// The folder that the paths in a scenario file are relative to.
+std::string folder_of_file(const std::string& path);
+
+/// Throws BadInput if there is none.
+Json read_result(const std::string& folder);
+
+/// Makes a folder for results and keeps other runs out of it, so that no two write the same files.
+/// What was compared there earlier goes.
+class HeldFolder {
+ public:
+  /// Throws BadInput if another run holds it, CannotWrite.
+  explicit HeldFolder(const std::string& folder);
+  ~HeldFolder();
+  HeldFolder(const HeldFolder&) = delete;
+  HeldFolder& operator=(const HeldFolder&) = delete;
+
+ private:
+  int folder_;
+};
+
+/// A folder that goes away again, for runs whose files nobody asked for.
+class ScratchFolder {
+ public:
+  ScratchFolder();
+  ~ScratchFolder();
+  ScratchFolder(const ScratchFolder&) = delete;
+  ScratchFolder& operator=(const ScratchFolder&) = delete;
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,34 @@
+// One run in a child process, with its result files in a folder.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/run/run.hpp"
+
+namespace faultline {
+
+/// What a run leaves in its folder.
+enum class RunFiles {
+  figures,  ///< result.json by itself
+  all,      ///< a result directory; the first violation is filmed in a second run
+  messages  ///< with all messages besides
+};
+
+/// Simulates `scenario` and writes files into `folder`, as many as fit. The exit status; above
+/// unmet, there is no result.
+int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
+             Progress& progress);
+
+/// Films the first violation in a result directory, if there is one, in a second run.
+int film_into(const Scenario& scenario, const std::string& folder, Progress& progress);
+
+/// Warns if the trace of a finished run is incomplete.
+void say_what_trace_lacks(const Run& run, Progress& progress);
+
+/// About how long one run takes, in seconds: from the first moments of it. Nothing if these say
+/// nothing.
+std::optional<double> seconds_of_run(const Scenario& scenario, Progress& progress);
+
+}  // namespace faultline

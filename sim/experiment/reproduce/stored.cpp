@@ -1,0 +1,188 @@
+#include "sim/experiment/reproduce/stored.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/run/result/digest.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/reader.hpp"
+
+namespace faultline {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string content_of(const std::string& path) {
+  std::ifstream in(path, std::ios::binary);
+  if (!in) refuse(path, "cannot be read (a result is reproduced from its whole folder)");
+  std::ostringstream content;
+  content << in.rdbuf();
+  return content.str();
+}
+
+/// Whether all is there that is asked of a result, or of what trials say together.
+bool says_what_it_came_from(const Json& result) {
+  if (!result.is_object()) return false;
+  const auto is_text = [&](const char* pointer) {
+    const Json::json_pointer at(pointer);
+    return result.contains(at) && result[at].is_string();
+  };
+  const auto is_seed = [](const Json& seed) { return seed.is_number_unsigned(); };
+  const Json seeds = result.value("seeds", Json::array({result.value("seed", Json())}));
+  return is_text("/faultline") && is_text("/scenario") && is_text("/engine/compiler") &&
+         is_text("/digests/scenario") && result.value("services", Json()).is_object() &&
+         seeds.is_array() && !seeds.empty() && std::all_of(seeds.begin(), seeds.end(), is_seed);
+}
+
+void require_origin(const Json& result, const std::string& path) {
+  if (says_what_it_came_from(result)) return;
+  refuse(path, "does not say what it came from (run the scenario again)");
+}
+
+/// The digest is of the scenario as it was stored: this version may fill in more defaults.
+void add_scenario(Original& original, Scenario scenario, Json stored, const Json& result,
+                  const std::string& path) {
+  const Json& digest = result["digests"]["scenario"];
+  if (digest != digest_of(stored.dump()) && digest != digest_of(scenario.as_run.dump())) {
+    refuse(path,
+           "is not the scenario that the result came from (it was changed since: run it instead)");
+  }
+  original.scenarios.push_back(std::move(scenario));
+  original.stored_scenarios.push_back(std::move(stored));
+}
+
+Json json_in(const std::string& path) {
+  Json json = Json::parse(content_of(path), nullptr, false);
+  if (json.is_discarded()) refuse(path, "is not JSON (run again)");
+  return json;
+}
+
+/// Adds the run, or the trials, that a folder holds.
+void add_folder(Original& original, const std::string& folder, const Registry& registry) {
+  original.results.runs.push_back(remains_in(folder));
+  const std::string path = folder + "/scenario.json";
+  Scenario scenario = read_scenario(Document::read(path), registry.models(), folder_of_file(path));
+  add_scenario(original, std::move(scenario), Json::parse(content_of(path), nullptr, false),
+               original.results.runs.back().result, path);
+}
+
+Original run_in(const std::string& folder, const Registry& registry) {
+  Original run;
+  add_folder(run, folder, registry);
+  return run;
+}
+
+/// Trials are compared with trials, single runs with single runs.
+void require_compared(const Original& original, const std::string& path) {
+  const bool repeated = original.results.comparison.contains("differences");
+  for (const Remains& run : original.results.runs) {
+    if (run.trials.is_null() == repeated) {
+      refuse(path, "does not hold what was compared (compare again)");
+    }
+  }
+}
+
+Original comparison_in(const std::string& folder, const Registry& registry) {
+  const std::string path = folder + "/comparison.json";
+  Original compared{{}, {{}, json_in(path)}};
+  const Json& comparison = compared.results.comparison;
+  const Json names = comparison.is_object() ? comparison.value("folders", Json()) : Json();
+  for (const Json& name : names) {
+    if (name.is_string()) add_folder(compared, folder + "/" + name.get<std::string>(), registry);
+  }
+  if (compared.scenarios.empty()) {
+    refuse(path, "does not say which folders were compared (compare again)");
+  }
+  require_compared(compared, folder);
+  return compared;
+}
+
+/// Adds a result that was printed, or what trials say together: the scenario is in it.
+void add_printed(Original& original, Json result, const std::string& path,
+                 const Registry& registry) {
+  require_origin(result, path);
+  if (!result.contains("as_run")) {
+    refuse(path,
+           "holds no scenario to run again (name the whole folder that --out has written, or what "
+           "--json prints)");
+  }
+  add_scenario(
+      original,
+      read_scenario(Document::parse(result["as_run"].dump(), path), registry.models(), "."),
+      result["as_run"], result, path);
+  result.erase("as_run");
+  Remains& remains = original.results.runs.emplace_back();
+  Json& place = result.contains("seeds") ? remains.trials : remains.result;
+  place = std::move(result);
+}
+
+/// What --json has printed: one run, several each by itself, or trials that were compared.
+std::vector<Original> printed_runs(const Json& printed, const std::string& path,
+                                   const Registry& registry) {
+  std::vector<Original> all;
+  if (printed.is_object() && !printed.value("scenarios", Json()).empty()) {
+    all.push_back({{}, {{}, printed}});
+    for (const Json& trials : printed["scenarios"]) add_printed(all[0], trials, path, registry);
+    require_compared(all[0], path);
+  } else if (printed.is_array() && !printed.empty()) {
+    for (const Json& result : printed) add_printed(all.emplace_back(), result, path, registry);
+  } else {
+    add_printed(all.emplace_back(), printed, path, registry);
+  }
+  return all;
+}
+
+/// A file that does not hold its scenario stands for the folder in which it was left.
+std::vector<Original> runs_of_file(const fs::path& path, const Registry& registry) {
+  const Json content = json_in(path);
+  const std::string folder = folder_of_file(path);
+  const std::string name = path.filename();
+  const bool holds_scenario = content.is_array() || content.contains("as_run") ||
+                              content.contains(Json::json_pointer("/scenarios/0/as_run"));
+  if (!holds_scenario && name == "comparison.json") return {comparison_in(folder, registry)};
+  if (!holds_scenario && (name == "result.json" || name == "trials.json") &&
+      fs::exists(folder + "/scenario.json")) {
+    return {run_in(folder, registry)};
+  }
+  return printed_runs(content, path, registry);
+}
+
+}  // namespace
+
+Remains remains_in(const std::string& folder) {
+  Remains remains{read_result(folder), {}, {{"history.jsonl", ""}, {"timeseries.csv", ""}}};
+  require_origin(remains.result, folder + "/result.json");
+  if (const std::string path = folder + "/trials.json"; fs::exists(path)) {
+    remains.trials = json_in(path);
+    require_origin(remains.trials, path);
+    remains.files["trials_timeseries.csv"];
+  }
+  for (auto& [name, content] : remains.files) {
+    content = content_of(fmt::format("{}/{}", folder, name));
+  }
+  return remains;
+}
+
+std::vector<Original> runs_at(const std::string& path, const Registry& registry) {
+  std::error_code error;
+  if (fs::is_regular_file(path, error)) return runs_of_file(path, registry);
+  if (fs::exists(path + "/comparison.json", error)) return {comparison_in(path, registry)};
+  std::set<std::string> below;  // several scenarios have a folder each
+  for (const auto& entry : fs::directory_iterator(path, error)) {
+    if (holds_result(entry.path())) below.insert(entry.path());
+  }
+  if (holds_result(path) || below.empty()) return {run_in(path, registry)};
+  std::vector<Original> all;
+  all.reserve(below.size());
+  for (const std::string& folder : below) all.push_back(run_in(folder, registry));
+  return all;
+}
+
+}  // namespace faultline
