@@ -402,7 +402,7 @@ int parse_and_run(int argc, char** argv) {
   if (placement->parsed()) return placement_command(placing);
   if (models->parsed()) return models_command(model);
   if (report->parsed()) return report_command(folders);
-  std::cout << schema_of(catalog()).dump(1) << "\n";
+  std::cout << schema_of(registry()).dump(1) << "\n";
   return exit_ok;
 }
 

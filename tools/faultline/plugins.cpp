@@ -19,7 +19,7 @@
 #include "sim/scenario/reader/schema.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
-#include "tools/faultline/refuse.hpp"
+#include "sim/experiment/refuse.hpp"
 
 namespace faultline {
 namespace {

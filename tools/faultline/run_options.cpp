@@ -69,7 +69,7 @@ std::vector<Scenario> read_all(const RunOptions& options) {
     try {
       Document document = Document::read(path);
       apply_overrides(document, options.overrides, options.seed);
-      scenarios.push_back(read_scenario(document, catalog(), folder_of_file(path)));
+      scenarios.push_back(read_scenario(document, registry(), folder_of_file(path)));
     } catch (const BadInput& error) {
       problems.insert(problems.end(), error.problems().begin(), error.problems().end());
     }

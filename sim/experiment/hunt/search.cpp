@@ -84,7 +84,7 @@ class Hunt {
 
  private:
   Scenario read(const Document& document) const {
-    Scenario scenario = read_scenario(document, registry_.models(), folder_);
+    Scenario scenario = read_scenario(document, registry_, folder_);
     scenario.detect_warmup = false;  // claims are judged by all that happened, warm-up or not
     return scenario;
   }

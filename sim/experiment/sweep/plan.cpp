@@ -47,12 +47,12 @@ Document without_sweep(const Document& document) {
 
 }  // namespace
 
-SweepPlan::SweepPlan(const Document& document, const Catalog& catalog, const std::string& folder)
+SweepPlan::SweepPlan(const Document& document, const Registry& registry, const std::string& folder)
     : document_(document),
       bare_(document),
-      catalog_(&catalog),
+      registry_(&registry),
       folder_(std::filesystem::absolute(folder).lexically_normal().string()),
-      base_(read_scenario(document, catalog, folder)) {
+      base_(read_scenario(document, registry, folder)) {
   if (!base_.sweep) {
     throw bad(document.name(),
               "does not say what to vary (--vary /services/store/read_quorum=1..3, or \"sweep\" in "
@@ -69,7 +69,7 @@ SweepPlan::SweepPlan(const Document& document, const Catalog& catalog, const std
   note_files();
 }
 
-SweepPlan SweepPlan::load(const std::string& path, const Catalog& catalog) {
+SweepPlan SweepPlan::load(const std::string& path, const Registry& registry) {
   const Document file = Document::read(path);
   const Json& root = file.root();
   if (!root.is_object() || !root.contains("faultline") || !root.contains("scenario") ||
@@ -81,7 +81,7 @@ SweepPlan SweepPlan::load(const std::string& path, const Catalog& catalog) {
                                 "folder)",
                                 shown_value(root["faultline"]), version));
   }
-  SweepPlan plan(Document::parse(root["scenario"].dump(), path), catalog,
+  SweepPlan plan(Document::parse(root["scenario"].dump(), path), registry,
                  root["folder"].get<std::string>());
   for (const auto& [name, digest] : plan.files_.items()) {
     if (root.value("files", Json::object()).value(name, Json()) == digest) continue;
@@ -140,7 +140,7 @@ void SweepPlan::note_files() {
       Document document = bare_;
       document.set(pointer, value.dump());
       try {
-        note(read_scenario(document, *catalog_, folder_));
+        note(read_scenario(document, *registry_, folder_));
       } catch (const BadInput&) {  // it needs other values beside it
       }
     }
@@ -151,7 +151,7 @@ void SweepPlan::note_files() {
 Scenario SweepPlan::read(Document document) const {
   const bool found = !warmup_.is_null() && document.root().value("warmup", Json()) == "detect";
   if (found) document.set("/warmup", warmup_["span"].dump());
-  Scenario scenario = read_scenario(document, *catalog_, folder_);
+  Scenario scenario = read_scenario(document, *registry_, folder_);
   if (found) scenario.warmup_detection = warmup_["detection"];
   return scenario;
 }

@@ -36,9 +36,9 @@ struct SweepTask {
 class SweepPlan {
  public:
   /// Of a scenario that has a "sweep"; its paths are relative to `folder`. Throws BadInput.
-  SweepPlan(const Document& document, const Catalog& catalog, const std::string& folder);
+  SweepPlan(const Document& document, const Registry& registry, const std::string& folder);
   /// As `save` has written it. Throws BadInput.
-  static SweepPlan load(const std::string& path, const Catalog& catalog);
+  static SweepPlan load(const std::string& path, const Registry& registry);
   /// Throws CannotWrite.
   void save(const std::string& path) const;
   /// What save writes: equal plans have equal ones.
@@ -95,7 +95,7 @@ class SweepPlan {
 
   Document document_;  ///< as given, with the sweep
   Document bare_;      ///< without it: what points are made from
-  const Catalog* catalog_;
+  const Registry* registry_;
   std::string folder_;
   Json question_ = nullptr;
   Json warmup_ = nullptr;  ///< as found: {"span", "detection"}

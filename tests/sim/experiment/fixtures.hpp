@@ -89,14 +89,14 @@ inline Document tiny_document(const std::string& more = "") {
 }
 
 inline Scenario tiny_scenario(const std::string& more = "") {
-  return read_scenario(tiny_document(more), catalog(), ".");
+  return read_scenario(tiny_document(more), registry(), ".");
 }
 
 /// Varies the read quorum over a list of values, with two trials for each.
 inline SweepPlan tiny_plan(const std::string& read_quorums = "[1, 2]") {
   return {tiny_document(R"("sweep": {"trials": 2, "vary": {"/services/store/read_quorum": )" +
                         read_quorums + "}}"),
-          catalog(), "."};
+          registry(), "."};
 }
 
 }  // namespace faultline::testing

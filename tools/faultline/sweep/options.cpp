@@ -116,7 +116,7 @@ void apply_options(Document& document, const SweepOptions& options) {
 SweepPlan plan_from(Document document, const std::string& folder, const SweepOptions& options) {
   try {
     apply_options(document, options);
-    SweepPlan plan(document, catalog(), folder);
+    SweepPlan plan(document, registry(), folder);
     if (options.points && plan.settings().plan != SweepPlanKind::latin_hypercube) {
       refuse(fmt::format("--points {}", *options.points),
              "is for a Latin hypercube alone (add --plan latin_hypercube)");

@@ -51,7 +51,7 @@ SweepPlan load_plan(const std::string& folder, const Registry& registry) {
   const SweepFolder sweep(folder);
   if (!sweep.holds_sweep())
     refuse(folder, "holds no plan.json (name a folder that sweep has made)");
-  return SweepPlan::load(sweep.plan_file(), registry.models());
+  return SweepPlan::load(sweep.plan_file(), registry);
 }
 
 OpenSweep::OpenSweep(const SweepPlan& plan, const std::string& path, bool resume)
