@@ -9,7 +9,8 @@ if(SimGrid_INCLUDE_DIR)
          "${_version_lines}")
 endif()
 find_package_handle_standard_args(
-  SimGrid REQUIRED_VARS SimGrid_LIBRARY SimGrid_INCLUDE_DIR VERSION_VAR SimGrid_VERSION)
+  SimGrid REQUIRED_VARS SimGrid_LIBRARY SimGrid_INCLUDE_DIR VERSION_VAR SimGrid_VERSION
+  HANDLE_VERSION_RANGE)
 if(SimGrid_FOUND AND NOT TARGET SimGrid::SimGrid)
   add_library(SimGrid::SimGrid UNKNOWN IMPORTED)
   set_target_properties(SimGrid::SimGrid PROPERTIES IMPORTED_LOCATION ${SimGrid_LIBRARY}

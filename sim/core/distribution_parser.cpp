@@ -8,6 +8,7 @@
 #include <type_traits>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/core/distribution.hpp"
 #include "sim/core/trimmed.hpp"

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/trials/comparison.hpp"

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
 #include "sim/experiment/hunt/hunt.hpp"

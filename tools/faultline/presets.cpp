@@ -1,6 +1,7 @@
 #include "tools/faultline/presets.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "tools/faultline/terminal.hpp"
 

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"

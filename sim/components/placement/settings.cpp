@@ -5,6 +5,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/components/placement/bounded_ring.hpp"
 #include "sim/components/placement/directory.hpp"

@@ -14,6 +14,7 @@
 #include "sim/core/text.hpp"
 #include "sim/engine/carrier.hpp"
 #include "sim/engine/platform_file.hpp"
+#include "sim/engine/simgrid/versions.hpp"
 
 namespace faultline {
 namespace sg = simgrid::s4u;
@@ -68,11 +69,12 @@ void limit_resources() {
 
 /// The hosts of the platform that `engine` has loaded.
 std::vector<PlatformHost> hosts_of_platform(const sg::Engine& engine) {
-  const sg::NetZone* const world = engine.get_netzone_root();
   std::vector<PlatformHost> hosts;
   for (const sg::Host* host : engine.get_all_hosts()) {
     const sg::NetZone* zone = host->get_englobing_zone();
-    while (zone != world && zone->get_parent() != world) zone = zone->get_parent();
+    while (!portable::is_outermost(*zone) && !portable::is_outermost(*zone->get_parent())) {
+      zone = zone->get_parent();
+    }
     hosts.push_back({host->get_name(), zone->get_name(), host->get_core_count()});
   }
   std::stable_sort(hosts.begin(), hosts.end(), [](const PlatformHost& a, const PlatformHost& b) {

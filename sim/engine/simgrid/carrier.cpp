@@ -3,11 +3,10 @@
 
 #include <csignal>
 
-#include <simgrid/kernel/resource/NetworkModelIntf.hpp>
-
 #include "sim/engine/simgrid/event_model.hpp"
 #include "sim/engine/simgrid/platform.hpp"
 #include "sim/engine/simgrid/transfers.hpp"
+#include "sim/engine/simgrid/versions.hpp"
 
 namespace faultline {
 namespace sg = simgrid::s4u;
@@ -49,8 +48,7 @@ class SimGridCarrier final : public Carrier {
         engine_(make_engine()),
         platform_(*engine_, settings_.topology, settings_.paths),
         transfers_(settings_.queue, platform_) {
-    engine_->get_netzone_root()->get_network_model()->set_bw_factor_cb(
-        [this](auto&&...) { return transfers_.bandwidth_factor(); });
+    portable::set_bandwidth_factor(*engine_, [this] { return transfers_.bandwidth_factor(); });
   }
 
   void begin(const Cargo& cargo, TransferPath path) override { transfers_.begin(cargo, path); }
@@ -67,7 +65,7 @@ class SimGridCarrier final : public Carrier {
   void run(Time end) override {
     engine_->add_model(std::make_shared<EventModel>(settings_.queue, transfers_, end));
     // SimGrid would see all transfers through: the keeper stays to the end and gives up the rest.
-    sg::Actor::create("keeper", platform_.any_host(), [this, end] {
+    portable::add_actor("keeper", platform_.any_host(), [this, end] {
       sg::this_actor::sleep_until(seconds(end));
       transfers_.close();
     });

@@ -5,6 +5,8 @@
 
 #include <simgrid/kernel/routing/NetPoint.hpp>
 
+#include "sim/engine/simgrid/versions.hpp"
+
 namespace faultline {
 namespace sg = simgrid::s4u;
 namespace routing = simgrid::kernel::routing;
@@ -24,6 +26,7 @@ Ports::Ports(const Topology& topology, const std::vector<const PathSettings*>& p
       topology_(topology),
       paths_(paths),
       port_of_(topology.hosts.size(), no_port) {
+  portable::add_outermost(*this);
   make_links();
   make_ports();
   get_iface()->seal();
@@ -34,17 +37,18 @@ void Ports::make_links() {
   std::vector<std::size_t> zones_in(topology_.regions.size());
   for (const Zone& each : topology_.zones) ++zones_in[each.region];
   for (const Zone& each : topology_.zones) {
-    hubs_.push_back(zone.create_link("hub of " + each.name, topology_.within_zone.bandwidth));
+    hubs_.push_back(
+        portable::add_link(zone, "hub of " + each.name, topology_.within_zone.bandwidth));
     hubs_.back()->set_sharing_policy(sg::Link::SharingPolicy::FATPIPE);
     const bool alone = zones_in[each.region] == 1;
     trunks_.push_back(alone ? nullptr
-                            : zone.create_split_duplex_link("trunk of " + each.name,
-                                                            topology_.between_zones.bandwidth));
+                            : portable::add_duplex_link(zone, "trunk of " + each.name,
+                                                        topology_.between_zones.bandwidth));
   }
   for (const RegionLink& link : topology_.links) {
     const auto [low, high] = std::minmax(link.from, link.to);
-    between_regions_[pair_of(low, high)] = zone.create_split_duplex_link(
-        "between " + topology_.regions[low] + " and " + topology_.regions[high],
+    between_regions_[pair_of(low, high)] = portable::add_duplex_link(
+        zone, "between " + topology_.regions[low] + " and " + topology_.regions[high],
         link.path.bandwidth);
   }
 }
@@ -54,9 +58,9 @@ void Ports::make_ports() {
   for (std::size_t i = 0; i < count; ++i) {
     const std::string name = "port " + std::to_string(i);
     Port port;
-    port.host = get_iface()->create_host(name, host_speed);
+    port.host = portable::add_host(*get_iface(), name, host_speed);
     port.bandwidth = topology_.hosts[i].settings.uplink;
-    port.uplink = get_iface()->create_split_duplex_link("uplink of " + name, port.bandwidth);
+    port.uplink = portable::add_duplex_link(*get_iface(), "uplink of " + name, port.bandwidth);
     port.up = port.uplink->get_link_up()->get_impl();
     port.down = port.uplink->get_link_down()->get_impl();
     ports_.push_back(port);

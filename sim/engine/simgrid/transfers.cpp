@@ -1,10 +1,12 @@
 #include "sim/engine/simgrid/transfers.hpp"
 
+#include "sim/engine/simgrid/versions.hpp"
+
 namespace faultline {
 namespace sg = simgrid::s4u;
 
 Transfers::Transfers(EventQueue& queue, Platform& platform) : queue_(queue), platform_(platform) {
-  sg::Activity::on_completion_cb(
+  portable::on_completion(
       [this](const sg::Activity& communication) { carried(*communication.get_data<Transfer>()); });
 }
 

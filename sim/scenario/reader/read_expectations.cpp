@@ -2,6 +2,7 @@
 #include <limits>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/metric_names.hpp"

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/read_roles.hpp"

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/read_preset.hpp"

@@ -7,6 +7,7 @@
 #include <numeric>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/scenario/reader/client_sites.hpp"
 #include "sim/scenario/reader/reading.hpp"

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/core/trimmed.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
