@@ -5,10 +5,32 @@ include(doctest)
 
 add_library(faultline_test_main STATIC main.cpp)
 target_link_libraries(faultline_test_main PUBLIC doctest::doctest)
+target_compile_options(faultline_test_main PRIVATE ${FAULTLINE_COLD})
+
+# Parsing headers is most of the time that a folder of tests takes to compile. At -O2 tests compile
+# for longer than they then save; below -O1 they run for longer. With fast assertions, an exception
+# in a CHECK fails and ends its test case.
+function(faultline_precompiled_for_tests name)
+  faultline_precompiled(${name} OPTIONS -O1 -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS
+    HEADERS <filesystem> <fstream> <iostream> <random> <sstream> <doctest/doctest.h> ${ARGN})
+  target_link_libraries(precompiled_${name} PRIVATE doctest::doctest)
+endfunction()
+faultline_precompiled_for_tests(unit_tests)
+faultline_precompiled_for_tests(run_tests
+  <sim/model/service.hpp> <sim/scenario/reader/reader.hpp> <sim/run/result/result.hpp>)
+
+# Nearly every test program links all models.
+include(CheckLinkerFlag)
+unset(FAULTLINE_HAS_LLD CACHE)  # tools/setup may have installed it since
+check_linker_flag(CXX -fuse-ld=lld FAULTLINE_HAS_LLD)
+if(FAULTLINE_HAS_LLD)
+  add_link_options(-fuse-ld=lld)
+endif()
 
 # What is fuzzed is also tested, on the corpus that fuzzing has left behind.
 add_library(faultline_fuzzed STATIC fuzz/reader_properties.cpp)
 target_link_libraries(faultline_fuzzed PUBLIC faultline_scenario faultline_models)
+faultline_compile_as(faultline_fuzzed cold)
 if(FAULTLINE_FUZZ)
   add_executable(fuzz_read_scenario fuzz/read_scenario.cpp)
   target_link_libraries(fuzz_read_scenario PRIVATE faultline_fuzzed)
@@ -24,15 +46,15 @@ function(faultline_tests folder)
   add_executable(test_${name} ${sources})
   if(label MATCHES "^(core|engine|check|model)$")
     set(tested faultline_${label})
+    faultline_compile_as(test_${name} unit_tests)
   else()
     set(tested faultline_experiment faultline_models)
+    faultline_compile_as(test_${name} run_tests)
   endif()
   target_link_libraries(test_${name} PRIVATE faultline_test_main ${tested})
   # Run in the source tree: without a path in them, ccache has them for every checkout.
   target_compile_definitions(test_${name} PRIVATE
     FAULTLINE_SOURCE_DIR="." FAULTLINE_TEST_DIR="tests/${folder}")
-  # At -O2 they compile for longer than they then save; at -O0 they run for longer.
-  target_compile_options(test_${name} PRIVATE -O1)
   doctest_discover_tests(test_${name} TEST_PREFIX "${name}: " PROPERTIES LABELS ${label}
                          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   if(NOT TARGET tests_${label})
@@ -64,6 +86,7 @@ endforeach()
 add_test(NAME sweep COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sweep.sh $<TARGET_FILE:faultline>)
 add_test(NAME lessons COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lessons.sh $<TARGET_FILE:faultline>)
 add_test(NAME style COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/style.sh)
+add_test(NAME tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools.sh)
 add_test(NAME plugin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plugin/plugin.sh ${CMAKE_BINARY_DIR}
                              ${CMAKE_CXX_COMPILER})
 # Nobody packages a sanitized build. Of executors only waiting would be seen twice: what they run is

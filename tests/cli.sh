@@ -563,7 +563,8 @@ warns "read_your_writes"
 expect 2 check stale.edn --model queue
 warns "does not know"
 expect 2 check skew.edn
-expect 4 check "$(dirname "$scenarios")/tests/sim/check/consistency/hard.edn" --model cas-register --bound 3
+expect 4 check "$(dirname "$scenarios")/tests/sim/check/consistency/hard.edn" \
+  --model cas-register --bound 3
 
 # ---- export --------------------------------------------------------------------------------------
 expect 0 export result/history.jsonl --as edn --out history.edn

@@ -57,10 +57,12 @@ struct Parameters {
 /// Who has a limit of his own: a session, a key, or everybody.
 using Subject = std::uint64_t;
 
+struct Verdict;
+
 /// May this one be let in?
 struct Ask {
   static constexpr std::string_view name = "quota request";
-  using Reply = struct Verdict;
+  using Reply = Verdict;
   Subject subject = 0;
 };
 struct Verdict {

@@ -61,7 +61,7 @@ TEST_CASE("a result says which promises of consistency held, and where others br
     CHECK(level(hierarchy, name)["verdict"] == "valid");
   }
   CHECK(level(hierarchy, "convergence")["verdict"] == "valid");
-  const Json& staleness = level(hierarchy, "bounded_staleness");
+  const Json staleness = level(hierarchy, "bounded_staleness");
   const Json& all = result["workloads"]["clients"]["phases"]["all"]["staleness"];
   CHECK(staleness["versions"] == all["versions_max"]);
   CHECK(staleness["within"] == all["time_max"]);

@@ -228,7 +228,7 @@ TEST_CASE("what leaves a leaky bucket is as even as a clock, for a year") {
       now = admission.at;
       continue;
     }
-    const Parts leaves = (Parts{i} * Duration{300s}.count() + 6) / 7;  // rounded up
+    const RateParts leaves = (RateParts{i} * Duration{300s}.count() + 6) / 7;  // rounded up
     REQUIRE(admission.at.time_since_epoch().count() == leaves);
     ++i;
   }
