@@ -55,6 +55,8 @@ for i in "${!binaries[@]}"; do
   fi
 done
 if (( differ == 0 )); then
-  echo "determinism: ${#binaries[@]} builds, the same $(cat "$work"/0/* | wc -c) bytes: $*"
+  events=$(grep -zoP '"engine": *\{\s*"events": *\K[0-9]+' "$work/0/result.json" | tr -d '\0')
+  echo "determinism: ${#binaries[@]} builds, $events events," \
+    "the same $(cat "$work"/0/* | wc -c) bytes: $*"
 fi
 exit "$differ"

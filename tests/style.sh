@@ -1,6 +1,6 @@
 #!/bin/bash
-# Keeps what a compiler does not: which room may know what, how long lines and files may be, and
-# where links lead.
+# Checks what a compiler does not: which group may include which, how long lines may be, and where
+# links lead.
 # Prints file:line: what is wrong, and fails if anything is.
 #
 #   tests/style.sh [FOLDER]      FOLDER: the tree to look at; this one unless told otherwise
@@ -10,7 +10,6 @@ export LC_ALL=C.UTF-8  # columns are characters, not bytes
 cd "${1:-$(dirname "$(readlink -f "$0")")/..}"
 
 most_columns=100
-most_lines=600
 
 # All files that are or will be part of the project, of the kinds that people write by hand.
 all_files() {
@@ -44,19 +43,38 @@ search() {
   (( $# == 0 )) || grep -HnE -- "$pattern" "$@" || (( $? == 1 ))
 }
 
-# matching PATTERN and not_matching PATTERN: the files of such names.
+# matching PATTERN: the files of such names.
 matching() { printf '%s\n' "${files[@]}" | grep -E -- "$1" || true; }
-not_matching() { printf '%s\n' "${files[@]}" | grep -vE -- "$1" || true; }
 
-mapfile -t without_simgrid < <(not_matching '^(sim/engine|tools/bench|tests)/')
-search '#[[:space:]]*include[[:space:]]*[<"](simgrid|xbt|smpi)/' "${without_simgrid[@]}" |
-  complain "only sim/engine may include SimGrid"
+# forbid FILES HEADERS WHAT [EXCEPT]: files whose paths match FILES, and not EXCEPT, include no
+# header whose path begins with HEADERS.
+forbid() {
+  local checked
+  mapfile -t checked < <(matching "$1" | grep -vE -- "${4:-^$}")
+  search "^[[:space:]]*#[[:space:]]*include[[:space:]]*[<\"]($2)" "${checked[@]}" | complain "$3"
+}
 
-rooms_without_json="core|statistics|placement|overload|eviction|filter|storage|storing|"
-rooms_without_json+="engine|model|transport|calling|workload|fault|metric|check"
-mapfile -t without_json < <(matching "^(models|sim/($rooms_without_json))/")
-search '#[[:space:]]*include[[:space:]]*[<"]nlohmann/' "${without_json[@]}" |
-  complain "JSON is for sim/scenario/reader and what stands on it"
+groups=(core engine check model components scenario run experiment)
+for i in "${!groups[@]}"; do
+  for later in "${groups[@]:i + 1}"; do
+    forbid "^sim/${groups[i]}/" "(sim|faultline)/$later/" "sim/${groups[i]} comes before sim/$later"
+  done
+done
+matching '^sim/[^/]+/' | { grep -vE "^sim/($(IFS='|'; echo "${groups[*]}"))/" || true; } |
+  sed 's/$/:1:/' | complain "in none of the groups of sim/"
+forbid '^sim/' '(models|tools|tests)/' "sim/ includes nothing from models/, tools/ or tests/"
+forbid '^(sim|models)/' '\.\./' "includes are paths from the root of the tree"
+forbid . '(simgrid|xbt|smpi)[/.]' "only sim/engine/simgrid may include SimGrid" \
+  '^(sim/engine/simgrid|tools/bench|tests/sim/engine)/'
+forbid '^(models|sim)/' nlohmann/ "JSON is for sim/scenario/reader and what stands on it" \
+  '^sim/(scenario/reader|run|experiment|check/(history|isolation))/'
+forbid '^sim/run/metrics/' nlohmann/ "metrics are collected without JSON"
+
+# Only fmt 9 declares it in <fmt/format.h>, too.
+mapfile -t sources < <(matching '[.][ch]pp$')
+search 'fmt::join\(' "${sources[@]}" | while IFS=: read -r file rest; do
+  grep -q '<fmt/ranges.h>' "$file" || echo "$file:$rest"
+done | complain "fmt::join needs <fmt/ranges.h>"
 
 # Two types of one name in one namespace break each other silently, wherever both are linked.
 mapfile -t headers < <(matching '^sim/.*[.]hpp$')
@@ -87,14 +105,6 @@ mapfile -t pages < <(all_files | sort -u | grep -E '^((models|scenarios)/.*)?REA
 node tests/links.mjs "${pages[@]}" | complain "link leads nowhere"
 for page in docs/*.md; do
   grep -qF "]($page)" README.md || complain "the README does not lead to it" <<< "$page:1:"
-done
-
-mapfile -t counted < <(matching '^(sim|models|tools)/')
-for file in "${counted[@]}"; do
-  lines=$(wc -l < "$file")
-  if (( lines > most_lines )); then
-    complain "more than $most_lines lines" <<< "$file:$((most_lines + 1)):$lines lines"
-  fi
 done
 
 if (( problems > 0 )); then

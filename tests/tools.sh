@@ -1,0 +1,66 @@
+#!/bin/bash
+# Tests the checks of the build itself, on small trees made for the purpose: which versions of
+# SimGrid CMake refuses, which includes tests/style.sh refuses, and which files tools/lint reads.
+set -uo pipefail
+tree=$(dirname "$(readlink -f "$0")")/..
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 2
+problems=0
+
+# expect STATUS PATTERN COMMAND...: the pattern is matched against its output, joined into one line.
+expect() {
+  local wanted=$1 pattern=$2 status=0 output
+  shift 2
+  output=$("$@" 2>&1 | tr -s ' \n' ' ') || status=$?
+  [[ $status == "$wanted" && $output =~ $pattern ]] && return
+  echo "tools: $*: expected status $wanted and \"$pattern\", got $status and: $output"
+  problems=$((problems + 1))
+}
+
+expect 2 'no tests named "nothing".* core .* replication ' "$tree/tools/test" nothing
+
+mkdir -p include/simgrid
+for version in 3.31 4.1; do
+  printf '#define SIMGRID_VERSION_%s %s\n' MAJOR "${version%.*}" MINOR "${version#*.}" \
+    > include/simgrid/version.h
+  expect 1 "SimGrid: Found unsuitable version \"$version\".*3\.32" \
+    cmake -S "$tree" -B build -G Ninja -DSimGrid_INCLUDE_DIR="$work/include"
+done
+
+mkdir -p styled/{tests,docs,sim/core}
+cp "$tree/tests/links.mjs" styled/tests/
+echo '[a page](docs/page.md)' > styled/README.md
+touch styled/docs/page.md
+echo 'struct Example {};' > styled/sim/core/example.hpp
+# includes FILE HEADER STATUS PATTERN
+includes() {
+  mkdir -p "styled/${1%/*}"
+  echo "#include <$2>" > "styled/$1"
+  expect "$3" "$4" "$tree/tests/style.sh" styled
+  rm "styled/$1"
+}
+includes sim/run/a.cpp sim/model/a.hpp 0 'no problems'
+includes sim/model/a.cpp sim/run/a.hpp 1 'sim/model comes before sim/run'
+includes sim/experiment/a.cpp models/a.hpp 1 'nothing from models/'
+includes sim/ninth/a.cpp vector 1 'none of the groups'
+includes sim/engine/simgrid/a.cpp simgrid/s4u.hpp 0 'no problems'
+includes sim/engine/a.cpp simgrid/s4u.hpp 1 'only sim/engine/simgrid'
+
+# A file of the release stays exempt when it is moved and then rewritten; a part split off is new.
+git init -q linted && cd linted && mkdir tools || exit 2
+commit() { git add -A && git -c user.name=test -c user.email=test@localhost commit -qm "$1"; }
+cp "$tree/tools/lint" tools/
+seq 100 > old.cpp
+commit release
+git tag 5dcfb85
+git mv old.cpp moved.cpp
+commit move
+seq 30 > moved.cpp
+seq 31 100 > split.cpp
+commit split
+touch untracked.hpp
+expect 0 '^split.cpp untracked.hpp $' tools/lint --list cpp
+
+echo "tools: $problems problems"
+(( problems == 0 ))
