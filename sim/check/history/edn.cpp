@@ -88,7 +88,7 @@ std::string to_text(const Term& term) {
     case Term::Kind::symbol:
       return term.text;
     case Term::Kind::string:
-      return quoted(term.text);
+      return edn::quoted(term.text);
     case Term::Kind::keyword:
       return ":" + term.text;
     case Term::Kind::list:
