@@ -8,6 +8,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"

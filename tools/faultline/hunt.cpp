@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
