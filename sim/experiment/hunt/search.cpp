@@ -103,8 +103,7 @@ class Hunt {
     }
     std::vector<std::string> names;
     for (const ServiceSettings& service : scenario_->services) {
-      if (!service.model->keeps_data()) continue;
-      for (std::string& name : checks_of(service.model->data_kind(service.parameters.get()))) {
+      for (std::string& name : checks_of(service)) {
         if (name == options_.claim) return;
         if (std::find(names.begin(), names.end(), name) == names.end()) {
           names.push_back(std::move(name));

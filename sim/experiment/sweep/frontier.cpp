@@ -81,7 +81,8 @@ FigureName read_figure(const std::string& text, const Scenario& scenario) {
   std::replace(path.begin(), path.end(), '.', '/');
   const Json::json_pointer at = Json::json_pointer() / (is_service ? "services" : "workloads") /
                                 subject.name / "phases" / phase / Json::json_pointer("/" + path);
-  return {std::string(trimmed(text)), metric, at.to_string()};
+  return {std::string(trimmed(text)), metric, at.to_string(),
+          unit_of_metric(metric, subject.service)};
 }
 
 /// "2*/pointer" in two: the weight is empty if there is none.
@@ -140,7 +141,7 @@ FrontierBound read_frontier_bound(const std::string& text, const Scenario& scena
     figure = "stale_fraction" + figure.substr(count.size());
   }
   bound.figure = read_figure(figure, scenario);
-  bound.bound = parse_bound(limit, bound.figure.metric);
+  bound.bound = parse_bound(limit, bound.figure.metric, bound.figure.unit);
   return bound;
 }
 

@@ -37,6 +37,7 @@ struct FigureName {
   std::string text;     ///< as asked for
   std::string metric;   ///< as expectations name it
   std::string pointer;  ///< into Trial::measured
+  Unit unit = Unit::none;
 };
 
 /// What a point has to keep.

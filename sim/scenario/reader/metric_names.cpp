@@ -173,9 +173,7 @@ Unit unit_of_metric(std::string_view metric, const ServiceSettings* service) {
   return metric.ends_with("_bytes") ? Unit::size : Unit::none;
 }
 
-double parse_bound(std::string_view text, const std::string& metric,
-                   const ServiceSettings* service) {
-  const Unit unit = unit_of_metric(metric, service);
+double parse_bound(std::string_view text, const std::string& metric, Unit unit) {
   try {
     if (parse_quantity(text, Unit::none) == 0) return 0;
   } catch (const BadValue&) {

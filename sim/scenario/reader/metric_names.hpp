@@ -33,8 +33,7 @@ Unit unit_of_metric(std::string_view metric, const ServiceSettings* service = nu
 
 /// A bound on a figure as people write it: "50ms" of latencies, "5%" or "0.05" of shares. In base
 /// units. Only 0 may lack a unit that the figure has. Throws BadValue, which names the remedy.
-double parse_bound(std::string_view text, const std::string& metric,
-                   const ServiceSettings* service = nullptr);
+double parse_bound(std::string_view text, const std::string& metric, Unit unit);
 
 /// By what a service with such data is judged: "linearizable", "serializable", "convergence".
 std::vector<std::string> checks_of(DataKind kind);

@@ -22,7 +22,7 @@ std::optional<double> bound(Reading& reading, const Located& at, const Expectati
     reading.attempt(at.pointer, [&] {
       result = parse_bound(
           value.is_string() ? value.get<std::string>() : fmt::format("{}", value.get<double>()),
-          expectation.metric, of_service ? &*service : nullptr);
+          expectation.metric, unit_of_metric(expectation.metric, of_service ? &*service : nullptr));
     });
   } else {
     reading.problem(at.pointer, fmt::format("{} is not a bound (such as 0.99, \"120ms\" or \"5%\")",

@@ -18,9 +18,13 @@ std::vector<std::string> measured_in(Unit unit, const std::vector<std::string>& 
   return found;
 }
 
+double bound_on(const std::string& text, const std::string& metric) {
+  return parse_bound(text, metric, unit_of_metric(metric));
+}
+
 std::string refusal(const std::string& text, const std::string& metric) {
   try {
-    parse_bound(text, metric);
+    bound_on(text, metric);
   } catch (const BadValue& error) {
     return error.what();
   }
@@ -56,14 +60,14 @@ TEST_CASE("every figure that is not a plain number has the unit of its kind") {
 }
 
 TEST_CASE("a bound has the unit of its figure") {
-  CHECK(parse_bound("50ms", "latency.p99") == close_to(0.05));
-  CHECK(parse_bound("50 ms", "latency.p99") == close_to(0.05));
-  CHECK(parse_bound("5%", "availability") == close_to(0.05));
-  CHECK(parse_bound("0.05", "availability") == close_to(0.05));
-  CHECK(parse_bound("100/s", "goodput") == close_to(100));
-  CHECK(parse_bound("4KiB", "bytes") == close_to(4096));
-  CHECK(parse_bound("3", "lost_updates") == close_to(3));
-  CHECK(parse_bound("0", "latency.p99") == 0);
+  CHECK(bound_on("50ms", "latency.p99") == close_to(0.05));
+  CHECK(bound_on("50 ms", "latency.p99") == close_to(0.05));
+  CHECK(bound_on("5%", "availability") == close_to(0.05));
+  CHECK(bound_on("0.05", "availability") == close_to(0.05));
+  CHECK(bound_on("100/s", "goodput") == close_to(100));
+  CHECK(bound_on("4KiB", "bytes") == close_to(4096));
+  CHECK(bound_on("3", "lost_updates") == close_to(3));
+  CHECK(bound_on("0", "latency.p99") == 0);
 }
 
 TEST_CASE("a bound without a unit, or with another, is refused with what would be one") {
