@@ -59,7 +59,7 @@ expect 0 compare "$scenario" "$scenario" --plugin "$plugin" --set /duration=25s 
 expect 1 run "$scenario" --plugin "$plugin" --trials 2 -j 2 --set /expect/4/above=1
 expect 0 hunt "$scenario" --plugin "$plugin" --claim convergence --seeds 1 --faults pause
 
-# Its workload, check and metric. An asynchronous copy 50 ms away misses writes that are read at once.
+# Its workload, check and metric. An asynchronous replica misses writes that are read at once.
 back=("$source/project/read-back.json" --plugin "$plugin")
 expect 0 run "${back[@]}" --out back
 says "check reads back: held (0 of 1000 violate it)"

@@ -67,8 +67,8 @@ class FrontierPrinter {
 
  private:
   static FigureStyle style_of(const FigureName& figure) {
-    if (figure.metric.find("latency") != std::string::npos) return as_milliseconds;
-    if (figure.metric == "availability" || figure.metric == "stale_fraction") return as_percent;
+    if (figure.unit == Unit::duration) return as_milliseconds;
+    if (figure.unit == Unit::fraction) return as_percent;
     return as_count;
   }
 
