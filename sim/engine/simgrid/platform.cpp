@@ -20,6 +20,7 @@ Platform::Platform(sg::Engine& engine, const Topology& topology,
 /// first host of their region.
 void Platform::load(sg::Engine& engine, const Topology& topology) {
   engine.load_platform(*topology.platform_file);
+  engine.seal_platform();  // routes are asked for before the engine runs
   for (const Host& host : topology.hosts) {
     sg::Host* found = sg::Host::by_name_or_null(host.name);
     for (std::size_t i = 0; found == nullptr && i < hosts_.size(); ++i) {
