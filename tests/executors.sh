@@ -144,11 +144,15 @@ PATH=$work/other:$PATH expect 2 "${by_mpi[@]}" --out never
 warns "mpirun is not Open MPI's, but says: HYDRA build details"
 # What mpirun does not take is refused in a line, with what it says itself.
 expect 2 "${sweep[@]}" --executor mpi --executor-options --nonsense --out never
-warns 'mpirun starts nothing: mpirun: Error: unknown option "--nonsense" (`mpirun --nonsense -n 1'
+reason='mpirun: Error: unknown option "--nonsense"'
+if [[ $(mpirun --version) != *") 4."* ]]; then  # Open MPI 5
+  reason='An unrecognized option was included on the mpirun command line:'
+fi
+warns "mpirun starts nothing: $reason (\`mpirun --nonsense -n 1"
 (( $(wc -l < err) == 1 )) || complain "mpirun does not start, and it says: $(< err)"
 if (( $(id -u) == 0 )); then
   OMPI_ALLOW_RUN_AS_ROOT=0 expect 2 "${by_mpi[@]}" --out never
-  warns "mpirun has detected an attempt to run as root"
+  warns "run has detected an attempt to run as root"  # mpirun or prterun
   warns "--executor-options --allow-run-as-root"
 fi
 for name in 'sp%j' 'back\slash'; do
@@ -182,6 +186,8 @@ export SLURM_CONF=$work/slurm.conf
 start munged munged --foreground --force --socket="$work/munge.socket" \
   --key-file="$work/munge.key" --pid-file="$work/munged.pid" --seed-file="$work/munge.seed"
 until_true test -S munge.socket
+version=$(slurmd -V | grep -oE '[0-9]+' | head -n 1)
+if (( version >= 24 )); then echo CgroupPlugin=disabled > cgroup.conf; fi  # else it needs systemd
 start slurmctld slurmctld -D -i
 start slurmd slurmd -D
 until_true is_idle || { tail -n 20 ./*.log; exit 1; }
