@@ -31,7 +31,6 @@ if(FAULTLINE_UNITY)
   add_compile_options(-Wno-shadow)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options(-Wno-subobject-linkage -Wshadow=local)
-    add_compile_options(-Wno-array-bounds)  # g++ 12 misreads the inlined moves of short strings
   endif()
 endif()
 if(FAULTLINE_SANITIZE)

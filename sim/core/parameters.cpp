@@ -247,14 +247,9 @@ AnyParameter::AnyParameter(std::string_view name, ParameterKind kind, Unit unit,
   info.sentence = sentence;
 }
 
-AnyLines::AnyLines() = default;
-AnyLines::AnyLines(const AnyParameter& line) : lines{line} {}
-AnyLines::AnyLines(const AnyLines&) = default;
-AnyLines& AnyLines::operator=(const AnyLines&) = default;
-AnyLines::~AnyLines() = default;
-
-AnyLines::AnyLines(const AnyLines& part, std::ptrdiff_t offset, const std::string& prefix)
-    : lines(part.lines) {
+std::vector<AnyParameter> AnyTable::shifted(std::ptrdiff_t offset,
+                                            const std::string& prefix) const {
+  std::vector<AnyParameter> lines = lines_;
   for (AnyParameter& line : lines) {
     line.info.name.insert(0, prefix);
     line.assign = [offset, assign = line.assign](
@@ -267,6 +262,7 @@ AnyLines::AnyLines(const AnyLines& part, std::ptrdiff_t offset, const std::strin
       return read(settings.at(offset), info);
     };
   }
+  return lines;
 }
 
 AnyTable::AnyTable() = default;
@@ -274,13 +270,10 @@ AnyTable::AnyTable(const AnyTable&) = default;
 AnyTable& AnyTable::operator=(const AnyTable&) = default;
 AnyTable::~AnyTable() = default;
 
-void AnyTable::add(const AnyLines& some, const void* defaults) {
-  for (AnyParameter parameter : some.lines) {
-    parameter.info.default_value =
-        parameter.read(AnySettings<const void>(defaults), parameter.info);
-    info_.push_back(parameter.info);
-    all_.lines.push_back(std::move(parameter));
-  }
+void AnyTable::add(AnyParameter parameter, const void* defaults) {
+  parameter.info.default_value = parameter.read(AnySettings<const void>(defaults), parameter.info);
+  info_.push_back(parameter.info);
+  lines_.push_back(std::move(parameter));
 }
 
 void AnyTable::assign(void* settings, std::string_view name, const ParameterValue& value,
@@ -295,7 +288,7 @@ ParameterValue AnyTable::read(const void* settings, std::string_view name) const
 }
 
 const AnyParameter& AnyTable::line(std::string_view name) const {
-  for (const AnyParameter& parameter : all_.lines) {
+  for (const AnyParameter& parameter : lines_) {
     if (parameter.info.name == name) return parameter;
   }
   throw BadValue("there is no parameter \"" + std::string(name) + "\"");

@@ -159,18 +159,6 @@ struct AnyParameter {
   std::function<ParameterValue(AnySettings<const void>, const ParameterInfo&)> read;
 };
 
-struct AnyLines {
-  AnyLines();
-  explicit AnyLines(const AnyParameter& line);
-  /// `part`: the lines of what lies `offset` bytes into the struct.
-  AnyLines(const AnyLines& part, std::ptrdiff_t offset, const std::string& prefix);
-  AnyLines(const AnyLines&);
-  AnyLines& operator=(const AnyLines&);
-  ~AnyLines();
-
-  std::vector<AnyParameter> lines;
-};
-
 class AnyTable : public ParameterList {
  public:
   AnyTable();
@@ -181,14 +169,17 @@ class AnyTable : public ParameterList {
   void assign(void* settings, std::string_view name, const ParameterValue& value,
               const std::string& folder = ".") const override;
   ParameterValue read(const void* settings, std::string_view name) const override;
-  const AnyLines& any_lines() const { return all_; }
+  /// Its lines for a struct in which this one lies `offset` bytes from the start.
+  std::vector<AnyParameter> shifted(std::ptrdiff_t offset, const std::string& prefix) const;
 
  protected:
-  void add(const AnyLines& some, const void* defaults);
+  void add(AnyParameter parameter, const void* defaults);
+
+  std::vector<AnyParameter> lines_;
+  mutable std::shared_ptr<void> typed_lines_;  ///< made when they are first asked for
 
  private:
   const AnyParameter& line(std::string_view name) const;
-  AnyLines all_;
 };
 
 /// In the Itanium C++ ABI, which g++ and clang++ follow, a pointer to a member is its offset.
@@ -240,13 +231,14 @@ class Parameter : public detail::AnyParameter {
 /// What a table is written down with: a line of its own, or all lines of a member's table (see
 /// included()).
 template <class T>
-class ParameterLines : public detail::AnyLines {
+class ParameterLines {
  public:
-  ParameterLines(const Parameter<T>& line) : AnyLines(line) {}  // NOLINT: stands in tables
-  explicit ParameterLines(const std::vector<Parameter<T>>& several) {
-    lines.assign(several.begin(), several.end());
-  }
-  using AnyLines::AnyLines;
+  [[gnu::cold, gnu::noinline]] ParameterLines(const Parameter<T>& line)  // NOLINT: stands in tables
+      : lines(1, line) {}
+  explicit ParameterLines(std::vector<Parameter<T>> several) : lines(std::move(several)) {}
+  explicit ParameterLines(const std::vector<detail::AnyParameter>& several)
+      : lines(several.begin(), several.end()) {}
+  std::vector<Parameter<T>> lines;
 };
 
 template <class T>
@@ -254,11 +246,15 @@ class ParameterTable final : public detail::AnyTable {
  public:
   [[gnu::cold]] ParameterTable(std::initializer_list<ParameterLines<T>> parameters) {
     const T defaults{};
-    for (const ParameterLines<T>& some : parameters) add(some, &defaults);
+    for (const ParameterLines<T>& some : parameters) {
+      for (const Parameter<T>& line : some.lines) add(line, &defaults);
+    }
   }
 
-  std::vector<Parameter<T>> lines() const {
-    return {any_lines().lines.begin(), any_lines().lines.end()};
+  const std::vector<Parameter<T>>& lines() const {
+    using Lines = std::vector<Parameter<T>>;
+    if (!typed_lines_) typed_lines_ = std::make_shared<Lines>(lines_.begin(), lines_.end());
+    return *static_cast<const Lines*>(typed_lines_.get());
   }
 };
 
@@ -268,7 +264,7 @@ class ParameterTable final : public detail::AnyTable {
 template <class T, class Part>
 ParameterLines<T> included(Part T::*member, const ParameterTable<Part>& table,
                            const std::string& prefix = "") {
-  return ParameterLines<T>(table.any_lines(), detail::offset_of(member), prefix);
+  return ParameterLines<T>(table.shifted(detail::offset_of(member), prefix));
 }
 
 /// All lines of `table`, for a struct that derives from the one that they describe.
@@ -277,7 +273,7 @@ ParameterLines<T> inherited(const ParameterTable<Base>& table) {
   const T whole{};
   const Base& base = whole;
   const auto offset = reinterpret_cast<const char*>(&base) - reinterpret_cast<const char*>(&whole);
-  return ParameterLines<T>(table.any_lines(), offset, "");
+  return ParameterLines<T>(table.shifted(offset, ""));
 }
 
 /// A value of an enumeration by name, with a sentence on what it means.

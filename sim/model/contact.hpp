@@ -7,8 +7,8 @@
 //   in_order     the first, whatever it costs; another only if that one fails (a standby)
 //   by_key       the one that a hash of the key prefers to all others, then its second choice: as
 //                clients of a distributed cache find what is in it. Rendezvous hashing, a kind of
-//                consistent hashing (see placement/rendezvous.hpp): when a node dies, only its own
-//                keys move, evenly to all others.
+//                consistent hashing (see components/placement/rendezvous.hpp): when a node dies,
+//                only its own keys move, evenly to all others.
 #pragma once
 
 #include <algorithm>

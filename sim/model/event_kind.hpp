@@ -123,7 +123,8 @@ constexpr EventKind counter_metric(std::string_view name, MetricStyle style = {}
 constexpr EventKind sum_metric(std::string_view name, MetricStyle style = {}) {
   return {.name = name, .figure = name, .adds = true, .style = style};
 }
-/// A metric that nodes report in Node::gauges(). A phase has the highest sum over the nodes.
+/// A metric that nodes report in Node::gauges(). A sample is the sum over the nodes, or the maximum
+/// if it is a duration; a phase has its highest sample.
 constexpr EventKind gauge_metric(std::string_view name, MetricStyle style = {}) {
   return {.name = name, .figure = name, .level = true, .style = style};
 }
@@ -135,7 +136,8 @@ constexpr bool is_duration(const EventKind& kind) {
 }
 
 /// A figure made of others: how much of `among` is `of`. Its name ends in "_ratio", or in
-/// "_amplification" if it may be many times as much.
+/// "_amplification" if it may be many times as much. With a style it may be any quotient: a
+/// mean is a sum_metric() among a counter_metric().
 struct Ratio {
   std::string_view figure;
   std::vector<const EventKind*> of;

@@ -25,6 +25,8 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <stdexcept>
+#include <string>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -185,7 +187,10 @@ Receiver& as(AnyNode& node) {
   if constexpr (std::is_base_of_v<AnyNode, Receiver>) {
     return static_cast<Receiver&>(node);
   } else {
-    return dynamic_cast<Receiver&>(node);
+    auto* const receiver = dynamic_cast<Receiver*>(&node);
+    if (receiver != nullptr) return *receiver;
+    throw std::logic_error("a message for a " + std::string(Receiver::interface_name) +
+                           " was sent to a node that is none (declare it in Needs)");
   }
 }
 

@@ -167,7 +167,7 @@ struct Request {
   /// in reality is a span, since clocks differ: it forgets the time on the way.)
   Time deadline = never;
   Token token;
-  /// Keys to scan. Of a query: how many values the attribute has (history/attribute.hpp).
+  /// Keys to scan. Of a query: how many values the attribute has (check/history/attribute.hpp).
   std::uint32_t length = 1;
   std::uint32_t session = 0;
   OperationId operation = 0;  ///< the same for all attempts of one operation
@@ -234,6 +234,22 @@ enum class Quality : std::uint8_t {
   substitute  ///< a default, which says nothing of the data
 };
 
+/// An endpoint in three bytes. A message without bytes() weighs its sizeof, so a larger Response
+/// would change the results of models that embed one.
+class PackedEndpoint {
+ public:
+  PackedEndpoint(EndpointId id) {                            // NOLINT: stands in for one
+    const auto number = static_cast<std::uint32_t>(id) + 1;  // no_endpoint becomes 0
+    for (std::size_t i = 0; i < 3; ++i) bytes_[i] = static_cast<std::uint8_t>(number >> 8 * i);
+  }
+  operator EndpointId() const {  // NOLINT: likewise
+    return static_cast<EndpointId>((bytes_[0] | bytes_[1] << 8U | bytes_[2] << 16U) - 1);
+  }
+
+ private:
+  std::array<std::uint8_t, 3> bytes_{};
+};
+
 struct Response {
   static constexpr std::string_view name = "response";
   /// Siblings beyond this many are dropped, the oldest first; a service says so in an event.
@@ -249,12 +265,12 @@ struct Response {
   Token token;
   Outcome outcome = Outcome::ok;
   Error error = Error::none;
-  bool with_value : 1 = true;  ///< else it weighs only as much as the news that there is something
-  bool page_only : 1 = false;  ///< what a scan was to skip is in `size` no more
+  bool with_value = true;  ///< else it weighs only as much as the news that there is something
+  bool page_only = false;  ///< what a scan was to skip is in `size` no more
   Quality quality = Quality::full;
   /// The node that was asked forwarded the request to this one, as it would every request of its
   /// kind (read or write): the client can go there directly.
-  EndpointId leader = no_endpoint;
+  PackedEndpoint leader = no_endpoint;
   /// Whoever was asked has not got the key: the client asks again, by this. Else null.
   Shared<MapNews> news;
   Body body;

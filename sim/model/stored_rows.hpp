@@ -6,7 +6,8 @@
 //   if (rows_) co_await rows_->taken_in();        // before anybody is told that it is done
 //
 // The pointer is null where all is in memory: unless the scenario puts the service on a storage
-// engine, and the catalog says that its model can stand on one (storing/on_engine.hpp).
+// engine, and the catalog says that its model can stand on one
+// (components/storage/host/on_engine.hpp).
 #pragma once
 
 #include <cstdint>

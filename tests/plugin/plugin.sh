@@ -65,9 +65,9 @@ expect 0 run "${back[@]}" --out back
 says "check reads back: held (0 of 1000 violate it)"
 grep -q "Writes that wait for other copies" back/metric-pending-writes-store.svg ||
   complain "the plug-in's metric has no chart"
-lagging=(--set '/services/store={"model": "multi_leader"}'
+lagging=(--set '/services/store={"model": "multi_leader"}' --set /workloads/probes/contact=random
          --set '/expect=[{"check": "reads_back"}]')
-expect 1 run "${back[@]}" "${lagging[@]}" --set /workloads/probes/contact=round_robin
+expect 1 run "${back[@]}" "${lagging[@]}"
 says "missed the write before it"
 expect 0 run "${back[@]}" "${lagging[@]}" --set /workloads/probes/read_back/pause=1s
 expect 2 validate "${back[@]}" --set /workloads/probes/read_back/pause=soon
@@ -114,6 +114,8 @@ build_project impostor "$source/impostor"
 refuses 'brings a model "quorum", which there is already' impostor/libimpostor.so
 altered key.so 's/\x00read_back\x00/\x00subscribe\x00/g'
 refuses 'key.so: brings a workload "subscribe", which there is already' key.so
+altered metric.so 's/pending_writes\x00/pending,writes\x00/g'
+refuses 'metric.so: brings a metric "pending,writes" (a name is' metric.so
 cp "$plugin" again.so
 # With clang the second one has a class of its own, and only its name is there already.
 there=' whose class is there already'

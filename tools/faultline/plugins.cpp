@@ -14,12 +14,11 @@
 #include <link.h>
 
 #include "models/catalog.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/model/plugin.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/schema.hpp"
 #include "sim/scenario/workload/workload.hpp"
-
-#include "sim/experiment/refuse.hpp"
 
 namespace faultline {
 namespace {
@@ -100,7 +99,7 @@ const void* home_of(const void* address) {
   return dladdr(address, &info) != 0 ? info.dli_fbase : nullptr;
 }
 
-/// `what`: "model", "workload" or "check".
+/// `what`: "model", "metric", "workload" or "check".
 void check_name(const std::string& path, const char* what, std::string_view name) {
   const auto is_lower = [](char c) { return c >= 'a' && c <= 'z'; };
   const auto may_follow = [&](char c) { return is_lower(c) || (c >= '0' && c <= '9') || c == '_'; };
@@ -126,6 +125,11 @@ void check_model(const std::string& path, const Model& added, const void* home) 
                              name));
   }
   if (std::ranges::count(catalog(), name, &Model::name) > 0) refuse_taken(path, "model", name);
+  const std::vector<std::string> metrics = service_metrics(added);
+  for (const auto& [metric, style] : added.figures(added.make_parameters().get()).styles()) {
+    check_name(path, "metric", metric);
+    if (std::ranges::count(metrics, metric) > 1) refuse_taken(path, "metric", metric);
+  }
 }
 
 /// Its name becomes a key of workloads.

@@ -15,8 +15,8 @@
 // 2. Who asks the store (`reads`).
 //      read_through  the node: clients know but the cache, and a dead node is in their way
 //      cache_aside   whoever wants to know: it looks here first, then asks the store, and leaves
-//                    the answer here (calling/look_aside.hpp). A dead cache costs it a timeout, and
-//                    no more
+//                    the answer here (components/rpc/look_aside.hpp). A dead cache costs it a
+//                    timeout, and no more
 //
 // 3. Where writes go (`writes`).
 //      write_around   to the store; the entry is dropped

@@ -1,6 +1,7 @@
 // What a cache node holds: answers of the store within a bound, and a policy that says which of
-// them go when there are more (eviction/policy.hpp). An entry that has expired stays until somebody
-// asks for it or its place is needed, as in memcached: nobody goes round and cleans up.
+// them go when there are more (components/eviction/policy.hpp). An entry that has expired stays
+// until somebody asks for it or its place is needed, as in memcached: nobody goes round and cleans
+// up.
 //
 // If others are to know what is here (summaries.hpp), a filter keeps count of the keys.
 #pragma once

@@ -8,7 +8,7 @@
 //    asks for a whole region; with several nodes, clients ask the nearest.
 //
 // 2. Handshakes. A first request takes 1 + h round trips: one for TCP, one or two for TLS
-//    (transport/handshake.hpp). With r of the way before the proxy and s behind it,
+//    (components/transport/handshake.hpp). With r of the way before the proxy and s behind it,
 //        (1 + h) (r + s)  becomes  (1 + h) r + s
 //    as soon as there is a connection behind. So a proxy near the clients saves time; and wherever
 //    it is, TLS ends there: it signs on its own processor, and the servers do not have to.
@@ -54,7 +54,8 @@ class Proxy final : public cache::Cache {
   }
   static Contact contact(const Parameters& parameters) { return parameters.cache.contact; }
   static bool serves(const Parameters& parameters, OperationKind kind) {
-    const bool of_many = kind == OperationKind::transaction || kind == OperationKind::query;
+    const bool of_many =
+        kind == OperationKind::transaction || kind == OperationKind::query || is_custom(kind);
     return Cache::serves(parameters.cache, kind) || (of_many && parameters.cache.passes_on);
   }
 

@@ -23,7 +23,7 @@
 //
 // There may be hundreds of thousands. One endpoint stands for all of a region; a subscriber is a
 // record of some 60 bytes and a timer, no task. Of their connections only the handshakes are
-// simulated (transport/handshake.hpp).
+// simulated (components/transport/handshake.hpp).
 #pragma once
 
 #include <cstdint>

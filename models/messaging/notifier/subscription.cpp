@@ -61,6 +61,7 @@ const ParameterTable<SubscriptionSettings>& Subscribers::parameters() {
 
 WorkloadTraits Subscribers::traits() {
   return {.passive = true,
+          .keys = true,
           .backoff_key = "reconnect",
           .backoff_summary = "for how long subscribers wait until they come back",
           .protocol = Protocol::http_1_1};

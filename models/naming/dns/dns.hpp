@@ -10,8 +10,9 @@
 // 1. Who answers. An *authoritative* server knows the addresses of the services behind it. If these
 //    are name servers themselves, as behind the root and behind "com", its answer is a *referral*:
 //    ask there. A *recursive* one asks its way through referrals for others, and keeps what it has
-//    heard; a client's library, the *stub*, does the same for its machine (model/resolver.hpp).
-//    `upstream` is the way of a question: client -> resolver -> root -> com -> example.com -> shop.
+//    heard; a client's library, the *stub*, does the same for its machine
+//    (components/naming/resolver.hpp). `upstream` is the way of a question: client -> resolver ->
+//    root -> com -> example.com -> shop.
 //
 // 2. What keeping is worth. Of a name that is asked for at a rate of L and kept for T after each
 //    miss, LT / (1 + LT) of the lookups are hits (Jung, Berger and Balakrishnan, "Modeling

@@ -29,7 +29,7 @@ struct Change {
   enum class Kind : std::uint8_t { joins, leaves, is_lost, is_given };
   Kind kind;
   std::uint32_t shard;
-  std::uint64_t part = 0;  ///< what it is given (placement/parts.hpp)
+  std::uint64_t part = 0;  ///< what it is given (components/placement/parts.hpp)
   friend bool operator==(const Change&, const Change&) = default;
 
   // As one value, which the service that keeps the map can store.

@@ -1,4 +1,4 @@
-// Which shard stands in which region, for keys that stay at home (placement/homes.hpp).
+// Which shard stands in which region, for keys that stay at home (components/placement/homes.hpp).
 #pragma once
 
 #include "sim/components/placement/settings.hpp"

@@ -1,8 +1,8 @@
 // Hot keys: which they are, and what a router knows of them.
 //
 // A key is hot if more than a share of all requests that come by way of this router want it. That
-// is counted by Space-Saving (filter/space_saving.hpp) for a second at a time, with so many
-// counters that an error is half that share at most. There can be only a few such keys, so the
+// is counted by Space-Saving (components/sketches/space_saving.hpp) for a second at a time, with so
+// many counters that an error is half that share at most. There can be only a few such keys, so the
 // router has room for the last answer of each, and for `ttl` it answers reads by that.
 //
 // Nobody tells it what others write: what it says may be as old as `ttl`. That is the price, and

@@ -29,7 +29,7 @@
 //   lost       a shard is silent for too long (members.cpp)
 //   balanced   every now and then the load, or the size, of all parts of the keys is weighed, and
 //              what is too much for one shard goes to the one that has least
-//              (placement/balancing.hpp)
+//              (components/placement/balancing.hpp)
 //
 // Unless all is planned, one change is decided after the other, by the map as it is then, and
 // stands in the map before its first step. So none gets in another's way: who joins while shards

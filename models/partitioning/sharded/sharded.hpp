@@ -9,9 +9,8 @@
 // the map ties them together.
 //
 // 1. Who has a key is said by a partitioner (sim/components/placement/partitioner.hpp). Hashes
-// spread keys
-//    evenly and scatter neighbours; ranges keep neighbours together, and with them whatever is hot:
-//    who writes keys in the order of time writes all to one shard.
+//    spread keys evenly and scatter neighbours; ranges keep neighbours together, and with them
+//    whatever is hot: who writes keys in the order of time writes all to one shard.
 //
 // 2. Who looks it up:
 //      router   clients ask a node of this service, which asks the shard: one hop more, and clients

@@ -1,4 +1,5 @@
-// The shards as one node asks them: a caller for each (calling/caller.hpp), made when first needed.
+// The shards as one node asks them: a caller for each (components/rpc/caller.hpp), made when first
+// needed.
 #pragma once
 
 #include <algorithm>

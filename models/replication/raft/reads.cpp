@@ -14,12 +14,11 @@
 // And a fourth, at whatever node is asked, which needs neither the leader nor a majority:
 //
 //   timestamp   clocks know how wrong they can be (sim/components/clocks/bounded_clock.hpp). Every
-//   entry has a
-//               timestamp, later than all before it, and a write is acknowledged only when that is
-//               certainly past. A read takes the latest that the present can be, waits until its
-//               node is *safe* for that, knows all entries up to there, and answers from its own
-//               table (Corbett et al., "Spanner", OSDI 2012, sections 4.1.2 and 4.1.3). The leader
-//               says with every message up to when its followers are safe.
+//               entry has a timestamp, later than all before it, and a write is acknowledged only
+//               when that is certainly past. A read takes the latest that the present can be, waits
+//               until its node is *safe* for that, knows all entries up to there, and answers from
+//               its own table (Corbett et al., "Spanner", OSDI 2012, sections 4.1.2 and 4.1.3). The
+//               leader says with every message up to when its followers are safe.
 //
 // Somebody has to wait. If the leader answers for the past alone, reads wait for its next message;
 // unless they ask for the past themselves (`read_age`). If it answers for the time ahead

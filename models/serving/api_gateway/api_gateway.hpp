@@ -4,7 +4,7 @@
 //     clients -> let in? -> who is it? -> one of the services behind it, or several -> answer
 //
 // 1. Routing. The path says which service is meant ("/orders/7"). Here keys stand for paths, and
-//    `routes` says whose they are (calling/routes.hpp).
+//    `routes` says whose they are (components/rpc/routes.hpp).
 //
 // 2. Who is it? With a session number, the gateway asks a service that knows the sessions, each
 //    time: a round trip, and when that service is down, so is everything. A signed token (RFC 7519)

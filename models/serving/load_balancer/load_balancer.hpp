@@ -8,9 +8,9 @@
 //    Eisenbud et al. 2016 for Maglev).
 //
 // 2. What to balance. On *layer 7* each request is one decision: the balancer reads it, can send a
-//    read elsewhere than a write (calling/routes.hpp), and can try another server if one fails. On
-//    *layer 4* it sees connections: the first request on one chooses a server, which then has all
-//    of them until the connection breaks or idles. Cheaper, but balance is only as good as
+//    read elsewhere than a write (components/rpc/routes.hpp), and can try another server if one
+//    fails. On *layer 4* it sees connections: the first request on one chooses a server, which then
+//    has all of them until the connection breaks or idles. Cheaper, but balance is only as good as
 //    connections are alike, and a new server gets nothing before new ones come. With HTTP/2 a
 //    client has a single one for all that it asks: few clients that ask much, as services that
 //    speak gRPC, leave most servers idle. (Clients without connections send datagrams; then each

@@ -15,17 +15,18 @@
 //
 // 3. Too much load. A queue that is always full makes everybody wait as long as it is, for answers
 //    that nobody waits for any more. `queue` bounds it, `queue_discipline` chooses who is served
-//    and who is shed (overload/request_queue.hpp), `concurrency_control` finds out how much is
-//    enough (overload/concurrency_limit.hpp), `deadlines` drops what has become pointless. If not
-//    all requests matter alike, those that do can go first (`queue_discipline: priority`): each
-//    carries its `criticality` to all services that it needs. And who is in front can be made to
-//    wait instead of being refused (`window`: backpressure, calling/window.hpp).
+//    and who is shed (components/overload/request_queue.hpp), `concurrency_control` finds out how
+//    much is enough (components/overload/concurrency_limit.hpp), `deadlines` drops what has become
+//    pointless. If not all requests matter alike, those that do can go first (`queue_discipline:
+//    priority`): each carries its `criticality` to all services that it needs. And who is in front
+//    can be made to wait instead of being refused (`window`: backpressure,
+//    components/rpc/window.hpp).
 //
-// 4. Retries (calling/caller.hpp) turn a hiccup into an outage: each layer multiplies what the next
-//    one gets, at the moment when that one can bear it least. If the load that retries add is
-//    enough to keep it failing, it stays down when the cause is long gone: a *metastable failure*
-//    (Bronson et al., "Metastable failures in distributed systems", HotOS 2021). Budgets, breakers
-//    and limits on what a server takes are cures.
+// 4. Retries (components/rpc/caller.hpp) turn a hiccup into an outage: each layer multiplies what
+//    the next one gets, at the moment when that one can bear it least. If the load that retries add
+//    is enough to keep it failing, it stays down when the cause is long gone: a *metastable
+//    failure* (Bronson et al., "Metastable failures in distributed systems", HotOS 2021). Budgets,
+//    breakers and limits on what a server takes are cures.
 //
 //    `crowding` is the simplest such service: each request at work lengthens the next one's wait.
 //
@@ -48,7 +49,7 @@
 //    they are neither ok nor failed.
 //
 // 8. Cache-aside (`calls: look_aside`): the second service behind it is a cache, where it looks
-//    before it asks the first (calling/look_aside.hpp).
+//    before it asks the first (components/rpc/look_aside.hpp).
 //
 // Where to find it: threads.hpp threads and queue; recent_calls.hpp what was begun or cancelled;
 // microservice.cpp what becomes of a request.

@@ -5,8 +5,8 @@
 //                      +-> refused at once (HTTP's 429): that costs next to nothing
 //
 // 1. Whose share? `each` client's, everybody's together, or a key's: a flood by one then costs the
-//    others nothing. Each is counted by an algorithm of overload/rate_limiter.hpp: buckets let
-//    bursts pass, windows count.
+//    others nothing. Each is counted by an algorithm of components/overload/rate_limiter.hpp:
+//    buckets let bursts pass, windows count.
 //
 // 2. One limiter is easy. Several nodes share the clients, and each sees a part of what a client
 //    asks. `counters` says what they do about it, and each way is wrong in its own manner:

@@ -25,12 +25,12 @@
 //    missing, have an abort registered instead, as Paxos has a new leader do. Nobody waits for the
 //    dead, and nobody decides for himself. It takes one message delay more than two phases.
 //
-// 4. Isolation. With *two-phase locking* (concurrency/lock_table.hpp) a transaction waits for those
-//    in its way, or is aborted by the rule against deadlocks. *Optimistic* ones (Kung and Robinson,
-//    "On optimistic methods for concurrency control", TODS 6(2), 1981) lock nothing while they
-//    execute; a shard votes no if what was read has changed: cheap as long as nobody collides.
-//    `isolation: read_committed` gives read locks back at once: then what was read may change
-//    before the transaction ends (Berenson et al., SIGMOD 1995).
+// 4. Isolation. With *two-phase locking* (components/transactions/lock_table.hpp) a transaction
+//    waits for those in its way, or is aborted by the rule against deadlocks. *Optimistic* ones
+//    (Kung and Robinson, "On optimistic methods for concurrency control", TODS 6(2), 1981) lock
+//    nothing while they execute; a shard votes no if what was read has changed: cheap as long as
+//    nobody collides. `isolation: read_committed` gives read locks back at once: then what was read
+//    may change before the transaction ends (Berenson et al., SIGMOD 1995).
 //
 // A client hears `conflict` if its transaction was aborted: nothing of it happened, it may try
 // again. What may have been committed it must not send again.

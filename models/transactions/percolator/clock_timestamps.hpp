@@ -1,5 +1,5 @@
 // Timestamps from a node's own clock, of which it is known how wrong it can be
-// (model/bounded_clock.hpp). No other node has the same ones.
+// (components/clocks/bounded_clock.hpp). No other node has the same ones.
 #pragma once
 
 #include <algorithm>

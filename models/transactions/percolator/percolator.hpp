@@ -7,10 +7,10 @@
 //                                       commit timestamp  from the oracle
 //                                       commit            the first of the locks, the *primary*
 //
-// 1. Every key has several versions (concurrency/versioned_record.hpp), each with the timestamp it
-//    was committed at. All reads of a transaction are of one moment, so they fit together, and
-//    nobody waits for a reader. Only a lock placed before that moment has to be waited for: what is
-//    behind it may turn out to be older.
+// 1. Every key has several versions (components/transactions/versioned_record.hpp), each with the
+//    timestamp it was committed at. All reads of a transaction are of one moment, so they fit
+//    together, and nobody waits for a reader. Only a lock placed before that moment has to be
+//    waited for: what is behind it may turn out to be older.
 //
 // 2. Of two transactions that overlap and write the same key the second finds a lock or a newer
 //    version, and is aborted. Of two that read the same keys and write different ones neither
@@ -146,7 +146,8 @@ class Percolator : public ModelNode<Percolator> {
   std::size_t unfinished() const;
 
  protected:
-  AppliedRows* marks_ = nullptr;  ///< for locks; null: all is in memory (storing/on_engine.hpp)
+  AppliedRows* marks_ =
+      nullptr;  ///< for locks; null: all is in memory (components/storage/host/on_engine.hpp)
 
  private:
   // The coordinator: coordinator.cpp.

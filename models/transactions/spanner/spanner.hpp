@@ -20,7 +20,8 @@
 //    and write, at the leaders, and the older take locks from the younger (*wound-wait*,
 //    section 4.1.1).
 //
-// 3. *Timestamps* come from clocks that know how wrong they can be (model/bounded_clock.hpp). The
+// 3. *Timestamps* come from clocks that know how wrong they can be
+// (components/clocks/bounded_clock.hpp). The
 //    coordinator takes one that is certainly not past, later than any that its group has given and
 //    than those of all votes. Then it waits until that is certainly past: *commit wait*, twice the
 //    uncertainty, most of it while its log is replicated anyway (section 4.2.1). So a transaction

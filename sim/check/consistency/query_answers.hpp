@@ -25,9 +25,9 @@ struct QueryAnswer {
 };
 
 /// The answered queries of `workload`, in order of invocation, for an attribute of so many `values`
-/// (history/attribute.hpp). `writers`: all workloads that use the same data. An answer as long as
-/// one can be (most_found) is left out, since nobody knows what did not fit. O(n log n), and as
-/// much again as there are rows in answers.
+/// (check/history/attribute.hpp). `writers`: all workloads that use the same data. An answer as
+/// long as one can be (most_found) is left out, since nobody knows what did not fit. O(n log n),
+/// and as much again as there are rows in answers.
 std::vector<QueryAnswer> measure_queries(const History& history, std::uint16_t workload,
                                          std::uint32_t values,
                                          std::span<const std::uint16_t> writers);

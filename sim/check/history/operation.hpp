@@ -27,7 +27,7 @@ enum class OperationKind : std::uint8_t {
   insert,
   scan,
   read_modify_write,
-  // of other objects (see check/objects.hpp): found in histories from elsewhere
+  // of other objects (see check/consistency/objects.hpp): found in histories from elsewhere
   compare_and_set,
   append,  ///< to a list or a text
   add,     ///< to a set or a counter

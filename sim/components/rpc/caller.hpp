@@ -13,8 +13,8 @@
 // reset, go to the next node at once: that is a failover, and uses up no retry.
 //
 // What stands between a hiccup behind and an outage in front:
-//   retry_*           others are asked after a while; see overload/backoff.hpp for the wait
-//   retry_budget      but no more than a share of requests, or retries keep down what is down
+//   retry_*           others are asked after a while; see components/overload/backoff.hpp for the
+//   wait retry_budget      but no more than a share of requests, or retries keep down what is down
 //   breaker_*         who fails too often is not asked for a while
 //   bulkhead          so many calls at once, and no more: a slow service keeps busy what it may
 //                     and leaves the rest to others, as a leak fills one compartment of a ship

@@ -38,19 +38,20 @@ std::vector<std::string> kinds_asked_for() {
                                    OperationKind::transaction, OperationKind::query}) {
     names.emplace_back(name_of(kind));
   }
+  for (std::size_t kind = operation_kinds; kind < known_operation_kinds(); ++kind) {
+    names.emplace_back(name_of(static_cast<OperationKind>(kind)));
+  }
   return names;
 }
 
-std::uint32_t bit_of_kind(std::string_view name) {
+std::bitset<256> bit_of_kind(std::string_view name) {
   std::vector<std::string> known = kinds_asked_for();
   if (std::find(known.begin(), known.end(), name) == known.end()) {
     known.insert(known.end(), {"keys", "sessions"});
     throw BadValue(
         fmt::format("\"{}\" is no condition of a route ({})", name, suggestion(name, known)));
   }
-  std::uint32_t kind = 0;
-  while (name_of(static_cast<OperationKind>(kind)) != name) ++kind;
-  return 1U << kind;
+  return std::bitset<256>().set(static_cast<std::size_t>(custom_kind(name)));
 }
 
 }  // namespace
@@ -152,7 +153,7 @@ Routes settle_routes(const std::string& rules, std::span<const Upstream> service
     Routes routes(rules, services, otherwise);
     for (std::size_t service = 0; service < services.size(); ++service) {
       bool any = false;
-      for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+      for (std::size_t kind = 0; kind < known_operation_kinds(); ++kind) {
         any |= routes.may_get(service, static_cast<OperationKind>(kind));
       }
       if (any) continue;

@@ -11,6 +11,7 @@
 // All have the same data in the end, since clients cannot know whom they have asked.
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <limits>
 #include <span>
@@ -49,14 +50,14 @@ class Routes {
 
  private:
   struct Rule {
-    std::uint32_t kinds = 0;  ///< a bit for each; 0: all
+    std::bitset<256> kinds;  ///< a bit for each; none: all
     Key first = 0;
     Key last = std::numeric_limits<Key>::max();
     double sessions = 1;
     std::size_t service = 0;
 
     bool is_for(OperationKind kind) const {
-      return kinds == 0 || (!is_custom(kind) && ((kinds >> static_cast<unsigned>(kind)) & 1U) != 0);
+      return kinds.none() || kinds[static_cast<std::size_t>(kind)];
     }
     bool fits(const Request& request) const;
     /// Whether it decides for all operations of the kinds that it is for.

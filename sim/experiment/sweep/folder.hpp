@@ -2,7 +2,8 @@
 //
 //   plan.json      what is to be run (plan.hpp)
 //   lock           whoever runs the sweep holds it; it goes when the process does
-//   tasks/NUMBER   what a finished task has left (experiment/trial_file.hpp), written beside and
+//   tasks/NUMBER   what a finished task has left (experiment/trials/trial_file.hpp), written beside
+//   and
 //                  renamed; it goes when all of its point is summarised
 //   tasks/executor.json   where tasks are carried out, and how many at the same time: a plan is the
 //                  same wherever that is

@@ -11,8 +11,8 @@
 
 namespace faultline {
 
-/// Gathers the time series of trials (timeseries.csv, metric/series.hpp), interval by interval.
-/// Those of hosts are left out: they are many, and no chart has them.
+/// Gathers the time series of trials (timeseries.csv, run/metrics/series.hpp), interval by
+/// interval. Those of hosts are left out: they are many, and no chart has them.
 class SeriesOfTrials {
  public:
   /// So many trials tell it closely enough; more would only take memory.

@@ -4,7 +4,7 @@
 // Trials are independent, so what differs between them says how sure their mean is (Student's
 // interval). Latencies within a trial are not independent, and percentiles must not be averaged:
 // those of latencies are of the latencies of all trials together, and sectioning, with a trial as a
-// section, gives their interval. See statistics/interval.hpp for sources.
+// section, gives their interval. See core/statistics/interval.hpp for sources.
 #pragma once
 
 #include <cstdint>
@@ -86,7 +86,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
 std::vector<const Trial*> pointers_to(const std::vector<Trial>& trials);
 
 /// The JSON pointer of a workload's figure in a phase; `metric` as expectations name it
-/// (scenario/metric_names.hpp).
+/// (scenario/reader/metric_names.hpp).
 std::string pointer_to(const std::string& workload, const std::string& phase,
                        const std::string& metric);
 

@@ -9,11 +9,6 @@ bool has_chart(const std::optional<MetricStyle>& style) { return style && !style
 
 }  // namespace
 
-double in_base_unit(const EventKind& kind, std::uint64_t amount) {
-  return is_duration(kind) ? seconds(Duration(static_cast<std::int64_t>(amount)))
-                           : static_cast<double>(amount);
-}
-
 ChartedCounters::ChartedCounters(const Figures& figures)
     : interval_(figures), any_(!figures.styles().empty()) {}
 

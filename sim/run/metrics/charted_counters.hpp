@@ -8,9 +8,6 @@
 
 namespace faultline {
 
-/// An amount of `kind` in the base unit of results.
-double in_base_unit(const EventKind& kind, std::uint64_t amount);
-
 class ChartedCounters {
  public:
   /// `figures` must outlive it.

@@ -18,6 +18,13 @@ bool about_leaders(const EventKind& kind) {
   return begins_to_lead(kind) || kind == EventKind::leader_stepped_down;
 }
 
+std::size_t position_in(const Figures& figures, const EventKind& kind) {
+  const std::size_t position = figures.position(kind);
+  if (position < figures.kinds().size()) return position;
+  throw std::logic_error(std::string(kind.name) +
+                         ": a model's figures() must list what its nodes emit");
+}
+
 }  // namespace
 
 Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
@@ -69,11 +76,7 @@ ServiceTally* Recorder::current(std::size_t service) {
 void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint64_t number) {
   const Place place = places_[index_of(node)];
   if (ServiceTally* tally = current(place.service)) {
-    const std::size_t position = tally->figures->position(kind);
-    if (position == tally->counts.size()) {
-      throw std::logic_error(std::string(kind.name) +
-                             ": a model's figures() must list what its nodes emit");
-    }
+    const std::size_t position = position_in(*tally->figures, kind);
     const std::uint64_t amount = kind.adds ? number : 1;
     tally->counts[position] += amount;
     if (tally->figures->tell_regions()) {
@@ -358,7 +361,10 @@ void Recorder::sample_levels(std::size_t service, std::optional<Time> interval) 
     const Node* node = services_[service]->node(number);
     if (node == nullptr) continue;
     const Gauges gauges = node->gauges();
-    for (const auto& [kind, amount] : gauges.levels) sums[figures.position(*kind)] += amount;
+    for (const auto& [kind, amount] : gauges.levels) {
+      std::uint64_t& sum = sums[position_in(figures, *kind)];
+      sum = is_duration(*kind) ? std::max(sum, amount) : sum + amount;
+    }
   }
   ServiceTally* tally = current(service);
   for (std::size_t i = 0; i < kinds.size(); ++i) {

@@ -1,5 +1,5 @@
 // How sure the figures of a single run are: intervals from stretches of it
-// (statistics/long_run.hpp). For the phase before the first fault alone: a fault is one event,
+// (core/statistics/long_run.hpp). For the phase before the first fault alone: a fault is one event,
 // whatever its length, and what it does to a system only trials can show.
 #pragma once
 
@@ -15,7 +15,7 @@ namespace faultline {
 
 /// A figure of a workload and its interval, or why it has none.
 struct RunFigure {
-  std::string metric;  ///< "latency.p99", as scenario/metric_names.hpp
+  std::string metric;  ///< "latency.p99", as scenario/reader/metric_names.hpp
   std::optional<Estimate> estimate;
   std::string why;  ///< there is no estimate
 };

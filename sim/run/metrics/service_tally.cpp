@@ -4,6 +4,11 @@
 
 namespace faultline {
 
+double in_base_unit(const EventKind& kind, std::uint64_t amount) {
+  return is_duration(kind) ? seconds(Duration(static_cast<std::int64_t>(amount)))
+                           : static_cast<double>(amount);
+}
+
 void EventTally::add(const EventTally& other) {
   for (std::size_t kind = 0; kind < counts.size(); ++kind) {
     const bool level = figures->kinds()[kind]->level;
@@ -13,14 +18,16 @@ void EventTally::add(const EventTally& other) {
 }
 
 std::optional<double> EventTally::ratio(std::string_view figure) const {
-  const auto sum = [this](const std::vector<const EventKind*>& kinds) {
-    double total = 0;
-    for (const EventKind* kind : kinds) total += static_cast<double>(count(*kind));
-    return total;
-  };
   const auto& ratios = figures->ratios();
   const auto ratio = std::find_if(ratios.begin(), ratios.end(),
                                   [&](const Ratio& each) { return each.figure == figure; });
+  const auto sum = [&](const std::vector<const EventKind*>& kinds) {
+    double total = 0;
+    for (const EventKind* kind : kinds) {
+      total += ratio->style ? in_base_unit(*kind, count(*kind)) : static_cast<double>(count(*kind));
+    }
+    return total;
+  };
   const double among = sum(ratio->among);
   return among == 0 ? std::nullopt : std::optional(sum(ratio->of) / among);
 }

@@ -23,6 +23,9 @@ struct Detection {
   void add(const Detection& other);
 };
 
+/// An amount of `kind` in the base unit of results.
+double in_base_unit(const EventKind& kind, std::uint64_t amount);
+
 /// How often what a model counts has happened.
 struct EventTally {
   explicit EventTally(const Figures& counted) : figures(&counted), counts(counted.kinds().size()) {}

@@ -39,7 +39,7 @@ struct Tally {
   std::optional<double> by_operation(std::uint64_t count) const;
 };
 
-/// Stale reads of a population (see check/staleness.hpp for what stale means).
+/// Stale reads of a population (see check/consistency/staleness.hpp for what stale means).
 struct StalenessTally {
   std::uint64_t reads = 0;  ///< that ended ok and could be judged
   std::uint64_t stale = 0;
@@ -53,7 +53,7 @@ struct StalenessTally {
 };
 
 /// What queries of a population missed, and what they showed that was not so any more (see
-/// check/query_answers.hpp).
+/// check/consistency/query_answers.hpp).
 struct QueryTally {
   std::uint64_t queries = 0;  ///< that ended ok and could be judged
   std::uint64_t incomplete = 0;

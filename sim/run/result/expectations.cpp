@@ -36,16 +36,19 @@ const Json* follow(const Json& from, const std::string& path, std::string& why) 
 /// The workloads whose operations an expectation rests on.
 std::vector<std::string> workloads_behind(const Scenario& scenario,
                                           const Expectation& expectation) {
-  std::optional<std::uint32_t> service;
+  std::vector<std::uint32_t> services;
   if (!expectation.check.empty())
-    service = checked_service(scenario, expectation.of, expectation.check);
-  for (std::uint32_t i = 0; i < scenario.services.size() && !service; ++i) {
-    if (scenario.services[i].name == expectation.of) service = i;
+    services = checked_services(scenario, expectation.of, expectation.check);
+  for (std::uint32_t i = 0; i < scenario.services.size() && services.empty(); ++i) {
+    if (scenario.services[i].name == expectation.of) services = {i};
   }
-  if (!service) return {expectation.of};
+  if (services.empty()) return {expectation.of};
   std::vector<std::string> names;
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
-    if (reaches(scenario.services, target_of(scenario, i), *service)) {
+    const auto is_reached = [&](std::uint32_t service) {
+      return reaches(scenario.services, target_of(scenario, i), service);
+    };
+    if (std::ranges::any_of(services, is_reached)) {
       names.push_back(scenario.workloads[i].name);
     }
   }
@@ -120,10 +123,9 @@ Json judge_metric(const Expectation& expectation, const Json& result) {
   return entry;
 }
 
-Json judge_check(const Scenario& scenario, const Expectation& expectation, const Json& result) {
+std::string verdict_of(const std::string& service, const Expectation& expectation,
+                       const Json& result) {
   // With several services, checks are named after the one that keeps the data.
-  const auto keeper = checked_service(scenario, expectation.of, expectation.check);
-  const std::string service = keeper ? scenario.services[*keeper].name : expectation.of;
   const Json& checks = result["checks"];
   const std::string apart = expectation.check + " of " + service;
   const std::string& name = checks.contains(apart) ? apart : expectation.check;
@@ -137,6 +139,16 @@ Json judge_check(const Scenario& scenario, const Expectation& expectation, const
     const bool kept = versions <= bounds.versions.value_or(versions) &&
                       within <= (bounds.within ? seconds(*bounds.within) : within);
     verdict = kept ? "valid" : "invalid";
+  }
+  return verdict;
+}
+
+/// Of several services the worst verdict counts.
+Json judge_check(const Scenario& scenario, const Expectation& expectation, const Json& result) {
+  std::string verdict = "valid";
+  for (const auto service : checked_services(scenario, expectation.of, expectation.check)) {
+    const std::string own = verdict_of(scenario.services[service].name, expectation, result);
+    if (verdict != "invalid" && own != "valid") verdict = own;
   }
   return {{"text", expectation.text},
           {"value", verdict},

@@ -491,7 +491,7 @@ class Analyst {
   std::map<std::uint32_t, std::vector<std::uint16_t>> judged_data() const {
     std::map<std::uint32_t, std::vector<std::uint16_t>> seen;
     for (std::uint16_t workload = 0; workload < history_.workloads.size(); ++workload) {
-      if (is_passive(scenario_.workloads[workload])) continue;  // it asks for no data
+      if (!accesses_data(scenario_.workloads[workload])) continue;
       if (const auto keeper = keeper_of_target(workload)) seen[*keeper].push_back(workload);
     }
     return seen;

@@ -104,7 +104,7 @@ const std::vector<std::string>& connection_metrics() {
   return names;
 }
 
-/// All models that call others say so by the same parameter (calling/settings.hpp).
+/// All models that call others say so by the same parameter (components/rpc/settings.hpp).
 bool has_connections(const Model& model, const void* parameters) {
   constexpr const char* name = "connection_protocol";
   if (model.parameters().find(name) == nullptr) return false;
@@ -221,7 +221,9 @@ std::vector<std::string> checks_of(const ServiceSettings& service) {
 std::vector<std::string> all_checks(const Registry& registry) {
   std::vector<std::string> names;
   for (const DataKind kind : {DataKind::registers, DataKind::set, DataKind::transactional}) {
-    for (std::string& name : checks_of(kind)) names.push_back(std::move(name));
+    for (std::string& name : checks_of(kind)) {
+      if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+    }
   }
   for (const Checker* checker : registry.checkers()) names.emplace_back(checker->name);
   return names;

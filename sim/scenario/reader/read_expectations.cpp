@@ -131,15 +131,15 @@ class ExpectationReader {
 
   /// Whether what is expected of somebody is what he is judged by.
   void check_judged(ObjectReader& object, const Expectation& expectation) const {
-    const auto keeper = checked_service(reading_.scenario, expectation.of, expectation.check);
-    if (!keeper) {
+    const auto checked = checked_services(reading_.scenario, expectation.of, expectation.check);
+    if (checked.empty()) {
       reading_.problem(object.at("check"),
                        fmt::format("nobody keeps data behind \"{}\", so nothing is promised (a "
                                    "\"metric\" can be expected)",
                                    expectation.of));
       return;
     }
-    const ServiceSettings& service = reading_.scenario.services[*keeper];
+    const ServiceSettings& service = reading_.scenario.services[checked.front()];
     const auto known = checks_of(service);
     if (std::find(known.begin(), known.end(), expectation.check) != known.end()) return;
     reading_.problem(object.at("check"),

@@ -19,9 +19,10 @@ const Model* find_model(Reading& reading, const Located& at) {
     if (model->name() == *name) return model;
     names.emplace_back(model->name());
   }
-  const std::string hint = find_preset(*name) != nullptr
-                               ? fmt::format(R"(it is a preset: "preset": "{}")", *name)
-                               : reading.hint(*name, names);
+  std::string hint = find_preset(*name) != nullptr
+                         ? fmt::format(R"(it is a preset: "preset": "{}")", *name)
+                         : reading.hint(*name, names);
+  if (hint.starts_with("known")) hint = "if it is a plug-in's, give --plugin; " + hint;
   reading.problem(at.pointer, fmt::format("there is no model \"{}\" ({})", *name, hint));
   return nullptr;
 }
@@ -501,15 +502,18 @@ std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std:
   return service ? keeper_of(scenario.services, *service) : std::nullopt;
 }
 
-std::optional<std::uint32_t> checked_service(const Scenario& scenario, const std::string& subject,
-                                             std::string_view check) {
+std::vector<std::uint32_t> checked_services(const Scenario& scenario, const std::string& subject,
+                                            std::string_view check) {
   const auto from = service_meant(scenario, subject);
+  std::vector<std::uint32_t> found;
   for (std::uint32_t i = 0; from && i < scenario.services.size(); ++i) {
-    const bool has_it =
-        std::ranges::count(scenario.services[i].checkers, check, &Checker::name) > 0;
-    if (has_it && reaches(scenario.services, *from, i)) return i;
+    if (std::ranges::count(scenario.services[i].checkers, check, &Checker::name) == 0) continue;
+    if (scenario.services[i].name == subject) return {i};
+    if (reaches(scenario.services, *from, i)) found.push_back(i);
   }
-  return keeper_seen_by(scenario, subject);
+  const auto keeper = keeper_seen_by(scenario, subject);
+  if (found.empty() && keeper) found.push_back(*keeper);
+  return found;
 }
 
 bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to) {

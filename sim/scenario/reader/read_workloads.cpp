@@ -60,7 +60,8 @@ class WorkloadReader {
     read_target(object);
     read_client_sites(reading_, object, settings_);
     if (!traits.passive) read_arrivals(object);
-    read_keys(object);
+    refuse_unused_arrivals(object, type);
+    if (traits.keys) read_keys(object);
     object.child(std::string(type.name), type.parameters, settings_.parameters.get());
     if (!traits.backoff_key.empty()) {
       read_backoff(object, std::string(traits.backoff_key), backoff_parameters());
@@ -75,6 +76,33 @@ class WorkloadReader {
     settle_typed(object, type);
   }
 
+  void refuse_unused_arrivals(const ObjectReader& object, const WorkloadType& type) {
+    if (std::holds_alternative<ClosedLoop>(settings_.arrivals) && !type.traits.closed_loop) {
+      reading_.problem(
+          object.at("arrivals"),
+          fmt::format(
+              "a {} workload has no closed loop (give a rate, such as {{\"poisson\": \"100/s\"}})",
+              type.name));
+    }
+    const auto* trace = std::get_if<TraceArrivals>(&settings_.arrivals);
+    const auto says_more = [](const auto& entry) { return entry.has_kind || entry.has_key; };
+    if (trace != nullptr && std::ranges::any_of(trace->entries, says_more)) {
+      reading_.problem(
+          trace_pointer_,
+          fmt::format(
+              "a {} workload takes only times from a trace (remove the columns kind and key)",
+              type.name));
+    }
+  }
+
+  /// What the rules of families have against requests of this kind.
+  void apply_rules(const ServiceSettings& target, OperationKind kind, const std::string& pointer) {
+    const ServiceSettings& answering = who_answers(reading_.scenario.services, target, kind);
+    for (const ScenarioRules* rules : reading_.registry.rules()) {
+      if (const auto why = rules->refuse_requests(answering, kind)) reading_.problem(pointer, *why);
+    }
+  }
+
   void settle_typed(ObjectReader& object, const WorkloadType& type) {
     const auto& services = reading_.scenario.services;
     const auto target = std::ranges::find(services, settings_.target, &ServiceSettings::name);
@@ -83,12 +111,13 @@ class WorkloadReader {
     if (model != nullptr) reading_.require_interfaces(type.needs, *target, at_target);
     for (const OperationKind kind : type.traits.kinds) {
       if (!reading_.is_settled(settings_.target)) break;
-      if (!serves(who_answers(services, *target, kind), kind)) {
-        reading_.problem(at_target,
-                         fmt::format("\"{}\" does not serve {} (choose another target{})",
-                                     target->name, name_of(kind), who_serves(kind)));
+      if (const auto& asked = who_answers(services, *target, kind); !serves(asked, kind)) {
+        reading_.problem(
+            at_target, fmt::format("\"{}\" does not serve {} (choose another target{})", asked.name,
+                                   name_of(kind), who_serves(kind)));
       }
       refuse_to_pass_on(*target, kind, name_of(kind), at_target);
+      apply_rules(*target, kind, at_target);
     }
     Settlement settlement;
     type.settle({settings_, model, reading_.catalog}, settlement);
@@ -449,12 +478,7 @@ class WorkloadReader {
     refuse_to_pass_on(*target, OperationKind::query, "queries", pointer);
     for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
       const auto each = static_cast<OperationKind>(kind);
-      if (!asks_for(each)) continue;
-      for (const ScenarioRules* rules : reading_.registry.rules()) {
-        if (const auto why = rules->refuse_requests(who_answers(services, *target, each), each)) {
-          reading_.problem(in_mix(each) ? pointer : trace_pointer_, *why);
-        }
-      }
+      if (asks_for(each)) apply_rules(*target, each, in_mix(each) ? pointer : trace_pointer_);
     }
   }
 

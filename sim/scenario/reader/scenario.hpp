@@ -49,7 +49,7 @@ struct Scenario {
   std::uint64_t seed = 1;
   Duration duration = std::chrono::seconds(60);  ///< workloads ask until then
   Duration warmup{0};                            ///< metrics begin here
-  /// The warm-up is not known: it is to be found before the run (experiment/warmup.hpp).
+  /// The warm-up is not known: it is to be found before the run (experiment/trials/warmup.hpp).
   bool detect_warmup = false;
   Json warmup_detection;  ///< how it was found, for results; null if it was given
   /// How long the run goes on after the workloads have ended, so that what is in flight can arrive
@@ -77,9 +77,10 @@ std::uint32_t target_of(const Scenario& scenario, std::size_t workload);
 /// of this name. Nothing if there is no such name, or if nobody there keeps data.
 std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject);
 
-/// The position of the service whose `check` is meant if it is expected of a workload or service of
-/// this name: the first that they reach of those with such a registered checker, else their keeper.
-std::optional<std::uint32_t> checked_service(const Scenario& scenario, const std::string& subject,
-                                             std::string_view check);
+/// The services whose `check` is meant if it is expected of a workload or service of this name:
+/// that service if it has such a registered checker, else all that are reached and do, else the
+/// keeper.
+std::vector<std::uint32_t> checked_services(const Scenario& scenario, const std::string& subject,
+                                            std::string_view check);
 
 }  // namespace faultline

@@ -150,7 +150,7 @@ const ParameterTable<WorkloadSettings>& typed_workload(bool passive) {
       lines_named({"target", "sessions", "contact", "most_operations"})};
   static const ParameterTable<WorkloadSettings> calling{
       ParameterLines<WorkloadSettings>(common.lines()),
-      lines_named({"timeout", "client", "hedge_after"})};
+      lines_named({"timeout", "client", "hedge_after", "most_sessions", "criticality"})};
   return passive ? common : calling;
 }
 

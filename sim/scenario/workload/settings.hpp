@@ -92,7 +92,7 @@ struct TransactionSettings {
   std::uint32_t writes = 2;  ///< at most as many
 };
 
-/// A query asks for all rows that have one of an attribute's values (history/attribute.hpp).
+/// A query asks for all rows that have one of an attribute's values (check/history/attribute.hpp).
 struct QuerySettings {
   std::uint32_t values = 100;  ///< how many the attribute has
 };

@@ -17,6 +17,7 @@
 // Its parts are ArrivalProcess, KeyChooser, Clients and OperationLog.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -61,12 +62,14 @@ class Workload {
 };
 
 /// Which of the common keys of workloads a type takes beside "target", "from", "sessions",
-/// "contact", "most_operations", "keys", "connection" and "start", and what its clients do.
+/// "contact", "most_operations", "connection" and "start", and what its clients do.
 struct WorkloadTraits {
   /// Its clients only listen to the target: nothing reaches the services behind it, and no
   /// consistency check sees its operations. Otherwise it takes "arrivals", "stop", "timeout",
-  /// "client", "hedge_after" and "retry".
+  /// "client", "hedge_after", "retry", "most_sessions" and "criticality".
   bool passive = false;
+  bool keys = false;         ///< it takes "keys"
+  bool closed_loop = false;  ///< it takes closed arrivals, which ArrivalProcess does not time
   /// The key of a backoff, read into WorkloadSettings::retry, with what it is for; empty: none.
   std::string_view backoff_key{};
   std::string_view backoff_summary{};
@@ -97,6 +100,13 @@ struct WorkloadType {
 
 inline bool is_passive(const WorkloadSettings& settings) {
   return settings.type != nullptr && settings.type->traits.passive;
+}
+
+/// Whether the checks of consistency have anything of it to look at.
+inline bool accesses_data(const WorkloadSettings& settings) {
+  if (settings.type == nullptr) return true;
+  const auto& kinds = settings.type->traits.kinds;
+  return !is_passive(settings) && (kinds.empty() || !std::ranges::all_of(kinds, is_custom));
 }
 
 template <class W>

@@ -23,7 +23,8 @@ ReadBack::ReadBack(const WorkloadContext& context, const Parameters& parameters)
       parameters_(parameters),
       random_(context.world.seed, settings_.name + "/arrivals"),
       arrivals_(settings_.arrivals, settings_.start, settings_.stop),
-      clients_(context) {}
+      clients_(context),
+      next_key_((Key{context.index} + 1) << 32U) {}
 
 void ReadBack::add_streams(StreamDigests& digests) const {
   digests[settings_.name + "/arrivals"] = random_.digest();
@@ -41,7 +42,8 @@ void ReadBack::on_arrival(void* workload, std::uint64_t) {
   const auto session = sessions.occupy(sessions.next_turn());
   self.exhausted_ = !session || 2 * self.arrived_ >= self.settings_.most_operations;
   if (self.exhausted_) return;
-  const Key key = self.settings_.keys.first + self.arrived_++;
+  ++self.arrived_;
+  const Key key = self.next_key_++;
   self.clients_.endpoint_of(*session).tasks().spawn(self.write_and_read(*session, key));
   self.schedule_arrival();
 }

@@ -40,6 +40,7 @@ class ReadBack final : public faultline::Workload {
   faultline::RandomStream random_;
   faultline::ArrivalProcess arrivals_;
   faultline::Clients clients_;
+  faultline::Key next_key_;  ///< far from those of other workloads
   std::uint64_t arrived_ = 0;
   bool exhausted_ = false;
 };

@@ -39,6 +39,7 @@ struct Broker {
 
 constexpr EventKind published = counter_metric("published", {.chart = "Records published"});
 constexpr EventKind oldest = gauge_metric("oldest", {.unit = Unit::duration, .chart = "Oldest"});
+constexpr EventKind waited = sum_metric("waited", {.unit = Unit::duration});
 constexpr EventKind consumed = sum_metric("consumed");
 
 template <class Self>
@@ -57,12 +58,16 @@ class Topic : public Stateless<Topic>, public Broker {
  public:
   static constexpr std::string_view name = "topic";
   using Implements = Interfaces<Broker>;
-  static Figures figures(const Parameters&) { return Figures({&published, &oldest}); }
+  static Figures figures(const Parameters&) {
+    const MetricStyle mean{.unit = Unit::duration};
+    return Figures({&published, &oldest, &waited}, {{"mean_wait", {&waited}, {&published}, mean}});
+  }
   static bool serves(const Parameters&, OperationKind kind) { return kind == publish(); }
   using Stateless::Stateless;
 
   Task<Response> serve(Request request) override {
     emit(published);
+    emit(waited, 3'000'000);
     if (unread_++ == 0) since_ = now();
     Response response;
     response.body = Body::of(request.body().as<std::string>()->size());
@@ -189,6 +194,8 @@ TEST_CASE("a custom operation passes a balancer with its body, and is measured a
   INFO(result["expectations"].dump());
   CHECK(analysis.expectations_met);
   CHECK(result["checks"]["right_lengths"]["checked"] == 90);
+  CHECK(result["services"]["orders"]["phases"]["all"]["mean_wait"].get<double>() ==
+        close_to(0.003));
   // Fetches at 2, 4, 6 and 8 s take 20 records each.
   CHECK(result["services"]["billing"]["phases"]["all"]["consumed"] == 80);
   CHECK(result["services"]["orders"]["metrics"]["oldest"] ==
@@ -209,12 +216,24 @@ TEST_CASE("a registered check that has seen no operation gives no verdict") {
   CHECK(run.result()["checks"]["right_lengths"]["verdict"] == "unknown");
 }
 
+TEST_CASE("a check is expected of the service that is named, or of all that are reached") {
+  Document document = design("/services/audit", R"({"model": "topic", "nodes": 1})");
+  document.set("/services/front/upstream", R"(["orders", "audit"])");
+  document.set("/services/front/routes", "publish -> audit");
+  const Scenario scenario = read_scenario(document, registry(), ".");
+  CHECK(checked_services(scenario, "audit", "right_lengths") == std::vector<std::uint32_t>{4});
+  CHECK(checked_services(scenario, "shop", "right_lengths") == std::vector<std::uint32_t>{0, 4});
+}
+
 TEST_CASE("a service that lacks what its caller needs is refused") {
   CHECK(refusal("/services/billing/upstream", "store")
             .find(R"("store" is no broker (choose a service with one of these models: topic))") !=
         std::string::npos);
   CHECK(refusal("/workloads/shop/target", "store").find(R"("store" does not serve publish)") !=
         std::string::npos);
+  CHECK(refusal("/workloads/shop/arrivals", R"({"closed": {}})").find("has no closed loop") !=
+        std::string::npos);
+  CHECK(refusal("/workloads/shop/keys", "{}").find("keys") != std::string::npos);
   CHECK(refusal("/expect/2/above", "5%").find("is no bound on oldest") != std::string::npos);
 }
 

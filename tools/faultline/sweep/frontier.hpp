@@ -1,5 +1,5 @@
-// `faultline frontier`: the cheapest point that surely keeps some bounds (sweep/frontier.hpp says
-// how it is found).
+// `faultline frontier`: the cheapest point that surely keeps some bounds
+// (experiment/sweep/frontier.hpp says how it is found).
 #pragma once
 
 #include <cstdint>

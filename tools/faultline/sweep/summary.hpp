@@ -9,7 +9,7 @@
 
 namespace faultline {
 
-/// From the tables of a sweep (sweep/tables.hpp); at most so many points.
+/// From the tables of a sweep (experiment/sweep/tables.hpp); at most so many points.
 std::string sweep_summary(const Database& tables, std::size_t most_points);
 
 /// A line for each thing that a reader of the tables has to know: workloads that were cut short,

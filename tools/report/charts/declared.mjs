@@ -20,7 +20,7 @@ const units = {
 
 const meanings = {
   counter: 'per second, in each interval',
-  gauge: 'summed over the nodes, at the end of each interval',
+  gauge: 'of all nodes, at the end of each interval',
   ratio: 'in each interval',
 };
 

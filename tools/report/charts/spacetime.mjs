@@ -9,8 +9,8 @@ const longest = 4;
 
 function what(operation) {
   const value = (v) => (v === null ? 'nothing' : v);
-  if (operation.kind === 'transaction') {
-    return operation.outcome === 'ok' ? 'transaction' : `transaction (${operation.outcome})`;
+  if (operation.kind !== 'get' && operation.written === null) {
+    return operation.outcome === 'ok' ? operation.kind : `${operation.kind} (${operation.outcome})`;
   }
   const text =
     operation.kind === 'get'

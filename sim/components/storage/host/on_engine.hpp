@@ -2,12 +2,12 @@
 //
 //   registry.add_model<OnEngine<raft::Raft>>();         // in its family.cpp
 //
-// has the parameters of `Raft` and those of storage/settings.hpp, the figures of both, and a node's
-// files among what is durable. What is left for the model itself is to say when it looks at rows,
-// and when it waits for them (model/stored_rows.hpp). Every value that it says it holds() is a row
-// that changes. The state that it has applied stands on the engine; its log, if it has one, stays
-// what it was. A model that keeps something of its own in rows, such as locks, has a member
-// `AppliedRows* marks_` to say so.
+// has the parameters of `Raft` and those of components/storage/settings.hpp, the figures of both,
+// and a node's files among what is durable. What is left for the model itself is to say when it
+// looks at rows, and when it waits for them (model/stored_rows.hpp). Every value that it says it
+// holds() is a row that changes. The state that it has applied stands on the engine; its log, if it
+// has one, stays what it was. A model that keeps something of its own in rows, such as locks, has a
+// member `AppliedRows* marks_` to say so.
 //
 // `quorum` and `leader_follower` have an engine of their own accord (storage.hpp): there a replica
 // counts as having a write only once its engine has taken it in.

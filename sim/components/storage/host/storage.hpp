@@ -1,5 +1,6 @@
-// A node's data on its host's disk: what a storage engine (storage/data_files.hpp) asks for is done
-// by the disk and the cores of the host, in one queue with all else that they have to do.
+// A node's data on its host's disk: what a storage engine (components/storage/data_files.hpp) asks
+// for is done by the disk and the cores of the host, in one queue with all else that they have to
+// do.
 //
 // Any model that keeps data can stand on an engine that follows what was decided: on_engine.hpp. A
 // model for which a write counts only once the engine has it uses this instead, by
@@ -16,8 +17,8 @@
 //   if (storage_) co_await storage_->read(request.key);
 //   if (storage_) co_await storage_->write(entry.key);
 //
-// That a change survives is no business of this: the model's log sees to it (model/write_back.hpp
-// is one with group commit).
+// That a change survives is no business of this: the model's log sees to it
+// (components/replication/write_back.hpp is one with group commit).
 #pragma once
 
 #include <cstdint>

@@ -3,10 +3,9 @@
 // the sweep's folder, which both must see:
 //
 //   tasks/pending   what is to be run, one number a line, written before the engine is called
-//   tasks/NUMBER    what `sweep-worker` leaves, which carries out a share of them
-//
-// A worker that comes again (a requeued one, say) leaves out what is there already. What nobody has
-// left is missing in the end, whatever the reason, and is for `--resume`.
+//   tasks/NUMBER    what `sweep-worker` leaves, which carries out a share of them  A worker that
+// comes again (a requeued one, say) leaves out what is there already. What nobody has left is
+// missing in the end, whatever the reason, and is for `--resume`.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// Cache-aside: an application looks into a cache before it asks the store (calling/look_aside.hpp).
+// Cache-aside: an application looks into a cache before it asks the store
+// (components/rpc/look_aside.hpp).
 #include <doctest/doctest.h>
 
 #include "models/serving/microservice/microservice.hpp"

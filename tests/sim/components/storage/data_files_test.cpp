@@ -1,5 +1,5 @@
 // What joins, traversals and changes cost on each data model: the table at the head of
-// storage/data_files.hpp.
+// components/storage/data_files.hpp.
 #include "sim/components/storage/data_files.hpp"
 
 #include <set>
