@@ -11,7 +11,7 @@ set(FAULTLINE_COMMON_HEADERS
     <set> <span> <string> <unordered_map> <variant> <vector> <fmt/format.h> <tsl/robin_map.h>)
 
 # Code that runs once a run, and not once an event, is optimised less.
-set(FAULTLINE_COLD $<$<NOT:$<CONFIG:Debug>>:-Og>)
+set(FAULTLINE_COLD $<IF:$<CONFIG:Debug>,-O0,-Og>)
 
 #   faultline_precompiled(NAME HEADERS HEADER... [OPTIONS OPTION...])
 function(faultline_precompiled name)

@@ -20,7 +20,9 @@ done
 shift
 
 # A sanitizer's finding is no unmet expectation, wherever it comes.
-export ASAN_OPTIONS="${ASAN_OPTIONS:-}:exitcode=99" UBSAN_OPTIONS="${UBSAN_OPTIONS:-}:exitcode=99"
+# Short stack traces of allocations find the same faults in less time.
+export ASAN_OPTIONS="malloc_context_size=4:${ASAN_OPTIONS:-}:exitcode=99"
+export UBSAN_OPTIONS="${UBSAN_OPTIONS:-}:exitcode=99"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

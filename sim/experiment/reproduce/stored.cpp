@@ -113,10 +113,9 @@ void add_printed(Original& original, Json result, const std::string& path,
            "holds no scenario to run again (name the whole folder that --out has written, or what "
            "--json prints)");
   }
-  add_scenario(
-      original,
-      read_scenario(Document::parse(result["as_run"].dump(), path), registry, "."),
-      result["as_run"], result, path);
+  add_scenario(original,
+               read_scenario(Document::parse(result["as_run"].dump(), path), registry, "."),
+               result["as_run"], result, path);
   result.erase("as_run");
   Remains& remains = original.results.runs.emplace_back();
   Json& place = result.contains("seeds") ? remains.trials : remains.result;
