@@ -55,8 +55,8 @@ refuses "means something else in C++" class
 refuses "means something else in C++" main
 refuses "there is models/replication/raft already" raft
 refuses "there is sim/engine already" engine
-for part in models sim tests scenarios; do refuses "there is $part already" "$part"; done
-refuses "is a part of the project" presets
+for part in models sim tests; do refuses "there is $part already" "$part"; done
+refuses "is a part of the project" scenarios
 refuses "is a word of the simulator: sim/model/request.hpp" request
 refuses "is a word of the simulator: sim/model/request.hpp" succeeded
 diff -r tree before || complain "a name that is refused changes the tree"

@@ -65,7 +65,8 @@ expect 0 run "${back[@]}" --out back
 says "check reads back: held (0 of 1000 violate it)"
 grep -q "Writes that wait for other copies" back/metric-pending-writes-store.svg ||
   complain "the plug-in's metric has no chart"
-lagging=(--set '/services/store={"model": "multi_leader"}' --set /workloads/probes/contact=random
+lagging=(--set '/services/store={"preset": "postgres", "read_from": "followers"}'
+         --set /services/store/ship_delay=200ms
          --set '/expect=[{"check": "reads_back"}]')
 expect 1 run "${back[@]}" "${lagging[@]}"
 says "missed the write before it"
