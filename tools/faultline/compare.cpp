@@ -53,6 +53,17 @@ bool draw_all(const std::string& out, const std::vector<std::string>& folders) {
   return draw_report(folders, console()) && draw_comparison(out, folders, console());
 }
 
+/// Of any of these groups of clients; "-" if none has a value.
+std::string longest_outage(const Json& groups) {
+  const Json::json_pointer at("/outage/longest");
+  double longest = -1;
+  for (const Json& group : groups) {
+    if (group.contains(at) && group[at].is_number())
+      longest = std::max(longest, group[at].get<double>());
+  }
+  return longest < 0 ? "-" : fmt::format("{:.3g} s", longest);
+}
+
 /// The longest outage of each workload in single runs; empty if none of them has faults.
 std::string longest_outages(const std::vector<Json>& results) {
   const auto has_faults = [](const Json& result) { return !result["faults"].empty(); };
@@ -61,13 +72,17 @@ std::string longest_outages(const std::vector<Json>& results) {
   for (const Json& result : results) headings.push_back(result["scenario"]);
   terminal::Table table(headings);
   for (const auto& [workload, figures] : results.front()["workloads"].items()) {
-    const Json::json_pointer at(pointer_to(workload, "all", "outage.longest"));
+    const Json::json_pointer at = Json::json_pointer("/workloads") / workload / "phases" / "all";
     std::vector<std::string> row{"  " + workload};
+    std::vector<std::string> worst{"    in the worst region"};
     for (const Json& result : results) {
-      const bool known = result.contains(at) && result[at].is_number();
-      row.push_back(known ? fmt::format("{:.3g} s", result[at].get<double>()) : "-");
+      const Json all = result.value(at, Json::object());
+      row.push_back(longest_outage(Json::array({all})));
+      worst.push_back(longest_outage(all.value("regions", Json::object())));
     }
+    const bool differ = !std::equal(row.begin() + 1, row.end(), worst.begin() + 1);
     table.add(std::move(row));
+    if (differ) table.add(std::move(worst));
   }
   return table.text() + "\n";
 }

@@ -81,6 +81,9 @@ says "longest outage"
 matches "^  all .* (4\.9|5\.[01])[0-9]* s ±"
 expect 0 compare long.json short.json --trials 3
 matches "longest outage .* -(2\.9|3\.0)[0-9]* s ±"
+# A partition of 15 s stops the minority's clients only.
+expect 0 compare "$here"/../../../../scenarios/cap/quorum-{cp,ap}.json
+matches "in the worst region +(14\.[89]|15(\.[012])?) s +0 s$"
 expect 0 compare long.json short.json
 matches "^  w +(4\.9|5)[.0-9]* s +(1\.9|2)[.0-9]* s"
 
