@@ -3,7 +3,7 @@
 #   faultline_add_plugin(NAME SOURCES...)
 #
 # makes libNAME.so, to be loaded with `faultline run ... --plugin libNAME.so`. One of the sources
-# says FAULTLINE_PLUGIN(...), as <faultline/plugin/plugin.hpp> explains. Compiled as faultline
+# says FAULTLINE_PLUGIN(...), as <faultline/model/plugin.hpp> explains. Compiled as faultline
 # itself was; a build type is yours to choose (RelWithDebInfo, if figures are to come fast).
 function(faultline_add_plugin name)
   set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")

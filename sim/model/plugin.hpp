@@ -2,7 +2,7 @@
 // beside those it comes with. What a model's author outside of this tree writes, once, in one
 // source file:
 //
-//   #include <faultline/plugin/plugin.hpp>
+//   #include <faultline/model/plugin.hpp>
 //   #include "my_model.hpp"
 //
 //   FAULTLINE_PLUGIN(my_model::MyModel)       // or several, with commas: models, workloads,

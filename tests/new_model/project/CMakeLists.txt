@@ -17,7 +17,6 @@ find_package(nlohmann_json REQUIRED)
 find_package(Boost REQUIRED)
 find_package(Threads REQUIRED)
 find_package(SQLite3 REQUIRED)
-find_package(CLI11 REQUIRED)
 include(${BUILD}/libraries.cmake)
 include_directories(${TREE} ${BUILD}/include)
 
