@@ -37,8 +37,8 @@ columns: {latency.p50 of $1: .0 ms} | {availability of $1, all: %} | - | {linear
 
 | link | p50 | availability | note | linearizable |
 | --- | ---: | --- | --- | --- |
-| 5 ms | 10 ms | 100 % | | valid |
-| 20 ms | 40 ms | 100 % | far | valid |
+| 5 ms | 10 ms | 100 % | | holds |
+| 20 ms | 40 ms | 100 % | far | holds |
 | in theory | 2 x link | | | |
 
 <!-- lessons
@@ -56,19 +56,22 @@ rows: {leader_changes of store: or none} | {1 / 30: ms}
 | f | none |
 | g | 33.3 ms |
 END
-sed -E -e 's/[14]0 ms \| 100 %/9 % | 9/' -e 's/\| valid/| 9/' \
+sed -E -e 's/[14]0 ms \| 100 %/9 % | 9/' -e 's/\| holds/| 9/' \
   -e 's/^(\| [a-g] \|).*/\1 9 |/' wanted > stale
 
 cp stale lesson/README.md
 expect 1 --check --program counted lesson
 says 'lesson/README.md:3: "9 %" is now "10 ms", and 5 more'
-says '2 of 2 tables out of date'
+says '2 of 2 generated parts out of date'
 cmp -s stale lesson/README.md || complain "--check has changed the lesson"
 [[ $(wc -l < runs) == 2 ]] || complain "$(wc -l < runs) simulations for 2 distinct runs"
 
 expect 0 --program counted lesson
 diff wanted lesson/README.md || complain "the tables are not as wanted"
-expect 0 --check --program counted lesson
+expect 0 --check --program counted lesson/README.md
+expect 1 --check --program counted lesson
+says 'lesson/README.md: the lesson has no diagram'
+says 'lesson/README.md: the lesson has no chart'
 
 # refuses EDIT MESSAGE: the stale lesson, changed by sed, is an error and stays as it is.
 refuses() {

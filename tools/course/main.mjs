@@ -1,0 +1,170 @@
+// The command line of tools/lessons.
+import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
+import os from 'node:os';
+import {dirname, join, relative, resolve} from 'node:path';
+import {fileURLToPath} from 'node:url';
+import {parseArgs} from 'node:util';
+
+import {InputError} from './errors.mjs';
+import {needsSeries} from './metrics.mjs';
+import {readPage} from './page.mjs';
+import {draw} from './pictures.mjs';
+import {inParallel, printedBy, simulateAll} from './simulate.mjs';
+import {fillTable} from './table.mjs';
+
+const usage = `usage: tools/lessons [--check] [--program PATH] [--jobs N] [FOLDER | PAGE.md]...
+
+Regenerates the tables, pictures and command output of lessons and other pages (default: the lessons
+in scenarios/, README.md and docs/*.md). docs/lessons.md describes the comments that ask for them.
+  --check         changes nothing; exits with status 1 if anything is out of date, or if a lesson
+                  lacks a diagram or a chart or has an SVG file that no comment generates
+  --program PATH  the faultline program (default: build/tools/faultline/faultline)
+  --jobs N        simulations at the same time (default: one per core)`;
+
+/**
+ * @typedef {import('./page.mjs').Page} Page
+ * @typedef {import('./simulate.mjs').Outcomes} Outcomes
+ * @typedef {{files: Map<string, string>, stale: string[], failures: string[]}} Update
+ *     The files to write, what was out of date in them, and the pictures that could not be drawn.
+ */
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+/** @returns {string[]} the folders of all lessons, and all other pages */
+function everything() {
+  /** @type {(folder: string, wanted: (entry: import('node:fs').Dirent) => boolean) => string[]} */
+  const list = (folder, wanted) =>
+    readdirSync(join(root, folder), {withFileTypes: true})
+      .filter(wanted)
+      .map(({name}) => relative('.', join(root, folder, name)) || '.');
+  return [
+    ...list('scenarios', (entry) => entry.isDirectory()),
+    ...['.', 'docs', 'scenarios'].flatMap((folder) => list(folder, (e) => e.name.endsWith('.md'))),
+  ];
+}
+
+/**
+ * What a lesson lacks, and the SVG files in its folder that nothing generates.
+ * @param {Page} lesson
+ * @returns {string[]}
+ */
+function omissions({file, pictures}) {
+  const kinds = new Set(pictures.map(({kind}) => kind));
+  const strays = readdirSync(dirname(file))
+    .map((name) => join(dirname(file), name))
+    .filter((path) => path.endsWith('.svg') && !pictures.some((each) => each.file === path));
+  return [
+    ...(kinds.has('diagram') ? [] : [`${file}: the lesson has no diagram`]),
+    ...(kinds.has('chart') || kinds.has('plot') ? [] : [`${file}: the lesson has no chart or plot`]),
+    ...strays.map((path) => `${path}: no comment generates this picture; delete it`),
+  ];
+}
+
+/** @type {(page: Page, outcomes: Outcomes, printed: string[], update: Update) => void} */
+function fillText({file, lines, tables, outputs}, outcomes, printed, update) {
+  const before = lines.join('\n');
+  for (const table of tables) {
+    const change = fillTable(table, lines, outcomes);
+    if (change) update.stale.push(`${table.place}: ${change}`);
+  }
+  // Last block first, because a block may change its length.
+  for (const [i, {place, filter, from, to}] of [...outputs.entries()].reverse()) {
+    const all = printed[i].trimEnd().split('\n');
+    const kept = all.filter((line) => filter.test(line)).map((line) => line.trimEnd());
+    if (kept.join('') === '') throw new InputError(`${place}: the command prints no such line`);
+    if (lines.splice(from, to - from, ...kept).join('\n') !== kept.join('\n')) {
+      update.stale.push(`${place}: the output has changed`);
+    }
+  }
+  if (lines.join('\n') !== before) update.files.set(file, lines.join('\n'));
+}
+
+/** @type {(page: Page, outcomes: Outcomes, update: Update) => Promise<void>} */
+async function drawPictures(page, outcomes, update) {
+  for (const picture of page.pictures) {
+    const {file, place} = picture;
+    try {
+      const svg = await draw(picture, outcomes);
+      if (existsSync(file) && readFileSync(file, 'utf8') === svg) continue;
+      update.stale.push(`${place}: ${file} ${existsSync(file) ? 'has changed' : 'is new'}`);
+      update.files.set(file, svg);
+    } catch (error) {
+      const {message, stack} = /** @type {Error} */ (error);
+      update.failures.push(`${place}: ${error instanceof InputError ? message : stack}`);
+    }
+  }
+}
+
+/** @type {(pages: Page[], program: string, jobs: number) => Promise<Update>} */
+async function regenerate(pages, program, jobs) {
+  const pictures = pages.flatMap((page) => page.pictures);
+  for (const picture of pictures) {
+    const first = pictures.find(({file}) => file === picture.file) ?? picture;
+    if (first !== picture) {
+      throw new InputError(`${picture.place}: ${first.place} also generates ${picture.file}`);
+    }
+  }
+  const cells = pages.flatMap((page) => page.tables).flatMap((table) => table.cells);
+  const requests = [
+    ...cells.map(({run, template}) => ({run, withFolder: needsSeries(template)})),
+    ...pictures.flatMap(({runs}) => runs.map((run) => ({run, withFolder: true}))),
+  ];
+  const outcomes = await simulateAll(program, requests, jobs);
+  /** @type {Update} */
+  const update = {files: new Map(), stale: [], failures: []};
+  for (const page of pages) {
+    const printed = await inParallel(page.outputs, jobs, ({command}) =>
+      printedBy(program, command, dirname(page.file)),
+    );
+    fillText(page, outcomes, printed, update);
+    await drawPictures(page, outcomes, update);
+  }
+  return update;
+}
+
+/** @returns {Promise<number>} the exit status */
+async function main() {
+  const {values, positionals} = parseArgs({
+    allowPositionals: true,
+    options: {
+      check: {type: 'boolean'},
+      program: {type: 'string'},
+      jobs: {type: 'string'},
+      help: {type: 'boolean', short: 'h'},
+    },
+  });
+  if (values.help) {
+    console.log(usage);
+    return 0;
+  }
+  const program = resolve(values.program ?? join(root, 'build/tools/faultline/faultline'));
+  if (!existsSync(program)) throw new InputError(`no ${program}; build it or use --program`);
+  const jobs = Number(values.jobs ?? os.availableParallelism?.() ?? os.cpus().length);
+  if (!Number.isInteger(jobs) || jobs < 1) throw new InputError('--jobs must be 1 or more');
+
+  const named = positionals.length > 0 ? positionals : everything();
+  const pages = named.map((name) => {
+    const file = name.endsWith('.md') ? name : join(name, 'README.md');
+    if (!existsSync(file)) throw new InputError(`${file} does not exist; name a lesson's folder`);
+    return readPage(file);
+  });
+  const {files, stale, failures} = await regenerate(pages, program, jobs);
+  // Nothing is written before this point, so an error in a comment or a run changes nothing.
+  if (!values.check) files.forEach((text, file) => writeFileSync(file, text));
+
+  const lacking = pages.filter((_, i) => !named[i].endsWith('.md')).flatMap(omissions);
+  for (const line of [...stale, ...lacking]) console.log(line);
+  for (const failure of failures) console.error(`lessons: ${failure}`);
+  const total = pages.flatMap((page) => [page.tables, page.pictures, page.outputs]).flat().length;
+  const outcome = values.check ? 'out of date' : 'rewritten';
+  const remedy = values.check && stale.length > 0 ? '; run tools/lessons and check the prose' : '';
+  console.log(`lessons: ${stale.length} of ${total} generated parts ${outcome}${remedy}`);
+  if (failures.length > 0) return 2;
+  return values.check && stale.length + lacking.length > 0 ? 1 : 0;
+}
+
+process.exitCode = await main().catch((error) => {
+  const expected = error instanceof InputError || error.code?.startsWith('ERR_PARSE_ARGS');
+  console.error(`lessons: ${expected ? error.message : error.stack}`);
+  return 2;
+});

@@ -1,0 +1,63 @@
+// Draws a picture with the modules of tools/report, which are loaded only when they are needed.
+import {basename} from 'node:path';
+
+import {InputError} from './errors.mjs';
+import {minified} from './minify.mjs';
+
+/**
+ * @typedef {import('./page.mjs').Picture} Picture
+ * @typedef {import('./simulate.mjs').Outcomes} Outcomes
+ */
+
+const maxBytes = 40_000;
+
+/**
+ * The chart of one run's report, or of the comparison of several.
+ * @param {string} name
+ * @param {any[]} runs
+ * @param {string[]} files  tell runs of one name apart
+ * @returns {Promise<{name: string, spec: object}>}
+ */
+async function chartOf(name, runs, files) {
+  const {chartsOfComparison, chartsOfRun} = await import('../report/charts/index.mjs');
+  const {toldApart} = await import('../report/read.mjs');
+  const results = toldApart(runs.map(({result}) => result), files);
+  const compared = runs.map((run, i) => ({...run, result: results[i]}));
+  /** @type {{name: string, spec: any}[]} */
+  const all = runs.length === 1 ? chartsOfRun(runs[0]) : chartsOfComparison(compared);
+  const chart = all.find((each) => each.name === name);
+  if (chart?.spec) return chart;
+  const names = all.filter(({spec}) => spec).map((each) => each.name);
+  throw new InputError(`the report has no chart "${name}"; it has ${names.join(', ')}`);
+}
+
+/** @type {(picture: Picture, outcomes: Outcomes) => Promise<string>} */
+async function render(picture, outcomes) {
+  /** @type {any[]} */
+  const runs = picture.runs.map(outcomes);
+  if (picture.kind === 'diagram') {
+    const {architectureSection} = await import('../report/architecture/index.mjs');
+    /** @type {{svg: string} | null} */
+    const section = await architectureSection(runs[0]);
+    if (!section) throw new InputError('the run has no architecture.json; rebuild faultline');
+    return section.svg;
+  }
+  const {pictured} = await import('../report/picture.mjs');
+  if (picture.kind === 'chart') {
+    const files = picture.runs.map(([scenario]) => basename(scenario, '.json'));
+    return pictured(await chartOf(picture.name, runs, files));
+  }
+  const {plotSpec} = await import('./plot.mjs');
+  return pictured({name: picture.file, spec: plotSpec(picture.plot, outcomes)});
+}
+
+/** @type {(picture: Picture, outcomes: Outcomes) => Promise<string>} */
+export async function draw(picture, outcomes) {
+  const svg = minified(await render(picture, outcomes));
+  const bytes = Buffer.byteLength(svg);
+  if (bytes <= maxBytes) return svg;
+  throw new InputError(
+    `${picture.file} would have ${bytes} bytes, over the limit of ${maxBytes}; ` +
+      'show a shorter run, fewer series or a plot',
+  );
+}

@@ -1,0 +1,116 @@
+// Runs the faultline program.
+import {execFile} from 'node:child_process';
+import {mkdtempSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+
+import {InputError} from './errors.mjs';
+import {keyOf} from './words.mjs';
+
+/**
+ * @typedef {import('./words.mjs').Run} Run
+ * @typedef {object} Outcome  What `readRun` of tools/report returns, if a result folder was needed.
+ * @property {Record<string, any>} result
+ * @property {{time: number, name: string, metric: string, value: number}[]} series
+ * @typedef {(run: Run) => Outcome} Outcomes
+ */
+
+/**
+ * Exit status 1 is accepted: an override may well break the scenario's expectations.
+ * @param {string} program
+ * @param {string[]} command
+ * @param {string} [cwd]
+ * @returns {Promise<string>} its standard output
+ */
+function execute(program, command, cwd) {
+  const env = {...process.env, COLUMNS: '100', NO_COLOR: '1'};
+  return new Promise((done, fail) => {
+    execFile(program, command, {cwd, env, maxBuffer: 2 ** 28}, (error, output, messages) => {
+      if (!error || (error.code === 1 && output)) done(output);
+      else fail(new InputError(`${command.join(' ')}: ${messages.trim() || error.message}`));
+    });
+  });
+}
+
+/**
+ * @template T
+ * @param {(folder: string) => Promise<T>} action
+ * @returns {Promise<T>}
+ */
+async function inTemporaryFolder(action) {
+  const folder = mkdtempSync(join(tmpdir(), 'lessons-'));
+  try {
+    return await action(folder);
+  } finally {
+    rmSync(folder, {recursive: true, force: true});
+  }
+}
+
+/**
+ * @param {string} program
+ * @param {Run} run
+ * @param {boolean} withFolder  whether more than result.json is needed; writing it takes time
+ * @returns {Promise<Outcome>}
+ */
+async function simulate(program, run, withFolder) {
+  const command = ['run', ...run, '--json', '--no-report'];
+  if (!withFolder) return {result: JSON.parse(await execute(program, command)), series: []};
+  const {readRun} = await import('../report/read.mjs');
+  return inTemporaryFolder(async (folder) => {
+    await execute(program, [...command, '--out', folder]);
+    return readRun(folder);
+  });
+}
+
+/**
+ * What a command prints when it is run in `cwd`. $OUT is a temporary folder, printed as "out".
+ * @param {string} program
+ * @param {string[]} command
+ * @param {string} cwd
+ * @returns {Promise<string>}
+ */
+export const printedBy = (program, command, cwd) =>
+  inTemporaryFolder(async (folder) => {
+    const filled = command.map((word) => word.replace('$OUT', folder));
+    return (await execute(program, filled, cwd)).replaceAll(folder, 'out');
+  });
+
+/**
+ * Calls `action` for each item, `jobs` at a time, and starts no more after a failure.
+ * @template T, R
+ * @param {T[]} items
+ * @param {number} jobs
+ * @param {(item: T) => Promise<R>} action
+ * @returns {Promise<R[]>}
+ */
+export async function inParallel(items, jobs, action) {
+  /** @type {R[]} */
+  const results = [];
+  let next = 0;
+  const work = async () => {
+    for (let i; (i = next++) < items.length; ) results[i] = await action(items[i]);
+  };
+  try {
+    await Promise.all(Array.from({length: jobs}, work));
+  } finally {
+    next = items.length;
+  }
+  return results;
+}
+
+/**
+ * Simulates each distinct run once.
+ * @param {string} program
+ * @param {{run: Run, withFolder: boolean}[]} requests
+ * @param {number} jobs
+ * @returns {Promise<Outcomes>}
+ */
+export async function simulateAll(program, requests, jobs) {
+  const runs = new Map(requests.map(({run}) => [keyOf(run), run]));
+  const withFolder = new Set(requests.filter((r) => r.withFolder).map(({run}) => keyOf(run)));
+  const outcomes = await inParallel([...runs], jobs, ([key, run]) =>
+    simulate(program, run, withFolder.has(key)),
+  );
+  const keys = [...runs.keys()];
+  return (run) => outcomes[keys.indexOf(keyOf(run))];
+}

@@ -1,0 +1,35 @@
+// The words of a comment, and the runs that they name.
+import {join} from 'node:path';
+
+import {InputError} from './errors.mjs';
+
+/** @typedef {string[]} Run  The arguments of `faultline run`, the scenario file first. */
+
+/** @type {(text: string) => string[]} Splits at spaces, except inside single quotes. */
+export const words = (text) =>
+  (text.match(/(?:'[^']*'|\S)+/g) ?? []).map((word) => word.replaceAll("'", ''));
+
+/** @type {(word: string) => boolean} */
+const isOption = (word) => /^(\/|--\w)/.test(word);
+
+/** @type {(word: string) => boolean} */
+const isScenario = (word) => word.endsWith('.json') && !isOption(word);
+
+/** @type {(word: string) => boolean} */
+export const describesRun = (word) => isOption(word) || isScenario(word);
+
+/**
+ * One run for each scenario file in `given`, each with all of its overrides and options.
+ * @param {string} folder
+ * @param {string[]} given
+ * @returns {Run[]}
+ */
+export function runsOf(folder, given) {
+  const scenarios = given.filter(isScenario);
+  if (scenarios.length === 0) throw new InputError('no scenario file is named');
+  const options = given.filter(isOption).flatMap((w) => (w.startsWith('/') ? ['--set', w] : [w]));
+  return scenarios.map((scenario) => [join(folder, scenario), ...options]);
+}
+
+/** @type {(run: Run) => string} */
+export const keyOf = (run) => run.join(' ');
