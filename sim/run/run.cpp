@@ -108,8 +108,10 @@ void Run::build_sampler() {
   for (const Endpoint* node : world_.endpoints) {
     service_of_node.push_back(static_cast<std::uint32_t>(recorder_->service_of(node->id())));
   }
-  world_.tracer = &sampler_.emplace(world_.queue, history_, std::move(service_of_node),
-                                    film_ ? &*film_ : nullptr);
+  world_.tracer =
+      &sampler_.emplace(world_.queue, history_, std::move(service_of_node),
+                        CallCounter(phases_, services_.size(), scenario_.workloads.size()),
+                        film_ ? &*film_ : nullptr);
 }
 
 void Run::build_workloads() {

@@ -75,20 +75,92 @@ class SpanTree {
     const RequestSpan& span = spans_[id];
     const double own = seconds(
         walk_critical_path(children(id), span.arrived, span.replied, [](std::uint32_t, Time) {}));
-    // Replicas wait and work in parallel, which can add up to more than the request took.
-    const double jobs = seconds(span.waited + span.busy);
-    const double queued = seconds(span.waited) * (jobs > own ? own / jobs : 1);
+    const double queued = queued_part(span, own);
     times.requests += span.weight;
     times.in_queue += span.weight * queued;
     times.in_service += span.weight * (own - queued);
     times.in_calls += span.weight * (seconds(span.replied - span.arrived) - own);
   }
 
+  /// Adds `share` of the span's time up to `end`, and of the calls that it waited for.
+  void add_hop(std::uint32_t id, Time end, double share, std::vector<Hop>& hops) const {
+    const RequestSpan& span = spans_[id];
+    const auto position = std::ranges::find(hops, span.service, &Hop::service) - hops.begin();
+    if (position == std::ssize(hops)) hops.push_back({span.service});
+    const Time from = std::min(span.arrived, end);
+    const Time to = std::clamp(span.replied, from, end);
+    const double own = seconds(add_calls(children(id), from, to, share, hops, false));
+    Hop& hop = *(hops.begin() + position);
+    const double queued = queued_part(span, own);
+    hop.network += share * seconds((from - span.sent) + (end - to));
+    hop.queue += share * queued;
+    hop.work += share * (own - queued);
+  }
+
+  /// Adds the `calls` on the critical path, the earliest first; returns the rest of the time.
+  Duration add_calls(SpanIds calls, Time from, Time to, double share, std::vector<Hop>& hops,
+                     bool answered_only) const {
+    std::vector<std::pair<std::uint32_t, Time>> path;
+    Duration rest = walk_critical_path(
+        calls, from, to, [&](std::uint32_t id, Time end) { path.emplace_back(id, end); });
+    std::ranges::reverse(path);
+    for (const auto& [id, end] : path) {
+      if (answered_only && spans_[id].returned > end) {
+        rest += end - spans_[id].sent;
+      } else {
+        add_hop(id, end, share, hops);
+      }
+    }
+    return rest;
+  }
+
  private:
+  /// Replicas wait and work in parallel, which can add up to more than the request took.
+  static double queued_part(const RequestSpan& span, double own) {
+    const double jobs = seconds(span.waited + span.busy);
+    return seconds(span.waited) * (jobs > own ? own / jobs : 1);
+  }
+
   std::span<const RequestSpan> spans_;
   std::vector<std::uint32_t> order_;        ///< by parent, the roots last
   std::vector<std::uint32_t> first_child_;  ///< by span: a position in `order_`
 };
+
+struct SampledOperation {
+  Duration latency;
+  double weight;
+  const Operation* operation;
+  SpanIds attempts;
+};
+
+/// Of the operations whose rank lies within `margin` of `quantile`. `sample` ascends by latency.
+Waterfall waterfall_at(const SpanTree& tree, const std::vector<SampledOperation>& sample,
+                       double quantile, double margin) {
+  double all = 0;
+  for (const SampledOperation& each : sample) all += each.weight;
+  const double low = (quantile - margin) * all;
+  const double high = (quantile + margin) * all;
+  Waterfall waterfall;
+  double rank = 0;
+  for (const SampledOperation& each : sample) {
+    const double share = (std::min(rank + each.weight, high) - std::max(rank, low)) / (high - low);
+    rank += each.weight;
+    if (share <= 0) continue;
+    waterfall.total += share * seconds(each.latency);
+    waterfall.client +=
+        share * seconds(tree.add_calls(each.attempts, each.operation->intended,
+                                       each.operation->completed, share, waterfall.hops, true));
+  }
+  return waterfall;
+}
+
+std::optional<Waterfalls> waterfalls_of(const SpanTree& tree,
+                                        std::vector<SampledOperation>& sample) {
+  if (sample.empty()) return std::nullopt;
+  std::ranges::stable_sort(sample, {}, &SampledOperation::latency);
+  return Waterfalls{waterfall_at(tree, sample, 0.5, 0.005),
+                    waterfall_at(tree, sample, 0.99, 0.001)};
+}
 
 void add_breakdown(LatencyBreakdown& sum, const LatencyBreakdown& part) {
   for (std::size_t i = 0; i < sum.end_to_end.size(); ++i) sum.end_to_end[i] += part.end_to_end[i];
@@ -109,7 +181,10 @@ std::vector<LatencyBreakdown> break_down_latency(const History& history,
                                                  std::size_t services) {
   std::vector<LatencyBreakdown> result(
       phases.size() + 1,
-      {std::vector<ServiceTimes>(services), std::vector<double>(history.workloads.size())});
+      {std::vector<ServiceTimes>(services), std::vector<double>(history.workloads.size()), {}});
+  // By phase, by workload.
+  std::vector answered(result.size(),
+                       std::vector<std::vector<SampledOperation>>(history.workloads.size()));
   const SpanTree tree(spans);
   for (std::uint32_t id = 0; id < spans.size(); ++id) {
     const RequestSpan& span = spans[id];
@@ -131,6 +206,14 @@ std::vector<LatencyBreakdown> break_down_latency(const History& history,
     tree.walk_critical_path(
         attempts, operation.intended, operation.completed,
         [&](std::uint32_t id, Time end) { tree.add_to_path(id, end, into.services); });
+    if (!operation.answered() || operation.part) continue;
+    for (const std::size_t i : {*phase, phases.size()}) {
+      answered[i][operation.workload].push_back(
+          {operation.latency(), static_cast<double>(first.weight), &operation, attempts});
+    }
+  }
+  for (std::size_t i = 0; i < result.size(); ++i) {
+    for (auto& sample : answered[i]) result[i].waterfalls.push_back(waterfalls_of(tree, sample));
   }
   for (std::size_t phase = 0; phase < phases.size(); ++phase) {
     add_breakdown(result.back(), result[phase]);

@@ -2,6 +2,7 @@
 // path.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -19,9 +20,30 @@ struct ServiceTimes {
   double on_path = 0;     ///< in queue or in service while a client was waiting for just that
 };
 
+/// A service's part of an operation's critical path, in seconds.
+struct Hop {
+  std::uint32_t service = 0;
+  double network = 0;  ///< to the service and back
+  double queue = 0;
+  double work = 0;  ///< in service, replication included
+};
+
+/// The mean critical path of the answered operations around one percentile of latency.
+struct Waterfall {
+  double total = 0;
+  double client = 0;      ///< backoff, and attempts that were not answered
+  std::vector<Hop> hops;  ///< in the order in which they were first called
+};
+
+struct Waterfalls {
+  Waterfall p50;
+  Waterfall p99;
+};
+
 struct LatencyBreakdown {
   std::vector<ServiceTimes> services;
   std::vector<double> end_to_end;  ///< by workload: until clients had an answer or gave up
+  std::vector<std::optional<Waterfalls>> waterfalls;  ///< by workload
 };
 
 /// By the phase in which operations were to start; the last entry is of all phases.

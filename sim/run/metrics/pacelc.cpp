@@ -7,7 +7,7 @@ namespace {
 
 void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
   if (!evidence.partitioned || !evidence.worst_region_availability) {
-    result.why.emplace_back("no partition happened while clients asked");
+    result.why.emplace_back("there was no network partition while clients were active");
     return;
   }
   const double of_all = *evidence.worst_region_availability;
@@ -16,28 +16,27 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
   const double worst = only_reads ? of_writes : of_all;
   const char* const what = only_reads ? "writes" : "operations";
   if (worst >= served && evidence.linearizable) {
-    result.why.push_back(fmt::format(
-        "the partition made nobody choose: at the worst {:.1f} % of a region's operations went "
-        "well, and all stayed linearizable",
-        100 * worst));
+    result.why.push_back(
+        fmt::format("the partition forced no choice: availability was {:.1f} % in the worst "
+                    "region, and the history stayed linearizable",
+                    100 * worst));
   } else if (worst >= served) {
     result.partition = "A";
-    result.why.push_back(fmt::format(
-        "during the partition every region's clients were served: at the worst {:.1f} % of their "
-        "operations went well",
-        100 * worst));
+    result.why.push_back(
+        fmt::format("during the partition every region stayed available: {:.1f} % in the worst one",
+                    100 * worst));
   } else if (evidence.linearizable) {
     result.partition = "C";
-    result.why.push_back(fmt::format(
-        "during the partition a region got only {:.1f} % of its {} answered well, and what "
-        "was answered stayed linearizable",
-        100 * worst, what));
+    result.why.push_back(
+        fmt::format("during the partition only {:.1f} % of one region's {} succeeded, and the "
+                    "history stayed linearizable",
+                    100 * worst, what));
   } else {
     result.partition = "-";
-    result.why.push_back(fmt::format(
-        "during the partition a region got only {:.1f} % of its {} answered well, and yet "
-        "the history was not found to be linearizable: neither A nor C",
-        100 * worst, what));
+    result.why.push_back(
+        fmt::format("during the partition only {:.1f} % of one region's {} succeeded, and yet the "
+                    "history was not found to be linearizable: neither A nor C",
+                    100 * worst, what));
   }
 }
 
@@ -49,7 +48,7 @@ void classify_otherwise(const PacelcEvidence& evidence, PacelcClass& result) {
     result.why.push_back(fmt::format(
         "without a fault {:.3f} % of the reads were stale, at a median latency of {:.2f} ms{}",
         100 * evidence.stale_fraction_otherwise, 1e3 * evidence.median_latency_otherwise,
-        waits ? ", as long as another region is away: neither L nor C" : ""));
+        waits ? ", a round trip to another region or more: neither L nor C" : ""));
   } else if (evidence.median_write_latency_otherwise &&
              *evidence.median_write_latency_otherwise < evidence.nearest_region_round_trip) {
     result.why.push_back(

@@ -51,6 +51,7 @@ Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
     replicas_.emplace_back(*service);
     leaders_.emplace_back(*service);
     charted_.emplace_back(figures_.back());
+    loads_.emplace_back(*service);
     for (std::uint32_t copy = 0; copy < service->copies(); ++copy) {
       const ServiceView& view = service->view(copy);
       for (std::size_t number = 0; number < view.nodes.size(); ++number) {
@@ -319,6 +320,7 @@ void Recorder::sample() {
   for (std::size_t i = 0; i < services_.size(); ++i) {
     sample_levels(i, at);
     charted_[i].close_interval(at, interval_, services_[i]->name(), series_);
+    loads_[i].close_interval(at, interval_, series_);
     const Service& service = *services_[i];
     std::vector<std::size_t> leading;
     double lag = -1;

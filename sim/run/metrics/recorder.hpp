@@ -19,6 +19,7 @@
 #include "sim/run/metrics/lost_writes.hpp"
 #include "sim/run/metrics/replica_tracker.hpp"
 #include "sim/run/metrics/series.hpp"
+#include "sim/run/metrics/service_series.hpp"
 #include "sim/run/metrics/service_tally.hpp"
 #include "sim/run/metrics/usage.hpp"
 #include "sim/run/result/service_usage.hpp"
@@ -140,6 +141,7 @@ class Recorder : public Observer {
   std::function<void(double)> progress_;
   std::vector<std::optional<LostWriteFinder>> lost_writes_;  ///< by service
   std::vector<ChartedCounters> charted_;                     ///< by service
+  std::vector<ServiceLoadSeries> loads_;                     ///< by service
 };
 
 }  // namespace faultline

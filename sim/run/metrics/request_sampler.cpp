@@ -23,9 +23,26 @@ constexpr std::uint32_t span_of(std::uint64_t number) {
 }
 constexpr std::uint64_t untagged(std::uint64_t number) { return number & 0xFFFF'FFFFU; }
 
+bool is_call(const Departure& message) {
+  return message.what == Request::name || message.what == AddressQuery::name;
+}
+
 }  // namespace
 
+void RequestSampler::count_call(const Departure& message) {
+  if (index_of(message.to) >= services_.size()) return;
+  const std::size_t service = services_[index_of(message.to)];
+  if (index_of(message.from) < services_.size()) {
+    const std::size_t caller = services_[index_of(message.from)];
+    if (caller != service) calls_.count(message.at, caller, service);
+  } else if (message.cause.is_operation()) {
+    const std::size_t workload = history_.operations[message.cause.number()].workload;
+    calls_.count(message.at, calls_.caller_of_workload(workload), service);
+  }
+}
+
 std::uint64_t RequestSampler::sent(const Departure& message) {
+  if (is_call(message)) count_call(message);
   if (next_ == nullptr) return message.cause.none() && message.answers == 0 ? 0 : follow(message);
   Departure plain = message;
   plain.answers = untagged(message.answers);
@@ -80,7 +97,7 @@ std::uint64_t RequestSampler::follow(const Departure& message) {
 
 std::uint64_t RequestSampler::begin_span(const Departure& message, std::uint32_t parent,
                                          OperationId operation, std::uint32_t weight) {
-  if (message.what != Request::name && message.what != AddressQuery::name) return 0;
+  if (!is_call(message)) return 0;
   Sampling& sampling = sampling_[history_.operations[operation].workload];
   const auto next_operation = static_cast<OperationId>(history_.operations.size());
   // Operations that began at the old rate do not lower the new one.

@@ -11,6 +11,7 @@
 #include "sim/check/history/operation.hpp"
 #include "sim/core/event_queue.hpp"
 #include "sim/model/observer.hpp"
+#include "sim/run/metrics/call_counter.hpp"
 
 namespace faultline {
 
@@ -38,14 +39,20 @@ class RequestSampler : public MessageObserver {
   /// `services`: of each node, by endpoint; clients come after all nodes. `next` sees every message
   /// as if it were the only observer, and must number them below 2^32; it may be null.
   RequestSampler(const EventQueue& queue, const History& history,
-                 std::vector<std::uint32_t> services, MessageObserver* next)
-      : queue_(queue), history_(history), services_(std::move(services)), next_(next) {}
+                 std::vector<std::uint32_t> services, CallCounter calls, MessageObserver* next)
+      : queue_(queue),
+        history_(history),
+        services_(std::move(services)),
+        calls_(std::move(calls)),
+        next_(next) {}
 
   std::uint64_t sent(const Departure& message) override;
   void received(Time at, std::uint64_t number) override;
   void worked(Cause cause, Duration waited, Duration busy) override;
 
   const std::vector<RequestSpan>& spans() const { return spans_; }
+  /// Of all requests, sampled or not.
+  const CallCounter& calls() const { return calls_; }
 
  private:
   struct Sampling {
@@ -53,6 +60,7 @@ class RequestSampler : public MessageObserver {
     std::vector<OperationId> halved_at;  ///< the first operation of each lower rate
   };
 
+  void count_call(const Departure& message);
   std::uint64_t follow(const Departure& message);
   std::uint64_t begin_span(const Departure& message, std::uint32_t parent, OperationId operation,
                            std::uint32_t weight);
@@ -64,6 +72,7 @@ class RequestSampler : public MessageObserver {
   const EventQueue& queue_;
   const History& history_;
   std::vector<std::uint32_t> services_;
+  CallCounter calls_;
   MessageObserver* next_;
   std::vector<Sampling> sampling_;  ///< by workload
   std::vector<RequestSpan> spans_;

@@ -17,8 +17,7 @@ constexpr std::uint64_t least_operations = 10 * short_stretches;
 /// So many have to exceed a quantile, five in each long stretch: of less their spread says little.
 constexpr double least_beyond = 5 * long_stretches;
 
-constexpr const char* too_dependent =
-    "stretches of the run depend on each other, so it is too short to tell";
+constexpr const char* too_dependent = "the run is too short: its batches are correlated";
 
 struct Quantile {
   const char* metric;
@@ -100,7 +99,7 @@ Sums sums_of(const History& history, std::uint16_t workload, const Phase& phase,
 }
 
 std::string too_few(std::uint64_t there, double needed) {
-  return fmt::format("{} operations are too few, {:.0f} would do", there, needed);
+  return fmt::format("{} operations are too few, {:.0f} are needed", there, needed);
 }
 
 RunFigure figure(const char* metric, const Stretches& stretches) {
@@ -184,7 +183,7 @@ RunFigure stale_fraction_of_run(const History& history, std::uint16_t workload, 
   constexpr const char* metric = "stale_fraction";
   if (tally.reads < least_operations) {
     return {metric, std::nullopt,
-            fmt::format("{} reads are too few, {} would do", tally.reads, least_operations)};
+            fmt::format("{} reads are too few, {} are needed", tally.reads, least_operations)};
   }
   Stretches reads(short_stretches + 1);  // the last for all that do not count
   for (const Operation& operation : history.operations) {

@@ -89,6 +89,39 @@ Json LoadAnalysis::request_rates(std::size_t service) const {
   return by_phase;
 }
 
+Json LoadAnalysis::call_rates(std::size_t caller) const {
+  const auto& services = run_.scenario().services;
+  Json by_phase;
+  for (std::size_t phase = 0; phase < breakdown_.size(); ++phase) {
+    Json& rates = by_phase[phase_name(run_, phase)] = Json::object();
+    for (std::size_t service = 0; service < services.size(); ++service) {
+      const auto calls = static_cast<double>(run_.calls().calls(phase, caller, service));
+      if (calls > 0) rates[services[service].name] = calls / phase_length(run_, phase);
+    }
+  }
+  return by_phase;
+}
+
+Json LoadAnalysis::latency_by_hop(std::size_t workload) const {
+  const auto json_of = [&](const Waterfall& waterfall) {
+    Json hops = Json::array();
+    for (const Hop& hop : waterfall.hops) {
+      hops.push_back({{"service", run_.scenario().services[hop.service].name},
+                      {"network", hop.network},
+                      {"queue", hop.queue},
+                      {"work", hop.work}});
+    }
+    return Json{{"total", waterfall.total}, {"hops", hops}, {"client", waterfall.client}};
+  };
+  Json by_phase;
+  for (std::size_t phase = 0; phase < breakdown_.size(); ++phase) {
+    const auto& found = breakdown_[phase].waterfalls[workload];
+    by_phase[phase_name(run_, phase)] =
+        found ? Json{{"p50", json_of(found->p50)}, {"p99", json_of(found->p99)}} : Json();
+  }
+  return by_phase;
+}
+
 std::vector<LoadAnalysis::Candidate> LoadAnalysis::candidates(std::size_t phase) const {
   std::vector<Candidate> all;
   for (std::size_t service = 0; service < run_.services().size(); ++service) {

@@ -20,6 +20,10 @@ class LoadAnalysis {
   Json metrics(std::size_t service, std::size_t phase) const;
   /// By name of the phase: the requests a second of each node. Of over 1000 nodes, "all" only.
   Json request_rates(std::size_t service) const;
+  /// By name of the phase: the requests a second to each service. `caller` as in CallCounter.
+  Json call_rates(std::size_t caller) const;
+  /// By name of the phase: the critical paths at p50 and p99.
+  Json latency_by_hop(std::size_t workload) const;
   /// By name of the phase: the saturated resources, the one that costs clients most first; if there
   /// is none, the one that would saturate first.
   Json bottlenecks() const;

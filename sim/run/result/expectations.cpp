@@ -69,7 +69,7 @@ std::string missing_evidence(const Scenario& scenario, const Expectation& expect
   for (const std::string& name : names) {
     const Json& workload = result["workloads"][name];
     if (workload["ended_at"].is_number() && workload["ended_at"] < until) {
-      return fmt::format("{} reached most_operations at {:.4g} s of {:g} s (raise it)", name,
+      return fmt::format("{} reached max_operations at {:.4g} s of {:g} s (raise it)", name,
                          workload["ended_at"].get<double>(), until);
     }
     const Json& all = workload["phases"]["all"];

@@ -10,6 +10,7 @@
 
 #include "sim/check/consistency/convergence.hpp"
 #include "sim/run/metrics/run_intervals.hpp"
+#include "sim/run/result/architecture.hpp"
 #include "sim/run/result/bottleneck.hpp"
 #include "sim/run/result/consistency.hpp"
 #include "sim/run/result/digest.hpp"
@@ -94,6 +95,7 @@ class Analyst {
     for (std::uint16_t i = 0; i < history_.workloads.size(); ++i) add_workload(i);
     analysis_.series.insert(analysis_.series.end(), run_.recorder().series().begin(),
                             run_.recorder().series().end());
+    add_queue_lengths();
     Json& result = analysis_.result;
     result["faultline"] = version;
     result["scenario"] = scenario_.name;
@@ -127,6 +129,14 @@ class Analyst {
   }
 
  private:
+  void add_queue_lengths() {
+    std::vector<std::string> names;
+    for (const ServiceSettings& service : scenario_.services) names.push_back(service.name);
+    const Series rows =
+        queue_length_series(run_.request_spans(), names, run_.interval(), run_.end());
+    analysis_.series.insert(analysis_.series.end(), rows.begin(), rows.end());
+  }
+
   Json phases() const {
     Json list = Json::array();
     for (const Phase& phase : run_.phases()) {
@@ -149,6 +159,7 @@ class Analyst {
                       {"what", fault.what},
                       {"from", seconds(span.from)},
                       {"to", instant(span.to)}});
+      list.back().update(targets_of_fault(scenario_, fault));
     }
     return list;
   }
@@ -201,6 +212,8 @@ class Analyst {
         {"understated_percentiles", understated},         {"outages", outages_[workload].outages()},
         {"recoveries", outages_[workload].recoveries()},  {"ended_early", cut_short.has_value()},
         {"ended_at", instant(cut_short.value_or(never))}};
+    workloads_[name]["calls"] = load_.call_rates(run_.calls().caller_of_workload(workload));
+    workloads_[name]["latency_by_hop"] = load_.latency_by_hop(workload);
   }
 
   /// How sure the figures of this one run are, in the phase in which that can be told; each
@@ -344,6 +357,7 @@ class Analyst {
       json["phases"][phase_name(i)] = service_phase(index, tallies[i], i);
     }
     json["request_rate_by_node"] = load_.request_rates(index);
+    json["calls"] = load_.call_rates(index);
     json["convergence"] = convergence(index);
     return json;
   }

@@ -14,6 +14,7 @@
 #include <fmt/ostream.h>
 
 #include "sim/check/history/jsonl.hpp"
+#include "sim/run/result/architecture.hpp"
 #include "sim/run/tracing/trace_files.hpp"
 
 namespace faultline {
@@ -22,9 +23,9 @@ namespace fs = std::filesystem;
 namespace {
 
 [[noreturn]] void refuse_to_write(const std::string& path, const std::string& why) {
-  throw CannotWrite(path, "cannot be written", why,
-                    "make room, or write elsewhere: --out says where results go, TMPDIR where "
-                    "temporary files do");
+  throw CannotWrite(
+      path, "cannot be written", why,
+      "free some space, or choose another place with --out (TMPDIR for temporary files)");
 }
 
 }  // namespace
@@ -38,8 +39,9 @@ void prepare_folder(const std::string& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
   if (error || !fs::is_directory(folder)) {
-    throw CannotWrite(folder, "cannot be made a folder for results",
-                      error ? error.message() : "a file stands there", "name another with --out");
+    throw CannotWrite(folder, "cannot create the result folder",
+                      error ? error.message() : "a file has that name",
+                      "choose another with --out");
   }
   // Permissions alone do not tell (read-only mounts, full disks): try.
   const std::string trial = folder + "/.trial";
@@ -100,8 +102,8 @@ std::string lacking_in_trace(const Run& run) {
   if (run.film() == nullptr || run.film()->dropped() == 0) return "";
   const std::size_t filmed = run.film()->messages().size();
   return fmt::format(
-      "the trace has the first {} messages and lacks {}, with what was done for them (make the run "
-      "shorter, as by --set /duration=10s)",
+      "the trace has the first {} messages and lacks {} (shorten the run, for example with --set "
+      "/duration=10s)",
       filmed, run.film()->dropped());
 }
 
@@ -109,10 +111,11 @@ namespace {
 
 /// Removes what an earlier run has left. Of the charts there these are what its report shows.
 void forget_result(const fs::path& folder) {
-  std::vector<std::string> files{"result.json",    "scenario.json",        "history.jsonl",
-                                 "timeseries.csv", "messages.jsonl",       "trace.json",
-                                 "otlp.json",      "spacetime.json",       "trials.json",
-                                 "report.html",    "trials_timeseries.csv"};
+  std::vector<std::string> files{"result.json",    "scenario.json",         "history.jsonl",
+                                 "timeseries.csv", "messages.jsonl",        "trace.json",
+                                 "otlp.json",      "spacetime.json",        "trials.json",
+                                 "report.html",    "trials_timeseries.csv", "architecture.json",
+                                 "findings.json"};
   std::ifstream in(folder / "report.html", std::ios::binary);
   const std::string report(std::istreambuf_iterator<char>(in), {});
   constexpr std::string_view chart = "<figure id=\"";
@@ -140,6 +143,7 @@ void write_result(const Run& run, const Analysis& analysis, const std::string& f
   // What matters most comes first, in case that there is no room for the others.
   keep("result.json", write_json, analysis.result);
   keep("scenario.json", write_json, run.scenario().as_run);
+  keep("architecture.json", write_json, architecture_of(run.scenario()));
   keep("history.jsonl", write_file, [&](std::ostream& out) { write_history(run.history(), out); });
   keep("timeseries.csv", write_file,
        [&](std::ostream& out) { write_series(analysis.series, out); });
