@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -18,6 +19,7 @@
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/comparison_summary.hpp"
 #include "tools/faultline/console.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
@@ -53,48 +55,15 @@ bool draw_all(const std::string& out, const std::vector<std::string>& folders) {
   return draw_report(folders, console()) && draw_comparison(out, folders, console());
 }
 
-/// Of any of these groups of clients; "-" if none has a value.
-std::string longest_outage(const Json& groups) {
-  const Json::json_pointer at("/outage/longest");
-  double longest = -1;
-  for (const Json& group : groups) {
-    if (group.contains(at) && group[at].is_number())
-      longest = std::max(longest, group[at].get<double>());
-  }
-  return longest < 0 ? "-" : fmt::format("{:.3g} s", longest);
-}
-
-/// The longest outage of each workload in single runs; empty if none of them has faults.
-std::string longest_outages(const std::vector<Json>& results) {
-  const auto has_faults = [](const Json& result) { return !result["faults"].empty(); };
-  if (std::none_of(results.begin(), results.end(), has_faults)) return "";
-  std::vector<std::string> headings{"longest outage"};
-  for (const Json& result : results) headings.push_back(result["scenario"]);
-  terminal::Table table(headings);
-  for (const auto& [workload, figures] : results.front()["workloads"].items()) {
-    const Json::json_pointer at = Json::json_pointer("/workloads") / workload / "phases" / "all";
-    std::vector<std::string> row{"  " + workload};
-    std::vector<std::string> worst{"    in the worst region"};
-    for (const Json& result : results) {
-      const Json all = result.value(at, Json::object());
-      row.push_back(longest_outage(Json::array({all})));
-      worst.push_back(longest_outage(all.value("regions", Json::object())));
-    }
-    const bool differ = !std::equal(row.begin() + 1, row.end(), worst.begin() + 1);
-    table.add(std::move(row));
-    if (differ) table.add(std::move(worst));
-  }
-  return table.text() + "\n";
-}
-
 /// What the table of single runs does not show: workloads cut short, percentiles that hide
 /// failures.
-std::string caveats_of_run(const Json& result) {
+std::string caveats_of_run(const Json& result, bool verbose) {
   constexpr std::size_t max_phases = 3;
   const auto scenario = result["scenario"].get<std::string>();
   std::string text;
   for (const auto& [name, workload] : result["workloads"].items()) {
     if (workload["ended_early"] == true) text += cut_short_line(name, "in " + scenario);
+    if (!verbose) continue;  // the short table marks its percentiles itself
     for (const std::string metric : {"latency.p50", "latency.p99"}) {
       std::vector<std::string> phases;
       for (const auto& [phase, figures] : workload["phases"].items()) {
@@ -135,16 +104,22 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
     for (std::size_t i = 0; i < results.size(); ++i) results[i]["as_run"] = scenarios[i].as_run;
     print_json(results);
   } else {
+    std::vector<ComparedRun> runs;
     std::string caveats;
-    for (const Json& result : results) caveats += caveats_of_run(result);
-    fmt::print("{}\n{}{}{}{}seed {}, one trial each: differences of a few percent may be chance\n",
-               comparison(results), longest_outages(results), caveats, failures_footnote(caveats),
-               unmet_lines(summary["unmet"]), *options.seed);
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      runs.push_back({summary["folders"][i], results[i], scenarios[i].as_run});
+      caveats += caveats_of_run(results[i], options.verbose);
+    }
+    fmt::print(
+        "{}{}{}{}\n{}", comparison_table(runs, options.verbose), caveats,
+        failures_footnote(caveats), unmet_lines(summary["unmet"]),
+        conclusion_text(runs, fmt::format("seed {}, one trial each; --verbose shows all metrics",
+                                          *options.seed)));
     std::cout.flush();
   }
   if (scratch || options.no_report) return status;
   const bool drawn = draw_all(out, folders);
-  if (drawn && !options.json) fmt::print("\nreport {}/report.html\n", out);
+  if (drawn && !options.json) fmt::print("report {}/report.html\n", out);
   return status;
 }
 
@@ -183,7 +158,13 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
     }
     print_json(result);
   } else {
-    fmt::print("{}", trial_comparison(result));
+    std::vector<ComparedRun> runs;
+    for (std::size_t i = 0; i < sets.size(); ++i) {
+      runs.push_back({result["folders"][i], means_of_trials(sets[i].summary), scenarios[i].as_run});
+    }
+    fmt::print(
+        "{}\n{}", trial_comparison(result),
+        conclusion_text(runs, fmt::format("means of {} trials", sets.front().trials.size())));
     std::cout.flush();
   }
   if (options.out.empty()) return status;
@@ -216,7 +197,7 @@ Json comparison_of(const std::vector<const Scenario*>& scenarios, const std::vec
 
 int compare_command(RunOptions options) {
   if (options.scenarios.size() < 2) {
-    refuse("compare", "there is one scenario (name others to set against the first)");
+    refuse("compare", "needs at least two scenarios (name another to compare with the first)");
   }
   if (!options.seed) {
     // Common random numbers: all run with the seed of the first.

@@ -1,9 +1,13 @@
 #include "tools/faultline/consistency_summary.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include <fmt/format.h>
+
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
 
 #include "tools/faultline/terminal.hpp"
 
@@ -12,10 +16,11 @@ namespace {
 
 using terminal::Table;
 using terminal::Tone;
+using wording::in_words;
 
 /// "20.311 s, eu-west-1", or from which other promise a verdict follows.
 std::string first_broken(const Json& level) {
-  if (level["because"].is_string()) return "with " + in_words(level["because"]);
+  if (level["because"].is_string()) return "follows from " + in_words(level["because"]);
   if (!level["at"].is_number()) return "";
   return fmt::format("{:.3f} s, {}", level["at"].get<double>(), level["region"].get<std::string>());
 }
@@ -30,13 +35,13 @@ void add_level(Table& table, const Json& level) {
   }
   const std::string verdict = level["verdict"];
   if (verdict == "valid") {
-    table.add({"  " + in_words(name), "held"});
+    table.add({"  " + in_words(name), "holds"});
     table.tint(1, Tone::good);
   } else if (verdict == "unknown") {
     table.add({"  " + in_words(name), "unknown"});
     table.tint(1, Tone::dim);
   } else {
-    table.add({"  " + in_words(name), "broken", first_broken(level),
+    table.add({"  " + in_words(name), "violated", first_broken(level),
                level["because"].is_string() ? "" : level["violations"].dump()});
     table.tint(1, Tone::bad);
   }
@@ -57,9 +62,9 @@ void add_other_checks(std::string& text, const Json& result) {
   for (const auto& [name, check] : result["checks"].items()) {
     if (levels.contains(&check)) continue;
     const std::string verdict = check["verdict"];
-    const std::string word = verdict == "valid"     ? terminal::tinted("held", Tone::good)
+    const std::string word = verdict == "valid"     ? terminal::tinted("holds", Tone::good)
                              : verdict == "unknown" ? verdict
-                                                    : terminal::tinted("broken", Tone::bad);
+                                                    : terminal::tinted("violated", Tone::bad);
     text += fmt::format("check {}: {} ({} of {} violate it)\n", in_words(name), word,
                         check["violations"].dump(), check["checked"].dump());
     if (check.contains("reason")) text += terminal::paragraph(check["reason"]);
@@ -67,16 +72,38 @@ void add_other_checks(std::string& text, const Json& result) {
   }
 }
 
-}  // namespace
-
-std::string in_words(std::string name) {
-  std::replace(name.begin(), name.end(), '_', ' ');
-  return name;
+/// "consistency of store: violated: linearizable, sequential; holds: causal, convergence".
+std::string verdicts_in_brief(const std::string& service, const Json& levels, bool meaningful) {
+  std::map<std::string, std::vector<std::string>> by_verdict;
+  for (const Json& level : levels) {
+    if (level["level"] != "bounded_staleness")
+      by_verdict[level["verdict"]].push_back(in_words(level["level"]));
+  }
+  const std::string lead = "consistency of " + service + ":";
+  if (by_verdict.size() == 1 && by_verdict.contains("valid")) {
+    if (!meaningful)
+      return terminal::paragraph(lead + " nothing to check without both reads and writes", "");
+    const auto& names = by_verdict["valid"];
+    return terminal::paragraph(fmt::format("{} all checks hold ({}{})", lead, names.front(),
+                                           names.size() > 1 ? " and weaker" : ""),
+                               "");
+  }
+  std::string text = lead + "\n";
+  const auto add = [&](const char* verdict, const char* word, Tone tone) {
+    if (!by_verdict.contains(verdict)) return;
+    text += terminal::tinted(terminal::filled(by_verdict[verdict], ", ", word), tone);
+  };
+  add("invalid", "  violated: ", Tone::bad);
+  add("unknown", "  unknown:  ", Tone::dim);
+  add("valid", "  holds:    ", Tone::plain);
+  return text;
 }
 
-void add_consistency(std::string& text, const Json& result) {
+}  // namespace
+
+void add_consistency(std::string& text, const Json& result, bool verbose) {
   for (const auto& [service, consistency] : result["consistency"].items()) {
-    Table table({"consistency of " + service, "", "first broken", "violations"});
+    Table table({"consistency of " + service, "", "first violation", "violations"});
     std::string weakest;
     std::set<std::string> reasons;
     for (const Json& level : consistency["levels"]) {
@@ -87,9 +114,11 @@ void add_consistency(std::string& text, const Json& result) {
       if (level["verdict"] != "invalid" || level["because"].is_string()) continue;
       if (level["level"] != "convergence" || weakest.empty()) weakest = level["level"];
     }
-    text += table.text();
+    text += verbose
+                ? table.text()
+                : verdicts_in_brief(service, consistency["levels"], has_reads_and_writes(result));
     for (const std::string& reason : reasons) text += terminal::paragraph("unknown: " + reason);
-    if (weakest.empty()) continue;
+    if (weakest.empty() || !verbose) continue;
     const Json& check = check_of(result, weakest, service);
     if (check["witness"].empty()) continue;
     text += terminal::paragraph(in_words(weakest) + ": " +

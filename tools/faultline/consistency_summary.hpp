@@ -10,9 +10,6 @@ namespace faultline {
 /// The promises, the strongest first, and what broke the weakest of those that broke: who breaks a
 /// weak promise breaks the strong ones, too. (Convergence stands apart; it is shown if it alone
 /// broke.)
-void add_consistency(std::string& text, const Json& result);
-
-/// A metric's or a check's name with spaces for underscores.
-std::string in_words(std::string name);
+void add_consistency(std::string& text, const Json& result, bool verbose);
 
 }  // namespace faultline

@@ -7,6 +7,6 @@
 
 namespace faultline {
 
-std::string load_summary(const Json& result);
+std::string load_summary(const Json& result, bool verbose);
 
 }  // namespace faultline

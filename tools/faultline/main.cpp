@@ -21,6 +21,7 @@
 #include "tools/faultline/check.hpp"
 #include "tools/faultline/compare.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/draw.hpp"
 #include "tools/faultline/hunt.hpp"
 #include "tools/faultline/output.hpp"
 #include "tools/faultline/placement.hpp"
@@ -66,7 +67,7 @@ int run_command(const RunOptions& options) {
       result["as_run"] = scenarios[i].as_run;  // enough to reproduce it from what is printed
       all.push_back(std::move(result));
     } else {
-      fmt::print("{}{}", i > 0 ? "\n" : "", run_summary(result));
+      fmt::print("{}{}", i > 0 ? "\n" : "", run_summary(result, options.verbose));
       std::cout.flush();
     }
   }
@@ -326,11 +327,17 @@ int parse_and_run(int argc, char** argv) {
         ->add_flag("--trace", options.trace,
                    "records every message: messages.jsonl, trace.json (Perfetto), otlp.json")
         ->needs(out);
+    command->add_flag("-v,--verbose", options.verbose,
+                      "print all metrics, checks and confidence intervals");
     command->add_flag("--no-report", options.no_report, "writes result files only");
   }
   CLI::App* validate = app.add_subcommand("validate", "checks scenarios without running them");
   add_run_options(*validate, options);
   validate->footer("example: faultline validate scenarios/*/*.json");
+  CLI::App* draw = app.add_subcommand("draw", "draw the architecture diagram of a scenario");
+  add_run_options(*draw, options);
+  draw->get_option("SCENARIO")->expected(1);
+  draw->add_option("--out", options.out, "SVG file (default: architecture.svg)");
   JudgeOptions judging;
   CLI::App* check = app.add_subcommand("check", "judges a history, whoever recorded it");
   add_check_options(*check, judging);
@@ -389,6 +396,7 @@ int parse_and_run(int argc, char** argv) {
   if (run->parsed()) return run_command(options);
   if (compare->parsed()) return compare_command(options);
   if (validate->parsed()) return validate_command(options);
+  if (draw->parsed()) return draw_command(options);
   if (check->parsed()) return check_command(judging);
   if (exports->parsed()) return export_command(exporting);
   if (hunt->parsed()) return hunt_command(hunting);

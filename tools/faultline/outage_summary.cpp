@@ -6,18 +6,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/experiment/findings/wording.hpp"
+
 #include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {
 
-std::string duration_text(double seconds) {
-  if (seconds < 1) return terminal::milliseconds(seconds);
-  return fmt::format("{:.{}f} s", seconds, seconds < 10 ? 2 : 1);
-}
-
 std::string warning_line(const std::string& text) {
-  return "  " + terminal::tinted(text, terminal::Tone::bad) + "\n";
+  return terminal::tinted(terminal::paragraph(text), terminal::Tone::bad);
 }
 
 /// Whether a larger group of operations had about the same outages, so that this one adds nothing.
@@ -34,14 +31,15 @@ bool is_implied(const Json& group, const Json& groups) {
 /// "outage of put in eu-west-1: 15.0 s, starting at 20.0 s"
 std::string outage_line(const Json& group) {
   std::string text = "outage";
-  if (group["kind"].is_string()) text += " of " + group["kind"].get<std::string>();
+  if (group["kind"].is_string()) text += " of " + wording::operations_of_kind(group["kind"]);
   if (group["region"].is_string()) text += " in " + group["region"].get<std::string>();
   text += ": ";
   if (group["count"] > 1) {
     text += fmt::format("{} times, {} in total, the longest ", group["count"].get<std::size_t>(),
-                        duration_text(group["total"].get<double>()));
+                        terminal::milliseconds(group["total"].get<double>()));
   }
-  text += fmt::format("{}, starting at {:.1f} s", duration_text(group["longest"].get<double>()),
+  text += fmt::format("{}, starting at {:.1f} s",
+                      terminal::milliseconds(group["longest"].get<double>()),
                       group["longest_from"].get<double>());
   if (group["longest_from"] < 0.05 && !group["ongoing"].get<bool>())
     text += " (start-up: \"warmup\" leaves it out)";
@@ -71,7 +69,8 @@ struct FaultRecovery {
 
   std::string text() const {
     if (unrecovered == times) return fault + ": not recovered";
-    std::string after = slowest == 0 ? "0 s" : (times > 1 ? "up to " : "") + duration_text(slowest);
+    std::string after =
+        slowest == 0 ? "0 s" : (times > 1 ? "up to " : "") + terminal::milliseconds(slowest);
     if (unrecovered > 0) after += fmt::format(", not recovered {} of {} times", unrecovered, times);
     return fault + ": " + after;
   }
@@ -130,10 +129,12 @@ std::string about_strikes(const Json& strikes) {
   for (std::size_t i = 0; i < std::min(strikes.size(), max_lines); ++i) {
     const Json& strike = strikes[i];
     const auto nodes = strike["nodes"].get<std::vector<std::string>>();
-    text += fmt::format("{} {} at {:g} s: {}\n", strike["kind"].get<std::string>(),
-                        strike["what"].get<std::string>(), strike["at"].get<double>(),
-                        nodes.empty() ? "no node had the role, so nothing happened"
-                                      : fmt::format("{}", fmt::join(nodes, ", ")));
+    text += terminal::paragraph(
+        fmt::format("{} {} at {:g} s: {}", strike["kind"].get<std::string>(),
+                    strike["what"].get<std::string>(), strike["at"].get<double>(),
+                    nodes.empty() ? "no node had the role, so nothing happened"
+                                  : fmt::format("{}", fmt::join(nodes, ", "))),
+        "");
   }
   if (strikes.size() > max_lines) {
     text += fmt::format("and {} more in result.json\n", strikes.size() - max_lines);
@@ -144,7 +145,8 @@ std::string about_strikes(const Json& strikes) {
 std::string about_outages(const Json& workload) {
   std::string text;
   if (shows_mark(workload)) {
-    text += "  † of answered requests only: more requests failed than lie above this percentile\n";
+    text +=
+        "  † of successful requests only: more requests failed than lie above this percentile\n";
   }
   const auto caught = workload["phases"]["all"]["in_flight_at_fault"].get<std::uint64_t>();
   if (caught > 0) {
@@ -153,9 +155,8 @@ std::string about_outages(const Json& workload) {
   }
   text += outage_lines(workload) + recovery_line(workload["recoveries"]);
   if (workload["ended_early"].get<bool>()) {
-    text += warning_line(
-        fmt::format("ended early: reached \"most_operations\" at {:.4g} s and saw nothing after it",
-                    workload["ended_at"].get<double>()));
+    text += warning_line(fmt::format("ended early: reached max_operations at {:.4g} s",
+                                     workload["ended_at"].get<double>()));
   }
   return text;
 }

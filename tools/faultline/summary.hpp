@@ -1,19 +1,30 @@
-// What a person reads on the terminal after a run or a comparison: drawn from result.json alone, so
+// What a person reads on the terminal after a run: drawn from result.json alone, so
 // that it says the same of a run that has just ended and of one from last year.
 #pragma once
 
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "sim/experiment/findings/findings.hpp"
 #include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
 
-std::string run_summary(const Json& result);
-std::string comparison(const std::vector<Json>& results);
+/// `verbose` adds confidence intervals, traffic, every check with a witness, and PACELC's reasons.
+std::string run_summary(const Json& result, bool verbose = false);
+/// As a list.
+std::string findings_text(const std::vector<Finding>& findings);
 
-/// A line that says so if two results, or summaries of trials, have no workload in common.
-std::string nothing_in_common(const Json& first, const Json& other);
+inline constexpr std::string_view more_phases = "... (all are in result.json)";
+/// The phases of all runs in the order in which they happened, the whole run last. Faults that come
+/// back have them by the dozen, all alike: only the first are shown, and then `more_phases`.
+std::vector<std::string> phase_names(std::span<const Json> results);
+
+using NumberFormat = std::string (*)(double);
+/// How a metric of a service in result.json is written.
+NumberFormat style_of(const Json& service, const std::string& figure);
 
 /// What results do not meet, as comparison.json lists it: a scenario and a text each.
 Json unmet_in(const std::vector<Json>& results);

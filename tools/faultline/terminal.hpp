@@ -10,14 +10,18 @@ namespace faultline::terminal {
 
 enum class Tone { plain, strong, good, bad, dim };
 
+/// The columns of the terminal; 100 if standard output is none.
+std::size_t page_width();
+
 /// `text` in colour if standard output shows colours.
 std::string tinted(const std::string& text, Tone tone);
 
-/// `parts` one after the other, none of them divided, in lines that fit on a page: the first is
-/// indented, those after it more so.
-std::string filled(const std::vector<std::string>& parts, const std::string& separator);
+/// `parts` one after the other, none of them divided, in lines that fit on a page: the first begins
+/// with `lead`, those after it are indented.
+std::string filled(const std::vector<std::string>& parts, const std::string& separator,
+                   const std::string& lead = "  ");
 /// The same with the words of a text.
-std::string paragraph(const std::string& text);
+std::string paragraph(const std::string& text, const std::string& lead = "  ");
 
 /// Rows of cells, aligned: the first column to the left, the others to the right.
 class Table {
@@ -26,6 +30,9 @@ class Table {
   void add(std::vector<std::string> cells, Tone tone = Tone::plain);
   /// One cell of the last row in its own tone.
   void tint(std::size_t column, Tone tone);
+  /// Removes the columns from `from` on in which every cell below the heading is one of `blanks`.
+  void drop_columns_of(const std::vector<std::string>& blanks, std::size_t from);
+  /// In several blocks if it is wider than the page.
   std::string text() const;
 
  private:
@@ -33,6 +40,8 @@ class Table {
     std::string text;
     Tone tone;
   };
+  std::string block(const std::vector<std::size_t>& widths, std::size_t from, std::size_t to) const;
+
   std::vector<std::vector<Cell>> rows_;
 };
 

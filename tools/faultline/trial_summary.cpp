@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
 
@@ -54,8 +56,7 @@ std::string limits_reached(const Json& trials, const std::string& prefix) {
     text +=
         prefix + cut_short_line(name, fmt::format("in {:.0f} of {:.0f} trials", share * all, all));
     if (!phases.empty()) {
-      text += terminal::paragraph(
-          fmt::format("phases not seen to their end: {}", fmt::join(phases, ", ")));
+      text += terminal::paragraph(fmt::format("incomplete phases: {}", fmt::join(phases, ", ")));
     }
   }
   for (const auto& [name, check] : trials["checks"].items()) {
@@ -74,28 +75,44 @@ bool has_fault_phase(const Json& phases) {
 }
 
 void add_workload(std::string& text, const std::string& name, const Json& phases) {
-  const Json& share = phases["all"]["degraded_fraction"]["value"];
-  const bool degraded = share.is_number() && share > 0;
-  std::vector<std::string> headings{
-      name, degraded ? "answered" : "ok", "goodput/s", "p50", "p99", "stale", "lost updates"};
-  if (degraded) headings.emplace_back("degraded");
-  const bool outages = has_fault_phase(phases) && phases["all"].contains("outage");
-  if (outages) headings.emplace_back("longest outage");
-  Table table(headings);
+  Table table({name, "availability", "goodput/s", "p50", "p99", "stale reads", "lost updates",
+               "degraded", "longest outage"});
   for (const auto& [phase, figures] : phases.items()) {
     if (phase == "all" && phases.size() == 2) continue;  // the same as the only phase
-    std::vector<std::string> cells{"  " + phase,
-                                   cell(figures, "/availability", as_percent),
-                                   cell(figures, "/goodput", as_count),
-                                   cell(figures, "/latency/p50", as_milliseconds),
-                                   cell(figures, "/latency/p99", as_milliseconds),
-                                   cell(figures, "/stale_fraction", as_percent),
-                                   cell(figures, "/lost_updates", as_count)};
-    if (degraded) cells.push_back(cell(figures, "/degraded_fraction", as_percent));
-    if (outages) cells.push_back(cell(figures, "/outage/longest", as_seconds));
-    table.add(std::move(cells));
+    const auto unless_zero = [&, &metrics = figures](const std::string& path,
+                                                     const FigureStyle& style) {
+      const bool zero = phases["all"].value(Json::json_pointer(path + "/value"), Json()) == 0;
+      return zero ? "-" : cell(metrics, path, style);
+    };
+    table.add({"  " + phase, cell(figures, "/availability", as_percent),
+               cell(figures, "/goodput", as_count), cell(figures, "/latency/p50", as_milliseconds),
+               cell(figures, "/latency/p99", as_milliseconds),
+               unless_zero("/stale_fraction", as_percent), unless_zero("/lost_updates", as_count),
+               unless_zero("/degraded_fraction", as_percent),
+               has_fault_phase(phases) ? cell(figures, "/outage/longest", as_seconds) : "-"});
   }
+  table.drop_columns_of({"-"}, 5);
   text += table.text() + "\n";
+}
+
+/// Lost writes, and what models count of their own.
+void add_service_metrics(std::string& text, const Json& trials) {
+  for (const auto& [name, service] : member_at(trials, {"first_trial", "services"}).items()) {
+    Json metrics = service["figures"];
+    if (std::ranges::count(metrics, "lost_writes") == 0) metrics.push_back("lost_writes");
+    std::vector<std::string> facts;
+    for (const Json& metric : metrics) {
+      const Json& estimate = member_at(trials, {"services", name, "phases", "all", metric});
+      if (!(number_at(estimate, {"value"}) > 0)) continue;
+      const NumberFormat format = style_of(service, metric);
+      const FigureStyle style = format == terminal::percent        ? as_percent
+                                : format == terminal::milliseconds ? as_milliseconds
+                                                                   : as_count;
+      facts.push_back(wording::in_words(metric) + ": " + plus_minus(estimate, style));
+    }
+    if (!facts.empty()) text += tinted(name, Tone::strong) + "\n" + terminal::filled(facts, "; ");
+  }
+  if (!text.ends_with("\n\n")) text += "\n";
 }
 
 /// "18 of 20" and "70 to 99 %".
@@ -108,9 +125,16 @@ std::vector<std::string> share_cells(const Json& share) {
 }
 
 void add_checks(std::string& text, const Json& trials) {
-  Table table({"checks", "held in", "95 % interval"});
+  const Json& checks = trials["checks"];
+  if (checks.empty()) return;
+  if (std::ranges::all_of(checks,
+                          [&](const Json& each) { return each["valid"] == trials["trials"]; })) {
+    text += fmt::format("all checks hold in {} trials\n", share_cells(checks.front()["held"])[0]);
+    return;
+  }
+  Table table({"check", "holds in", "95 % confidence interval"});
   for (const auto& [name, check] : trials["checks"].items()) {
-    std::vector<std::string> row{"  " + name, "unknown", ""};
+    std::vector<std::string> row{"  " + wording::in_words(name), "unknown", ""};
     if (check["held"]["value"].is_number()) {
       const auto cells = share_cells(check["held"]);
       std::copy(cells.begin(), cells.end(), row.begin() + 1);
@@ -126,8 +150,10 @@ void add_classes_found(std::string& text, const Json& trials) {
   for (const auto& [service, measured] : trials["measured"].items()) {
     std::vector<std::string> found;
     for (const auto& [letters, count] : measured["classes"].items()) {
+      if (letters.starts_with("P?")) continue;  // there was no partition
       found.push_back(fmt::format("{} in {}", letters, count.get<std::uint64_t>()));
     }
+    if (found.empty()) continue;
     text += fmt::format("\nPACELC{}: measured {} of {}\n",
                         trials["measured"].size() > 1 ? " of " + service : "",
                         fmt::join(found, ", "), trials["trials"].get<std::uint64_t>());
@@ -145,9 +171,8 @@ std::string judged_trials(const Json& expectation) {
 void add_shares_met(std::string& text, const Json& trials) {
   for (const Json& expectation : trials["expectations"]) {
     const bool always = always_met(expectation);
-    text +=
-        fmt::format("{} {}\n", tinted(always ? "met  " : "UNMET", always ? Tone::good : Tone::bad),
-                    judged_trials(expectation));
+    text += tinted(terminal::paragraph(judged_trials(expectation), always ? "met   " : "UNMET "),
+                   always ? Tone::good : Tone::bad);
   }
 }
 
@@ -155,10 +180,12 @@ void add_shares_met(std::string& text, const Json& trials) {
 void add_precision(std::string& text, const Json& trials) {
   const Json& precision = trials["precision"];
   const std::string target = terminal::percent(number(precision, "target"));
-  text += precision["reached"].get<bool>()
-              ? fmt::format("half of every interval asked for is at most {} of its value\n", target)
-              : fmt::format("{} trials were not enough for {} (raise --max-trials):\n",
-                            precision["most_trials"].get<std::size_t>(), target);
+  text +=
+      precision["reached"].get<bool>()
+          ? fmt::format("precision reached: each confidence interval is within ± {} of its value\n",
+                        target)
+          : fmt::format("{} trials were not enough for {} (raise --max-trials):\n",
+                        precision["most_trials"].get<std::size_t>(), target);
   for (const Json& figure : precision["figures"]) {
     const std::string name = fmt::format("{} of {}", figure["metric"].get<std::string>(),
                                          figure["workload"].get<std::string>());
@@ -178,9 +205,9 @@ struct ComparedFigure {
   const char* title;
   FigureStyle style;
 };
-constexpr ComparedFigure compared_figures[] = {{"availability", "answered well", as_percent},
+constexpr ComparedFigure compared_figures[] = {{"availability", "availability", as_percent},
                                                {"outage.longest", "longest outage", as_seconds},
-                                               {"goodput", "goodput per s", as_count},
+                                               {"goodput", "goodput/s", as_count},
                                                {"latency.p50", "latency p50", as_milliseconds},
                                                {"latency.p99", "latency p99", as_milliseconds},
                                                {"stale_fraction", "stale reads", as_percent},
@@ -212,7 +239,7 @@ class ComparisonTable {
         for (const ComparedFigure& figure : compared_figures) add(workload, phase, figure);
       }
     }
-    table_.add({"checks held in"}, Tone::strong);
+    table_.add({"check holds in"}, Tone::strong);
     for (const auto& [name, check] : scenarios_[0]["checks"].items()) add_check(name);
     return table_.text();
   }
@@ -251,7 +278,7 @@ class ComparisonTable {
   }
 
   void add_check(const std::string& name) {
-    std::vector<std::string> row{"  " + name};
+    std::vector<std::string> row{"  " + wording::in_words(name)};
     for (std::size_t i = 0; i < scenarios_.size(); ++i) {
       const Json& checks = scenarios_[i]["checks"];
       const bool known = checks.contains(name) && checks[name]["held"]["value"].is_number();
@@ -270,10 +297,6 @@ std::string conclusions(const Json& comparison) {
   std::string text;
   const Json& scenarios = comparison["scenarios"];
   for (std::size_t i = 1; i < scenarios.size(); ++i) {
-    if (const auto apart = nothing_in_common(scenarios[0], scenarios[i]); !apart.empty()) {
-      text += apart;
-      continue;
-    }
     std::size_t all = 0;
     std::size_t beyond = 0;
     for (const Json& difference : comparison["differences"]) {
@@ -282,13 +305,9 @@ std::string conclusions(const Json& comparison) {
       beyond += difference["differs"].get<bool>() ? 1 : 0;
     }
     const std::string name = scenarios[i]["scenario"].get<std::string>();
-    if (beyond == 0) {
-      text += fmt::format("{}: nothing can be told; none of {} figures differs beyond chance\n",
-                          name, all);
-    } else {
-      text += fmt::format("{}: {} of {} figures differ beyond chance (*){}\n", name, beyond, all,
-                          beyond < all ? "; of the others nothing can be told" : "");
-    }
+    if (all == 0) continue;
+    text += terminal::paragraph(
+        fmt::format("{}: {} of {} metrics differ significantly (*)", name, beyond, all), "");
   }
   return text;
 }
@@ -325,30 +344,32 @@ std::string plus_minus(const Json& estimate, const FigureStyle& style) {
 
 std::string failures_footnote(const std::string& text) {
   if (text.find(failures_mark) == std::string::npos) return "";
-  return "† of answered requests only: more requests failed than lie above this percentile\n";
+  return "† of successful requests only: more requests failed than lie above this percentile\n";
 }
 
 std::string cut_short_line(const std::string& workload, const std::string& where) {
-  return fmt::format("{} {} stopped at most_operations {} and saw nothing after that (raise it)\n",
+  return fmt::format("{} {} reached max_operations {} (raise it)\n",
                      tinted("cut short:", Tone::bad), workload, where);
 }
 
 std::string alike_in_all(const std::string& figure, std::uint64_t trials) {
-  return fmt::format("{} came out alike in all {} trials: what is rarer they do not show\n", figure,
+  return fmt::format("{} was the same in all {} trials; rarer events would need more\n", figure,
                      trials);
 }
 
 std::string trial_summary(const Json& trials) {
   std::string text =
-      fmt::format("{}  ({} trials, seed {} and others; ± is half of a 95 % interval)\n\n",
+      fmt::format("{}  ({} trials, first seed {}; ± is the 95 % confidence interval)\n\n",
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
                   trials["trials"].get<std::size_t>(), trials["seeds"][0].get<std::uint64_t>());
+  text += findings_text(findings_of_run(means_of_trials(trials))) + "\n";
   for (const auto& [name, workload] : trials["workloads"].items()) {
     add_workload(text, name, workload["phases"]);
   }
   const std::string caveats = failures_footnote(text) + limits_reached(trials, "");
   if (!caveats.empty()) text += caveats + "\n";
   text += warmup_found(trials);
+  add_service_metrics(text, trials);
   add_checks(text, trials);
   add_classes_found(text, trials);
   if (!trials["expectations"].empty()) {
@@ -379,17 +400,16 @@ std::string trial_comparison(const Json& comparison) {
   for (const Json& scenario : comparison["scenarios"]) {
     caveats += limits_reached(scenario, scenario["scenario"].get<std::string>() + ": ");
   }
-  std::string text = fmt::format("differences from {}, ± half of a 95 % interval\n\n{}\n{}{}{}{}",
-                                 comparison["baseline"].get<std::string>(), table, caveats,
-                                 conclusions(comparison), precisions(comparison),
-                                 unmet_lines(comparison["unmet"]));
+  std::string text = fmt::format(
+      "differences from {}; ± is the 95 % confidence interval\n\n{}\n{}{}{}{}",
+      comparison["baseline"].get<std::string>(), table, caveats, conclusions(comparison),
+      precisions(comparison), unmet_lines(comparison["unmet"]));
   const auto comparisons = comparison["comparisons"].get<std::size_t>();
   if (comparisons == 0) return text;
-  return text +
-         fmt::format(
-             "Paired differences of {} trials with the same seeds. That no star is there by chance "
-             "has a\nconfidence of 95 %, by Holm's correction for {} comparisons.\n",
-             comparison["trials"].get<std::size_t>(), comparisons);
+  return text + fmt::format(
+                    "Paired differences of {} trials with the same seeds. * is significant at 95 % "
+                    "after Holm's\ncorrection for {} comparisons.\n",
+                    comparison["trials"].get<std::size_t>(), comparisons);
 }
 
 }  // namespace faultline

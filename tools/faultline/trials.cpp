@@ -54,8 +54,7 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
   const auto precision = precision_of(options);
   if (!precision) return;
   if (precision->share <= 0 || precision->share >= 1) {
-    refuse("--precision " + options.precision,
-           "half an interval would be nothing, or all of its value (such as 2%)");
+    refuse("--precision " + options.precision, "must be above 0% and below 100% (for example 2%)");
   }
   for (const std::string& metric : precision->metrics) {
     const bool known = std::all_of(scenarios.begin(), scenarios.end(), [&](const Scenario& each) {
@@ -64,12 +63,12 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
     });
     if (known) continue;
     refuse("--metric " + metric,
-           fmt::format("no figure of a workload ({})", suggestion(metric, workload_metrics())));
+           fmt::format("not a metric of a workload ({})", suggestion(metric, workload_metrics())));
   }
   if (const std::int64_t least = first_trials(trial_options(options));
       options.most_trials < least) {
     refuse(fmt::format("--max-trials {}", options.most_trials),
-           fmt::format("below the {} trials that a precision begins with (raise it)", least));
+           fmt::format("--precision starts with {} trials (raise the limit)", least));
   }
 }
 

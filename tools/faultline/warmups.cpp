@@ -17,14 +17,17 @@ std::string warmup_found(const Json& result) {
     each.push_back(fmt::format("{} {}", name, terminal::milliseconds(end.get<double>())));
   }
   std::string whose;
-  if (detection.value("common", false)) whose = ", as of all that are compared";
+  if (detection.value("common", false)) whose = " of all compared scenarios";
   if (detection.contains("points")) {
-    whose = fmt::format(" everywhere, the longest of {} points", detection["points"].get<int>());
+    whose =
+        fmt::format(" at every point (the longest of {} points)", detection["points"].get<int>());
   }
-  return fmt::format("the first {} are warm-up and left out{}: by {} of {} pilots ({})\n",
-                     terminal::milliseconds(result["warmup"].get<double>()), whose,
-                     detection["method"].get<std::string>(), detection["pilots"].get<int>(),
-                     fmt::join(each, ", "));
+  return terminal::paragraph(
+      fmt::format("warm-up: the first {} are left out{}, found by {} in {} pilot runs ({})",
+                  terminal::milliseconds(result["warmup"].get<double>()), whose,
+                  detection["method"].get<std::string>(), detection["pilots"].get<int>(),
+                  fmt::join(each, ", ")),
+      "");
 }
 
 }  // namespace faultline

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/findings/findings_file.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 
@@ -53,11 +54,18 @@ bool call_report(const std::vector<std::string>& arguments, Progress& progress) 
 }  // namespace
 
 bool draw_report(const std::vector<std::string>& folders, Progress& progress) {
+  if (!all_written()) return false;
+  for (const std::string& folder : folders) try_to_write([&] { write_findings(folder); }, progress);
   return call_report(folders, progress);
 }
 
 bool draw_verdict(const std::string& folder, Progress& progress) {
   return call_report({"--verdict", folder}, progress);
+}
+
+bool draw_architecture(const std::string& architecture, const std::string& picture,
+                       Progress& progress) {
+  return call_report({"--draw", architecture, picture}, progress);
 }
 
 bool draw_sweep(const std::string& folder, Progress& progress) {
@@ -66,6 +74,8 @@ bool draw_sweep(const std::string& folder, Progress& progress) {
 
 bool draw_comparison(const std::string& out, const std::vector<std::string>& folders,
                      Progress& progress) {
+  if (!all_written()) return false;
+  try_to_write([&] { write_conclusion(out, folders); }, progress);
   std::vector<std::string> arguments{"--compare", out};
   arguments.insert(arguments.end(), folders.begin(), folders.end());
   return call_report(arguments, progress);

@@ -44,6 +44,19 @@ std::vector<Latencies> latencies_in(const Run& run, const Analysis& analysis) {
 }
 
 /// The parts of a result that hold figures.
+/// What findings need beside the metrics.
+Json outline_of(const Json& result) {
+  Json outline = {{"phases", result["phases"]},
+                  {"faults", result["faults"]},
+                  {"bottlenecks", result["bottlenecks"]}};
+  for (const auto& [name, service] : result["services"].items()) {
+    for (const char* key : {"figures", "metrics"}) {
+      if (service.contains(key)) outline["services"][name][key] = service[key];
+    }
+  }
+  return outline;
+}
+
 Json measured_in(const Json& result) {
   Json measured;
   for (const char* kind : {"workloads", "services", "hosts", "links"}) {
@@ -106,6 +119,7 @@ void write_trial(const Run& run, const Analysis& analysis, const std::string& pa
     head["verdicts"][name] = check["verdict"];
   }
   head["expectations"] = analysis.result["expectations"];
+  head["outline"] = outline_of(analysis.result);
   head["classes"] = analysis.result["measured"];
   for (const Latencies& each : all) head["latencies"][each.pointer] = each.sorted.size();
   write_file(path, [&](std::ostream& out) {
@@ -161,7 +175,9 @@ Trial read_trial(const std::string& path) {
             return read_latencies(path, found->second.offset, found->second.count);
           },
           head.value("label", ""),
-          head.value("digest", "")};
+          head.value("digest", ""),
+          {},
+          std::move(head["outline"])};
 }
 
 }  // namespace faultline

@@ -227,6 +227,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
   const std::vector<const Trial*> pointers = pointers_to(trials);
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;
+  summary["first_trial"] = trials.front().outline;
   summary["checks"] = checks_json(trials);
   summary["measured"] = classes_json(trials);
   summary["expectations"] = expectations_json(trials);

@@ -33,6 +33,7 @@ struct Trial {
   std::string label;     ///< as write_trial was given it
   std::string digest;    ///< of its result (reproducible_part)
   std::string series{};  ///< the file that its job was given for its time series; empty = none
+  Json outline{};        ///< its phases and bottlenecks, and which metrics its services have
 };
 
 /// The seed of a trial, counted from 1: the first runs with the scenario's own; the others draw

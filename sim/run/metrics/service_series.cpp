@@ -1,6 +1,7 @@
 #include "sim/run/metrics/service_series.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace faultline {
@@ -12,21 +13,33 @@ ServiceLoadSeries::ServiceLoadSeries(const Service& service) : service_(&service
 
 void ServiceLoadSeries::close_interval(Time at, Duration length, Series& series) {
   std::uint64_t requests = 0;
-  double busiest = 0;
-  Duration on_host{0};
+  Duration cpu{0};  // of the service's nodes on one host
+  Duration disk{0};
+  std::array<std::pair<const char*, double>, 3> highest{
+      {{"cpu_utilisation", 0}, {"disk_utilisation", 0}, {"thread_utilisation", 0}}};
+  const auto note = [&](std::size_t resource, double busy, double capacity) {
+    if (busy > 0)
+      highest.at(resource).second = std::max(highest.at(resource).second, busy / capacity);
+  };
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const Endpoint& endpoint = *nodes_[i].endpoint;
     requests += endpoint.requests_taken();
-    if (i > 0 && nodes_[i - 1].endpoint->host() != endpoint.host()) on_host = Duration::zero();
-    const Duration cpu = endpoint.meter().use(at + length).cpu;
-    on_host += cpu - std::exchange(nodes_[i].cpu, cpu);
-    if (on_host == Duration::zero()) continue;
-    busiest = std::max(busiest, seconds(on_host) / seconds(length) / endpoint.machine().cores());
+    if (i > 0 && nodes_[i - 1].endpoint->host() != endpoint.host()) cpu = disk = Duration::zero();
+    const ResourceUse now = endpoint.meter().use(at + length);
+    const ResourceUse before = std::exchange(nodes_[i].use, now);
+    cpu += now.cpu - before.cpu;
+    disk += now.disk - before.disk;
+    note(0, seconds(cpu), seconds(length) * endpoint.machine().cores());
+    note(1, seconds(disk), seconds(length));
+    note(2, now.busy_thread_seconds - before.busy_thread_seconds,
+         now.thread_seconds - before.thread_seconds);
   }
   const auto taken = static_cast<double>(requests - std::exchange(requests_, requests));
   series.push_back({at, "service", service_->name(), "request_rate", taken / seconds(length)});
-  if (busiest == 0) return;
-  series.push_back({at, "service", service_->name(), "cpu_utilisation", std::min(1.0, busiest)});
+  for (const auto& [metric, value] : highest) {
+    if (value > 0)
+      series.push_back({at, "service", service_->name(), metric, std::min(1.0, value)});
+  }
 }
 
 Series queue_length_series(std::span<const RequestSpan> spans,

@@ -12,7 +12,8 @@
 
 namespace faultline {
 
-/// `request_rate`, and `cpu_utilisation` on the host where the service's own use is highest.
+/// `request_rate`, and the utilisation of CPU, disk and threads where the service's own use is
+/// highest.
 class ServiceLoadSeries {
  public:
   /// `service` must outlive it.
@@ -24,7 +25,7 @@ class ServiceLoadSeries {
  private:
   struct Node {
     const Endpoint* endpoint;
-    Duration cpu{0};  ///< at the end of the last interval
+    ResourceUse use{};  ///< at the end of the last interval
   };
 
   const Service* service_;

@@ -1,0 +1,249 @@
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <optional>
+
+#include <fmt/format.h>
+
+#include "sim/experiment/findings/findings.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+
+namespace faultline {
+namespace {
+
+/// A metric on which runs are compared.
+struct Dimension {
+  std::string title;
+  std::string chart;
+  std::function<double(const Json& result)> value_of;  ///< NaN if the run has none
+  std::string (*format)(double);
+  double min_ratio = 1.1;  ///< smaller differences are not worth a sentence
+  double min_gap = 0;
+};
+
+std::string per_second(double rate) { return wording::rounded(rate) + "/s"; }
+std::string plain_count(double count) { return wording::rounded(count, 6); }
+std::string outage_length(double length) { return length == 0 ? "0 s" : wording::duration(length); }
+
+/// The runs that were measured to be on either side of the CAP theorem.
+struct CapSides {
+  std::vector<std::string> consistent;
+  std::vector<std::string> available;
+
+  explicit CapSides(const std::vector<ComparedRun>& runs) {
+    for (const ComparedRun& run : runs) {
+      const Json& measured = member_at(run.result, {"measured"});
+      if (measured.size() != 1) continue;
+      const Json& choice = member_at(measured.front(), {"partition"});
+      if (choice == "C") consistent.push_back(run.name);
+      if (choice == "A") available.push_back(run.name);
+    }
+  }
+
+  bool has_both() const { return !consistent.empty() && !available.empty(); }
+
+  Finding trade_off() const {
+    return {fmt::format("In the network partition, {} stayed linearizable but lost availability "
+                        "(CP); {} stayed available but not linearizable (AP).",
+                        wording::listed(consistent), wording::listed(available)),
+            Finding::Tone::plain, "availability"};
+  }
+
+  /// "CP" or "AP" if these are all the runs of a side.
+  std::string name_of_group(const std::vector<std::string>& names) const {
+    if (has_both() && std::ranges::is_permutation(names, consistent)) return "CP";
+    if (has_both() && std::ranges::is_permutation(names, available)) return "AP";
+    return wording::listed(names);
+  }
+};
+
+/// The runs in two groups, divided where their values are furthest apart.
+std::optional<Finding> contrast(const std::vector<ComparedRun>& runs, const Dimension& dimension) {
+  std::vector<std::pair<double, std::string>> values;
+  for (const ComparedRun& run : runs) {
+    const double value = dimension.value_of(run.result);
+    if (!std::isnan(value)) values.emplace_back(value, run.name);
+  }
+  if (values.size() < 2) return std::nullopt;
+  std::ranges::stable_sort(values, {}, [](const auto& each) { return each.first; });
+  const double low = values.front().first;
+  const double high = values.back().first;
+  if (high <= low * dimension.min_ratio || high - low <= dimension.min_gap) return std::nullopt;
+  const auto gap = [&](std::size_t i) {
+    const double difference = values[i].first - values[i - 1].first;
+    return difference > dimension.min_gap ? difference / values[i].first : 0;
+  };
+  std::size_t split = 1;
+  for (std::size_t i = 2; i < values.size(); ++i) split = gap(i) > gap(split) ? i : split;
+  const auto group = [&](std::size_t from, std::size_t to) {
+    std::vector<std::string> names;
+    for (std::size_t i = from; i < to; ++i) names.push_back(values[i].second);
+    const std::string first = dimension.format(values[from].first);
+    const std::string last = dimension.format(values[to - 1].first);
+    return (first == last ? first : first + " to " + last) + " for " +
+           CapSides(runs).name_of_group(names);
+  };
+  return Finding{wording::sentence(fmt::format("{}: {}; {}", dimension.title, group(0, split),
+                                               group(split, values.size()))),
+                 Finding::Tone::plain, dimension.chart};
+}
+
+double total_lost_writes(const Json& result) {
+  double lost = 0;
+  for (const Json& service : member_at(result, {"services"})) {
+    lost += std::fmax(0, number_at(service, {"phases", "all", "lost_writes"}));
+  }
+  return lost;
+}
+
+/// In the order in which they matter.
+std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
+                                     const std::string& workload) {
+  const Json& workloads = runs.front().result.at("workloads");
+  const std::string whose = workloads.size() > 1 ? " of " + workload : "";
+  const auto metrics = [workload](const Json& result, const std::string& phase) -> const Json& {
+    return member_at(result, {"workloads", workload, "phases", phase});
+  };
+  // The phase in which `value` of any run is highest, among those that all of them have.
+  const auto worst_phase = [&](const auto& value) {
+    std::pair<double, std::string> worst{0, "all"};
+    for (const auto& [name, unused] : workloads.at(workload).at("phases").items()) {
+      const std::string phase = name;
+      const auto lacks = [&](const ComparedRun& run) {
+        return metrics(run.result, phase).is_null();
+      };
+      if (phase == "all" || std::ranges::any_of(runs, lacks)) continue;
+      for (const ComparedRun& run : runs) {
+        const double own = value(metrics(run.result, phase));
+        if (own > worst.first) worst = {own, phase};
+      }
+    }
+    return worst.second;
+  };
+  const auto titled = [&](const std::string& metric, const std::string& phase) {
+    const std::string clause = phase == "before" ? "without faults" : wording::phase_clause(phase);
+    return metric + whose + (clause.empty() ? "" : " " + clause);
+  };
+  const std::string failing =
+      worst_phase([](const Json& phase) { return 1 - worst_region_availability(phase); });
+  const std::string stale =
+      worst_phase([](const Json& phase) { return number_at(phase, {"stale_fraction"}); });
+  const std::string usual = baseline_phase(workloads.at(workload).at("phases"));
+  const bool regional = member_at(metrics(runs.front().result, "all"), {"regions"}).size() > 1;
+  const auto latency = [=](const char* percentile) {
+    return [=](const Json& of) { return number_at(metrics(of, usual), {"latency", percentile}); };
+  };
+  return {{titled(regional ? "availability in the worst region" : "availability", failing),
+           "availability",
+           [=](const Json& of) { return worst_region_availability(metrics(of, failing)); },
+           wording::percent, 1, 0.005},
+          {titled("stale reads", stale), "staleness",
+           [=](const Json& of) { return number_at(metrics(of, stale), {"stale_fraction"}); },
+           wording::percent, 1.25, 0.001},
+          {"acknowledged writes lost", "consistency", total_lost_writes, plain_count, 1.25},
+          {titled("median latency", usual), "latency", latency("p50"), wording::duration},
+          {"longest outage" + whose, "availability",
+           [=](const Json& of) {
+             const Json& own = member_at(of, {"workloads", workload});
+             return own.contains("outages") ? worst_outage(own).value_or(WorstOutage{}).length
+                                            : NAN;
+           },
+           outage_length, 1.25, 0.1},
+          {titled("p99 latency", usual), "latency", latency("p99"), wording::duration},
+          {titled("goodput", usual), "throughput",
+           [=](const Json& of) { return number_at(metrics(of, usual), {"goodput"}); }, per_second}};
+}
+
+// ---- settings -----------------------------------------------------------------------------------
+
+std::string setting_text(const Json& value) {
+  constexpr std::size_t max_length = 40;
+  if (value.is_null()) return "-";
+  for (const char* key : {"preset", "model", "label"}) {
+    if (member_at(value, {key}).is_string()) return value[key].get<std::string>();
+  }
+  if (value.is_string()) return value.get<std::string>();
+  std::string text = value.dump(-1, ' ', true);
+  std::erase(text, '"');
+  return text.size() > max_length ? text.substr(0, max_length - 3) + "..." : text;
+}
+
+void collect_settings(const std::string& path, const std::vector<Json>& values,
+                      std::vector<DifferingSetting>& found) {
+  const auto all = [&](const auto& holds) { return std::ranges::all_of(values, holds); };
+  if (all([&](const Json& value) { return value == values.front(); })) return;
+  if (!all([](const Json& value) { return value.is_object(); }) || path == "topology.regions") {
+    found.push_back({path, {}});
+    for (const Json& value : values) found.back().values.push_back(setting_text(value));
+    return;
+  }
+  const auto same = [&](const char* key) {
+    return all(
+        [&](const Json& value) { return member_at(value, {key}) == member_at(values[0], {key}); });
+  };
+  Json keys;
+  for (const Json& value : values) keys.update(value);
+  for (const auto& [name, unused] : keys.items()) {
+    const std::string key = name;
+    if (!same("model") && !all([&](const Json& value) { return value.contains(key); })) continue;
+    if (key == "links" && !same("regions")) continue;  // they follow from the regions
+    std::vector<Json> members;
+    members.reserve(values.size());
+    for (const Json& value : values) members.push_back(member_at(value, {key}));
+    collect_settings(path.empty() ? key : fmt::format("{}.{}", path, key), members, found);
+  }
+}
+
+}  // namespace
+
+std::vector<Finding> findings_of_comparison(const std::vector<ComparedRun>& runs) {
+  std::vector<Finding> found;
+  if (const CapSides sides(runs); sides.has_both()) found.push_back(sides.trade_off());
+  std::vector<std::vector<Dimension>> by_workload;
+  for (const auto& [workload, unused] : runs.front().result.at("workloads").items()) {
+    const std::string name = workload;
+    const auto has_it = [&](const ComparedRun& run) {
+      return run.result.at("workloads").contains(name);
+    };
+    if (std::ranges::count_if(runs, has_it) > 1) by_workload.push_back(dimensions_of(runs, name));
+  }
+  if (by_workload.empty()) {
+    return {{"The scenarios have no workload of the same name, so nothing is compared.",
+             Finding::Tone::bad, "architecture"}};
+  }
+  for (std::size_t i = 0; i < by_workload.front().size(); ++i) {
+    for (const std::vector<Dimension>& dimensions : by_workload) {
+      const auto finding = contrast(runs, dimensions[i]);
+      if (!finding || found.size() == max_findings) continue;
+      if (found.empty() || found.back().text != finding->text) found.push_back(*finding);
+    }
+  }
+  if (found.empty()) {
+    found.push_back(
+        {"No clear difference: availability, stale reads, lost writes, latency and "
+         "goodput are about the same.",
+         Finding::Tone::plain, "latency"});
+  }
+  return found;
+}
+
+std::vector<DifferingSetting> differing_settings(const std::vector<ComparedRun>& runs) {
+  std::vector<Json> scenarios;
+  for (const ComparedRun& run : runs) {
+    Json& scenario = scenarios.emplace_back(run.scenario);
+    for (const char* key : {"$schema", "name", "description", "folder", "expect", "interval"}) {
+      scenario.erase(key);
+    }
+    Json faults = Json::object();
+    for (const Json& fault : member_at(scenario, {"faults"})) {
+      faults[std::to_string(faults.size())] = fault;
+    }
+    scenario["faults"] = faults;
+  }
+  std::vector<DifferingSetting> found;
+  collect_settings("", scenarios, found);
+  return found;
+}
+
+}  // namespace faultline

@@ -1,0 +1,44 @@
+// Findings: what a run or a comparison has shown, in at most five sentences with numbers. The
+// terminal prints them, and the report reads them from findings.json.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+inline constexpr std::size_t max_findings = 5;
+
+struct Finding {
+  enum class Tone : std::uint8_t { plain, good, bad };
+
+  std::string text;
+  Tone tone = Tone::plain;
+  std::string chart;  ///< the topic of the chart that shows it: "availability", "load", ...
+  std::string of{};   ///< a workload or a service, if it is about one
+};
+
+/// `result`: result.json, or means_of_trials().
+std::vector<Finding> findings_of_run(const Json& result);
+
+/// One of the runs of a comparison.
+struct ComparedRun {
+  std::string name;  ///< of its folder: short enough for a column and a list
+  Json result;       ///< as for findings_of_run()
+  Json scenario;     ///< as run
+};
+
+/// The conclusion of a comparison. Differences too small to matter are left out.
+std::vector<Finding> findings_of_comparison(const std::vector<ComparedRun>& runs);
+
+struct DifferingSetting {
+  std::string setting;              ///< "services.store.read_quorum"
+  std::vector<std::string> values;  ///< by run; "-" where it is not set
+};
+/// Of services with different models, only the parameters that all of them have.
+std::vector<DifferingSetting> differing_settings(const std::vector<ComparedRun>& runs);
+
+}  // namespace faultline

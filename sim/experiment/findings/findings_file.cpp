@@ -1,0 +1,72 @@
+#include "sim/experiment/findings/findings_file.hpp"
+
+#include <array>
+#include <filesystem>
+#include <fstream>
+
+#include "sim/experiment/findings/findings.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/run/result/write.hpp"
+
+namespace faultline {
+namespace {
+
+Json stored_json(const std::string& path) {
+  std::ifstream in(path);
+  return Json::parse(in);
+}
+
+Json stored_metrics(const std::string& folder) {
+  return std::filesystem::exists(folder + "/trials.json")
+             ? means_of_trials(stored_json(folder + "/trials.json"))
+             : stored_json(folder + "/result.json");
+}
+
+Json findings_json(const std::vector<Finding>& findings) {
+  constexpr std::array tones{"plain", "good", "bad"};
+  Json list = Json::array();
+  for (const Finding& finding : findings) {
+    list.push_back({{"text", finding.text},
+                    {"tone", tones.at(static_cast<std::size_t>(finding.tone))},
+                    {"chart", finding.chart},
+                    {"of", finding.of.empty() ? Json() : Json(finding.of)}});
+  }
+  return {{"findings", list}};
+}
+
+template <class Make>
+void write_unless_damaged(const std::string& folder, Make make) {
+  const std::string path = folder + "/findings.json";
+  try {
+    write_json(path, make());
+  } catch (const Json::exception&) {
+    std::error_code absent;
+    std::filesystem::remove(path, absent);
+  }
+}
+
+}  // namespace
+
+void write_findings(const std::string& folder) {
+  write_unless_damaged(folder,
+                       [&] { return findings_json(findings_of_run(stored_metrics(folder))); });
+}
+
+void write_conclusion(const std::string& out, const std::vector<std::string>& folders) {
+  write_unless_damaged(out, [&] {
+    std::vector<ComparedRun> runs;
+    runs.reserve(folders.size());
+    for (const std::string& folder : folders) {
+      runs.push_back({std::filesystem::path(folder).filename().string(), stored_metrics(folder),
+                      stored_json(folder + "/scenario.json")});
+    }
+    Json json = findings_json(findings_of_comparison(runs));
+    json["settings"] = Json::array();
+    for (const auto& [setting, values] : differing_settings(runs)) {
+      json["settings"].push_back({{"setting", setting}, {"values", values}});
+    }
+    return json;
+  });
+}
+
+}  // namespace faultline

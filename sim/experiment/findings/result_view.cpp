@@ -1,0 +1,187 @@
+#include "sim/experiment/findings/result_view.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+namespace faultline {
+namespace {
+
+Json values_of_estimates(const Json& json) {
+  if (!json.is_object()) return json;
+  if (json.contains("value") && json.contains("low")) return json.at("value");
+  Json values = Json::object();
+  for (const auto& [key, member] : json.items()) values[key] = values_of_estimates(member);
+  return values;
+}
+
+/// As a workload's `outages`, from its metrics.
+Json outage_groups(const Json& all) {
+  Json groups = Json::array();
+  const auto add = [&](const Json& metrics, const Json& kind, const Json& region) {
+    const double longest = number_at(metrics, {"outage", "longest"});
+    if (longest > 0) groups.push_back({{"kind", kind}, {"region", region}, {"longest", longest}});
+  };
+  add(all, nullptr, nullptr);
+  for (const auto& [kind, metrics] : member_at(all, {"kinds"}).items()) add(metrics, kind, nullptr);
+  for (const auto& [region, metrics] : member_at(all, {"regions"}).items()) {
+    add(metrics, nullptr, region);
+  }
+  return groups;
+}
+
+/// The phase in which the group was out for longest, else that in which most requests failed.
+std::string phase_of_outage(const Json& workload, const Json& group) {
+  std::string found = extreme_phase(workload, "availability", false);
+  double longest = 0;
+  for (const auto& [phase, all] : workload.at("phases").items()) {
+    const Json* metrics = &all;
+    if (group.at("kind").is_string()) metrics = &member_at(all, {"kinds", group.at("kind")});
+    if (group.at("region").is_string()) metrics = &member_at(all, {"regions", group.at("region")});
+    const double length = number_at(*metrics, {"outage", "longest"});
+    if (phase == "all" || !(length > longest)) continue;
+    longest = length;
+    found = phase;
+  }
+  return found;
+}
+
+bool has_saturation(const Json& bottlenecks) {
+  return !bottlenecks.empty() && bottlenecks[0].at("saturated").get<bool>();
+}
+
+}  // namespace
+
+const Json& member_at(const Json& json, std::initializer_list<std::string> keys) {
+  static const Json missing;
+  const Json* at = &json;
+  for (const std::string& key : keys) {
+    const auto found = at->find(key);
+    if (found == at->end()) return missing;
+    at = &*found;
+  }
+  return *at;
+}
+
+double number_at(const Json& json, std::initializer_list<std::string> keys) {
+  const Json& found = member_at(json, keys);
+  return found.is_number() ? found.get<double>() : std::numeric_limits<double>::quiet_NaN();
+}
+
+Json means_of_trials(const Json& trials) {
+  Json result = values_of_estimates(trials);
+  const Json& first = member_at(trials, {"first_trial"});
+  if (first.is_object()) result.merge_patch(first);
+  for (Json& workload : result["workloads"]) {
+    workload["outages"] = outage_groups(member_at(workload, {"phases", "all"}));
+  }
+  for (Json& service : result["measured"]) {
+    const Json& classes = member_at(service, {"classes"});  // "PA/EL": 20
+    if (classes.size() == 1) service["partition"] = classes.begin().key().substr(1, 1);
+  }
+  for (Json& check : result["checks"]) {
+    check["verdict"] = "unknown";
+    if (check["unknown"] == 0) check["verdict"] = "valid";
+    if (check["invalid"] > 0) check["verdict"] = "invalid";
+  }
+  return result;
+}
+
+std::string baseline_phase(const Json& phases) {
+  return number_at(phases, {"before", "operations"}) > 0 ? "before" : "all";
+}
+
+std::string extreme_phase(const Json& workload, const std::string& metric, bool highest) {
+  std::string found = "all";
+  const Json& phases = member_at(workload, {"phases"});
+  double extreme = -std::numeric_limits<double>::infinity();
+  for (const auto& [phase, metrics] : phases.items()) {
+    const double value = (highest ? 1 : -1) * number_at(metrics, {metric});
+    // Of phases that are level, one with a fault says more.
+    const bool wins = value > extreme || (value == extreme && found == "before");
+    if (phase == "all" || phases.size() <= 2 || !wins) continue;
+    extreme = value;
+    found = phase;
+  }
+  return found;
+}
+
+double worst_region_availability(const Json& phase) {
+  double worst = number_at(phase, {"availability"});
+  for (const Json& region : member_at(phase, {"regions"})) {
+    worst = std::fmin(worst, number_at(region, {"availability"}));
+  }
+  return worst;
+}
+
+std::optional<WorstOutage> worst_outage(const Json& workload) {
+  std::vector<const Json*> groups;
+  double longest = 0;
+  for (const Json& group : member_at(workload, {"outages"})) {
+    if (number_at(group, {"longest_from"}) < 0.05 && group.at("ongoing") == false) continue;
+    groups.push_back(&group);
+    longest = std::max(longest, group.at("longest").get<double>());
+  }
+  if (groups.empty()) return std::nullopt;
+  // A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
+  std::erase_if(groups, [&](const Json* group) { return (*group).at("longest") < 0.8 * longest; });
+  const auto narrowness = [](const Json* group) {
+    return std::pair((*group).at("kind").is_string(), (*group).at("region").is_string());
+  };
+  const Json& widest = *std::ranges::min(groups, {}, narrowness);
+  WorstOutage outage;
+  if (widest.at("kind").is_string()) outage.kind = widest.at("kind").get<std::string>();
+  outage.phase = phase_of_outage(workload, widest);
+  for (const Json* group : groups) {
+    if (narrowness(group) != narrowness(&widest) || (*group).at("kind") != widest.at("kind"))
+      continue;
+    if (widest.at("region").is_string()) outage.regions.push_back((*group).at("region"));
+    outage.length = std::max(outage.length, (*group).at("longest").get<double>());
+    outage.ongoing = outage.ongoing || group->value("ongoing", false);
+    outage.times = std::max(outage.times, group->value("count", std::size_t{1}));
+  }
+  return outage;
+}
+
+std::string bottleneck_phase(const Json& result) {
+  const Json& bottlenecks = member_at(result, {"bottlenecks"});
+  if (has_saturation(member_at(bottlenecks, {"all"}))) return "all";
+  const Json& before = member_at(bottlenecks, {"before"});
+  std::string chosen = !before.empty() && before[0].at("load") > 0 ? "before" : "all";
+  double longest = 0;
+  for (const Json& phase : member_at(result, {"phases"})) {
+    const double length = phase.at("to").get<double>() - phase.at("from").get<double>();
+    if (length <= longest || !has_saturation(member_at(bottlenecks, {phase.at("name")}))) continue;
+    longest = length;
+    chosen = phase.at("name").get<std::string>();
+  }
+  return chosen;
+}
+
+bool has_reads_and_writes(const Json& result) {
+  bool reads = false;
+  bool writes = false;
+  for (const Json& workload : member_at(result, {"workloads"})) {
+    for (const auto& [kind, metrics] : member_at(workload, {"phases", "all", "kinds"}).items()) {
+      reads = reads || (kind != "put" && kind != "insert");
+      writes = writes || (kind != "get" && kind != "scan" && kind != "query");
+    }
+  }
+  return reads && writes;
+}
+
+std::vector<std::pair<std::string, const Json*>> checks_of_service(const Json& result,
+                                                                   const std::string& service) {
+  const std::string suffix = " of " + service;
+  std::vector<std::pair<std::string, const Json*>> checks;
+  for (const auto& [name, check] : member_at(result, {"checks"}).items()) {
+    if (name.ends_with(suffix)) {
+      checks.emplace_back(name.substr(0, name.size() - suffix.size()), &check);
+    } else if (member_at(result, {"measured"}).size() <= 1) {
+      checks.emplace_back(name, &check);
+    }
+  }
+  return checks;
+}
+
+}  // namespace faultline

@@ -1,0 +1,52 @@
+// Reads what findings are made of from a result. Any key may be missing: results of earlier
+// versions and the means of trials have fewer than today's result.json.
+#pragma once
+
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+/// The member at the end of `keys`; null if there is none.
+const Json& member_at(const Json& json, std::initializer_list<std::string> keys);
+/// The same as a number; NaN if there is none, so that every comparison with it is false.
+double number_at(const Json& json, std::initializer_list<std::string> keys);
+
+/// trials.json in the shape of result.json: each estimate is its value, and a check that any trial
+/// violated is invalid. Bottlenecks are those of the first trial.
+Json means_of_trials(const Json& trials);
+
+/// The phase without faults at the start of the run; "all" if there is none.
+std::string baseline_phase(const Json& phases);
+/// The phase in which a workload's `metric` is highest, or lowest; "all" if it has only one.
+std::string extreme_phase(const Json& workload, const std::string& metric, bool highest);
+/// The lowest availability of any region in a phase; NaN if there were no operations.
+double worst_region_availability(const Json& phase);
+
+/// The longest outage of any group of a workload's operations, leaving out that of the start-up.
+struct WorstOutage {
+  double length = 0;
+  std::string kind;                  ///< of the operations; empty if all were hit
+  std::vector<std::string> regions;  ///< empty if all were hit
+  std::string phase;                 ///< that has the largest part of it
+  bool ongoing = false;              ///< at the end of the run
+  std::size_t times = 1;
+};
+std::optional<WorstOutage> worst_outage(const Json& workload);
+
+/// The phase whose bottleneck matters: the whole run if something was saturated throughout; else
+/// the longest phase in which something was; else the baseline, from which a projection is surest.
+std::string bottleneck_phase(const Json& result);
+
+/// Without both, a check of consistency has nothing to find.
+bool has_reads_and_writes(const Json& result);
+
+/// The checks of a service by their names without " of SERVICE", the strongest first.
+std::vector<std::pair<std::string, const Json*>> checks_of_service(const Json& result,
+                                                                   const std::string& service);
+
+}  // namespace faultline

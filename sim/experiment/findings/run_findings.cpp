@@ -1,0 +1,379 @@
+#include <algorithm>
+#include <cmath>
+#include <optional>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/experiment/findings/findings.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+
+namespace faultline {
+namespace {
+
+/// A named number of one of several workloads or services.
+struct Ranked {
+  std::string name;
+  double value;
+};
+
+/// The members of `group` for which `value_of` gives a number, the highest first.
+template <class ValueOf>
+std::vector<Ranked> ranking(const Json& group, ValueOf value_of) {
+  std::vector<Ranked> all;
+  for (const auto& [name, member] : group.items()) {
+    if (const double value = value_of(member); !std::isnan(value)) all.push_back({name, value});
+  }
+  std::ranges::stable_sort(all, std::greater{}, &Ranked::value);
+  return all;
+}
+
+/// " during the crash"; nothing for the whole run.
+std::string in_phase(const std::string& phase) {
+  const std::string clause = wording::phase_clause(phase);
+  return clause.empty() ? "" : " " + clause;
+}
+
+class RunFindings {
+ public:
+  explicit RunFindings(const Json& result)
+      : result_(result),
+        workloads_(member_at(result, {"workloads"})),
+        services_(member_at(result, {"services"})) {}
+
+  std::vector<Finding> all() const {
+    // A saturated resource is the cause of what follows; a projection comes last.
+    const auto limit = bottleneck();
+    const bool saturated = limit && limit->tone == Tone::bad;
+    const auto guarantees = consistency();
+    const bool violated = guarantees && guarantees->tone == Tone::bad;
+    const std::optional<Finding> none;
+    std::vector<Finding> found;
+    for (const auto& finding :
+         {cut_short(), availability(), saturated ? limit : none, lost_writes(),
+          violated ? guarantees : none, ratio(), latency(), saturated ? none : limit, slowest_hop(),
+          violated ? none : guarantees}) {
+      if (finding && found.size() < max_findings) found.push_back(*finding);
+    }
+    return found;
+  }
+
+ private:
+  using Tone = Finding::Tone;
+
+  /// " for shoppers", if there is more than one workload.
+  std::string for_workload(const std::string& name) const {
+    return workloads_.size() > 1 ? " for " + name : "";
+  }
+
+  std::optional<Finding> cut_short() const {
+    for (const auto& [name, workload] : workloads_.items()) {
+      const double at = number_at(workload, {"ended_at"});
+      if (std::isnan(at)) continue;
+      return Finding{fmt::format("The workload {} stopped at {} because it reached max_operations; "
+                                 "raise that limit to see the whole run.",
+                                 name, wording::duration(at)),
+                     Tone::bad, "throughput", name};
+    }
+    return std::nullopt;
+  }
+
+  // ---- availability -----------------------------------------------------------------------------
+
+  std::string outage_text(const std::string& name, const WorstOutage& outage) const {
+    std::string what = "an outage";
+    if (outage.times > 1) what = fmt::format("{} outages", outage.times);
+    if (!outage.kind.empty()) what += " of " + wording::operations_of_kind(outage.kind);
+    if (!outage.regions.empty()) what += " in " + wording::listed(outage.regions);
+    what += for_workload(name) + (outage.times > 1 ? ", the longest lasting " : " that lasted ") +
+            wording::duration(outage.length) + (outage.ongoing ? ", until the run ended" : "");
+    const std::string clause = wording::phase_clause(outage.phase);
+    if (clause.empty() || outage.phase == "before") return "there was " + what;
+    std::string fault = clause.substr(clause.find(' ') + 1);
+    for (const Json& each : member_at(result_, {"faults"})) {
+      const auto label = each.at("label").get<std::string>();
+      const auto target = each.at("what").get<std::string>();
+      // A label that is only the kind of the fault does not say what it hit.
+      if (label == each.at("kind") && label != "partition" && target.size() <= 24 &&
+          fault == wording::fault_name(label)) {
+        fault += " of " + target;
+      }
+    }
+    return fault + " caused " + what;
+  }
+
+  std::string failures_text(const std::string& name, const std::string& phase) const {
+    const Json& metrics = workloads_.at(name).at("phases").at(phase);
+    const double timeouts = number_at(metrics, {"unknown"});
+    const double failures = number_at(metrics, {"failed"});
+    const char* how = "failed or timed out";
+    if (timeouts == 0 || failures == 0) how = timeouts == 0 ? "failed" : "timed out";
+    return fmt::format("availability{} was {}{}: {} {}", for_workload(name),
+                       wording::percent(number_at(metrics, {"availability"})), in_phase(phase),
+                       wording::counted(timeouts + failures, "request"), how);
+  }
+
+  /// Where faults left availability alone, what they did to latency.
+  std::optional<Finding> unharmed(const Ranked& worst) const {
+    const Json& phases = workloads_.at(worst.name).at("phases");
+    const auto slowest = ranking(phases, [](const Json& metrics) {
+      return number_at(metrics, {"latency", "p99"});
+    });
+    const auto during = std::ranges::find_if(
+        slowest, [](const Ranked& phase) { return phase.name.starts_with("during "); });
+    if (during == slowest.end()) return std::nullopt;
+    std::string text = fmt::format("availability stayed at {}{}", wording::percent(1 - worst.value),
+                                   in_phase(during->name));
+    const double usual = number_at(phases, {"before", "latency", "p99"});
+    if (!(during->value > 1.5 * usual)) {
+      return Finding{wording::sentence(text), Tone::good, "availability", worst.name};
+    }
+    text += fmt::format(", but p99 latency{} rose from {} to {}", for_workload(worst.name),
+                        wording::duration(usual), wording::duration(during->value));
+    return Finding{wording::sentence(text), Tone::plain, "latency", worst.name};
+  }
+
+  std::optional<Finding> availability() const {
+    const auto lowest = [](const Json& workload) {
+      return extreme_phase(workload, "availability", false);
+    };
+    const auto failing = ranking(workloads_, [&](const Json& workload) {
+      return 1 - number_at(workload, {"phases", lowest(workload), "availability"});
+    });
+    if (failing.empty()) return std::nullopt;
+    const auto outages = ranking(workloads_, [](const Json& workload) {
+      // Without a fault, a short stall is a matter of latency.
+      const double length = worst_outage(workload).value_or(WorstOutage{}).length;
+      return length < 1 && workload.at("phases").size() <= 2 ? 0 : length;
+    });
+    const Ranked& worst = outages.front().value > 0 ? outages.front() : failing.front();
+    if (worst.value < 0.001 && outages.front().value == 0) return unharmed(worst);
+    const auto outage =
+        outages.front().value > 0 ? worst_outage(workloads_.at(worst.name)) : std::nullopt;
+    std::string text = outage ? outage_text(worst.name, *outage)
+                              : failures_text(worst.name, lowest(workloads_.at(worst.name)));
+    if (outage && outages.back().value > 0 && outages.back().value < 0.8 * worst.value) {
+      text += fmt::format("; for {} it lasted {}", outages.back().name,
+                          wording::duration(outages.back().value));
+    } else if (failing.back().name != worst.name &&
+               failing.back().value < 0.8 * failing.front().value) {
+      text += fmt::format("; availability for {} was {}", failing.back().name,
+                          wording::percent(1 - failing.back().value));
+    }
+    return Finding{wording::sentence(text), Tone::bad, "availability", worst.name};
+  }
+
+  // ---- data -------------------------------------------------------------------------------------
+
+  std::optional<Finding> lost_writes() const {
+    const auto losses = ranking(services_, [](const Json& service) {
+      return number_at(service, {"phases", "all", "lost_writes"});
+    });
+    if (losses.empty() || losses.front().value == 0) return std::nullopt;
+    const Ranked& worst = losses.front();
+    std::string text = fmt::format("the service {} lost {}", worst.name,
+                                   wording::counted(worst.value, "acknowledged write"));
+    if (number_at(services_.at(worst.name), {"phases", "all", "conflicts"}) > 0) {
+      text += ", counting those that a concurrent write overwrote";
+    }
+    if (losses.back().value == 0) text += fmt::format("; {} lost none", losses.back().name);
+    return Finding{wording::sentence(text), Tone::bad, "consistency", worst.name};
+  }
+
+  /// "28.5 % of reads were stale during ..."; empty if none was.
+  std::string staleness_text(std::string& workload) const {
+    const auto highest = [](const Json& of) { return extreme_phase(of, "stale_fraction", true); };
+    const auto stale = ranking(workloads_, [&](const Json& of) {
+      return number_at(of, {"phases", highest(of), "stale_fraction"});
+    });
+    if (stale.empty() || stale.front().value == 0) return "";
+    workload = stale.front().name;
+    const Json& phases = workloads_.at(workload).at("phases");
+    const std::string phase = highest(workloads_.at(workload));
+    std::string text = fmt::format("{} of reads were stale{}{}", wording::percent(stale[0].value),
+                                   for_workload(workload), in_phase(phase));
+    const double usual = number_at(phases, {"before", "stale_fraction"});
+    if (usual < stale.front().value) text += fmt::format(" ({} before)", wording::percent(usual));
+    return text + ", by up to " +
+           wording::duration(number_at(phases, {phase, "staleness", "time_max"}));
+  }
+
+  /// "store is linearizable", "a is not serializable, b is": the strongest check of each service.
+  std::string guarantee_text(std::string& violator) const {
+    std::vector<std::string> holding;
+    std::vector<std::string> failing;
+    std::string check;
+    for (const auto& [service, unused] : member_at(result_, {"measured"}).items()) {
+      const auto checks = checks_of_service(result_, service);
+      if (checks.empty() || (!check.empty() && checks.front().first != check)) continue;
+      check = checks.front().first;
+      const Json& verdict = checks.front().second->at("verdict");
+      if (verdict == "invalid") failing.push_back(service);
+      if (verdict == "valid" && has_reads_and_writes(result_)) holding.push_back(service);
+    }
+    if (holding.empty() && failing.empty()) return "";
+    // Most checks are named by an adjective.
+    const std::string property = check.ends_with("able") ? wording::in_words(check) : "convergent";
+    const auto are = [](const std::vector<std::string>& names) {
+      return wording::listed(names) + (names.size() > 1 ? " are" : " is");
+    };
+    if (failing.empty()) return fmt::format("{} {}", are(holding), property);
+    violator = failing.front();
+    return fmt::format("{} not {}{}", are(failing), property,
+                       holding.empty() ? "" : ", " + are(holding));
+  }
+
+  std::string other_violations() const {
+    std::vector<std::string> names;
+    for (const auto& [name, check] : member_at(result_, {"checks"}).items()) {
+      if (check.at("verdict") == "invalid") names.push_back('"' + wording::in_words(name) + '"');
+    }
+    if (names.size() < 2) return names.empty() ? "" : "the check " + names[0] + " is violated";
+    return "the checks " + wording::listed(names) + " are violated";
+  }
+
+  std::optional<Finding> consistency() const {
+    std::string workload;
+    std::string violator;
+    const std::string stale = staleness_text(workload);
+    const std::string guarantee = guarantee_text(violator);
+    const std::string others = violator.empty() ? other_violations() : "";
+    std::vector<std::string> parts{stale, guarantee, others};
+    std::erase(parts, "");
+    if (parts.empty()) return std::nullopt;
+    const std::string text = fmt::format("{}", fmt::join(parts, "; "));
+    if (!stale.empty()) return Finding{wording::sentence(text), Tone::bad, "staleness", workload};
+    return Finding{guarantee.empty() ? wording::sentence(text) : "Consistency: " + text + ".",
+                   violator.empty() && others.empty() ? Tone::good : Tone::bad, "consistency",
+                   violator};
+  }
+
+  // ---- load and latency -------------------------------------------------------------------------
+
+  std::optional<Finding> bottleneck() const {
+    const std::string phase = bottleneck_phase(result_);
+    const Json& entries = member_at(result_, {"bottlenecks", phase});
+    if (entries.empty()) return std::nullopt;
+    const Json& first = entries[0];
+    const bool link = first.at("resource") == "link";
+    const auto name = first.at("of").get<std::string>();
+    const std::string subject = link ? "the link " + name : name;
+    const std::string use = wording::resource_in_use(first);
+    if (first.at("saturated").get<bool>()) {
+      return Finding{fmt::format("The bottleneck{} is {}: {}.", in_phase(phase), subject, use),
+                     Tone::bad, "load", link ? "" : name};
+    }
+    // A projection from a nearly idle system says little.
+    if (!member_at(first, {"saturates_at"}).is_number() || first.at("utilisation") < 0.05)
+      return std::nullopt;
+    return Finding{fmt::format("Nothing is saturated at {} requests/s; {} ({}) would become the "
+                               "bottleneck at about {}/s.",
+                               wording::rounded(first.at("load").get<double>()), subject, use,
+                               wording::rounded(first.at("saturates_at").get<double>(), 2)),
+                   Tone::plain, "load", link ? "" : name};
+  }
+
+  /// The first ratio that a model declares with a chart, such as a cache's hit ratio.
+  std::optional<Finding> ratio() const {
+    for (const Json& declaring : services_) {
+      for (const auto& [key, style] : member_at(declaring, {"metrics"}).items()) {
+        if (style.at("type") != "ratio" || style.at("unit") != "fraction" ||
+            member_at(style, {"chart"}).is_null()) {
+          continue;
+        }
+        const std::string metric = key;
+        const auto all = ranking(services_, [&](const Json& service) {
+          return number_at(service, {"phases", "all", metric});
+        });
+        if (all.empty() || all.front().value < 0.001) continue;
+        std::string text = fmt::format("the {} of {} is {}", wording::in_words(metric), all[0].name,
+                                       wording::percent(all[0].value));
+        if (all.size() > 1) {
+          text +=
+              fmt::format(", that of {} {}", all.back().name, wording::percent(all.back().value));
+        }
+        return Finding{wording::sentence(text), Tone::plain, "metrics", all[0].name};
+      }
+    }
+    return std::nullopt;
+  }
+
+  static std::string percentiles(const Json& metrics) {
+    return fmt::format("{} at the median and {} at p99",
+                       wording::duration(number_at(metrics, {"latency", "p50"})),
+                       wording::duration(number_at(metrics, {"latency", "p99"})));
+  }
+
+  /// By p99 before any fault, the slowest first.
+  std::vector<Ranked> slowest_workloads() const {
+    return ranking(workloads_, [](const Json& workload) {
+      return number_at(workload,
+                       {"phases", baseline_phase(workload.at("phases")), "latency", "p99"});
+    });
+  }
+
+  std::optional<Finding> latency() const {
+    const auto all = slowest_workloads();
+    if (all.empty()) return std::nullopt;
+    const auto metrics_of = [&](const Ranked& workload) -> const Json& {
+      const Json& phases = workloads_.at(workload.name).at("phases");
+      return phases.at(baseline_phase(phases));
+    };
+    const Json& metrics = metrics_of(all.front());
+    const Json& kinds = member_at(metrics, {"kinds"});
+    const auto medians = ranking(kinds, [](const Json& kind) {
+      return number_at(kind, {"latency", "p50"});
+    });
+    std::string text = "latency is " + percentiles(metrics);
+    if (all.size() > 1 && all.front().value > 1.1 * all.back().value) {
+      text += fmt::format(" for {}; for {} it is {}", all.front().name, all.back().name,
+                          percentiles(metrics_of(all.back())));
+    } else if (medians.size() > 1 && medians.front().value > 1.25 * medians.back().value) {
+      const std::string& fast = medians.back().name;
+      const std::string& slow = medians.front().name;
+      text = fmt::format("{} take {}, {} {}", wording::operations_of_kind(fast),
+                         percentiles(kinds.at(fast)), wording::operations_of_kind(slow),
+                         percentiles(kinds.at(slow)));
+    }
+    const std::string phase = baseline_phase(workloads_.at(all.front().name).at("phases"));
+    if (phase == "before") text = "without faults, " + text;
+    if (number_at(metrics, {"availability"}) < 0.99) text += " (of successful requests only)";
+    return Finding{wording::sentence(text), Tone::plain, "latency", all.front().name};
+  }
+
+  /// The largest part of the p99, where there is more than one service on the way or a queue.
+  std::optional<Finding> slowest_hop() const {
+    const auto all = slowest_workloads();
+    if (all.empty()) return std::nullopt;
+    const Json& workload = workloads_.at(all.front().name);
+    const Json& path =
+        member_at(workload, {"latency_by_hop", baseline_phase(workload.at("phases")), "p99"});
+    if (path.is_null()) return std::nullopt;
+    std::vector<Ranked> parts{{"in the client's timeouts and backoff", path.at("client")}};
+    for (const Json& hop : path.at("hops")) {
+      const auto service = hop.at("service").get<std::string>();
+      parts.push_back({"in the queue of " + service, hop.at("queue")});
+      if (path.at("hops").size() == 1) break;
+      parts.push_back({"on the network to " + service, hop.at("network")});
+      parts.push_back({"in " + service, hop.at("work")});
+    }
+    const Ranked largest = std::ranges::max(parts, {}, &Ranked::value);
+    const double share = largest.value / path.at("total").get<double>();
+    if (!(share >= 0.4)) return std::nullopt;
+    return Finding{fmt::format("A request at p99{} spends {} of its time ({}) {}.",
+                               for_workload(all.front().name), wording::whole_percent(share),
+                               wording::duration(largest.value), largest.name),
+                   Tone::plain, "latency-by-hop", all.front().name};
+  }
+
+  const Json& result_;
+  const Json& workloads_;
+  const Json& services_;
+};
+
+}  // namespace
+
+std::vector<Finding> findings_of_run(const Json& result) { return RunFindings(result).all(); }
+
+}  // namespace faultline

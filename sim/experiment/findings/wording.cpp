@@ -1,0 +1,118 @@
+#include "sim/experiment/findings/wording.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <cmath>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace faultline::wording {
+
+std::string duration(double seconds) {
+  if (seconds >= 0.9995) {
+    return fmt::format("{:.{}f} s", seconds, seconds < 10 ? 2 : (seconds < 100 ? 1 : 0));
+  }
+  const double ms = seconds * 1e3;
+  return fmt::format("{:.{}f} ms", ms, ms < 10 ? 2 : (ms < 100 ? 1 : 0));
+}
+
+std::string percent(double share) {
+  const double p = share * 100;
+  if (p == 0 || p == 100) return fmt::format("{:.0f} %", p);
+  return fmt::format("{:.{}f} %", p, p > 99.9 || p < 0.1 ? 3 : 1);
+}
+
+std::string whole_percent(double share) {
+  return share > 0 && share < 0.01 ? "<1 %" : fmt::format("{:.0f} %", share * 100);
+}
+
+std::string rounded(double number, int digits) {
+  if (number < std::pow(10, digits - 1)) return fmt::format("{:.{}g}", number, digits);
+  const double unit = std::pow(10, std::floor(std::log10(number)) + 1 - digits);
+  std::string text = fmt::format("{:.0f}", std::round(number / unit) * unit);
+  for (std::size_t end = text.size(); end > 3; end -= 3) text.insert(end - 3, ",");
+  return text;
+}
+
+std::string counted(double number, const std::string& noun) {
+  const int digits = number < 100 ? 3 : static_cast<int>(std::log10(number)) + 1;
+  return fmt::format("{} {}{}", rounded(number, digits), noun, number == 1 ? "" : "s");
+}
+
+std::string listed(std::vector<std::string> names) {
+  constexpr std::size_t max_names = 4;
+  if (names.size() < 2) return names.empty() ? "" : names.front();
+  std::string last = names.back();
+  if (names.size() > max_names) last = fmt::format("{} more", names.size() - max_names + 1);
+  names.resize(std::min(names.size(), max_names) - 1);
+  return fmt::format("{} and {}", fmt::join(names, ", "), last);
+}
+
+std::string in_words(std::string name) {
+  std::ranges::replace(name, '_', ' ');
+  return name;
+}
+
+std::string sentence(std::string text) {
+  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  return text + ".";
+}
+
+std::string operations_of_kind(const std::string& kind) {
+  if (kind == "get") return "reads";
+  if (kind == "put") return "writes";
+  if (kind == "query") return "queries";
+  if (kind == "transaction" || kind == "scan" || kind == "insert") return kind + "s";
+  return in_words(kind) + " operations";
+}
+
+std::string fault_name(const std::string& label) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> names{
+      {{"partition", "network partition"},
+       {"crash", "crash"},
+       {"pause", "pause"},
+       {"slow", "slowdown"},
+       {"region_outage", "region outage"}}};
+  const std::string kind = label.substr(0, label.find(' '));
+  const std::string target = label.substr(kind.size());
+  // What follows the kind in a generated label names nodes, hosts or a region.
+  const bool generated =
+      target.empty() || target.find('/') != std::string::npos || kind == "region_outage";
+  for (const auto& [key, name] : names) {
+    if (key == kind && generated) {
+      return fmt::format("the {}{}{}", name, target.empty() ? "" : " of", target);
+    }
+  }
+  return fmt::format("the fault \"{}\"", label);
+}
+
+std::string phase_clause(const std::string& phase) {
+  if (phase == "before") return "before the first fault";
+  for (const std::string word : {"during ", "after "}) {
+    if (phase.starts_with(word)) return word + fault_name(phase.substr(word.size()));
+  }
+  return "";
+}
+
+std::string resource_in_use(const Json& bottleneck) {
+  const auto resource = bottleneck.at("resource").get<std::string>();
+  const std::string utilisation = whole_percent(bottleneck.at("utilisation").get<double>());
+  if (resource == "link") return "bandwidth " + utilisation;
+  const bool threads = resource == "threads";
+  std::string text = resource == "cpu" ? "CPU" : resource;
+  text = (threads ? "thread pool" : text) + " " + utilisation;
+  if (const auto places = bottleneck.at("out_of").get<std::size_t>(); places > 1) {
+    text += fmt::format(" on {} of {} {}", bottleneck.at("on").get<std::size_t>(), places,
+                        threads ? "nodes" : "hosts");
+  }
+  const auto others = bottleneck.at("shared_with").get<std::vector<std::string>>();
+  if (!others.empty()) text += ", shared with " + listed(others);
+  if (bottleneck.at("waits_for_calls").get<bool>()) text += ", mostly waiting for calls";
+  return text;
+}
+
+}  // namespace faultline::wording

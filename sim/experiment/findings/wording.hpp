@@ -1,0 +1,37 @@
+// Numbers, lists and names as they stand in sentences and tables.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline::wording {
+
+/// "0.52 ms", "129 ms", "15.2 s"
+std::string duration(double seconds);
+/// "100 %", "28.5 %", "99.905 %"
+std::string percent(double share);
+/// "63 %", "<1 %"
+std::string whole_percent(double share);
+/// "0.25", "498", "100,000": to `digits` significant digits.
+std::string rounded(double number, int digits = 3);
+/// "1 write", "70 writes"; a mean of trials may be "2.5 writes".
+std::string counted(double number, const std::string& noun);
+/// "a", "a and b", "a, b and c", "a, b, c and 4 more"
+std::string listed(std::vector<std::string> names);
+/// "read your writes" of "read_your_writes"
+std::string in_words(std::string name);
+/// With a capital letter and a full stop.
+std::string sentence(std::string text);
+
+/// "reads" of "get", "writes" of "put"; otherwise as "scan operations".
+std::string operations_of_kind(const std::string& kind);
+/// "the network partition", "the crash of db/0", or of a custom label `the fault "x"`.
+std::string fault_name(const std::string& label);
+/// "during the crash of db/0", "before the first fault"; empty for the whole run.
+std::string phase_clause(const std::string& phase);
+/// "CPU 100 % on 4 of 8 hosts", of an entry of `bottlenecks` in result.json.
+std::string resource_in_use(const Json& bottleneck);
+
+}  // namespace faultline::wording

@@ -1,0 +1,216 @@
+#include "tools/faultline/comparison_summary.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+#include "sim/run/result/measured_class.hpp"
+
+#include "tools/faultline/summary.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trial_summary.hpp"
+
+namespace faultline {
+namespace {
+
+std::string number_cell(double value, NumberFormat format) {
+  return std::isnan(value) ? "-" : format(value);
+}
+
+std::string verdict_cell(const Json& verdict) {
+  if (verdict == "valid") return "holds";
+  if (verdict == "invalid") return "violated";
+  return verdict.is_null() ? "-" : "unknown";
+}
+
+/// One for each service that stores data.
+std::string pacelc_cell(const Json& result, bool claimed) {
+  std::vector<std::string> classes;
+  for (const auto& [name, measured] : result["measured"].items()) {
+    const Json& letters = claimed ? result["services"][name]["claims"] : measured;
+    if (measured["partition"].is_null()) continue;
+    classes.push_back(pacelc_word(letters["partition"], letters["else"]));
+  }
+  return classes.empty() ? "-" : fmt::format("{}", fmt::join(classes, ", "));
+}
+
+class SideBySide {
+ public:
+  SideBySide(const std::vector<ComparedRun>& runs, bool verbose)
+      : runs_(runs), first_(runs.front().result), verbose_(verbose), table_(column_names(runs)) {}
+
+  std::string text() {
+    add_settings();
+    std::vector<Json> phases;
+    phases.reserve(runs_.size());
+    for (const ComparedRun& run : runs_) phases.push_back({{"phases", run.result["phases"]}});
+    for (const auto& [workload, unused] : first_["workloads"].items()) {
+      for (const std::string& phase : phase_names(phases)) add_phase(workload, phase);
+    }
+    heading_ = "whole run";
+    for (const auto& [workload, unused] : first_["workloads"].items()) add_outage(workload);
+    for (const auto& [name, service] : first_["services"].items()) add_service(name, service);
+    add_checks();
+    const std::string text = table_.text();
+    return text + failures_footnote(text);
+  }
+
+ private:
+  using CellOf = std::function<std::string(const Json& result)>;
+
+  static std::vector<std::string> column_names(const std::vector<ComparedRun>& runs) {
+    std::vector<std::string> names{""};
+    for (const ComparedRun& run : runs) names.push_back(run.name);
+    return names;
+  }
+
+  /// A heading appears only if a row follows it.
+  void add_cells(const std::string& title, std::vector<std::string> cells) {
+    if (!heading_.empty()) table_.add({std::exchange(heading_, "")}, terminal::Tone::strong);
+    cells.insert(cells.begin(), "  " + title);
+    table_.add(cells);
+    for (std::size_t i = 1; i < cells.size(); ++i) {
+      if (cells[i] == "violated") table_.tint(i, terminal::Tone::bad);
+    }
+  }
+
+  std::vector<std::string> cells_of(const CellOf& cell_of) const {
+    std::vector<std::string> cells;
+    cells.reserve(runs_.size());
+    for (const ComparedRun& run : runs_) cells.push_back(cell_of(run.result));
+    return cells;
+  }
+
+  /// Leaves out a row of nothing but "-" and, unless all is asked for, one of nothing but `usual`.
+  void add_row(const std::string& title, const CellOf& cell_of, const std::string& usual = "-") {
+    const auto cells = cells_of(cell_of);
+    const auto is_usual = [&](const std::string& cell) {
+      return cell == "-" || (cell == usual && !verbose_);
+    };
+    if (!std::ranges::all_of(cells, is_usual)) add_cells(title, cells);
+  }
+
+  void add_settings() {
+    constexpr std::size_t max_settings = 3;
+    const auto settings = differing_settings(runs_);
+    const std::size_t shown = verbose_ ? settings.size() : std::min(settings.size(), max_settings);
+    heading_ = "what differs";
+    if (shown < settings.size()) heading_ += fmt::format(" ({} of {})", shown, settings.size());
+    for (std::size_t i = 0; i < shown; ++i) {
+      const std::string& path = settings[i].setting;
+      add_cells(path.substr(path.find('.') + 1), settings[i].values);
+    }
+  }
+
+  void add_phase(const std::string& workload, const std::string& phase) {
+    const bool has_faults = first_["phases"].size() > 1;
+    // The short table has the baseline and the faults.
+    const bool is_fault = phase.starts_with("during ");
+    const bool recovered = phase.starts_with("after ") && all_available(workload, phase);
+    if (!verbose_ && has_faults && (phase == "all" || recovered)) return;
+    const std::string name = phase == "before" ? "before the first fault" : phase;
+    heading_ = first_["workloads"].size() > 1 ? workload + ", " + name : name;
+    if (phase == more_phases) table_.add({phase}, terminal::Tone::dim);
+    const auto metrics = [&](const Json& result) -> const Json& {
+      return member_at(result, {"workloads", workload, "phases", phase});
+    };
+    const auto metric = [&](const char* key, NumberFormat format) -> CellOf {
+      return [=](const Json& of) { return number_cell(number_at(metrics(of), {key}), format); };
+    };
+    const auto percentile = [&](const std::string& key) -> CellOf {
+      return [=](const Json& of) {
+        const Json& marked =
+            member_at(of, {"workloads", workload, "understated_percentiles", phase});
+        return number_cell(number_at(metrics(of), {"latency", key}), terminal::milliseconds) +
+               (std::ranges::count(marked, Json("latency." + key)) > 0 ? failures_mark : "");
+      };
+    };
+    const CellOf availability = metric("availability", terminal::percent);
+    const CellOf worst = [&](const Json& of) {
+      return number_cell(worst_region_availability(metrics(of)), terminal::percent);
+    };
+    add_row("availability", availability, has_faults && !is_fault ? "100 %" : "-");
+    if (cells_of(worst) != cells_of(availability)) add_row("  in the worst region", worst);
+    if (verbose_ || !has_faults) add_row("goodput/s", metric("goodput", terminal::count));
+    if (verbose_ || !is_fault) add_row("latency p50", percentile("p50"));
+    if (verbose_ || !is_fault || all_available(workload, phase)) {
+      add_row("latency p99", percentile("p99"));
+    }
+    add_row("stale reads", metric("stale_fraction", terminal::percent), "0 %");
+    add_row("lost updates", metric("lost_updates", terminal::count), "0");
+  }
+
+  bool all_available(const std::string& workload, const std::string& phase) const {
+    return std::ranges::none_of(runs_, [&](const ComparedRun& run) {
+      return number_at(run.result, {"workloads", workload, "phases", phase, "availability"}) < 0.99;
+    });
+  }
+
+  void add_outage(const std::string& workload) {
+    const CellOf longest = [&](const Json& of) -> std::string {
+      const Json& own = member_at(of, {"workloads", workload});
+      if (own.is_null()) return "-";
+      const auto outage = worst_outage(own);
+      return outage ? terminal::milliseconds(outage->length) : "none";
+    };
+    add_row("longest outage" + (first_["workloads"].size() > 1 ? " of " + workload : ""), longest,
+            "none");
+  }
+
+  void add_service(const std::string& name, const Json& service) {
+    Json metrics = service["figures"];
+    if (std::ranges::count(metrics, "lost_writes") == 0) metrics.push_back("lost_writes");
+    for (const Json& entry : metrics) {
+      const auto metric = entry.get<std::string>();
+      const auto value = [&](const Json& of) {
+        return number_at(of, {"services", name, "phases", "all", metric});
+      };
+      const auto happened = [&](const ComparedRun& run) { return value(run.result) > 0; };
+      const auto lacks = [&](const ComparedRun& run) { return std::isnan(value(run.result)); };
+      const bool telling = metric == "lost_writes" ||
+                           (member_at(service, {"metrics", metric, "chart"}).is_string() &&
+                            std::ranges::none_of(runs_, lacks));
+      if (std::ranges::none_of(runs_, happened) || !(verbose_ || telling)) continue;
+      add_row(wording::in_words(metric) + (first_["services"].size() > 1 ? " of " + name : ""),
+              [&](const Json& of) { return number_cell(value(of), style_of(service, metric)); });
+    }
+  }
+
+  void add_checks() {
+    bool strongest = true;
+    for (const auto& [key, unused] : first_["checks"].items()) {
+      const std::string check = key;
+      if (!verbose_ && !std::exchange(strongest, false)) break;
+      add_row(wording::in_words(check), [&](const Json& of) {
+        return verdict_cell(member_at(of, {"checks", check, "verdict"}));
+      });
+    }
+    if (verbose_) add_row("PACELC, claimed", [](const Json& of) { return pacelc_cell(of, true); });
+    add_row("PACELC, measured", [](const Json& of) { return pacelc_cell(of, false); });
+  }
+
+  const std::vector<ComparedRun>& runs_;
+  const Json& first_;
+  bool verbose_;
+  terminal::Table table_;
+  std::string heading_;
+};
+
+}  // namespace
+
+std::string comparison_table(const std::vector<ComparedRun>& runs, bool verbose) {
+  return SideBySide(runs, verbose).text();
+}
+
+std::string conclusion_text(const std::vector<ComparedRun>& runs, const std::string& basis) {
+  return fmt::format("{} ({})\n{}", terminal::tinted("Conclusion", terminal::Tone::strong), basis,
+                     findings_text(findings_of_comparison(runs)));
+}
+
+}  // namespace faultline

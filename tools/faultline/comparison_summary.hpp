@@ -1,0 +1,17 @@
+// What the terminal shows of a comparison: the runs side by side, and the conclusion.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/experiment/findings/findings.hpp"
+
+namespace faultline {
+
+/// The settings and metrics in which single runs differ. `verbose`: all metrics of all phases.
+std::string comparison_table(const std::vector<ComparedRun>& runs, bool verbose);
+
+/// `basis` says what the conclusion rests on: "means of 20 trials".
+std::string conclusion_text(const std::vector<ComparedRun>& runs, const std::string& basis);
+
+}  // namespace faultline

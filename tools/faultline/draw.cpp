@@ -1,0 +1,30 @@
+#include "tools/faultline/draw.hpp"
+
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/run/result/architecture.hpp"
+#include "sim/run/result/write.hpp"
+
+#include "tools/faultline/console.hpp"
+
+namespace faultline {
+
+int draw_command(const RunOptions& options) {
+  const std::string picture = options.out.empty() ? "architecture.svg" : options.out;
+  if (std::filesystem::path(picture).extension() != ".svg") {
+    refuse("--out " + picture, "the diagram is an SVG file (choose a name that ends in .svg)");
+  }
+  const ScratchFolder scratch;
+  const std::string architecture = scratch.path() + "/architecture.json";
+  write_json(architecture, architecture_of(read_all(options).front()));
+  if (!draw_architecture(architecture, picture, console())) return exit_bad_input;
+  fmt::print("diagram {}\n", picture);
+  return exit_ok;
+}
+
+}  // namespace faultline
