@@ -1,0 +1,99 @@
+// Which nodes and links the faults of a run hit, and when.
+import {groupBy} from './graph.mjs';
+
+/**
+ * @typedef {{label: string, kind: string, what: string, from: number, to: number | null,
+ *   hosts?: string[], nodes?: string[], sides?: string[][] | null}} Span  Of result.json's `faults`.
+ * @typedef {{label: string, at: number, nodes: string[]}} Strike
+ * @typedef {{kind: string, sideOf: Map<string, number>, largest: number}} Split
+ *   The sides of a partition or the ends of a degraded link, by host.
+ * @typedef {{label: string, kind: string, what: string, from: number, to: number, nodes: string[],
+ *   struck: string[], split: Split | null}} Fault
+ * @typedef {'down' | 'paused' | 'impaired'} Condition
+ */
+
+/** @type {(kind: string) => Condition} */
+const conditionOf = (kind) =>
+  kind === 'crash' || kind === 'region_outage' ? 'down' : kind === 'pause' ? 'paused' : 'impaired';
+
+/**
+ * @param {{faults: Span[], strikes?: Strike[]}} result
+ * @param {import('./graph.mjs').Node[]} nodes  Of all services.
+ * @returns {Fault[]}
+ */
+export function faultsOf(result, nodes) {
+  const onHost = groupBy(nodes, ({host}) => host);
+  const strikes = groupBy(result.strikes ?? [], ({label}) => label);
+  return result.faults.map(({label, kind, what, from, to: end, hosts, nodes: hit, sides}) => {
+    const to = end ?? Infinity;
+    const strike = strikes.get(label)?.find(({at}) => at >= from && at < to);
+    const struck = strike?.nodes ?? [];
+    const residents = (hosts ?? []).flatMap((host) => onHost.get(host) ?? []).map(({name}) => name);
+    const sizes = (sides ?? []).map((side) => side.filter((host) => onHost.has(host)).length);
+    const split = sides && {
+      kind,
+      sideOf: new Map(sides.flatMap((side, i) => side.map((host) => [host, i]))),
+      largest: sizes.lastIndexOf(Math.max(...sizes)),
+    };
+    return {
+      label,
+      kind,
+      what,
+      from: strike?.at ?? from, // a fault on a vacant role waits
+      to,
+      nodes: split || kind === 'partition' ? [] : [...residents, ...(hit ?? []), ...struck],
+      struck,
+      split: split ?? null,
+    };
+  });
+}
+
+/**
+ * The worst condition of each node that these faults hit, by name.
+ * @param {Fault[]} faults
+ */
+export function conditionsOf(faults) {
+  /** @type {Map<string, Condition>} */
+  const conditions = new Map();
+  for (const condition of /** @type {const} */ (['impaired', 'paused', 'down'])) {
+    for (const {kind, nodes} of faults) {
+      if (conditionOf(kind) === condition) nodes.forEach((name) => conditions.set(name, condition));
+    }
+  }
+  return conditions;
+}
+
+/**
+ * The side that all of the hosts are on; undefined if they are on several or on none.
+ * @type {(split: Split, hosts: string[]) => number | undefined}
+ */
+function commonSide({sideOf}, hosts) {
+  const side = sideOf.get(hosts[0]);
+  return hosts.every((host) => sideOf.get(host) === side) ? side : undefined;
+}
+
+/**
+ * What lies between two sets of hosts: 'cut' by a partition, a 'degraded' link, or nothing.
+ * @type {(splits: Split[], these: string[], those: string[]) => 'cut' | 'degraded' | ''}
+ */
+export function between(splits, these, those) {
+  const apart = splits.filter((split) => {
+    const [one, other] = [commonSide(split, these), commonSide(split, those)];
+    return one !== undefined && other !== undefined && one !== other;
+  });
+  if (apart.length === 0) return '';
+  return apart.some(({kind}) => kind === 'partition') ? 'cut' : 'degraded';
+}
+
+/**
+ * Whether a host is on a smaller side of a partition that no line between `rows` can show.
+ * @type {(splits: Split[], host: string, rows: {hosts: string[]}[]) => boolean}
+ */
+export function isCutOff(splits, host, rows) {
+  return splits.some((split) => {
+    if (split.kind !== 'partition') return false;
+    if ((split.sideOf.get(host) ?? split.largest) === split.largest) return false;
+    const sides = rows.map(({hosts}) => commonSide(split, hosts));
+    return sides.includes(undefined) || new Set(sides).size === 1;
+  });
+}

@@ -1,0 +1,184 @@
+// What the diagram shows of an architecture: a box for each service and for its clients, and the
+// calls between them. Large services are aggregated here, so that every box stays small.
+
+/**
+ * @typedef {{name: string, host: string, region: string, zone: string | null}} Node
+ * @typedef {{model: string, preset: string | null, upstream: string[], groups: number,
+ *   nodes: Node[]}} Service
+ * @typedef {{target: string, regions: string[], rate: number | null}} Workload
+ * @typedef {{name: string, duration: number, workloads: Record<string, Workload>,
+ *   services: Record<string, Service>}} Architecture  The content of architecture.json.
+ *
+ * @typedef {Node[]} Cell  One square: a node, or in a large service several.
+ * @typedef {{label: string, hosts: string[], clusters: Cell[][]}} NodeRow
+ *   A region or zone. A cluster is the cells of one shard or zone in it.
+ * @typedef {{label: string, hosts: string[], workloads: string[], region: string | null}} ClientRow
+ * @typedef {{kind: 'service', name: string, model: string, subtitle: string, size: string,
+ *   dense: boolean, replicated: boolean, hosts: string[], rows: NodeRow[]}} ServiceBox
+ * @typedef {{kind: 'clients', name: string, subtitle: string, workloads: string[], hosts: string[],
+ *   rows: ClientRow[]}} ClientBox
+ * @typedef {ServiceBox | ClientBox} Box
+ * @typedef {{from: Box, to: ServiceBox}} Call
+ * @typedef {{boxes: Box[], calls: Call[]}} Graph
+ */
+
+const maxRows = 6;
+/** A service with more nodes is drawn as a heat strip of at most `maxDenseCells` squares. */
+const maxNodes = 36;
+const maxDenseCells = 60;
+
+/** @type {<T>(items: T[]) => T[]} */
+export const unique = (items) => [...new Set(items)];
+
+/**
+ * @template T, K
+ * @param {T[]} items
+ * @param {(item: T) => K} keyOf
+ */
+export function groupBy(items, keyOf) {
+  /** @type {Map<K, T[]>} */
+  const groups = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group) group.push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
+}
+
+/** @type {(number: number, thing: string) => string} */
+export const plural = (number, thing) =>
+  `${String(number).replace(/\B(?=(\d{3})+$)/g, ',')} ${thing}${number === 1 ? '' : 's'}`;
+
+/** @param {Node} node */
+const placeOf = ({region, zone}) => (zone === null ? region : `${region}/${zone}`);
+
+/** @param {Node} node */
+const zoneOf = ({zone}) => (zone?.length === 1 ? `zone ${zone}` : (zone ?? ''));
+
+/** @param {string} region */
+const clientHost = (region) => `clients@${region}`;
+
+/**
+ * The nodes by zone; by region if zones are too many; all in one row if regions are too.
+ * @param {Node[]} nodes
+ * @param {boolean} oneRegion  The whole system is in one region, whose name then says nothing.
+ * @returns {[string, Node[]][]}
+ */
+function byPlace(nodes, oneRegion) {
+  const zones = groupBy(nodes, oneRegion ? zoneOf : placeOf);
+  const regions = groupBy(nodes, (node) => node.region);
+  if (oneRegion ? zones.size <= maxRows : zones.size <= 3 && zones.size > regions.size) {
+    return [...zones];
+  }
+  if (oneRegion) return [[plural(zones.size, 'zone'), nodes]];
+  return regions.size <= maxRows ? [...regions] : [[plural(regions.size, 'region'), nodes]];
+}
+
+/** @type {(name: string, service: Service, oneRegion: boolean) => ServiceBox} */
+function serviceBox(name, {model, preset, groups, nodes}, oneRegion) {
+  const replicas = nodes.length / groups;
+  const shardOf = new Map(nodes.map((node, i) => [node, Math.floor(i / replicas)]));
+  const dense = nodes.length > maxNodes;
+  const places = byPlace(nodes, oneRegion);
+
+  /** @param {Node[]} members */
+  function clusters(members) {
+    const shards = [...groupBy(members, (node) => shardOf.get(node)).values()];
+    if (dense) {
+      const units = groups > 1 ? shards : members.map((node) => [node]);
+      const cells = Math.min(units.length, Math.floor(maxDenseCells / places.length));
+      const runs = groupBy([...units.keys()], (i) => Math.floor((i * cells) / units.length));
+      return [[...runs.values()].map((run) => run.flatMap((i) => units[i]))];
+    }
+    const parts = groups > 1 ? shards : [...groupBy(members, placeOf).values()];
+    const apart = parts.some((part) => part.length > 1) ? parts : [members];
+    return apart.map((part) => part.map((node) => [node]));
+  }
+
+  const hostsOf = (/** @type {Node[]} */ members) => unique(members.map(({host}) => host));
+  return {
+    kind: 'service',
+    name,
+    model,
+    subtitle: preset ?? model,
+    size:
+      groups > 1
+        ? `${plural(groups, 'shard')}${replicas > 1 ? ` × ${replicas}` : ''}`
+        : plural(nodes.length, 'node'),
+    dense,
+    replicated: replicas > 1,
+    hosts: hostsOf(nodes),
+    rows: places.map(([label, members]) => ({
+      label,
+      hosts: hostsOf(members),
+      clusters: clusters(members),
+    })),
+  };
+}
+
+/**
+ * All workloads of one target share a box, with a row for each. One alone has a row a region.
+ * @type {(workloads: [string, Workload][], oneRegion: boolean) => ClientBox}
+ */
+function clientBox(workloads, oneRegion) {
+  /** @type {(label: string, members: [string, Workload][], region?: string) => ClientRow} */
+  const row = (label, members, region) => ({
+    label,
+    hosts: (region ? [region] : unique(members.flatMap(([, each]) => each.regions))).map(clientHost),
+    workloads: members.map(([name]) => name),
+    region: region ?? null,
+  });
+  const [[name, {regions}]] = workloads;
+  const alone = workloads.length === 1;
+  let rows;
+  if (!alone) {
+    const rest = workloads.length > maxRows ? workloads.slice(maxRows - 1) : [];
+    rows = workloads.slice(0, workloads.length - rest.length).map((each) => row(each[0], [each]));
+    if (rest.length > 0) rows.push(row(`${rest.length} more`, rest));
+  } else if (regions.length > maxRows) {
+    rows = [row(plural(regions.length, 'region'), workloads)];
+  } else {
+    rows = regions.map((region) => row(oneRegion ? '' : region, workloads, region));
+  }
+  return {
+    kind: 'clients',
+    name: alone ? name : 'clients',
+    subtitle: alone && name !== 'clients' ? 'clients' : '',
+    workloads: workloads.map(([each]) => each),
+    hosts: unique(rows.flatMap(({hosts}) => hosts)),
+    rows,
+  };
+}
+
+/**
+ * @param {Architecture} architecture
+ * @param {(caller: Box) => string[]} [alsoCalls]  The services that a run saw a box call. Callers
+ *   of a DNS name or a registry only look up addresses there, and call the service behind it.
+ * @returns {Graph}
+ */
+export function graphOf(architecture, alsoCalls = () => []) {
+  const services = Object.entries(architecture.services);
+  const workloads = Object.entries(architecture.workloads);
+  const regions = new Set([
+    ...services.flatMap(([, {nodes}]) => nodes.map(({region}) => region)),
+    ...workloads.flatMap(([, workload]) => workload.regions),
+  ]);
+  const oneRegion = regions.size === 1;
+  const boxes = new Map(services.map(([name, each]) => [name, serviceBox(name, each, oneRegion)]));
+  const boxOf = (/** @type {string} */ name) => /** @type {ServiceBox} */ (boxes.get(name));
+  const callers = [
+    ...[...groupBy(workloads, ([, {target}]) => target)].map(([target, members]) => ({
+      from: clientBox(members, oneRegion),
+      callees: [target],
+    })),
+    ...services.map(([name, {upstream}]) => ({from: boxOf(name), callees: upstream})),
+  ];
+  return {
+    boxes: callers.map(({from}) => from),
+    calls: callers.flatMap(({from, callees}) =>
+      unique([...callees, ...alsoCalls(from)]).map((callee) => ({from, to: boxOf(callee)})),
+    ),
+  };
+}

@@ -1,0 +1,120 @@
+// The architecture diagram: as a file of its own, and as the report's section with the replay.
+import {readFileSync} from 'node:fs';
+
+import {escape} from '../html.mjs';
+import {diagram} from './diagram.mjs';
+import {graphOf} from './graph.mjs';
+import {Markup} from './markup.mjs';
+import {styleSheet} from './style.mjs';
+import {faultText, spanText} from './text.mjs';
+import {callsOf, planOf, Views} from './views.mjs';
+
+/**
+ * @typedef {import('./box.mjs').Drawn} Drawn
+ * @typedef {import('./graph.mjs').Architecture} Architecture
+ * @typedef {import('./layout.mjs').Size} Size
+ */
+
+/** The room that the diagram aims to fit, in pixels. */
+const frames = {
+  desktop: {width: 1100, height: 360},
+  file: {width: 1000, height: 520},
+  phone: {width: 366, height: 2000},
+  paper: {width: 700, height: 900},
+};
+const maxZoom = 1.35;
+/** Below this scale text is no longer legible. */
+const minZoom = 0.7;
+
+/** @param {string} name */
+const beside = (name) => readFileSync(new URL(name, import.meta.url), 'utf8');
+
+/** @type {(size: Size, frame: Size) => number} */
+const fit = ({width, height}, frame) => Math.min(frame.width / width, frame.height / height);
+
+/** @type {(drawn: Drawn, zoom: number, attributes: string, style?: string) => string} */
+const svgElement = ({width, height, svg}, zoom, attributes, style = '') =>
+  `<svg ${attributes} role="img" viewBox="0 0 ${width} ${height}" ` +
+  `width="${Math.round(width * zoom)}" height="${Math.round(height * zoom)}">${svg}${style}</svg>`;
+
+/** @type {(name: string, graph: import('./graph.mjs').Graph, view: import('./views.mjs').View) => string} */
+function standalone(name, graph, view) {
+  const drawn = diagram(new Markup([view]), graph, {name, caption: true})(frames.file);
+  const zoom = Math.max(1, Math.min(maxZoom, fit(drawn, frames.file)));
+  const style = `\n<style>${styleSheet(drawn.svg)}</style>`;
+  return `${svgElement(drawn, zoom, 'xmlns="http://www.w3.org/2000/svg"', style)}\n`;
+}
+
+/**
+ * The diagram of a scenario that has not run, as the text of an SVG file.
+ * @param {Architecture} architecture
+ */
+export function drawArchitecture(architecture) {
+  return standalone(architecture.name, graphOf(architecture), planOf(architecture));
+}
+
+/** @param {Views} views */
+function controls({faults, duration}) {
+  const percent = (/** @type {number} */ time) => Number(((100 * time) / duration).toFixed(1));
+  // Spans that fall on the same place are drawn once.
+  const spans = new Map(
+    faults.map((fault) => {
+      const [left, right] = [fault.from, Math.min(fault.to, duration)].map(percent);
+      const title = escape(`${faultText(fault)}, ${spanText(fault)}`);
+      const style = `left:${left}%;right:${Number((100 - right).toFixed(1))}%`;
+      return [style, `<i style="${style}" title="${title}"></i>`];
+    }),
+  );
+  return `<div class="replay" role="group" aria-label="Replay" hidden>
+<button type="button" class="play">Play</button>
+<div class="timeline"><div class="spans" aria-hidden="true">${[...spans.values()].join('')}</div>
+<input type="range" min="0" max="${duration}" step="any" value="0" aria-label="Time"></div>
+<span class="clock"></span>
+<button type="button" class="overview">Overview</button>
+</div>`;
+}
+
+/**
+ * The report's section and architecture.svg; null for a result folder without architecture.json.
+ * @param {import('./views.mjs').Run} run
+ * @returns {{html: string, svg: string, script: string, css: string} | null}
+ */
+export function architectureSection(run) {
+  const {architecture} = run;
+  if (!architecture) return null;
+  const {name, duration} = architecture;
+  const graph = graphOf(architecture, (box) => callsOf(run.result, box, 'all').flatMap(Object.keys));
+  const views = new Views(run, architecture, graph);
+  const overview = views.overview();
+  const times = views.moments();
+  const markup = new Markup([overview, ...times.map((time) => views.at(time))]);
+  const draw = diagram(markup, graph, {name, caption: false});
+
+  const wide = draw(frames.desktop);
+  const zoom = Math.max(0.8, Math.min(maxZoom, fit(wide, frames.desktop)));
+  const narrow = draw(frames.phone);
+  const swap = '{#architecture svg.landscape{display:none}#architecture svg.portrait{display:block}}';
+  const onPaper = fit(wide, frames.paper) < Math.min(minZoom, fit(narrow, frames.paper));
+  const breakpoint = Math.max(480, Math.round(minZoom * wide.width) + 40);
+  const caption = markup.element('figcaption', {text: ({text}) => text.replaceAll('\n', ' ')});
+  const html = `<figure id="architecture"><div class="picture">
+${svgElement(wide, zoom, 'class="landscape"')}
+${svgElement(narrow, 1, `class="portrait" style="--least:${Math.round(minZoom * narrow.width)}px"`)}
+</div>
+${controls(views)}
+${caption.replace(/\/>$/, '></figcaption>')}
+</figure>`;
+
+  const data = `{"duration":${duration},"times":${JSON.stringify(times)},"tracks":${markup.tracks()}}`;
+  return {
+    html,
+    svg: standalone(name, graph, overview),
+    script: `{\nconst replayData = ${data.replaceAll('<', '\\u003c')};\n${beside('replay.js')}}`,
+    css: [
+      styleSheet(),
+      beside('replay.css'),
+      `@media screen and (max-width:${breakpoint}px)${swap}`,
+      onPaper ? `@media print${swap}` : '',
+    ].join('\n'),
+  };
+}

@@ -1,0 +1,128 @@
+// How the diagram looks: colours for light and dark, icons and marks. Every colour that carries a
+// meaning has a number or a shape beside it.
+
+const light = {
+  paper: '#fff',
+  box: '#fff',
+  band: '#eef1f5',
+  ink: '#1c1c1c',
+  dim: '#59616b',
+  line: '#7d8794',
+  bad: '#c22f1c',
+  warn: '#a86400',
+  gold: '#ffc400',
+  heat: ['#fff', '#bcdcf2', '#f7e08a', '#f5ad5c', '#f0705a'],
+};
+const dark = {
+  paper: '#16181c',
+  box: '#1f232a',
+  band: '#2c323b',
+  ink: '#eceef1',
+  dim: '#a9b1bc',
+  line: '#8490a0',
+  bad: '#ff8672',
+  warn: '#f0b24a',
+  gold: '#ffc400',
+  heat: ['#1f232a', '#2a5676', '#73651c', '#99581a', '#b53524'],
+};
+
+/** Utilisations from which the colours after the first two (idle, light load) begin. */
+export const heatSteps = [0.5, 0.75, 0.95];
+
+/** @param {number} utilisation */
+export const heatClass = (utilisation) =>
+  `u${utilisation === 0 ? 0 : 1 + heatSteps.filter((step) => utilisation >= step).length}`;
+
+/** @type {(colours: typeof light) => [string, string][]} */
+const colourRules = (c) => [
+  ['text', `fill:${c.ink}`],
+  ['.paper', `fill:${c.paper}`],
+  ['.box', `fill:${c.box};stroke:${c.line}`],
+  ['.band', `fill:${c.band}`],
+  ['.dim', `fill:${c.dim}`],
+  ['.call', `stroke:${c.line}`],
+  ['.tip', `fill:${c.line}`],
+  ['.icon', `stroke:${c.dim}`],
+  ['.node', `stroke:${c.line}`],
+  ...c.heat.map((fill, i) => /** @type {[string, string]} */ ([`.u${i}`, `fill:${fill}`])),
+  ['.crown', `fill:${c.gold};stroke:#5c4400`],
+  ['.bad', `fill:${c.bad}`],
+  ['.tag', `fill:${c.paper}`],
+  ['.hot', `stroke:${c.bad}`],
+  ['.cut', `stroke:${c.bad}`],
+  ['.degraded', `stroke:${c.warn}`],
+  ['.mark', `stroke:${c.bad}`],
+  ['.on', `stroke:${c.ink}`],
+];
+
+/** @type {[string, string][]} */
+const shapeRules = [
+  ['text', 'font:11px system-ui,"Segoe UI",Roboto,Arial,sans-serif'],
+  ['.name', 'font-size:13px;font-weight:600'],
+  ['.bad', 'font-weight:600'],
+  ['.tag', 'font-size:10px;font-weight:600'],
+  ['.mid', 'text-anchor:middle'],
+  ['.end', 'text-anchor:end'],
+  ['.clients', 'stroke-dasharray:4 2'],
+  ['.call', 'fill:none'],
+  ['.quiet', 'stroke-dasharray:2 3'],
+  ['.icon', 'fill:none;stroke-width:1.3;stroke-linejoin:round'],
+  ['.crown', 'stroke-width:.8'],
+  ['.hot', 'stroke-width:2.5'],
+  ['.cut', 'stroke-width:2;stroke-dasharray:4 3'],
+  ['.degraded', 'stroke-width:2;stroke-dasharray:2 2'],
+  ['.mark', 'fill:none;stroke-width:2.2;stroke-linecap:round;stroke-linejoin:round'],
+];
+
+/**
+ * The style sheet; with `markup`, only of the classes that it uses.
+ * @param {string} [markup]
+ */
+export function styleSheet(markup) {
+  const used = new Set(markup?.match(/(?<=class=")[^"]*/g)?.flatMap((names) => names.split(' ')));
+  /** @param {[string, string][]} rules */
+  const sheet = (rules) =>
+    rules
+      .filter(([selector]) => !markup || selector === 'text' || used.has(selector.slice(1)))
+      .map(([selector, rule]) => `${markup ? '' : '#architecture svg '}${selector}{${rule}}`)
+      .join('');
+  const inDark = `@media screen and (prefers-color-scheme:dark){${sheet(colourRules(dark))}}`;
+  return sheet(shapeRules) + sheet(colourRules(light)) + inDark;
+}
+
+/** Paths relative to the centre of a node. */
+export const marks = {
+  leader: 'm-6-7-1-8 4 3 3-5 3 5 4-3-1 8z',
+  down: 'm-5-5 10 10m0-10-10 10',
+  paused: 'm-2.5-4v8m5-8v8',
+  impaired: 'm0-5v6m0 4v.1',
+};
+
+/** Paths relative to the top left corner of a square of 14. */
+const icons = {
+  clients: 'm7 1a3 3 0 1 0 .1 0zm-6 13c0-7 12-7 12 0z',
+  store: 'm1 3c0-3 12-3 12 0s-12 3-12 0v8c0 3 12 3 12 0v-8',
+  cache: 'm8 0-6 8h4l-1 6 7-9h-4z',
+  globe: 'm7 1a6 6 0 1 0 .1 0c-4 3-4 9 0 12 4-3 4-9 0-12m-6 6h12',
+  fork: 'm0 7h14m-10 0 5-5h5m-10 5 5 5h5',
+  shield: 'm7 0 6 2c0 6-1 9-6 12-5-3-6-6-6-12z',
+  server: 'm1 1h12v5h-12zm0 7h12v5h-12zm2-4.5h2m-2 7h2',
+};
+
+/** @type {[keyof typeof icons, string][]} */
+const modelsByIcon = [
+  ['clients', 'clients'],
+  ['cache', 'cache'],
+  ['globe', 'cdn dns service_discovery'],
+  ['fork', 'load_balancer proxy sharded'],
+  ['shield', 'api_gateway rate_limiter'],
+  ['store', 'atomic_commit calvin causal chain_replication epaxos gossip leader_follower'],
+  ['store', 'multi_leader multi_paxos percolator primary_backup quorum raft saga spanner'],
+];
+
+/**
+ * Any other model, such as a plug-in's, is a server.
+ * @param {string} model
+ */
+export const iconOf = (model) =>
+  icons[modelsByIcon.find(([, models]) => models.split(' ').includes(model))?.[0] ?? 'server'];

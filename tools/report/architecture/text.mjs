@@ -1,0 +1,154 @@
+// The diagram's numbers and sentences.
+import {groupBy} from './graph.mjs';
+import {shortened} from './markup.mjs';
+
+/**
+ * @typedef {import('./faults.mjs').Fault} Fault
+ * @typedef {import('./graph.mjs').Graph} Graph
+ * @typedef {import('./views.mjs').View} View
+ */
+
+/** @param {number} number */
+export function compact(number) {
+  const rounded = Number(number.toPrecision(number >= 100 && number < 1000 ? 3 : 2));
+  if (rounded >= 1e6) return `${rounded / 1e6}M`;
+  if (rounded >= 1e3) return `${rounded / 1e3}k`;
+  return number > 0 && number < 0.1 ? '<0.1' : String(rounded);
+}
+
+/** @param {number | null} rate */
+export const rateText = (rate) => (rate === null ? '' : `${compact(rate)}/s`);
+
+/** @param {number} share */
+export const utilisationText = (share) =>
+  share > 0 && share < 0.01 ? '<1 %' : `${Math.round(share * 100)} %`;
+
+/**
+ * Never rounds up to 100 %.
+ * @param {number | null} share
+ */
+export function availabilityText(share) {
+  if (share === null) return '–';
+  if (share < 0.9 || share === 1) return `${Math.round(share * 100)} %`;
+  return `${Math.floor(share * 1000) / 10} %`;
+}
+
+/**
+ * The lowest availability of a row's workloads.
+ * @type {(view: View, row: import('./graph.mjs').ClientRow) => number | null}
+ */
+export function availabilityOf(view, {workloads, region}) {
+  const known = workloads.flatMap((name) => view.availability(name, region) ?? []);
+  return known.length > 0 ? Math.min(...known) : null;
+}
+
+/** @type {(items: string[], most: number, separator?: string) => string} */
+const some = (items, most, separator = ', ') =>
+  items.slice(0, most).join(separator) +
+  (items.length > most ? `${separator}and ${items.length - most} more` : '');
+
+/** @param {number} time */
+const seconds = (time) => Number(time.toFixed(time < 1 ? 3 : 1));
+
+/** @param {Fault} fault */
+export function faultText({kind, what, struck}) {
+  const name = new Map([
+    ['partition', 'network partition'],
+    ['region_outage', 'outage of'],
+    ['slow', 'slow CPU on'],
+    ['link', 'degraded link'],
+    ['clock', 'clock fault on'],
+    ['disk', 'disk fault on'],
+  ]).get(kind);
+  const victims = struck.length > 0 && kind !== 'partition' ? ` (${some(struck, 3)})` : '';
+  const target = kind === 'partition' ? `(${shortened(what, 80)})` : shortened(what, 80);
+  return `${name ?? `${kind} of`} ${target}${victims}`;
+}
+
+/** @param {Fault} fault */
+export const spanText = ({from, to}) =>
+  to === Infinity ? `from ${seconds(from)} s` : `${seconds(from)} to ${seconds(to)} s`;
+
+/** @param {Fault[]} faults */
+export function faultsText(faults) {
+  const texts = [...groupBy(faults, ({label}) => label).values()].map(([first, ...again]) =>
+    again.length === 0
+      ? `${faultText(first)}, ${spanText(first)}`
+      : `${faultText({...first, struck: []})}, ${again.length + 1} times from ${seconds(first.from)} s`,
+  );
+  return texts.length === 0 ? '' : `Fault${faults.length > 1 ? 's' : ''}: ${some(texts, 3, '; ')}.`;
+}
+
+/**
+ * Which time the overview's numbers are of, and a saturated link, which has no box to mark.
+ * @param {string} phase
+ * @param {{faults: unknown[], bottlenecks: Record<string, import('./views.mjs').Bottleneck[]>}} result
+ */
+export function phaseText(phase, {faults, bottlenecks}) {
+  const [first] = bottlenecks[phase] ?? [];
+  const link = first?.saturated && first.resource === 'link';
+  const time = phase === 'all' ? 'over the whole run' : phase === 'before' ? 'before any fault' : phase;
+  return [
+    link ? `The bottleneck is the link ${first.of}.` : '',
+    faults.length > 0 ? `Load ${time}; availability in its worst phase.` : '',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/**
+ * What is happening at a moment of the replay.
+ * @param {View} view
+ * @param {Graph} graph
+ * @param {Fault[]} faults  Those that are active.
+ * @param {import('./views.mjs').Event[]} elections  The recent changes of leader.
+ * @param {boolean} leadersLost  The list of events has ended.
+ */
+export function momentText(view, {boxes}, faults, elections, leadersLost) {
+  const latest = [...new Map(elections.map(({node, event}) => [node, event]))].reverse();
+  const changes = latest.map(([node, event]) =>
+    event === 'leader stepped down' ? `${node} no longer leads` : `${node} became leader`,
+  );
+  const saturated = [...view.loads]
+    .filter(([, {tag}]) => tag !== '')
+    .map(([name, {resource}]) => `${name} (${resource})`);
+  const failing = boxes.flatMap((box) =>
+    (box.kind === 'clients' ? box.rows : []).flatMap((row) => {
+      const share = availabilityOf(view, row);
+      if (share === null || share >= 0.99) return [];
+      const who = box.rows.length > 1 && row.region ? `${box.name} in ${row.region}` : '';
+      const name = row.workloads.length > 1 ? row.label : row.workloads[0];
+      return `${availabilityText(share)} for ${who || name}`;
+    }),
+  );
+  return [
+    faults.length > 0 ? `Fault: ${some(faults.map(faultText), 2, '; ')}` : 'No fault',
+    some(changes, 2),
+    leadersLost ? 'Leaders are unknown: the list of events has ended' : '',
+    saturated.length > 0 ? `Saturated: ${some(saturated, 2)}` : '',
+    failing.length > 0 ? `Availability ${some(failing, 2)}` : '',
+  ]
+    .filter(Boolean)
+    .map((sentence) => `${sentence}.`)
+    .join(' ');
+}
+
+/**
+ * The picture in words, for screen readers.
+ * @type {(graph: Graph, view: View) => string}
+ */
+export function description({boxes, calls}, view) {
+  const callsOf = groupBy(calls, ({from}) => from);
+  const sentences = boxes.map((box) => {
+    const callees = (callsOf.get(box) ?? []).map((call) =>
+      [call.to.name, rateText(view.rate(call))].filter(Boolean).join(' at '),
+    );
+    if (box.kind === 'clients') return `Clients (${some(box.workloads, 3)}) call ${callees[0]}.`;
+    const load = view.loads.get(box.name);
+    const facts = [box.subtitle, box.size];
+    if (load) facts.push(`${load.resource} ${utilisationText(load.utilisation)}`);
+    if (load?.tag) facts.push(load.tag);
+    return `${box.name} (${facts.join(', ')})${callees.length > 0 ? ` calls ${callees.join(', ')}` : ''}.`;
+  });
+  return [some(sentences, 16, ' '), view.text.replaceAll('\n', ' ')].filter(Boolean).join(' ');
+}

@@ -1,0 +1,280 @@
+// The state that the diagram shows: the plan of a scenario, the overview of a run, or one moment.
+import {conditionsOf, faultsOf} from './faults.mjs';
+import {groupBy, unique} from './graph.mjs';
+import {faultsText, momentText, phaseText} from './text.mjs';
+
+/**
+ * @typedef {import('./graph.mjs').Architecture} Architecture
+ * @typedef {import('./graph.mjs').Graph} Graph
+ * @typedef {import('./graph.mjs').Call} Call
+ * @typedef {import('./faults.mjs').Fault} Fault
+ * @typedef {{name: string, from: number, to: number}} Phase
+ * @typedef {{at: number, node: string, event: string}} Event
+ * @typedef {{resource: string, of: string, utilisation: number, saturated: boolean}} Bottleneck
+ * @typedef {{time: number, scope: string, name: string, metric: string, value: number}} Sample
+ * @typedef {{result: any, series: Sample[], architecture?: Architecture | null}} Run
+ *
+ * @typedef {object} Load  Of a service.
+ * @property {string} resource  The busiest one, as the diagram names it.
+ * @property {number} utilisation
+ * @property {number} queue  Requests that wait.
+ * @property {'bottleneck' | 'saturated' | ''} tag
+ * @property {(host: string) => number} on  Its utilisation of one host.
+ *
+ * @typedef {object} View
+ * @property {Map<string, Load>} loads  By service; empty without a run.
+ * @property {(call: Call) => number | null} rate
+ * @property {(workload: string, region: string | null) => number | null} availability
+ * @property {Set<string>} leaders
+ * @property {Map<string, import('./faults.mjs').Condition>} conditions
+ * @property {import('./faults.mjs').Split[]} splits
+ * @property {string} text  What the view shows, or what is happening in it.
+ */
+
+/** From this utilisation on a resource is saturated, as in result.json. */
+export const saturation = 0.95;
+const maxMoments = 600;
+const resources = [
+  {name: 'CPU', key: 'cpu', metric: 'cpu_utilisation', ofHost: 'cpu_utilisation'},
+  {name: 'disk', key: 'disk', metric: 'disk_utilisation', ofHost: 'disk_utilisation'},
+  {name: 'network', key: 'network', metric: 'network_utilisation', ofHost: 'uplink_utilisation'},
+  {name: 'threads', key: 'threads', metric: 'thread_utilisation', ofHost: null},
+];
+
+/** @type {(values: (number | null | undefined)[]) => number | null} */
+const sumOfAll = (values) =>
+  values.every((value) => typeof value === 'number') ? values.reduce((a, b) => a + b, 0) : null;
+
+/**
+ * A scenario that has not run: only the rates that it offers are known.
+ * @type {(architecture: Architecture) => View}
+ */
+export const planOf = ({workloads}) => ({
+  loads: new Map(),
+  rate: ({from}) =>
+    from.kind === 'clients' ? sumOfAll(from.workloads.map((name) => workloads[name].rate)) : null,
+  availability: () => null,
+  leaders: new Set(),
+  conditions: new Map(),
+  splits: [],
+  text: '',
+});
+
+/**
+ * The phase whose load the terminal's summary shows: the whole run if something was saturated
+ * throughout, else the longest phase in which something was, else the time before any fault.
+ * @param {{bottlenecks: Record<string, (Bottleneck & {load: number})[]>, phases: Phase[]}} result
+ */
+export function phaseToShow({bottlenecks, phases}) {
+  const isSaturated = (/** @type {string} */ name) => bottlenecks[name]?.[0]?.saturated;
+  if (isSaturated('all')) return 'all';
+  const [longest] = phases
+    .filter(({name}) => isSaturated(name))
+    .sort((a, b) => b.to - b.from - (a.to - a.from));
+  if (longest) return longest.name;
+  return bottlenecks.before && bottlenecks.before[0]?.load !== 0 ? 'before' : 'all';
+}
+
+/**
+ * The requests a second that a box sent in a phase, by service; of clients, for each workload.
+ * @type {(result: Run['result'], box: Call['from'], phase: string) => Record<string, number>[]}
+ */
+export const callsOf = ({services, workloads}, box, phase) =>
+  (box.kind === 'service' ? [services[box.name]] : box.workloads.map((name) => workloads[name]))
+    .flatMap((caller) => caller.calls?.[phase] ?? []);
+
+/** The views of a run. */
+export class Views {
+  /** @type {Map<string, Map<string, number[]>>} By scope and metric, name, and index of time. */
+  #series = new Map();
+
+  /**
+   * @param {Run} run
+   * @param {Architecture} architecture
+   * @param {Graph} graph
+   */
+  constructor({result, series}, architecture, graph) {
+    this.result = result;
+    this.graph = graph;
+    this.duration = architecture.duration;
+    const nodes = Object.values(architecture.services).flatMap((service) => service.nodes);
+    this.faults = faultsOf(result, nodes);
+    /** @type {Phase[]} */
+    this.phases = result.phases;
+    /** @type {Event[]} */
+    const events = result.events ?? [];
+    this.elections = events.filter(({event}) => event.startsWith('leader '));
+    this.eventsEnd = result.events_omitted > 0 ? (events.at(-1)?.at ?? 0) : Infinity;
+
+    const samples = series.filter(({time}) => time < this.duration);
+    this.times = unique(samples.map(({time}) => time)).sort((a, b) => a - b);
+    const indexOf = new Map(this.times.map((time, i) => [time, i]));
+    for (const [key, rows] of groupBy(samples, ({scope, metric}) => `${scope} ${metric}`)) {
+      const byName = new Map();
+      for (const {name, time, value} of rows) {
+        if (!byName.has(name)) byName.set(name, []);
+        byName.get(name)[indexOf.get(time) ?? 0] = value;
+      }
+      this.#series.set(key, byName);
+    }
+    this.rates = new Map(graph.calls.map((call) => [call, this.#ratesOf(call)]));
+  }
+
+  /**
+   * The static picture: the load of one phase, the worst availability, and what any fault hit.
+   * @returns {View}
+   */
+  overview() {
+    const {result, phases, faults} = this;
+    const phase = phaseToShow(result);
+    const {from, to} = phases.find(({name}) => name === phase) ?? {
+      from: phases[0]?.from ?? 0,
+      to: this.duration,
+    };
+    const during = [...this.times.keys()].filter((i) => this.times[i] >= from && this.times[i] < to);
+    const firstFault = faults.reduce((first, fault) => Math.min(first, fault.from), this.duration);
+    const splits = faults.flatMap(({split}) => split ?? []);
+    return {
+      loads: this.#loads(phase, null, (queue) => {
+        return during.reduce((sum, i) => sum + (queue[i] ?? 0), 0) / (during.length || 1);
+      }),
+      rate: (call) => this.#rateIn(phase, call),
+      availability: (workload, region) => {
+        const known = phases
+          .map(({name}) => result.workloads[workload].phases[name])
+          .map((all) => ((region === null ? null : all?.regions?.[region]) ?? all)?.availability)
+          .filter((value) => typeof value === 'number');
+        return known.length > 0 ? Math.min(...known) : null;
+      },
+      leaders: this.#leadersAfter(({at}) => at < (firstFault || this.duration)),
+      conditions: conditionsOf(faults),
+      // The sides of several partitions on top of each other would show none of them.
+      splits: [...groupBy(splits, ({kind}) => kind).values()].map(([first]) => first),
+      text: [faultsText(faults), phaseText(phase, result)].filter(Boolean).join('\n'),
+    };
+  }
+
+  /** The times at which the picture changes, or evenly spaced ones if those are too many. */
+  moments() {
+    const changes = [
+      ...[0, ...this.times],
+      ...this.faults.flatMap(({from, to}) => [from, to]),
+      ...this.elections.map(({at}) => at),
+    ];
+    const times = unique(changes.filter((time) => time < this.duration)).sort((a, b) => a - b);
+    if (times.length <= maxMoments) return times;
+    return Array.from({length: maxMoments}, (_, i) => (i * this.duration) / maxMoments);
+  }
+
+  /**
+   * @param {number} time
+   * @returns {View}
+   */
+  at(time) {
+    const i = this.times.findLastIndex((start) => start <= time);
+    const phase = (this.phases.findLast(({from}) => from <= time) ?? this.phases[0]).name;
+    const faults = this.faults.filter(({from, to}) => from <= time && time < to);
+    const leadersKnown = time <= this.eventsEnd;
+    /** @type {View} */
+    const view = {
+      loads: this.#loads(phase, i, (queue) => queue[i] ?? 0),
+      rate: (call) => this.rates.get(call)?.[i] ?? this.#rateIn(phase, call),
+      availability: (workload, region) =>
+        ((region === null ? null : this.#values('region availability', `${workload}@${region}`)) ??
+          this.#values('workload availability', workload))?.[i] ?? null,
+      leaders: leadersKnown ? this.#leadersAfter(({at}) => at <= time) : new Set(),
+      conditions: conditionsOf(faults),
+      splits: faults.flatMap(({split}) => split ?? []),
+      text: '',
+    };
+    const recent = this.elections.filter(({at}) => at <= time && at > time - this.duration / 20);
+    const leadersLost = !leadersKnown && this.elections.length > 0;
+    view.text = momentText(view, this.graph, faults, recent, leadersLost);
+    return view;
+  }
+
+  /** @type {(key: string, name: string) => number[] | undefined} */
+  #values(key, name) {
+    return this.#series.get(key)?.get(name);
+  }
+
+  /** @param {(event: Event) => boolean} happened */
+  #leadersAfter(happened) {
+    /** @type {Set<string>} */
+    const leaders = new Set();
+    for (const {node, event} of this.elections.filter(happened)) {
+      if (event === 'leader stepped down') leaders.delete(node);
+      else leaders.add(node);
+    }
+    return leaders;
+  }
+
+  /** @type {(phase: string, call: Call) => number} */
+  #rateIn(phase, {from, to}) {
+    return callsOf(this.result, from, phase).reduce((sum, calls) => sum + (calls[to.name] ?? 0), 0);
+  }
+
+  /**
+   * The time series has no rates of calls, but it has the requests that each service received.
+   * They are a call's rate if they have no other source: no second caller, and no forwarding.
+   * @param {Call} call
+   */
+  #ratesOf(call) {
+    const received = this.result.services[call.to.name].phases.all.request_rate;
+    const sent = this.#rateIn('all', call);
+    const others = this.graph.calls.filter((each) => each !== call && each.to === call.to);
+    const alone = others.every((each) => this.#rateIn('all', each) === 0);
+    if (!alone || sent === 0 || received > 1.05 * sent) return undefined;
+    return this.#values('service request_rate', call.to.name);
+  }
+
+  /**
+   * @param {string} phase
+   * @param {number | null} i  An index of time; null for the means of the phase.
+   * @param {(queue: number[]) => number} queueOf
+   */
+  #loads(phase, i, queueOf) {
+    const {services, hosts, bottlenecks} = this.result;
+    /** @type {Bottleneck[]} */
+    const limits = bottlenecks[phase] ?? [];
+    const ranked = limits[0]?.utilisation ?? 1;
+    /** @type {Map<string, Load>} */
+    const loads = new Map();
+    for (const name of Object.keys(services)) {
+      const means = services[name].phases[phase] ?? {};
+      const own = limits.filter(({of, saturated}) => of === name && saturated);
+      // A disk that is busy with batched syncs limits nothing, and the ranking passes it over.
+      const batches =
+        !own.some(({resource}) => resource === 'disk') &&
+        means.disk_utilisation >= Math.max(0.5, Math.min(saturation, ranked + 0.05));
+      const used = resources
+        .filter(({key}) => key !== 'disk' || !batches)
+        .map((resource) => {
+          const values = this.#values(`service ${resource.metric}`, name);
+          const value = i !== null && values ? values[i] : means[resource.metric];
+          const byHost = this.#series.get(`host ${resource.ofHost}`);
+          return {...resource, byHost, value: /** @type {number} */ (value ?? 0)};
+        });
+      const busiest =
+        used.find(({key, value}) => key === own[0]?.resource && value >= saturation) ??
+        used.reduce((most, each) => (each.value > Math.max(most.value, 0.01) ? each : most));
+      const saturated = i === null ? own.length > 0 : busiest.value >= saturation;
+      loads.set(name, {
+        resource: busiest.name,
+        utilisation: busiest.value,
+        queue: queueOf(this.#values('service queue_length', name) ?? []),
+        tag: !saturated ? '' : own[0] && own[0] === limits[0] ? 'bottleneck' : 'saturated',
+        on: (host) => {
+          let most = 0;
+          for (const {ofHost, byHost, value} of used) {
+            if (ofHost === null || value <= most) continue;
+            const all = i === null ? hosts[host]?.phases[phase]?.[ofHost] : byHost?.get(host)?.[i];
+            most = Math.max(most, Math.min(value, all ?? 0)); // other services may share the host
+          }
+          return most;
+        },
+      });
+    }
+    return loads;
+  }
+}
