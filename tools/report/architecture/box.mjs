@@ -1,5 +1,6 @@
 // Draws one box, with its top left corner at the origin.
 import {between, isCutOff} from './faults.mjs';
+import {plural} from './graph.mjs';
 import {shortened, textWidth, when} from './markup.mjs';
 import {heatClass, iconOf, marks} from './style.mjs';
 import {availabilityOf, availabilityText, compact, utilisationText} from './text.mjs';
@@ -12,6 +13,7 @@ import {availabilityOf, availabilityText, compact, utilisationText} from './text
  * @typedef {import('./markup.mjs').Value} Value
  * @typedef {import('./views.mjs').View} View
  * @typedef {import('./views.mjs').Load} Load
+ * @typedef {{share: number, heat: number, text: string}} Reading
  * @typedef {{width: number, height: number, svg: string}} Drawn
  * @typedef {{width: number, height: number, hosts?: string[],
  *   draw: (y: number, width: number) => string}} Line  A box is a stack of these.
@@ -24,20 +26,14 @@ const maxLetters = 24;
 /** @param {ServiceBox} box */
 const hasCrowns = ({dense, replicated}) => replicated && !dense;
 
-/**
- * Whether any service is ever busy enough for utilisation to be worth its room.
- * @param {Markup} markup
- */
-export const showsLoad = ({views}) =>
-  views.some(({loads}) => [...loads.values()].some(({utilisation}) => utilisation >= 0.01));
-
 /** @type {(markup: Markup, box: Box) => Line} */
 function heading(markup, box) {
   const name = shortened(box.name, maxLetters);
   const counted = box.kind === 'service' && (box.dense || !box.size.includes('node'));
   const headsColumn = box.kind === 'clients' && box.rows[0].label && markup.views[0].loads.size > 0;
   const column = headsColumn ? 'available' : '';
-  const details = [shortened(box.subtitle, maxLetters), counted ? box.size : ''].filter(Boolean);
+  const subtitle = box.subtitle === box.name ? '' : shortened(box.subtitle, maxLetters);
+  const details = [subtitle, counted ? box.size : ''].filter(Boolean);
   const icon = iconOf(box.kind === 'service' ? box.model : 'clients');
   return {
     width: Math.max(
@@ -50,12 +46,18 @@ function heading(markup, box) {
       markup.element('path', {class: 'icon', d: `M${padding} ${y}${icon}`}) +
       markup.element('text', {class: 'name', x: padding + 19, y: y + 12, text: name}) +
       details
-        .map((text, i) => markup.element('text', {class: 'dim', x: padding, y: y + 26 + 13 * i, text}))
+        .map((text, i) =>
+          markup.element('text', {class: 'dim', x: padding, y: y + 26 + 13 * i, text}),
+        )
         .join(''),
   };
 }
 
-/** @type {(markup: Markup, box: ServiceBox, cell: Cell, x: number, y: number, size: number) => string} */
+/**
+ * A node or a run of nodes, with its marks.
+ * @type {(markup: Markup, box: ServiceBox, cell: Cell, x: number, y: number, size: number) =>
+ *   string}
+ */
 function square(markup, box, cell, x, y, size) {
   /** @param {View} view */
   const conditionIn = ({conditions}) =>
@@ -63,9 +65,13 @@ function square(markup, box, cell, x, y, size) {
   /** @param {View} view */
   const classIn = (view) => {
     const load = view.loads.get(box.name);
-    const heat = load ? cell.reduce((most, {host}) => Math.max(most, load.on(host)), 0) : 0.1;
-    const cut = view.splits.length > 0 && cell.some(({host}) => isCutOff(view.splits, host, box.rows));
-    return `${box.dense ? '' : 'node '}${heatClass(box.dense ? heat || 0.1 : heat)}${cut ? ' cut' : ''}`;
+    const heat =
+      load && markup.showsLoad
+        ? cell.reduce((most, {host}) => Math.max(most, load.on(host)), 0)
+        : 0.1;
+    const cut =
+      view.splits.length > 0 && cell.some(({host}) => isCutOff(view.splits, host, box.rows));
+    return `${box.dense ? '' : 'node '}${heatClass(heat)}${cut ? ' cut' : ''}`;
   };
   const [first] = cell;
   const names = cell.length > 1 ? `${first.name} to ${cell[cell.length - 1].name}` : first.name;
@@ -90,11 +96,16 @@ function square(markup, box, cell, x, y, size) {
 
 /** @type {(markup: Markup, box: ServiceBox) => Line[]} */
 function nodeRows(markup, box) {
-  const leads = (/** @type {Cell} */ [{name}]) => markup.views.some(({leaders}) => leaders.has(name));
+  const leads = (/** @type {Cell} */ [{name}]) =>
+    markup.views.some(({leaders}) => leaders.has(name));
   const crowned = hasCrowns(box) && box.rows.some(({clusters}) => clusters.flat().some(leads));
   const [size, gap] = box.dense ? [8, 1] : [16, 3];
   const headroom = crowned ? 6 : 0;
-  const room = box.dense ? 15 * 9 : 6 * 19 + 8;
+  const room = box.dense
+    ? 20 * 9
+    : box.rows.some(({hosts}) => hosts.length > 12)
+      ? 9 * 19 + 16
+      : 6 * 19 + 8;
   const labels = box.rows.map(({label}) => shortened(label, maxLetters));
   const indent = Math.max(...labels.map((label) => (label ? textWidth(label, 11) + 10 : 3)));
   return box.rows.map(({hosts, clusters}, r) => {
@@ -117,12 +128,39 @@ function nodeRows(markup, box) {
       height,
       draw: (top, width) =>
         markup.element('rect', {class: 'band', x: padding, y: top, width, height, rx: 4}) +
-        markup.element('text', {x: padding + 4, y: top + Math.round(height / 2) + 4, text: labels[r]}) +
+        markup.element('text', {
+          x: padding + 4,
+          y: top + Math.round(height / 2) + 4,
+          text: labels[r],
+        }) +
         placed
           .map((at) => square(markup, box, at.cell, padding + indent + at.x, top + at.y, size))
           .join(''),
     };
   });
+}
+
+/**
+ * Where squares stand for several nodes: for how many, and how many nodes are down.
+ * @type {(markup: Markup, box: ServiceBox) => Line[]}
+ */
+function counts(markup, box) {
+  const cells = box.rows.flatMap(({clusters}) => clusters.flat());
+  const sizes = cells.map((cell) => cell.length);
+  const most = Math.max(...sizes);
+  if (most === 1) return [];
+  const text = `${Math.min(...sizes) < most ? 'up to ' : ''}${plural(most, 'node')} a square`;
+  const names = new Set(cells.flat().map(({name}) => name));
+  /** @param {View} view */
+  const downIn = ({conditions}) => {
+    const down = [...conditions].filter(([name, state]) => state === 'down' && names.has(name));
+    return down.length > 0 ? `${down.length} down` : '';
+  };
+  /** @type {Line['draw']} */
+  const draw = (y, width) =>
+    markup.element('text', {class: 'dim', x: padding, y: y + 9, text}) +
+    markup.element('text', {class: 'bad end', x: padding + width, y: y + 9, text: downIn});
+  return [{width: textWidth(`${text}  ${names.size} down`, 11) + 8, height: 11, draw}];
 }
 
 /** @type {(markup: Markup, box: import('./graph.mjs').ClientBox) => Line[]} */
@@ -135,7 +173,7 @@ function clientRows(markup, box) {
     const isLow = (/** @type {View} */ view) => (availabilityOf(view, row) ?? 1) < 0.99;
     return {
       hosts: row.hosts,
-      width: textWidth(text, 11) + (measured ? 52 : 8),
+      width: textWidth(text, 11) + (measured ? 56 : 8),
       height: 18,
       draw: (y, width) =>
         markup.element('rect', {class: 'band', x: padding, y, width, height: 18, rx: 4}) +
@@ -153,11 +191,13 @@ function clientRows(markup, box) {
 /**
  * A bar with its text on it.
  * @param {Markup} markup
- * @param {(view: View) => {share: number, heat: number, text: string}} reading
+ * @param {(view: View) => Reading} read
  * @returns {Line}
  */
-function gauge(markup, reading) {
-  const texts = new Set(markup.views.map((view) => reading(view).text));
+function gauge(markup, read) {
+  const readings = new Map(markup.views.map((view) => [view, read(view)]));
+  const reading = (/** @type {View} */ view) => /** @type {Reading} */ (readings.get(view));
+  const texts = new Set([...readings.values()].map(({text}) => text));
   const bar = {x: padding, height: 16, rx: 3};
   return {
     width: 8 + Math.max(...[...texts].map((text) => textWidth(text, 11))),
@@ -177,17 +217,24 @@ function gauge(markup, reading) {
 
 /** @type {(markup: Markup, box: ServiceBox) => Line[]} */
 function gauges(markup, {name}) {
-  if (!showsLoad(markup)) return [];
+  if (!markup.showsLoad) return [];
   const loadIn = (/** @type {View} */ view) => /** @type {Load} */ (view.loads.get(name));
   const utilisation = gauge(markup, (view) => {
     const {resource, utilisation: share} = loadIn(view);
     return {share, heat: share, text: `${resource} ${utilisationText(share)}`};
   });
-  const longest = Math.max(...markup.views.map((view) => loadIn(view).queue));
-  if (longest < 2) return [utilisation];
+  if (markup.views.every((view) => loadIn(view).queue < 2)) return [utilisation];
+  const longest = markup.views.reduce(
+    (most, {loads}) => Math.max(most, ...[...loads.values()].map(({queue}) => queue)),
+    0,
+  );
   const queue = gauge(markup, (view) => {
     const waiting = Math.round(loadIn(view).queue);
-    return {share: waiting / longest, heat: loadIn(view).utilisation, text: `queue ${compact(waiting)}`};
+    return {
+      share: waiting / longest,
+      heat: loadIn(view).utilisation,
+      text: `queue ${compact(waiting)}`,
+    };
   });
   return [utilisation, queue];
 }
@@ -197,9 +244,11 @@ export function drawBox(markup, box) {
   const isService = box.kind === 'service';
   const lines = [
     heading(markup, box),
-    ...(isService ? [...nodeRows(markup, box), ...gauges(markup, box)] : clientRows(markup, box)),
+    ...(isService
+      ? [nodeRows, counts, gauges].flatMap((part) => part(markup, box))
+      : clientRows(markup, box)),
   ];
-  const inner = Math.max(76, ...lines.map((line) => line.width));
+  const inner = Math.max(80, ...lines.map((line) => line.width));
   const width = inner + 2 * padding;
   let content = '';
   let y = padding + 1;
@@ -215,17 +264,19 @@ export function drawBox(markup, box) {
   });
   const height = y - lineGap + padding;
   const tagIn = (/** @type {View} */ view) => (isService && view.loads.get(box.name)?.tag) || '';
+  const isHot = (/** @type {View} */ view) => !['', 'saturates first'].includes(tagIn(view));
   const frame = markup.element('rect', {
-    class: (view) => (isService ? `box${tagIn(view) && ' hot'}` : 'box clients'),
+    class: (view) => (!isService ? 'box clients' : isHot(view) ? 'box hot' : 'box'),
     width,
     height,
     rx: 8,
   });
+  const pill = {x: width / 2 - 47, y: -9, width: 94, height: 15, rx: 7};
   const tag = markup.element(
     'g',
     {display: when(tagIn)},
-    markup.element('rect', {class: 'bad', x: width - 80, y: -9, width: 74, height: 15, rx: 7}) +
-      markup.element('text', {class: 'tag mid', x: width - 43, y: 2, text: tagIn}),
+    markup.element('rect', {class: (view) => (isHot(view) ? 'bad' : 'dim'), ...pill}) +
+      markup.element('text', {class: 'tag mid', x: width / 2, y: 2, text: tagIn}),
   );
   return {width, height, svg: frame + content + tag};
 }

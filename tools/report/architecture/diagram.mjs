@@ -1,5 +1,5 @@
 // Draws the whole diagram: boxes, calls, legend and caption.
-import {drawBox, showsLoad} from './box.mjs';
+import {drawBox} from './box.mjs';
 import {between} from './faults.mjs';
 import {layouts} from './layout.mjs';
 import {shortened, textWidth} from './markup.mjs';
@@ -30,7 +30,8 @@ function drawCall(markup, {call, points, label}, downwards) {
       ? `C${from.x} ${half} ${x} ${half} ${x} ${y}`
       : `C${half} ${from.y} ${half} ${y} ${x} ${y}`;
   });
-  const faultIn = (/** @type {View} */ view) => between(view.splits, call.from.hosts, call.to.hosts);
+  const faultIn = (/** @type {View} */ view) =>
+    between(view.splits, call.from.hosts, call.to.hosts);
   const isUsed = markup.views.some((view) => view.rate(call));
   const isQuiet = (/** @type {View} */ view) => view.loads.size > 0 && !view.rate(call);
   return (
@@ -44,9 +45,9 @@ function drawCall(markup, {call, points, label}, downwards) {
       d: `M${tip.x} ${tip.y}${downwards ? 'l-4-8h8z' : 'l-8-4v8z'}`,
     }) +
     markup.element('text', {
-      class: downwards ? '' : 'mid',
+      class: downwards ? 'rate' : 'rate mid',
       x: label.x + (downwards ? 6 : 0),
-      y: label.y + (downwards ? 2 : -7),
+      y: label.y + (downwards ? 2 : -5),
       text: (view) => (isUsed ? rateText(view.rate(call)) : ''),
     })
   );
@@ -61,29 +62,44 @@ function legend(markup, picture) {
   /** @type {(text: string, width: number, symbol: (x: number, y: number) => string) => Item} */
   const item = (text, width, symbol) => ({
     width: width + textWidth(text, 11) + 14,
-    draw: (x, y) => symbol(x, y - 4) + markup.element('text', {class: 'dim', x: x + width, y, text}),
+    draw: (x, y) =>
+      symbol(x, y - 4) + markup.element('text', {class: 'dim', x: x + width, y, text}),
   });
   /** @type {(text: string, style: string, path: string, shift?: number) => Item} */
   const mark = (text, style, path, shift = 0) =>
-    item(text, 20, (x, y) => markup.element('path', {class: style, d: `M${x + 8} ${y + shift}${path}`}));
-  const swatches = [0.1, ...heatSteps].map((from, i) => {
-    const swatch = item(i === 0 ? '<50' : `≥${from * 100}${i === 3 ? ' %' : ''}`, 13, (x, y) =>
-      markup.element('rect', {class: heatClass(from), x, y: y - 5, width: 10, height: 10}),
+    item(text, 20, (x, y) =>
+      markup.element('path', {class: style, d: `M${x + 8} ${y + shift}${path}`}),
     );
-    return {...swatch, width: swatch.width - (i === 3 ? 0 : 8)};
+  const shown = picture + markup.tracks();
+  const steps = [...(/[" ]u0[" ]/.test(shown) ? [0] : []), 0.1, ...heatSteps];
+  const swatches = steps.map((from) => {
+    const isLast = from === steps.at(-1);
+    const text = from === 0 ? 'idle' : from === 0.1 ? '<50' : `≥${from * 100}${isLast ? ' %' : ''}`;
+    const swatch = item(text, 14, (x, y) =>
+      markup.element('rect', {
+        class: `node ${heatClass(from)}`,
+        x,
+        y: y - 5,
+        width: 10,
+        height: 10,
+      }),
+    );
+    return {...swatch, width: swatch.width - (isLast ? 0 : 8)};
   });
   const node = item('node', 18, (x, y) =>
     markup.element('rect', {class: 'node u1', x, y: y - 6, width: 12, height: 12, rx: 3}),
   );
-  const shown = picture + markup.tracks();
   const has = (/** @type {string} */ kind) =>
     markup.views.some((view) => [...view.conditions.values()].some((each) => each === kind));
   return [
-    ...(showsLoad(markup) ? [{...item('node utilisation', 0, () => ''), width: 92}, ...swatches] : [node]),
+    ...(markup.showsLoad
+      ? [{...item('node utilisation', 0, () => ''), width: 92}, ...swatches]
+      : [node]),
     ...(shown.includes(marks.leader) ? [mark('leader', 'crown', marks.leader, 11)] : []),
     ...(has('down') ? [mark('down', 'mark', marks.down)] : []),
     ...(has('paused') ? [mark('paused', 'mark', marks.paused)] : []),
     ...(has('impaired') ? [mark('impaired', 'mark', marks.impaired)] : []),
+    ...(shown.includes('call quiet') ? [mark('no requests', 'call quiet', 'm-8 0h17')] : []),
     ...(/[" ]cut"/.test(shown) ? [mark('partition', 'cut', 'm-8 0h17')] : []),
     ...(/[" ]degraded"/.test(shown) ? [mark('degraded link', 'degraded', 'm-8 0h17')] : []),
   ];
@@ -122,14 +138,19 @@ function wrap(things, widthOf, room) {
 export function diagram(markup, graph, {name, caption}) {
   const [overview] = markup.views;
   const boxes = new Map(graph.boxes.map((box) => [box, drawBox(markup, box)]));
-  const drawn = (/** @type {import('./graph.mjs').Box} */ box) => /** @type {Drawn} */ (boxes.get(box));
+  const drawn = (/** @type {import('./graph.mjs').Box} */ box) =>
+    /** @type {Drawn} */ (boxes.get(box));
   const layoutFor = layouts(graph, drawn);
   /** @type {(at: Point, content: string) => string} */
-  const moved = ({x, y}, content) => markup.element('g', {transform: `translate(${x} ${y})`}, content);
+  const moved = ({x, y}, content) =>
+    markup.element('g', {transform: `translate(${x} ${y})`}, content);
 
   return (frame) => {
     const layout = layoutFor({width: frame.width - 2 * margin, height: frame.height - 50});
-    const room = Math.max(layout.width, Math.min(overview.loads.size > 0 ? 460 : 0, frame.width - 2 * margin));
+    const room = Math.max(
+      layout.width,
+      Math.min(overview.loads.size > 0 ? 460 : 0, frame.width - 2 * margin),
+    );
     const left = margin + Math.round((room - layout.width) / 2);
     let svg = layout.parts
       .map(({x, y, corners, routes, downwards}) => {
@@ -144,7 +165,9 @@ export function diagram(markup, graph, {name, caption}) {
     if (items.length > 0) y += 8;
     for (const line of wrap(items, ({width}) => width, room + 14)) {
       y += lineHeight;
-      svg += line.map(({thing, x}) => thing.draw(margin + x, y)).join('');
+      const spare = room + 14 - line.reduce((sum, {thing}) => sum + thing.width, 0);
+      const start = margin + (caption ? 0 : Math.round(spare / 2));
+      svg += line.map(({thing, x}) => thing.draw(start + x, y)).join('');
     }
     for (const paragraph of caption && overview.text ? overview.text.split('\n') : []) {
       const words = paragraph.split(' ').map((word) => shortened(word, 40));

@@ -3,7 +3,8 @@ import {groupBy} from './graph.mjs';
 
 /**
  * @typedef {{label: string, kind: string, what: string, from: number, to: number | null,
- *   hosts?: string[], nodes?: string[], sides?: string[][] | null}} Span  Of result.json's `faults`.
+ *   hosts?: string[], nodes?: string[], sides?: string[][] | null}} Span
+ *   An entry of result.json's `faults`.
  * @typedef {{label: string, at: number, nodes: string[]}} Strike
  * @typedef {{kind: string, sideOf: Map<string, number>, largest: number}} Split
  *   The sides of a partition or the ends of a degraded link, by host.
@@ -17,18 +18,44 @@ const conditionOf = (kind) =>
   kind === 'crash' || kind === 'region_outage' ? 'down' : kind === 'pause' ? 'paused' : 'impaired';
 
 /**
+ * A side that only roles make up (store/leader) is empty in result.json. The strike lists their
+ * nodes in the order in which the fault names them.
+ * @type {(sides: string[][], what: string, struckHosts: string[]) => string[][]}
+ */
+function withRoles(sides, what, struckHosts) {
+  const groups = what.split(/ [|>] /);
+  const lastEmpty = sides.findLastIndex((side) => side.length === 0);
+  const left = [...struckHosts];
+  const filled = sides.map((side, i) => {
+    if (side.length > 0) return null;
+    const roles = groups.length === sides.length ? groups[i].split(', ').length : 1;
+    return left.splice(0, i === lastEmpty ? left.length : roles);
+  });
+  const moved = new Set(filled.flat());
+  return sides.map((side, i) => filled[i] ?? side.filter((host) => !moved.has(host)));
+}
+
+/**
  * @param {{faults: Span[], strikes?: Strike[]}} result
  * @param {import('./graph.mjs').Node[]} nodes  Of all services.
  * @returns {Fault[]}
  */
 export function faultsOf(result, nodes) {
   const onHost = groupBy(nodes, ({host}) => host);
+  const hostOf = new Map(nodes.map(({name, host}) => [name, host]));
   const strikes = groupBy(result.strikes ?? [], ({label}) => label);
-  return result.faults.map(({label, kind, what, from, to: end, hosts, nodes: hit, sides}) => {
+  return result.faults.map(({label, kind, what, from, to: end, hosts, nodes: hit, ...span}) => {
     const to = end ?? Infinity;
     const strike = strikes.get(label)?.find(({at}) => at >= from && at < to);
     const struck = strike?.nodes ?? [];
     const residents = (hosts ?? []).flatMap((host) => onHost.get(host) ?? []).map(({name}) => name);
+    const sides =
+      span.sides &&
+      withRoles(
+        span.sides,
+        what,
+        struck.flatMap((name) => hostOf.get(name) ?? []),
+      );
     const sizes = (sides ?? []).map((side) => side.filter((host) => onHost.has(host)).length);
     const split = sides && {
       kind,
@@ -41,12 +68,23 @@ export function faultsOf(result, nodes) {
       what,
       from: strike?.at ?? from, // a fault on a vacant role waits
       to,
-      nodes: split || kind === 'partition' ? [] : [...residents, ...(hit ?? []), ...struck],
+      nodes: split ? [] : [...residents, ...(hit ?? []), ...struck],
       struck,
       split: split ?? null,
     };
   });
 }
+
+/**
+ * The first fault of each kind, and those that overlap it. Marking all would make a leader that
+ * crashes again and again look like a cluster that is down.
+ * @param {Fault[]} faults
+ */
+export const firstOfEachKind = (faults) =>
+  [...groupBy(faults, ({kind}) => kind).values()].flatMap((all) => {
+    const first = all.reduce((earliest, each) => (each.from < earliest.from ? each : earliest));
+    return all.filter(({from}) => from < first.to);
+  });
 
 /**
  * The worst condition of each node that these faults hit, by name.

@@ -25,6 +25,7 @@
 const maxRows = 6;
 /** A service with more nodes is drawn as a heat strip of at most `maxDenseCells` squares. */
 const maxNodes = 36;
+const maxNodesInRow = 24;
 const maxDenseCells = 60;
 
 /** @type {<T>(items: T[]) => T[]} */
@@ -80,8 +81,8 @@ function byPlace(nodes, oneRegion) {
 function serviceBox(name, {model, preset, groups, nodes}, oneRegion) {
   const replicas = nodes.length / groups;
   const shardOf = new Map(nodes.map((node, i) => [node, Math.floor(i / replicas)]));
-  const dense = nodes.length > maxNodes;
   const places = byPlace(nodes, oneRegion);
+  const dense = nodes.length > maxNodes || places.some(([, row]) => row.length > maxNodesInRow);
 
   /** @param {Node[]} members */
   function clusters(members) {
@@ -126,7 +127,9 @@ function clientBox(workloads, oneRegion) {
   /** @type {(label: string, members: [string, Workload][], region?: string) => ClientRow} */
   const row = (label, members, region) => ({
     label,
-    hosts: (region ? [region] : unique(members.flatMap(([, each]) => each.regions))).map(clientHost),
+    hosts: (region ? [region] : unique(members.flatMap(([, each]) => each.regions))).map(
+      clientHost,
+    ),
     workloads: members.map(([name]) => name),
     region: region ?? null,
   });
@@ -145,7 +148,7 @@ function clientBox(workloads, oneRegion) {
   return {
     kind: 'clients',
     name: alone ? name : 'clients',
-    subtitle: alone && name !== 'clients' ? 'clients' : '',
+    subtitle: 'clients',
     workloads: workloads.map(([each]) => each),
     hosts: unique(rows.flatMap(({hosts}) => hosts)),
     rows,
@@ -181,4 +184,20 @@ export function graphOf(architecture, alsoCalls = () => []) {
       unique([...callees, ...alsoCalls(from)]).map((callee) => ({from, to: boxOf(callee)})),
     ),
   };
+}
+
+/**
+ * The parts of a graph that no call connects.
+ * @type {(graph: Graph) => Graph[]}
+ */
+export function connectedParts({boxes, calls}) {
+  const partOf = new Map(boxes.map((box) => [box, box]));
+  for (const {from, to} of calls) {
+    const [kept, merged] = [partOf.get(from) ?? from, partOf.get(to)];
+    for (const [box, part] of partOf) if (part === merged) partOf.set(box, kept);
+  }
+  return [...groupBy(boxes, (box) => partOf.get(box))].map(([part, members]) => ({
+    boxes: members,
+    calls: calls.filter(({from}) => partOf.get(from) === part),
+  }));
 }

@@ -2,6 +2,7 @@
 import {readFileSync} from 'node:fs';
 
 import {escape} from '../html.mjs';
+import {checkArchitecture} from './check.mjs';
 import {diagram} from './diagram.mjs';
 import {graphOf} from './graph.mjs';
 import {Markup} from './markup.mjs';
@@ -12,13 +13,14 @@ import {callsOf, planOf, Views} from './views.mjs';
 /**
  * @typedef {import('./box.mjs').Drawn} Drawn
  * @typedef {import('./graph.mjs').Architecture} Architecture
+ * @typedef {import('./graph.mjs').Graph} Graph
  * @typedef {import('./layout.mjs').Size} Size
  */
 
 /** The room that the diagram aims to fit, in pixels. */
 const frames = {
   desktop: {width: 1100, height: 360},
-  file: {width: 1000, height: 520},
+  file: {width: 1000, height: 420},
   phone: {width: 366, height: 2000},
   paper: {width: 700, height: 900},
 };
@@ -37,7 +39,7 @@ const svgElement = ({width, height, svg}, zoom, attributes, style = '') =>
   `<svg ${attributes} role="img" viewBox="0 0 ${width} ${height}" ` +
   `width="${Math.round(width * zoom)}" height="${Math.round(height * zoom)}">${svg}${style}</svg>`;
 
-/** @type {(name: string, graph: import('./graph.mjs').Graph, view: import('./views.mjs').View) => string} */
+/** @type {(name: string, graph: Graph, view: import('./views.mjs').View) => string} */
 function standalone(name, graph, view) {
   const drawn = diagram(new Markup([view]), graph, {name, caption: true})(frames.file);
   const zoom = Math.max(1, Math.min(maxZoom, fit(drawn, frames.file)));
@@ -50,6 +52,7 @@ function standalone(name, graph, view) {
  * @param {Architecture} architecture
  */
 export function drawArchitecture(architecture) {
+  checkArchitecture(architecture);
   return standalone(architecture.name, graphOf(architecture), planOf(architecture));
 }
 
@@ -82,8 +85,11 @@ function controls({faults, duration}) {
 export function architectureSection(run) {
   const {architecture} = run;
   if (!architecture) return null;
+  checkArchitecture(architecture, run);
   const {name, duration} = architecture;
-  const graph = graphOf(architecture, (box) => callsOf(run.result, box, 'all').flatMap(Object.keys));
+  const graph = graphOf(architecture, (box) =>
+    callsOf(run.result, box, 'all').flatMap(Object.keys),
+  );
   const views = new Views(run, architecture, graph);
   const overview = views.overview();
   const times = views.moments();
@@ -93,7 +99,8 @@ export function architectureSection(run) {
   const wide = draw(frames.desktop);
   const zoom = Math.max(0.8, Math.min(maxZoom, fit(wide, frames.desktop)));
   const narrow = draw(frames.phone);
-  const swap = '{#architecture svg.landscape{display:none}#architecture svg.portrait{display:block}}';
+  const swap =
+    '{#architecture svg.landscape{display:none}#architecture svg.portrait{display:block}}';
   const onPaper = fit(wide, frames.paper) < Math.min(minZoom, fit(narrow, frames.paper));
   const breakpoint = Math.max(480, Math.round(minZoom * wide.width) + 40);
   const caption = markup.element('figcaption', {text: ({text}) => text.replaceAll('\n', ' ')});
@@ -105,11 +112,12 @@ ${controls(views)}
 ${caption.replace(/\/>$/, '></figcaption>')}
 </figure>`;
 
-  const data = `{"duration":${duration},"times":${JSON.stringify(times)},"tracks":${markup.tracks()}}`;
+  const tracks = markup.tracks().replaceAll('<', '\\u003c');
+  const data = `{duration: ${duration}, times: ${JSON.stringify(times)}, tracks: ${tracks}}`;
   return {
     html,
     svg: standalone(name, graph, overview),
-    script: `{\nconst replayData = ${data.replaceAll('<', '\\u003c')};\n${beside('replay.js')}}`,
+    script: `(() => {\nconst replayData = ${data};\n${beside('replay.js')}})();`,
     css: [
       styleSheet(),
       beside('replay.css'),

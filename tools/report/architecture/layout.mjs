@@ -2,7 +2,7 @@
 // variants that a lesson compares, then fill a grid.
 import {Graph, layout} from '@dagrejs/dagre';
 
-import {groupBy} from './graph.mjs';
+import {connectedParts, groupBy} from './graph.mjs';
 
 /**
  * @typedef {import('./graph.mjs').Box} Box
@@ -14,63 +14,108 @@ import {groupBy} from './graph.mjs';
  * @typedef {Size & {parts: (Part & Point)[]}} Layout
  */
 
+const labelWidth = 38;
 const gap = {x: 36, y: 22};
 
-/** @type {(graph: import('./graph.mjs').Graph) => import('./graph.mjs').Graph[]} */
-function connectedParts({boxes, calls}) {
-  const partOf = new Map(boxes.map((box) => [box, box]));
-  for (const {from, to} of calls) {
-    const [kept, merged] = [partOf.get(from) ?? from, partOf.get(to)];
-    for (const [box, part] of partOf) if (part === merged) partOf.set(box, kept);
+/** @type {(point: Point) => Point} */
+const rounded = ({x, y}) => ({x: Math.round(x), y: Math.round(y)});
+
+/**
+ * A call across one gap between columns, from `left` to `right`: one bend, and a level stretch for
+ * its label at the end where no other call runs beside it. Dagre would bend it twice.
+ * @type {(from: Point, to: Point, left: number, right: number, fansOut: boolean) =>
+ *   Omit<Route, 'call'>}
+ */
+function acrossOneGap(from, to, left, right, fansOut) {
+  if (Math.abs(from.y - to.y) < 1) {
+    return {points: [from, {x: to.x, y: from.y}], label: {x: (left + right) / 2, y: from.y}};
   }
-  return [...groupBy(boxes, (box) => partOf.get(box))].map(([part, members]) => ({
-    boxes: members,
-    calls: calls.filter(({from}) => partOf.get(from) === part),
-  }));
+  const [start, end] = fansOut
+    ? [left, right - labelWidth - 8]
+    : [left + labelWidth + 2, right - 8];
+  return {
+    points: [from, {x: start, y: from.y}, {x: end, y: to.y}, to],
+    label: fansOut ? {x: end + labelWidth / 2, y: to.y} : {x: start - labelWidth / 2, y: from.y},
+  };
 }
 
-/** @type {(graph: import('./graph.mjs').Graph, sizeOf: (box: Box) => Size, downwards: boolean) => Part} */
+/**
+ * @param {import('./graph.mjs').Graph} part
+ * @param {(box: Box) => Size} sizeOf
+ * @param {boolean} downwards
+ * @returns {Part}
+ */
 function layOutPart({boxes, calls}, sizeOf, downwards) {
   const id = (/** @type {Box} */ box) => `box${boxes.indexOf(box)}`;
-  const isChain = [calls.map(({from}) => from), calls.map(({to}) => to)].every(
-    (ends) => new Set(ends).size === calls.length,
+  const leaving = groupBy(calls, ({from}) => from);
+  const arriving = groupBy(calls, ({to}) => to);
+  // Bends need room, the more the more calls share a box at either end.
+  const crowd = Math.max(
+    0,
+    ...calls.map(
+      ({from, to}) => (leaving.get(from)?.length ?? 0) * (arriving.get(to)?.length ?? 0),
+    ),
   );
+  const ranksep = crowd <= 1 ? 14 : crowd < 4 || downwards ? 36 : 64;
   const graph = new Graph();
-  const spacing = {nodesep: 16, edgesep: 14, ranksep: isChain ? 14 : 40};
-  graph.setGraph({rankdir: downwards ? 'TB' : 'LR', ...spacing});
+  graph.setGraph({rankdir: downwards ? 'TB' : 'LR', nodesep: 16, edgesep: 14, ranksep});
   for (const box of boxes) {
     const {width, height} = sizeOf(box);
     graph.setNode(id(box), {width, height});
   }
   for (const {from, to} of calls) {
-    graph.setEdge(id(from), id(to), {width: 38, height: 18, labelpos: 'c'});
+    graph.setEdge(id(from), id(to), {
+      width: downwards ? 64 : labelWidth,
+      height: 18,
+      labelpos: 'c',
+    });
   }
   layout(graph);
 
-  /** @type {(point: Point) => Point} */
-  const rounded = ({x, y}) => ({x: Math.round(x), y: Math.round(y)});
-  /** The middle of a box's side: `end` is 1 where calls leave, and -1 where they arrive. */
-  const port = (/** @type {Box} */ box, /** @type {number} */ end) => {
-    const {x, y, width, height} = graph.node(id(box));
-    return downwards ? {x, y: y + (end * height) / 2} : {x: x + (end * width) / 2, y};
-  };
-  const {width, height} = graph.graph();
-  return {
-    width: Math.ceil(width),
-    height: Math.ceil(height),
-    downwards,
-    corners: new Map(
-      boxes.map((box) => {
-        const node = graph.node(id(box));
-        return [box, rounded({x: node.x - node.width / 2, y: node.y - node.height / 2})];
-      }),
-    ),
-    routes: calls.map((call) => {
-      const edge = graph.edge(id(call.from), id(call.to));
-      const points = [port(call.from, 1), ...edge.points.slice(1, -1), port(call.to, -1)];
-      return {call, points: points.map(rounded), label: rounded(edge)};
+  const edgeOf = (/** @type {Call} */ {from, to}) => graph.edge(id(from), id(to));
+  /**
+   * Where a call leaves (`end` 1) or reaches (-1) its box: beside the others, without crossing.
+   * @type {(call: Call, end: 1 | -1) => Point}
+   */
+  function port(call, end) {
+    const {x, y, width, height} = graph.node(id(end > 0 ? call.from : call.to));
+    const side = (/** @type {Call} */ each) => {
+      const next = edgeOf(each).points.at(end > 0 ? 1 : -2);
+      return downwards ? next.x : next.y;
+    };
+    const all = (end > 0 ? leaving.get(call.from) : arriving.get(call.to)) ?? [];
+    const position = [...all].sort((a, b) => side(a) - side(b)).indexOf(call);
+    const step = Math.min(18, ((downwards ? width : height) - 12) / all.length);
+    const shift = (position - (all.length - 1) / 2) * step;
+    return downwards
+      ? {x: x + shift, y: y + (end * height) / 2}
+      : {x: x + (end * width) / 2, y: y + shift};
+  }
+
+  const routes = calls.map((call) => {
+    const edge = edgeOf(call);
+    const [from, to] = [port(call, 1), port(call, -1)];
+    const half = (labelWidth + ranksep) / 2;
+    const {points, label} =
+      downwards || edge.points.length > 3
+        ? {points: [from, ...edge.points.slice(1, -1), to], label: edge}
+        : acrossOneGap(
+            from,
+            to,
+            edge.x - half,
+            edge.x + half,
+            leaving.get(call.from)?.length !== 1,
+          );
+    return {call, points: points.map(rounded), label: rounded(label)};
+  });
+  const corners = new Map(
+    boxes.map((box) => {
+      const {x, y, width, height} = graph.node(id(box));
+      return [box, rounded({x: x - width / 2, y: y - height / 2})];
     }),
-  };
+  );
+  const {width, height} = graph.graph();
+  return {width: Math.ceil(width), height: Math.ceil(height), downwards, corners, routes};
 }
 
 /** @type {(parts: Part[], columns: number) => Layout} */

@@ -15,6 +15,10 @@ export class Markup {
   /** @param {View[]} views  The first is drawn; the replay can switch to the others. */
   constructor(views) {
     this.views = views;
+    /** Whether any service is ever busy enough for utilisation to be worth its room. */
+    this.showsLoad = views.some(({loads}) =>
+      [...loads.values()].some(({utilisation}) => utilisation >= 0.01),
+    );
   }
 
   /** The tracks as JSON, in the order of the numbers in `data-tracks` attributes. */
@@ -39,7 +43,7 @@ export class Markup {
       else if (name === 'display' ? first === 'none' : first === '' && /^(text|d)$/.test(name)) {
         return '';
       }
-      if (name === 'text') children = escape(first) + children;
+      if (name === 'text') children = escape(first).replace(/\p{Cc}/gu, ' ') + children;
       else if (first !== '') markup += ` ${name}="${escape(first)}"`;
     }
     if (changing.length > 0) markup += ` data-tracks="${changing.join(' ')}"`;

@@ -52,7 +52,10 @@ function show(seconds) {
   const clock = time === null ? `${duration}\u00a0s run` : `${time.toFixed(decimals)}\u00a0s`;
   part('.clock').textContent = clock;
   slider.value = String(time ?? 0);
-  slider.setAttribute('aria-valuetext', `${clock}. ${figure.querySelector('figcaption')?.textContent}`);
+  slider.setAttribute(
+    'aria-valuetext',
+    `${clock}. ${figure.querySelector('figcaption')?.textContent}`,
+  );
   overviewButton.setAttribute('aria-pressed', String(time === null));
   document.dispatchEvent(new CustomEvent('replay', {detail: time}));
 }
@@ -84,7 +87,9 @@ playButton.addEventListener('click', toggle);
 overviewButton.addEventListener('click', () => seek(null));
 slider.addEventListener('input', () => seek(Number(slider.value)));
 slider.addEventListener('keydown', (event) => {
-  if (event.key === ' ') toggle();
+  const step = {ArrowLeft: -0.01, ArrowRight: 0.01}[event.key]; // browsers differ in their own
+  if (step) seek((now ?? 0) + step * duration);
+  else if (event.key === ' ') toggle();
   else if (event.key === 'Escape') seek(null);
   else return;
   event.preventDefault();

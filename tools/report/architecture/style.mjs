@@ -14,7 +14,7 @@ const light = {
   heat: ['#fff', '#bcdcf2', '#f7e08a', '#f5ad5c', '#f0705a'],
 };
 const dark = {
-  paper: '#16181c',
+  paper: '#1a1a1a',
   box: '#1f232a',
   band: '#2c323b',
   ink: '#eceef1',
@@ -42,6 +42,7 @@ const colourRules = (c) => [
   ['.dim', `fill:${c.dim}`],
   ['.call', `stroke:${c.line}`],
   ['.tip', `fill:${c.line}`],
+  ['.rate', `stroke:${c.paper}`],
   ['.icon', `stroke:${c.dim}`],
   ['.node', `stroke:${c.line}`],
   ...c.heat.map((fill, i) => /** @type {[string, string]} */ ([`.u${i}`, `fill:${fill}`])),
@@ -65,6 +66,7 @@ const shapeRules = [
   ['.end', 'text-anchor:end'],
   ['.clients', 'stroke-dasharray:4 2'],
   ['.call', 'fill:none'],
+  ['.rate', 'paint-order:stroke;stroke-width:3;stroke-linejoin:round'],
   ['.quiet', 'stroke-dasharray:2 3'],
   ['.icon', 'fill:none;stroke-width:1.3;stroke-linejoin:round'],
   ['.crown', 'stroke-width:.8'],

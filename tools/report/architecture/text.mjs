@@ -5,6 +5,7 @@ import {shortened} from './markup.mjs';
 /**
  * @typedef {import('./faults.mjs').Fault} Fault
  * @typedef {import('./graph.mjs').Graph} Graph
+ * @typedef {import('./views.mjs').Bottleneck} Bottleneck
  * @typedef {import('./views.mjs').View} View
  */
 
@@ -53,41 +54,46 @@ const seconds = (time) => Number(time.toFixed(time < 1 ? 3 : 1));
 /** @param {Fault} fault */
 export function faultText({kind, what, struck}) {
   const name = new Map([
-    ['partition', 'network partition'],
+    ['partition', `${what.includes(' > ') ? 'one-way ' : ''}network partition`],
     ['region_outage', 'outage of'],
     ['slow', 'slow CPU on'],
-    ['link', 'degraded link'],
+    ['link', 'degraded link between'],
     ['clock', 'clock fault on'],
     ['disk', 'disk fault on'],
   ]).get(kind);
   const victims = struck.length > 0 && kind !== 'partition' ? ` (${some(struck, 3)})` : '';
   const target = kind === 'partition' ? `(${shortened(what, 80)})` : shortened(what, 80);
-  return `${name ?? `${kind} of`} ${target}${victims}`;
+  const place = kind === 'link' ? target.replace(', ', ' and ') : target;
+  return `${name ?? `${kind} of`} ${place}${victims}`;
 }
 
 /** @param {Fault} fault */
 export const spanText = ({from, to}) =>
   to === Infinity ? `from ${seconds(from)} s` : `${seconds(from)} to ${seconds(to)} s`;
 
-/** @param {Fault[]} faults */
-export function faultsText(faults) {
+/** @type {(faults: Fault[], marked: Fault[]) => string} */
+export function faultsText(faults, marked) {
   const texts = [...groupBy(faults, ({label}) => label).values()].map(([first, ...again]) =>
     again.length === 0
       ? `${faultText(first)}, ${spanText(first)}`
-      : `${faultText({...first, struck: []})}, ${again.length + 1} times from ${seconds(first.from)} s`,
+      : `${faultText({...first, struck: []})}, ${again.length + 1} times ` +
+        `from ${seconds(first.from)} s`,
   );
-  return texts.length === 0 ? '' : `Fault${faults.length > 1 ? 's' : ''}: ${some(texts, 3, '; ')}.`;
+  if (faults.length === 0) return '';
+  const note = marked.length < faults.length ? ' The first of a kind is marked.' : '';
+  return `Fault${faults.length > 1 ? 's' : ''}: ${some(texts, 3, '; ')}.${note}`;
 }
 
 /**
  * Which time the overview's numbers are of, and a saturated link, which has no box to mark.
  * @param {string} phase
- * @param {{faults: unknown[], bottlenecks: Record<string, import('./views.mjs').Bottleneck[]>}} result
+ * @param {{faults: unknown[], bottlenecks: Record<string, Bottleneck[]>}} result
  */
 export function phaseText(phase, {faults, bottlenecks}) {
   const [first] = bottlenecks[phase] ?? [];
   const link = first?.saturated && first.resource === 'link';
-  const time = phase === 'all' ? 'over the whole run' : phase === 'before' ? 'before any fault' : phase;
+  const time =
+    phase === 'all' ? 'over the whole run' : phase === 'before' ? 'before any fault' : phase;
   return [
     link ? `The bottleneck is the link ${first.of}.` : '',
     faults.length > 0 ? `Load ${time}; availability in its worst phase.` : '',
@@ -112,13 +118,15 @@ export function momentText(view, {boxes}, faults, elections, leadersLost) {
   const saturated = [...view.loads]
     .filter(([, {tag}]) => tag !== '')
     .map(([name, {resource}]) => `${name} (${resource})`);
+  const severalWorkloads =
+    boxes.flatMap((box) => (box.kind === 'clients' ? box.workloads : [])).length > 1;
   const failing = boxes.flatMap((box) =>
     (box.kind === 'clients' ? box.rows : []).flatMap((row) => {
       const share = availabilityOf(view, row);
       if (share === null || share >= 0.99) return [];
-      const who = box.rows.length > 1 && row.region ? `${box.name} in ${row.region}` : '';
+      const place = box.rows.length > 1 && row.region ? ` in ${row.region}` : '';
       const name = row.workloads.length > 1 ? row.label : row.workloads[0];
-      return `${availabilityText(share)} for ${who || name}`;
+      return `${availabilityText(share)}${severalWorkloads ? ` for ${name}` : ''}${place}`;
     }),
   );
   return [
@@ -148,7 +156,8 @@ export function description({boxes, calls}, view) {
     const facts = [box.subtitle, box.size];
     if (load) facts.push(`${load.resource} ${utilisationText(load.utilisation)}`);
     if (load?.tag) facts.push(load.tag);
-    return `${box.name} (${facts.join(', ')})${callees.length > 0 ? ` calls ${callees.join(', ')}` : ''}.`;
+    const calling = callees.length > 0 ? ` calls ${callees.join(', ')}` : '';
+    return `${box.name} (${facts.join(', ')})${calling}.`;
   });
   return [some(sentences, 16, ' '), view.text.replaceAll('\n', ' ')].filter(Boolean).join(' ');
 }

@@ -1,6 +1,6 @@
 // The state that the diagram shows: the plan of a scenario, the overview of a run, or one moment.
-import {conditionsOf, faultsOf} from './faults.mjs';
-import {groupBy, unique} from './graph.mjs';
+import {conditionsOf, faultsOf, firstOfEachKind} from './faults.mjs';
+import {connectedParts, groupBy, unique} from './graph.mjs';
 import {faultsText, momentText, phaseText} from './text.mjs';
 
 /**
@@ -12,13 +12,14 @@ import {faultsText, momentText, phaseText} from './text.mjs';
  * @typedef {{at: number, node: string, event: string}} Event
  * @typedef {{resource: string, of: string, utilisation: number, saturated: boolean}} Bottleneck
  * @typedef {{time: number, scope: string, name: string, metric: string, value: number}} Sample
- * @typedef {{result: any, series: Sample[], architecture?: Architecture | null}} Run
+ * @typedef {{result: any, series: Sample[], directory?: string,
+ *   architecture?: Architecture | null}} Run
  *
  * @typedef {object} Load  Of a service.
  * @property {string} resource  The busiest one, as the diagram names it.
  * @property {number} utilisation
  * @property {number} queue  Requests that wait.
- * @property {'bottleneck' | 'saturated' | ''} tag
+ * @property {'bottleneck' | 'saturated' | 'saturates first' | ''} tag
  * @property {(host: string) => number} on  Its utilisation of one host.
  *
  * @typedef {object} View
@@ -80,8 +81,10 @@ export function phaseToShow({bottlenecks, phases}) {
  * @type {(result: Run['result'], box: Call['from'], phase: string) => Record<string, number>[]}
  */
 export const callsOf = ({services, workloads}, box, phase) =>
-  (box.kind === 'service' ? [services[box.name]] : box.workloads.map((name) => workloads[name]))
-    .flatMap((caller) => caller.calls?.[phase] ?? []);
+  (box.kind === 'service'
+    ? [services[box.name]]
+    : box.workloads.map((name) => workloads[name])
+  ).flatMap((caller) => caller.calls?.[phase] ?? []);
 
 /** The views of a run. */
 export class Views {
@@ -96,6 +99,11 @@ export class Views {
   constructor({result, series}, architecture, graph) {
     this.result = result;
     this.graph = graph;
+    const parts = connectedParts(graph).map(({boxes}) =>
+      boxes.filter(({kind}) => kind === 'service').map(({name}) => name),
+    );
+    /** For each service, those of its own system: a scenario may compare several. */
+    this.systemOf = new Map(parts.flatMap((names) => names.map((name) => [name, names])));
     this.duration = architecture.duration;
     const nodes = Object.values(architecture.services).flatMap((service) => service.nodes);
     this.faults = faultsOf(result, nodes);
@@ -121,7 +129,7 @@ export class Views {
   }
 
   /**
-   * The static picture: the load of one phase, the worst availability, and what any fault hit.
+   * The static picture: the load of one phase, the worst availability, and what the faults hit.
    * @returns {View}
    */
   overview() {
@@ -131,26 +139,29 @@ export class Views {
       from: phases[0]?.from ?? 0,
       to: this.duration,
     };
-    const during = [...this.times.keys()].filter((i) => this.times[i] >= from && this.times[i] < to);
+    const during = [...this.times.keys()].filter(
+      (i) => this.times[i] >= from && this.times[i] < to,
+    );
     const firstFault = faults.reduce((first, fault) => Math.min(first, fault.from), this.duration);
-    const splits = faults.flatMap(({split}) => split ?? []);
+    const marked = firstOfEachKind(faults);
+    // That nothing works in the instant of a restart says little about a system.
+    const lasting = phases.filter((each) => each.to - each.from >= this.duration / 100);
     return {
       loads: this.#loads(phase, null, (queue) => {
         return during.reduce((sum, i) => sum + (queue[i] ?? 0), 0) / (during.length || 1);
       }),
       rate: (call) => this.#rateIn(phase, call),
       availability: (workload, region) => {
-        const known = phases
+        const known = (lasting.length > 0 ? lasting : phases)
           .map(({name}) => result.workloads[workload].phases[name])
           .map((all) => ((region === null ? null : all?.regions?.[region]) ?? all)?.availability)
           .filter((value) => typeof value === 'number');
         return known.length > 0 ? Math.min(...known) : null;
       },
       leaders: this.#leadersAfter(({at}) => at < (firstFault || this.duration)),
-      conditions: conditionsOf(faults),
-      // The sides of several partitions on top of each other would show none of them.
-      splits: [...groupBy(splits, ({kind}) => kind).values()].map(([first]) => first),
-      text: [faultsText(faults), phaseText(phase, result)].filter(Boolean).join('\n'),
+      conditions: conditionsOf(marked),
+      splits: marked.flatMap(({split}) => split ?? []),
+      text: [faultsText(faults, marked), phaseText(phase, result)].filter(Boolean).join('\n'),
     };
   }
 
@@ -259,11 +270,15 @@ export class Views {
         used.find(({key, value}) => key === own[0]?.resource && value >= saturation) ??
         used.reduce((most, each) => (each.value > Math.max(most.value, 0.01) ? each : most));
       const saturated = i === null ? own.length > 0 : busiest.value >= saturation;
+      const system = this.systemOf.get(name) ?? [];
+      const first = limits.find(({of, resource}) => resource === 'link' || system.includes(of));
+      const isFirst = first?.of === name && first.resource !== 'link';
+      const isNext = isFirst && i === null && system.length > 1 && first.utilisation >= 0.1;
       loads.set(name, {
         resource: busiest.name,
         utilisation: busiest.value,
         queue: queueOf(this.#values('service queue_length', name) ?? []),
-        tag: !saturated ? '' : own[0] && own[0] === limits[0] ? 'bottleneck' : 'saturated',
+        tag: saturated ? (isFirst ? 'bottleneck' : 'saturated') : isNext ? 'saturates first' : '',
         on: (host) => {
           let most = 0;
           for (const {ofHost, byHost, value} of used) {
