@@ -87,4 +87,94 @@ refuses 's/0 ms}/0 miles}/' 'has no "latency.p50 of clients: .0 miles"'
 refuses '/in theory/d' 'a header and 3 rows'
 refuses 's/within.latency/within\/delay/' 'delay'
 
+# Grids, time windows, sums and trials. One request takes a round trip, and the host is down for the
+# second of the two seconds.
+sed 's/"expect": .*/"faults": [{"at": "1s", "crash": "store\/0"}]/' lesson/small.json > crash.json
+cat > page.md <<'END'
+<!-- lessons lesson/small.json /topology/within/latency=$1ms
+rows: 5 | 20
+columns: {latency.p50 of clients plus 1: .2 s} | --trials=3 {latency.p50 of clients: .0 ms}
+columns: crash.json {max availability of clients: %}
+columns: crash.json {mean availability of clients, 1s to 2s: %}
+-->
+| | | | | |
+| - | - | - | - | - |
+| near | | | | |
+| far | | | | |
+
+````
+<!-- lessons an example, not a comment
+````
+<!-- lessons output placement modulo jump --nodes 4 | ^modulo -->
+```
+old
+text
+```
+END
+expect 0 --program counted page.md
+grep -qE '^\| near \| 1.01 s \| 10( ± 0)? ms \| 100 % \| 0 % \|$' page.md || complain "$(< page.md)"
+grep -qE '^\| far \| 1.04 s \| 40( ± 0)? ms ' page.md || complain "$(< page.md)"
+# From 4 to 5 nodes, hash mod N moves 4/5 of the keys.
+tail -n 3 page.md | tr '\n' ';' | grep -qE '^...;modulo.* (79\.9|80\.[01]) %.*;...;$' ||
+  complain "the output is not as wanted: $(tail -n 4 page.md)"
+
+cp wanted lesson/README.md
+cat >> lesson/README.md <<'END'
+
+<!-- lessons small.json
+rows: /topology/within/latency=20ms | small.json
+columns: {latency.p50 of clients: .0 ms} | {latency.p99 of clients: .0 ms}
+-->
+| link | median | tail |
+| --- | --- | --- |
+| `20 ms` | | |
+| 5 ms | | |
+
+<!-- lessons plot bar 1 "Distance costs time" -->
+![Bars](bars.svg)
+<!-- lessons plot line 1+2 "Distance costs time" log -->
+![Lines](lines.svg)
+<!-- lessons chart latency small.json -->
+![Latency](latency.svg)
+<!-- lessons diagram small.json -->
+![Diagram](diagram.svg)
+END
+rm runs
+expect 0 --program counted lesson
+[[ $(wc -l < runs) == 2 ]] || complain "pictures and tables do not share their 2 runs"
+shows() { grep -qF -- ">$2<" "lesson/$1" || complain "no \"$2\" in $1"; }
+shows bars.svg 'Distance costs time'
+shows bars.svg median
+shows bars.svg '40 ms'
+shows lines.svg tail
+shows diagram.svg store
+bars=$(grep -oE 'd="M0,[0-9.]+h[0-9.]+v' lesson/bars.svg | sed 's/.*h//; s/v//' | xargs)
+awk '{ exit !(NF == 2 && sprintf("%.1f", $1 / $2) == "4.0") }' <<< "$bars" ||
+  complain "the bars of 40 ms and 10 ms are $bars pixels long"
+! grep -E '[0-9]\.[0-9]{4}' lesson/*.svg > /dev/null || complain "coordinates are not rounded"
+expect 0 --check --program counted lesson
+
+echo >> lesson/bars.svg
+rm lesson/latency.svg
+touch lesson/stray.svg
+expect 1 --check --program counted lesson
+says 'lesson/bars.svg has changed'
+says 'lesson/latency.svg is new'
+says 'lesson/stray.svg: no comment generates'
+[[ ! -e lesson/latency.svg ]] || complain "--check has written a picture"
+
+# A picture that cannot be drawn does not stop the others.
+cp lesson/README.md stale
+title=$(seq -s ' ' 9000)
+sed -i "s/chart latency/chart speed/; s/Distance costs time\" log/$title\"/" lesson/README.md
+expect 2 --program counted lesson
+warns 'the report has no chart "speed"; it has '
+warns 'over the limit of 40000'
+says 'lesson/bars.svg has changed'
+
+refuses 's/plot bar 1/plot bar 3/' 'has no generated metric 3'
+refuses 's/plot bar/plot pie/' 'write: plot bar|line'
+refuses 's/lines.svg/bars.svg/' 'also generates lesson/bars.svg'
+refuses '/Diagram/d' 'an image must follow'
+
 exit $((problems > 0))

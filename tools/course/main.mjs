@@ -55,7 +55,7 @@ function omissions({file, pictures}) {
     .filter((path) => path.endsWith('.svg') && !pictures.some((each) => each.file === path));
   return [
     ...(kinds.has('diagram') ? [] : [`${file}: the lesson has no diagram`]),
-    ...(kinds.has('chart') || kinds.has('plot') ? [] : [`${file}: the lesson has no chart or plot`]),
+    ...(kinds.has('chart') || kinds.has('plot') ? [] : [`${file}: the lesson has no chart`]),
     ...strays.map((path) => `${path}: no comment generates this picture; delete it`),
   ];
 }

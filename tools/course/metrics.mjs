@@ -3,6 +3,7 @@ import {InputError} from './errors.mjs';
 
 /**
  * @typedef {import('./simulate.mjs').Outcome} Outcome
+ * @typedef {{value: number | null, low: number | null, high: number | null}} Estimate  Of trials.
  * @typedef {{text: string, number: number | null, unit: string}} Value  `number` is in `unit`.
  */
 
@@ -58,7 +59,7 @@ const verdicts = {valid: 'holds', invalid: 'violated', true: 'yes', false: 'no'}
 /**
  * @param {Outcome} outcome
  * @param {string} metric  a number, "PATH of NAME[, PHASE]", or a path from the result's root
- * @returns {number | string | null}
+ * @returns {number | string | Estimate | null}
  */
 function lookUp(outcome, metric) {
   if (/^[\d.]+$/.test(metric)) return Number(metric);
@@ -70,7 +71,7 @@ function lookUp(outcome, metric) {
       );
   for (const found of candidates) {
     const value = found?.verdict ?? found;
-    if (value === null || typeof value === 'number') return value;
+    if (value === null || typeof value === 'number' || value?.high !== undefined) return value;
     if (['string', 'boolean'].includes(typeof value)) return verdicts[value] ?? value;
   }
   throw new InputError(`the result has no "${metric}"`);
@@ -111,11 +112,22 @@ function format(scaled, unit, decimals) {
     const significant = rounded < 1 ? 2 : 3;
     decimals = exact ? 0 : Math.max(0, significant - 1 - Math.floor(Math.log10(rounded)));
   }
-  let digits = scaled.toFixed(decimals);
-  if (Math.abs(scaled) >= 10000) {
-    digits = digits.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
-  }
-  return unit ? `${digits} ${unit}` : digits;
+  const digits = scaled.toFixed(decimals);
+  if (Math.abs(scaled) < 10000) return digits;
+  return digits.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
+}
+
+/** @type {(found: ReturnType<typeof lookUp>) => number | string | null} */
+const pointOf = (found) => (found && typeof found === 'object' ? found.value : found);
+
+/**
+ * Half of an estimate's confidence interval, with as many decimals as `digits` has.
+ * @type {(found: ReturnType<typeof lookUp>, digits: string, unit: string) => string}
+ */
+function marginOf(found, digits, unit) {
+  if (!found || typeof found !== 'object' || found.low === null || found.high === null) return '';
+  const half = ((found.high - found.low) / 2) * units[unit];
+  return half === 0 ? '' : ` ± ${format(half, unit, digits.split('.')[1]?.length ?? 0)}`;
 }
 
 /**
@@ -126,16 +138,19 @@ function format(scaled, unit, decimals) {
 function evaluate(outcome, text) {
   const [, expression = text, decimals, unit = '', fallback] = withFormat.exec(text) ?? [];
   const parts = expression.split(/ ([-*/]|plus) /);
-  let value = lookUp(outcome, parts[0]);
+  const first = lookUp(outcome, parts[0]);
+  let value = pointOf(first);
   for (let i = 1; i < parts.length; i += 2) {
-    const operand = lookUp(outcome, parts[i + 1]);
+    const operand = pointOf(lookUp(outcome, parts[i + 1]));
     const numeric = typeof value === 'number' && typeof operand === 'number';
     value = numeric ? operators[parts[i]](Number(value), operand) : null;
   }
   if (typeof value === 'string') return {text: value, number: null, unit};
   if (value !== null && Number.isFinite(value)) {
     const number = value * units[unit];
-    return {text: format(number, unit, decimals ? Number(decimals) : undefined), number, unit};
+    const digits = format(number, unit, decimals ? Number(decimals) : undefined);
+    const margin = parts.length === 1 ? marginOf(first, digits, unit) : '';
+    return {text: `${digits}${margin}${unit && ` ${unit}`}`, number, unit};
   }
   if (fallback) return {text: fallback, number: null, unit};
   throw new InputError(`{${text}} has no value in this run; add "or TEXT" if that is expected`);

@@ -1,12 +1,15 @@
-// Makes an SVG small and repeatable. It is written for what Vega and the architecture diagram
-// produce, and is meant for <img>, where tooltips, roles and pointer events have no effect.
+// Makes an SVG of tools/report smaller still. Rounding also hides the last digits of Math's
+// functions, which differ between versions of Node.
+
+// Not in a path's "1.25.5", which is two numbers.
+const longNumber = /(?<![.\d])\d+\.\d{2,}(e-\d+)?(?![.\d])/g;
 
 /** @type {(text: string) => string} Rounds to a tenth of a pixel. */
 const rounded = (text) =>
-  text.replace(/\d*\.\d+(e-\d+)?/g, (number) => `${Math.round(Number(number) * 10 + 1e-6) / 10}`);
+  text.replace(longNumber, (number) => `${Math.round(Number(number) * 10 + 1e-6) / 10}`);
 
 /**
- * Drops the points of a polyline that lie between their neighbours on a horizontal or vertical line.
+ * Drops the inner points of a polyline's horizontal and vertical stretches.
  * @param {string} path  "Mx,yLx,y..."
  * @returns {string}
  */
@@ -25,23 +28,7 @@ function straightened(path) {
   return `M${kept.join('L')}`;
 }
 
-const geometry = /^(d|points|[cdr]?[xy][12]?|r|width|height|viewBox)$/;
-const inert = /^(aria-.*|role|data-.*|tabindex|pointer-events|version|stroke-miterlimit)$/;
-
-/**
- * @param {string} name
- * @param {string} value
- * @returns {string | null} null if the attribute has no effect
- */
-function attribute(name, value) {
-  if (inert.test(name) || (name === 'opacity' && value === '1')) return null;
-  if (name === 'transform') {
-    return value === 'translate(0,0)' ? null : value.replace(/translate\([^)]*\)/g, rounded);
-  }
-  if (name === 'd') return rounded(value).replace(/M[-\d.,]+(L[-\d.,]+)+/g, straightened);
-  if (geometry.test(name)) return rounded(value);
-  return value.replace(/\d\.\d{6,}/g, (number) => `${Number(Number(number).toFixed(3))}`);
-}
+const geometry = / (d|points|[cdr]?[xy][12]?|r|width|height|viewBox)="[^"]*"/g;
 
 /** @type {(svg: string) => string} Removes the <g> elements that have no attributes. */
 function ungrouped(svg) {
@@ -56,22 +43,13 @@ function ungrouped(svg) {
 
 /** @type {(svg: string) => string} */
 export function minified(svg) {
-  const styled = svg.includes('<style');
-  const fonts = new Set(svg.match(/ font-family="[^"]*"/g));
-  const font = fonts.size === 1 ? [...fonts][0] : '';
-  // Vega numbers its clip paths through all the charts that a process draws.
-  const ids = [...new Set(svg.match(/(?<= id=")(clip|gradient_)\d+/g))];
   const text = svg
-    .replace(/<path class="(back|fore)ground"(?![^>]* (fill|stroke)=)[^>]*\/>/g, '')
-    .replace(/(?<= id="|url\(#)(clip|gradient_)\d+/g, (id) => `def${ids.indexOf(id)}`)
-    .replaceAll(font, '')
     .replace(/<\w[^>]*>/g, (tag) =>
-      tag.replace(/\s+([\w:-]+)="([^"]*)"/g, (_, name, value) => {
-        const kept = name === 'class' && !styled ? null : attribute(name, value);
-        return kept === null ? '' : ` ${name}="${kept}"`;
-      }),
+      tag
+        .replace(geometry, rounded)
+        .replace(/\d\.\d{4,}/g, (number) => `${Number(Number(number).toFixed(3))}`)
+        .replace(/M[-\d.,]+(L[-\d.,]+)+/g, straightened),
     )
-    .replace('<svg', `<svg${font}`)
     .replace(/>\s*\n\s*</g, '><');
   return `${ungrouped(text).trim()}\n`;
 }

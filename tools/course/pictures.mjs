@@ -33,8 +33,7 @@ async function chartOf(name, runs, files) {
 
 /** @type {(picture: Picture, outcomes: Outcomes) => Promise<string>} */
 async function render(picture, outcomes) {
-  /** @type {any[]} */
-  const runs = picture.runs.map(outcomes);
+  const runs = picture.runs.map((run) => outcomes(run).folder);
   if (picture.kind === 'diagram') {
     const {architectureSection} = await import('../report/architecture/index.mjs');
     /** @type {{svg: string} | null} */
@@ -48,7 +47,7 @@ async function render(picture, outcomes) {
     return pictured(await chartOf(picture.name, runs, files));
   }
   const {plotSpec} = await import('./plot.mjs');
-  return pictured({name: picture.file, spec: plotSpec(picture.plot, outcomes)});
+  return pictured({name: 'plot', spec: plotSpec(picture.plot, outcomes)});
 }
 
 /** @type {(picture: Picture, outcomes: Outcomes) => Promise<string>} */

@@ -84,8 +84,8 @@ function linePanel(plot, points) {
   const labels = distinct(points, 'label');
   const number = /\d[\d,]*(\.\d+)?/;
   const positions = labels.map((label) => Number(number.exec(label)?.[0].replaceAll(',', '')));
-  const numeric =
-    positions.every(Number.isFinite) && new Set(labels.map((l) => l.replace(number, ''))).size === 1;
+  const patterns = new Set(labels.map((label) => label.replace(number, '')));
+  const numeric = positions.every(Number.isFinite) && patterns.size === 1;
   const xs = numeric ? positions : labels.map((_, i) => i);
   const [left, right] = [Math.min(...xs), Math.max(...xs)];
   const spread = numeric && left > 0 && right / left >= 16;

@@ -9,8 +9,9 @@ import {keyOf} from './words.mjs';
 
 /**
  * @typedef {import('./words.mjs').Run} Run
- * @typedef {object} Outcome  What `readRun` of tools/report returns, if a result folder was needed.
- * @property {Record<string, any>} result
+ * @typedef {object} Outcome
+ * @property {Record<string, any>} result  what `faultline run --json` prints
+ * @property {any} [folder]  the result folder as tools/report reads it, if it was asked for
  * @property {{time: number, name: string, metric: string, value: number}[]} series
  * @typedef {(run: Run) => Outcome} Outcomes
  */
@@ -56,9 +57,10 @@ async function simulate(program, run, withFolder) {
   const command = ['run', ...run, '--json', '--no-report'];
   if (!withFolder) return {result: JSON.parse(await execute(program, command)), series: []};
   const {readRun} = await import('../report/read.mjs');
-  return inTemporaryFolder(async (folder) => {
-    await execute(program, [...command, '--out', folder]);
-    return readRun(folder);
+  return inTemporaryFolder(async (out) => {
+    const result = JSON.parse(await execute(program, [...command, '--out', out]));
+    const folder = readRun(out);
+    return {result, folder, series: folder.series};
   });
 }
 
