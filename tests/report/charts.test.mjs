@@ -35,7 +35,7 @@ test('counts stand in the middle of their interval, samples at its end', () => {
 
 test('staleness in time climbs while a fault lasts, mean and worst', () => {
   const spec = named(chartsOfRun(madeUp('one')), 'staleness-in-time');
-  const values = lines(spec).filter(({series}) => series === 'the stalest read');
+  const values = lines(spec).filter(({series}) => series === 'max');
   assert.deepEqual(
     values.slice(3, 7).map(({time, value}) => [time, value]),
     [
@@ -45,7 +45,7 @@ test('staleness in time climbs while a fault lasts, mean and worst', () => {
       [6.5, 0.2],
     ],
   );
-  assert.match(spec.title.text.join(' '), /3000\u00a0ms, at 5\.5 s/);
+  assert.match(spec.title.text.join(' '), /3\.00\u00a0s, at 5\.5 s/);
 });
 
 test('titles are about the worst phase, not about the first with a fault', () => {
@@ -65,16 +65,16 @@ test('titles are about the worst phase, not about the first with a fault', () =>
   const {availability, throughput, latency, staleness} = titles();
   assert.equal(
     availability,
-    '50.0\u00a0% of all operations go well during cut; worst off is far with 0\u00a0%',
+    'Availability is 50.0\u00a0% during cut; the worst region is far with 0\u00a0%',
   );
-  assert.match(throughput, /9 operations a second go well before, 5 during cut$/);
-  assert.match(latency, /40\.0\u00a0ms before, 900\u00a0ms after cut$/);
-  assert.match(staleness, /^40\.0\u00a0% of the reads are stale during cut/);
+  assert.match(throughput, /9 operations\/s before the fault, 5 during cut$/);
+  assert.match(latency, /40\.0\u00a0ms before the fault, 900\u00a0ms after cut$/);
+  assert.match(staleness, /^40\.0\u00a0% of reads are stale during cut/);
 
   phases['during cut'].regions = {near: {availability: 0.999}, far: {availability: 0.995}};
   assert.equal(
     titles().availability,
-    'Every region goes on being served: at the worst 99.5\u00a0% during cut',
+    'Every region stays available: at worst 99.5\u00a0% during cut',
   );
 });
 
@@ -82,13 +82,13 @@ test('two leaders are a split brain only if both can write', () => {
   const run = madeUp('one');
   const {store} = run.result.services;
   const title = () => named(chartsOfRun(run), 'leaders').title.text.join(' ');
-  assert.equal(title(), '2 nodes lead at once: a split brain');
+  assert.equal(title(), 'Split brain: 2 leaders at once');
   store.phases.all.conflicts = 3;
-  assert.equal(title(), '2 nodes lead at once: a split brain, with 3 conflicts');
+  assert.equal(title(), 'Split brain: 2 leaders at once, with 3 conflicts');
   store.claims.partition = 'C';
-  assert.match(title(), /split brain/, 'whatever the model claims');
+  assert.match(title(), /Split brain/, 'whatever the model claims');
   store.phases.all.conflicts = 0;
-  assert.equal(title(), '2 nodes believe at once that they lead, but no writes conflict');
+  assert.equal(title(), '2 nodes claim to be leader at once, but no writes conflict');
 });
 
 test('what an autoscaler ordered holds until it orders something else', () => {
@@ -111,7 +111,7 @@ test('what an autoscaler ordered holds until it orders something else', () => {
       [10, 4],
     ],
   );
-  assert.match(spec.title.text.join(' '), /from 2 to 9, and changes that 2 times/);
+  assert.match(spec.title.text.join(' '), /between 2 and 9, in 2 steps/);
 });
 
 test('faults are shaded for as long as they last', () => {
@@ -133,7 +133,7 @@ test('a run shows how sure its latencies are, as far as it can tell', () => {
   assert.ok(texts.includes('"percentile":"p90"') && !texts.includes('"percentile":"p99"'), texts);
   const bars = layers(spec).find((layer) => layer.mark.type === 'rule').data.values;
   assert.deepEqual(bars.map(({low, high}) => [low, Math.round(high)]), [[18, 23]]);
-  assert.match(spec.title.text.join(' '), /^The median latency is 20\.0/);
+  assert.match(spec.title.text.join(' '), /^Median latency is 20\.0/);
   assert.equal(layers(spec)[0].encoding.x.axis.values.length, 2, 'no place without a point');
   assert.match(
     spec.title.subtitle.join(' '),
@@ -229,7 +229,7 @@ test('each of several services has charts of its own that name it', () => {
     ['consistency-store', 'consistency-2', 'consistency-3'],
   );
   for (const spec of [charts[1].spec, charts[1].spec.usermeta.narrow]) {
-    assert.match(spec.title.subtitle.join(' '), /^店: /);
+    assert.match(spec.title.text.join(' '), /^店: /);
   }
 });
 
@@ -344,7 +344,7 @@ test('a violation is shown from near, without what was long before', async () =>
   );
   assert.equal(arrows.data.values.length, 1);
   assert.equal(Math.round(arrows.encoding.x.scale.domain[1]), 6); // of 4 ms and a quarter about
-  assert.match(spec.title.subtitle.join(' '), /old value; what was long before is left out$/);
+  assert.match(spec.title.subtitle.join(' '), /; much earlier operations are left out$/);
   spacetime.title = "b's read [1 s, 2 s] returned the old value 1: a's write [0 s, 1 s] was over.";
   assert.equal(
     named(chartsOfRun(run), 'spacetime').title.text.join(' '),
@@ -374,7 +374,7 @@ test('a line alone needs no legend', () => {
   const legendOf = (name) =>
     layers(named(charts, name)).find((layer) => layer.mark.type === 'line').encoding.color.legend;
   assert.equal(legendOf('replication-lag'), null);
-  assert.match(legendOf('throughput').labelExpr, /answered well/);
+  assert.match(legendOf('throughput').labelExpr, /goodput/);
 });
 
 test('latencies stand on a logarithmic axis only if they span much', () => {
@@ -382,7 +382,7 @@ test('latencies stand on a logarithmic axis only if they span much', () => {
   const axis = () => {
     const spec = named(chartsOfRun(run), 'latency');
     const {scale} = layers(spec).find((layer) => layer.mark.type === 'line').encoding.y;
-    return [scale.type, /logarithmic/.test(spec.title.subtitle.join(' '))];
+    return [scale.type, /log scale/.test(spec.title.subtitle.join(' '))];
   };
   assert.deepEqual(axis(), ['linear', false]);
   run.series.find(({metric}) => metric === 'latency_max').value = 3;
@@ -395,7 +395,7 @@ test('a comparison says who got how much done where they differ most', () => {
   const charts = chartsOfComparison([madeUp('one'), other]);
   assert.equal(
     named(charts, 'compare-throughput').title.text.join(' '),
-    '"one" answers 9 operations a second well during cut, "other" 4',
+    'Goodput during cut: "one" 9 operations/s, "other" 4',
   );
 });
 
@@ -444,9 +444,9 @@ test('a witness is drawn with its calls, and the one that fits nowhere in its ow
   assert.deepEqual(
     bars.map((bar) => [bar.lane, bar.text, bar.role]),
     [
-      ['process 0', 'write 1', 'answered'],
-      ['process 7', 'write 2 (unknown)', 'outcome unknown'],
-      ['process 1', 'read nothing', 'fits nowhere'],
+      ['process 0', 'write 1', 'completed'],
+      ['process 7', 'write 2 (timed out)', 'timed out'],
+      ['process 1', 'read nothing', 'violation'],
     ],
   );
   assert.ok(bars[1].to > bars[2].to, 'a call without an answer goes on to the end');

@@ -1,12 +1,9 @@
 // Draws a chart as the report does, and says what Vega had to say about it.
-import {createRequire} from 'node:module';
-
-const require = createRequire(new URL('../../tools/report/report.mjs', import.meta.url));
+import {libraries} from '../../tools/report/vega.mjs';
 
 /** {svg, warnings} of a specification. */
 export async function drawn(spec) {
-  const vega = await import(require.resolve('vega'));
-  const vegaLite = await import(require.resolve('vega-lite'));
+  const {vega, vegaLite} = libraries();
   const warnings = [];
   const logger = {level: () => logger, info: () => logger, debug: () => logger};
   logger.warn = logger.error = (...words) => (warnings.push(words.join(' ')), logger);

@@ -4,11 +4,19 @@ import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join} from 'node:path';
+import {basename, join} from 'node:path';
 import test from 'node:test';
 import {fileURLToPath} from 'node:url';
 
-import {comparisonOf, madeUp, parameter, seriesOfTrials, sweepOf, trialsOf} from './made_up.mjs';
+import {
+  comparisonOf,
+  madeUp,
+  parameter,
+  seriesOfTrials,
+  sweepOf,
+  trialsOf,
+  withArchitecture,
+} from './made_up.mjs';
 
 const program = fileURLToPath(new URL('../../tools/report/report.mjs', import.meta.url));
 
@@ -123,7 +131,7 @@ test('a sweep in which nothing differs, or of which nothing is done, says so', (
     const parameters = [parameter('read_quorum', [1, 2])];
     write(join(folder, 'sweep.json'), sweepOf(parameters, [{values: [1]}, {values: [2]}]));
     assert.equal(run(folder).status, 0);
-    has(readFileSync(join(folder, 'sweep.html'), 'utf8'), /No figure differs between points/);
+    has(readFileSync(join(folder, 'sweep.html'), 'utf8'), /No metric differs significantly between points/);
     write(join(folder, 'sweep.json'), sweepOf(parameters, [{values: [1], failed: true}]));
     assert.equal(run(folder).status, 0);
     has(readFileSync(join(folder, 'sweep.html'), 'utf8'), /1 point failed/);
@@ -134,12 +142,13 @@ test('a report of trials has their intervals in its tables', () =>
     writeRun(folder, 'one', trialsOf('one'));
     assert.deepEqual(run(folder), {status: 0, stdout: '', stderr: ''});
     const page = readPage(join(folder, 'report.html'));
-    has(page, /20 trials, seed 1 and others; ± is half of a 95\u00a0% interval/);
+    has(page, /20 trials, seed 1 and others/);
+    has(page, /± is the 95\u00a0% confidence interval over 20 trials/);
     has(page, /40\.0\u00a0ms ±\u00a01\.0/);
     has(page, /9\u00a0of\u00a020<\/td><td>23 to 68\u00a0%/);
-    has(page, /<h2>The first trial<\/h2>/);
+    has(page, /In the first of 20 trials:/);
     has(page, /moves: 42/);
-    has(page, /measured PC\/EL in 19, PC\/E\? in 1 of 20 trials/);
+    has(page, /PC\/EL \(consistent .*\) in 19 trials, PC \(consistent during a partition\) in 1 trial/);
   }));
 
 test('a report of one trial says so, also where trials were before', () =>
@@ -151,7 +160,7 @@ test('a report of one trial says so, also where trials were before', () =>
     assert.equal(run(folder).status, 0);
     const page = readFileSync(join(folder, 'report.html'), 'utf8');
     has(page, /seed 1, one trial/);
-    lacks(page, /±/);
+    lacks(page, /<td[^>]*>[^<]*±/);
     lacks(page, /<li>promises/);
     const files = readdirSync(folder);
     assert.ok(!files.includes('promises.svg') && !files.includes('phases-latency.vl.json'));
@@ -166,7 +175,7 @@ test('a comparison of trials has differences in its table and names the correcti
     assert.deepEqual(run('--compare', folder, ...folders), {status: 0, stdout: '', stderr: ''});
     const page = readFileSync(join(folder, 'report.html'), 'utf8');
     has(page, /\+73\u00a0ms ±\u00a06\u00a0★/);
-    has(page, /other: 2 of 4 figures differ beyond chance/);
+    has(page, /other: 2 of 4 metrics differ significantly/);
     has(page, /by Holm&#39;s correction|by Holm's correction/);
     assert.ok(readdirSync(folder).includes('difference-latency-p99.svg'));
   }));
@@ -179,7 +188,7 @@ test('scenarios of one name are told apart by their folders, wherever they are n
     write(join(folder, 'comparison.json'), comparisonOf(names));
     assert.deepEqual(run('--compare', folder, ...folders), {status: 0, stdout: '', stderr: ''});
     const page = readPage(join(folder, 'report.html'));
-    has(page, /<h1>one \(store\) · one \(store-2\) · other<\/h1>/);
+    has(page, /<h1>one \(store\) vs one \(store-2\) vs other<\/h1>/);
     has(page, /differences from one \(store\)<\/h2>/);
     for (const chart of ['difference-latency-p99', 'phases-latency-p99', 'pacelc-else']) {
       const drawn = readFileSync(join(folder, `${chart}.vl.json`), 'utf8');
@@ -198,13 +207,13 @@ test('what scenarios expected and did not get stands at the top of their compari
     };
     const unmet = [{scenario: 'other', text: 'availability above 0.9 (met in 3 of 5 trials)'}];
     write(join(folder, 'comparison.json'), {...comparisonOf(['one', 'other']), unmet});
-    has(draw(), /not met<\/h2>\n<ul><li>other: .*met in 3 of 5[^]*<h2>PACELC/);
+    has(draw(), /not met:<\/span> other: .*met in 3 of 5[^]*<h2/);
     write(join(folder, 'comparison.json'), {...comparisonOf(['one', 'other']), unmet: []});
-    lacks(draw(), /not met<\/h2>/);
+    lacks(draw(), /not met:/);
 
     // Of single runs their results say it.
     write(join(folder, 'comparison.json'), {folders: ['one', 'other'], unmet});
-    lacks(draw(), /not met<\/h2>/);
+    lacks(draw(), /not met:/);
     const {result} = madeUp('one');
     result.expectations = [
       {text: 'goodput above 9', met: true, value: 10},
@@ -212,7 +221,7 @@ test('what scenarios expected and did not get stands at the top of their compari
     ];
     write(join(folders[0], 'result.json'), result);
     const page = draw();
-    has(page, /not met<\/h2>\n<ul><li>one: <span class="bad">stale_reads below 1 \(found 5\)/);
+    has(page, /not met:<\/span> one: stale_reads below 1 \(found 5\)/);
     lacks(page, /goodput above 9/);
   }));
 
@@ -225,7 +234,7 @@ test('services may have names that JavaScript knows', () =>
       const unused = `"services":{${JSON.stringify(name)}:${JSON.stringify(result.services.store)},`;
       write(join(folder, 'result.json'), text.replace('"services":{', unused));
       assert.deepEqual(run(folder), {status: 0, stdout: '', stderr: ''}, name);
-      has(readFileSync(join(folder, 'report.html'), 'utf8'), new RegExp(`<h2>${name}</h2>`));
+      has(readFileSync(join(folder, 'report.html'), 'utf8'), new RegExp(`<summary>${name}: quorum`));
     }
   }));
 
@@ -320,6 +329,48 @@ test('broken trials and comparisons are refused in one line, with nothing writte
     }
   }));
 
+test('broken findings and architectures are refused in one line, with nothing written', () =>
+  inFolder((folder) => {
+    writeRun(folder, 'one');
+    for (const [findings, message] of [
+      ['{', /findings\.json: not JSON/],
+      [{findings: [{tone: 'bad'}]}, /findings\.json: \/findings: not a list of findings/],
+      [{findings: [], settings: [{setting: 'seed'}]}, /\/settings: not a list of settings/],
+    ]) {
+      write(join(folder, 'findings.json'), findings);
+      assertRefused(folder, [folder], message);
+    }
+    const path = join(folder, 'architecture.json');
+    write(path, {workloads: {}, services: []});
+    assertRefused(folder, ['--draw', path, join(folder, 'a.svg')], /\/services: not an object/);
+  }));
+
+test('a page has a figure for each picture in its folder, and one diagram for equal systems', () =>
+  inFolder((folder) => {
+    const folders = ['one', 'other'].map((name) => join(folder, name));
+    const pictures = (place) => readdirSync(place).filter((name) => name.endsWith('.svg')).sort();
+    const figures = (place) =>
+      [...readPage(join(place, 'report.html')).matchAll(/<figure id="([^"]*)"/g)]
+        .map(([, name]) => `${name}.svg`)
+        .sort();
+    for (const place of folders) {
+      const {result, architecture} = withArchitecture(madeUp(basename(place)));
+      mkdirSync(place);
+      write(join(place, 'result.json'), result);
+      write(join(place, 'architecture.json'), architecture);
+    }
+    assert.equal(run(folders[0]).status, 0);
+    assert.deepEqual(figures(folders[0]), pictures(folders[0]));
+    assert.ok(pictures(folders[0]).includes('architecture.svg'));
+    assert.equal(run('--compare', folder, ...folders).status, 0);
+    assert.deepEqual(figures(folder), pictures(folder));
+    assert.deepEqual(pictures(folder).filter((name) => name.startsWith('arch')), ['architecture.svg']);
+
+    const drawn = join(folder, 'drawn.svg');
+    assert.equal(run('--draw', join(folders[0], 'architecture.json'), drawn).status, 0);
+    assert.equal(readFileSync(drawn, 'utf8'), readFileSync(join(folder, 'architecture.svg'), 'utf8'));
+  }));
+
 test('of several folders none is drawn if one is broken', () =>
   inFolder((folder) => {
     const [good, bad] = ['good', 'bad'].map((name) => join(folder, name));
@@ -331,7 +382,7 @@ test('of several folders none is drawn if one is broken', () =>
   }));
 
 test('no words, or wrong ones, are told the usage', () => {
-  for (const words of [[], ['--compare'], ['--sweep'], ['--verdict']]) {
+  for (const words of [[], ['--compare'], ['--sweep'], ['--verdict'], ['--draw', 'one']]) {
     const {status, stderr} = run(...words);
     assert.equal(status, 2);
     assert.match(stderr, /^usage: /);

@@ -381,3 +381,65 @@ export function withManyCuts(run) {
   result.workloads.shoppers.phases.all = all;
   return run;
 }
+
+/** The run with its architecture, and with what the diagram needs of its result. */
+export function withArchitecture(run) {
+  const {result} = run;
+  Object.assign(result, {hosts: {}, bottlenecks: {all: [], ...result.bottlenecks}});
+  const services = Object.entries(result.services).map(([name, service]) => {
+    for (const phase of result.phases) {
+      service.phases[phase.name] ??= service.phases.all;
+      result.bottlenecks[phase.name] ??= [];
+    }
+    service.request_rate_by_node ??= {all: service.nodes.map(() => 10)};
+    const {model, upstream = [], copies: groups = 1} = service;
+    const nodes = service.nodes.map((node) => ({name: node, host: 'near/0', region: 'near', zone: null}));
+    return [name, {model, preset: null, upstream, groups, nodes}];
+  });
+  const architecture = {
+    name: result.scenario,
+    duration: result.duration,
+    workloads: {shoppers: {target: 'store', regions: ['near', 'far'], rate: 10}},
+    services: Object.fromEntries(services),
+  };
+  return {...run, architecture};
+}
+
+/**
+ * The run with a cache in front of `shards` shards of two nodes. Each shard takes 10 requests a
+ * second, but shard 1 takes 1,000 and is saturated.
+ */
+export function withHotShard(run, shards) {
+  const {services, workloads} = run.result;
+  const {store} = services;
+  const nodes = Array.from({length: 2 * shards}, (_, i) => i);
+  Object.assign(store, {
+    copies: shards,
+    nodes: nodes.map((i) => `store/${i}`),
+    request_rate_by_node: {all: nodes.map((i) => (i >> 1 === 1 ? 500 : 5))},
+  });
+  Object.assign(store.phases.all, {cpu_utilisation: 1, disk_utilisation: 0.2});
+  services.cache = {
+    ...{model: 'cache', nodes: ['cache/0'], upstream: ['store'], notes: [], figures: []},
+    ...{claims: null, convergence: {after: []}},
+    metrics: {hit_ratio: {type: 'ratio', unit: 'fraction', chart: 'Hit ratio'}},
+    phases: {all: {messages_per_operation: null, cpu_utilisation: 0.1}},
+  };
+  run.result.bottlenecks = {all: [{of: 'store', resource: 'cpu', utilisation: 1, saturated: true}]};
+  const path = (queue) => ({
+    total: 0.02 + queue,
+    client: 0,
+    hops: [
+      {service: 'cache', network: 0.004, queue: 0, work: 0.001},
+      {service: 'store', network: 0.005, queue, work: 0.01},
+    ],
+  });
+  workloads.shoppers.latency_by_hop = {all: {p50: path(0), p99: path(0.18)}};
+  for (let time = 0; time < 10; ++time) {
+    const row = (name, metric, value) => run.series.push({time, scope: 'service', name, metric, value});
+    row('cache', 'hit_ratio', time === 4 ? 0.5 : 0.9);
+    row('store', 'request_rate', time === 4 ? 500 : 100);
+    if (time === 4) row('store', 'queue_length', 30);
+  }
+  return run;
+}

@@ -20,7 +20,7 @@ test('a page says what became of the connections of workloads and services', () 
   assert.match(page, /<p>5 connections used, 40 requests on each\.<\/p>/);
   assert.match(
     page,
-    /<li>1 connection used, 1,200 requests on each<\/li><li>2 packets sent again</,
+    /<li>1 connection used, 1,200 requests on each<\/li><li>2 retransmissions</,
   );
 });
 
@@ -35,7 +35,7 @@ function firstTable(page) {
 
 test('first a table says who was answered, and whether that was right', () => {
   const {headings, rows, others} = firstTable(runPage(madeUp('one'), [], []));
-  assert.deepEqual(headings.slice(0, 4), ['', 'answered well', 'stale reads', 'lost updates']);
+  assert.deepEqual(headings.slice(0, 4), ['phase', 'availability', 'stale reads', 'latency p50']);
   assert.deepEqual(rows[1].slice(0, 3), ['during cut', '50.0\u00a0%', '5.0\u00a0%']);
   assert.deepEqual(
     others.map((row) => row.startsWith('<tr class="fault">')),
@@ -56,8 +56,14 @@ test('a witness of several broken promises is told once', () => {
     causal_plus: broken('No order.'),
     pram: {verdict: 'valid', checked: 9, violations: 0, witness: []},
   };
-  const told = [...runPage(run, [], []).matchAll(/<dd>([^<]*)</g)].map(([, text]) => text);
-  assert.deepEqual(told, ['Too late.', 'See causal plus.', 'No order.']);
+  const told = [...runPage(run, [], []).matchAll(/Witness: ([^<]*)<.*\n<p>([^<]*)</g)];
+  assert.deepEqual(
+    told.map(([, heading, text]) => [heading, text]),
+    [
+      ['linearizable is violated', 'Too late.'],
+      ['sequential and causal+ are violated', 'No order.'],
+    ],
+  );
 });
 
 test('a table has no column of what nobody measured', () => {
@@ -66,14 +72,14 @@ test('a table has no column of what nobody measured', () => {
     Object.assign(phase, {stale_fraction: null, lost_updates: null});
   }
   const {headings} = firstTable(runPage(run, [], []));
-  assert.deepEqual(headings.slice(0, 3), ['', 'answered well', 'latency p50']);
+  assert.deepEqual(headings.slice(0, 3), ['phase', 'availability', 'latency p50']);
 });
 
 test('a workload that ended before its time says so', () => {
   const run = madeUp('one');
-  assert.doesNotMatch(runPage(run, [], []), /ended early/);
+  assert.doesNotMatch(runPage(run, [], []), /Cut short/);
   run.result.workloads.shoppers.ended_early = true;
-  assert.match(runPage(run, [], []), /ended early, after as many operations/);
+  assert.match(runPage(run, [], []), /Cut short:<\/span> shoppers reached max_operations/);
 });
 
 test('a fault that strikes again and again has one row, from the least to the most', () => {
@@ -90,8 +96,8 @@ test('a fault that strikes again and again has one row, from the least to the mo
     ],
   );
   assert.match(others[1], /^<tr class="fault">/);
-  assert.match(page, /Of phases that came several times, the least and the most of any/);
-  assert.match(page, /<li>cut: near \| far, 13 times, first from 4 s to 6 s<\/li><\/ul>/);
+  assert.match(page, /A repeated phase shows the range over its occurrences/);
+  assert.match(page, /> cut: near \| far, 13 times, first from 4 s to 6 s<\/p>/);
   const compared = comparisonPage([run, run], null, [], [], ['a', 'b']);
   assert.equal(compared.match(/26\.0 to 50\.0/g).length, 2);
 });
@@ -136,11 +142,11 @@ test('a scenario without faults is compared with one that has some over the whol
   shoppers.phases = {steady: shoppers.phases.all, all: shoppers.phases.all};
   Object.assign(steady.result, {faults: [], phases: [{name: 'steady', faults: []}]});
   const page = comparisonPage([steady, madeUp('cut')], null, [], [], ['calm', 'cut']);
-  assert.match(page, /<p>calm:<\/p>\n<p class="dim">No faults\.<\/p>\n<p>cut:<\/p>\n<ul>/);
-  const [, table] = /, by phase<\/h2>\n([^]*?)<\/table>/.exec(page);
+  assert.match(page, /Faults in calm:<\/strong> none\.<\/p>\n.*Faults in cut:<\/strong> cut: /);
+  const [, table] = /Results: shoppers<\/h2>\n([^]*?)<\/table>/.exec(page);
   const cells = [...table.matchAll(/<td[^>]*>([^<]*)</g)].map(([, text]) => text);
   assert.ok(cells.includes('all') && !cells.includes('steady'));
-  const answered = cells.indexOf('answered well');
+  const answered = cells.indexOf('availability');
   assert.match(cells[answered + 1], /%/);
   assert.match(cells[answered + 2], /%/);
 });

@@ -1,71 +1,181 @@
-// Pages on screens: that nothing has to be scrolled sideways. Needs Chromium; without one on the
-// PATH these tests are skipped.
+// Pages in a browser: on a phone and a desktop, light and dark, by keyboard, and printed. Needs
+// Chromium; without one on the PATH these tests are skipped.
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import test from 'node:test';
 import {fileURLToPath} from 'node:url';
 
-import {escape} from '../../tools/report/html.mjs';
-import {comparisonOf, madeUp, seriesOfTrials, trialsOf, withIntervals} from './made_up.mjs';
+import {noBrowser, startBrowser} from './browser.mjs';
+import {
+  comparisonOf,
+  madeUp,
+  seriesOfTrials,
+  trialsOf,
+  withArchitecture,
+  withHotShard,
+  withIntervals,
+} from './made_up.mjs';
 
 const program = fileURLToPath(new URL('../../tools/report/report.mjs', import.meta.url));
-const without = spawnSync('chromium', ['--version']).error ? 'there is no chromium' : false;
 
-/** What must be scrolled sideways on screens of some widths: {width: [what]}. */
-function cutOff(folder, page, widths) {
-  const frames = widths.map(
-    (width) => `<iframe width="${width}" height="800" srcdoc="${escape(page)}"></iframe>`,
+/** Draws a run, trials, and a comparison of both; returns the paths of their pages. */
+function drawPages(folder) {
+  const names = ['Leader and followers, available', 'Leader and followers, consistent'];
+  const folders = names.map((name) => join(folder, name.split(' ').at(-1)));
+  const write = (place, name, value) =>
+    writeFileSync(join(place, name), typeof value === 'string' ? value : JSON.stringify(value));
+  const runs = [withHotShard(withIntervals(madeUp(names[0])), 4), madeUp(names[1])].map(
+    withArchitecture,
   );
-  // Charts are drawn one after the other, so it looks again and again. The last look counts.
-  const measure = `setInterval(() => {
-    const cut = [...document.querySelectorAll('iframe')].map((frame) => {
-      const page = frame.contentDocument;
-      const wide = [page.documentElement, ...page.querySelectorAll('.wide')];
-      const those = wide.filter((each) => each.scrollWidth > each.clientWidth + 1);
-      return [frame.width, those.map((each) => each.closest('figure')?.id ?? each.tagName)];
-    });
-    document.body.dataset.cut = 'cut off: ' + JSON.stringify(Object.fromEntries(cut)) + ';';
-  }, 500)`;
-  const path = join(folder, 'screens.html');
-  writeFileSync(path, `<!doctype html><body>${frames.join('')}<script>${measure}</script>`);
-  const {stdout} = spawnSync(
-    'chromium',
-    [
-      ...['--headless', '--disable-gpu', '--no-first-run', '--disable-background-networking'],
-      ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), // it would not start
-      ...[`--user-data-dir=${join(folder, 'browser')}`, '--virtual-time-budget=20000'],
-      ...['--dump-dom', `file://${path}`],
-    ],
-    {encoding: 'utf8', maxBuffer: 1e9},
-  );
-  return JSON.parse(/data-cut="cut off: (.*?);"/.exec(stdout)[1].replaceAll('&quot;', '"'));
+  runs[0].result.measured.store.partition = 'A';
+  runs[0].result.workloads.shoppers.phases.all.latency.p999 = 0.025; // no chart of latency is open
+  runs[0].result.expectations = [{text: 'goodput of shoppers: above 10', value: 9, met: false}];
+  const findings = ['latency', 'load', 'staleness', 'availability', 'architecture'].map((chart) => ({
+    text: `The partition made ap-northeast-1 unavailable for 15.2 s, as the chart of ${chart} shows.`,
+    chart,
+  }));
+  runs.forEach(({result, series, architecture}, i) => {
+    mkdirSync(folders[i]);
+    const rows = series.map((row) => Object.values(row).join());
+    write(folders[i], 'timeseries.csv', ['time,scope,name,metric,value', ...rows].join('\n'));
+    write(folders[i], 'result.json', result);
+    write(folders[i], 'architecture.json', architecture);
+    write(folders[i], 'findings.json', {findings});
+  });
+  write(folders[1], 'trials.json', trialsOf(names[1]));
+  write(folders[1], 'trials_timeseries.csv', seriesOfTrials(names[1]));
+  write(folder, 'comparison.json', comparisonOf(names));
+  const settings = [{setting: 'services.store.on_partition', values: ['availability', 'consistency']}];
+  write(folder, 'findings.json', {findings, settings});
+  for (const words of [folders, ['--compare', folder, ...folders]]) {
+    const {status, stderr} = spawnSync('node', [program, ...words], {encoding: 'utf8'});
+    assert.equal(status, 0, stderr);
+  }
+  return [...folders, folder].map((place) => join(place, 'report.html'));
 }
 
-test('pages fit a phone and a desktop', {skip: without}, () => {
+const unfoldAll = `document.querySelectorAll('details').forEach((each) => (each.open = true))`;
+
+/** What must be scrolled sideways, and text of charts that is cut off or too small to read. */
+const cutOff = `[
+  ...[document.documentElement, ...document.querySelectorAll('.wide, .chart')]
+    .filter((each) => each.scrollWidth > each.clientWidth + 1)
+    .map((each) => each.closest('figure')?.id ?? each.tagName),
+  ...[...document.querySelectorAll('.chart text')]
+    .filter((text) => {
+      const [box, frame] = [text, text.closest('svg')].map((each) => each.getBoundingClientRect());
+      return box.width > 0 && (box.left < frame.left - 2 || box.right > frame.right + 2 || box.height < 6);
+    })
+    .map((text) => text.closest('figure').id + ': ' + text.textContent),
+]`;
+
+/** The contrast ratio (WCAG) of two colours as CSS computes them. */
+function contrast(...colours) {
+  const [light, dark] = colours
+    .map((colour) => {
+      const [r, g, b] = colour.match(/\d+/g).map((part) => ((part / 255 + 0.055) / 1.055) ** 2.4);
+      return 0.2126 * r + 0.7152 * g + 0.0722 * b;
+    })
+    .sort((a, b) => b - a);
+  return (light + 0.05) / (dark + 0.05);
+}
+
+test('pages in Chromium', {skip: noBrowser}, async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'screens-'));
-  try {
-    const names = ['Leader and followers, available', 'Leader and followers, consistent'];
-    const folders = names.map((name) => join(folder, name.split(' ').at(-1)));
-    names.forEach((name, i) => {
-      const {result} = withIntervals(madeUp(name));
-      mkdirSync(folders[i]);
-      writeFileSync(join(folders[i], 'result.json'), JSON.stringify(result));
-    });
-    const draw = (...words) => assert.equal(spawnSync('node', [program, ...words]).status, 0);
-    draw(folders[0]);
-    writeFileSync(join(folders[1], 'trials.json'), JSON.stringify(trialsOf(names[1])));
-    writeFileSync(join(folders[1], 'trials_timeseries.csv'), seriesOfTrials(names[1]));
-    draw(folders[1]);
-    writeFileSync(join(folder, 'comparison.json'), JSON.stringify(comparisonOf(names)));
-    draw('--compare', folder, ...folders);
-    for (const place of [...folders, folder]) {
-      const page = readFileSync(join(place, 'report.html'), 'utf8');
-      assert.deepEqual(cutOff(folder, page, [375, 1000]), {375: [], 1000: []}, place);
+  const browser = await startBrowser(join(folder, 'browser'));
+  t.after(async () => {
+    await browser.close();
+    rmSync(folder, {recursive: true, maxRetries: 5});
+  });
+  const pages = drawPages(folder);
+  const {evaluate} = browser;
+  const styleOf = (selector, property) =>
+    evaluate(`getComputedStyle(document.querySelector('${selector}')).${property}`);
+
+  await t.test('nothing runs off the edge of a phone or a desktop', async () => {
+    for (const page of pages) {
+      await browser.resize(390);
+      await browser.open(page);
+      await evaluate(unfoldAll);
+      for (const width of [390, 1366]) {
+        await browser.resize(width);
+        await browser.settle();
+        assert.deepEqual(await evaluate(cutOff), [], `${page} at ${width}`);
+      }
+      const undrawn = `[...document.querySelectorAll('.chart:not(:has(svg.marks))')].length`;
+      assert.equal(await evaluate(undrawn), 0, 'every chart is drawn by the browser');
     }
-  } finally {
-    rmSync(folder, {recursive: true});
-  }
+  });
+
+  await browser.resize(1366, 768);
+  await browser.open(pages[0]);
+
+  await t.test('findings, unmet expectations and the diagram are on the first screen', async () => {
+    for (const selector of ['.findings', '.unmet', '#architecture svg']) {
+      const bottom = await evaluate(`document.querySelector('${selector}').getBoundingClientRect().bottom`);
+      assert.ok(bottom > 0 && bottom <= 768, `${selector} ends at ${bottom}`);
+    }
+  });
+
+  await t.test('the keyboard follows a finding to a folded chart, and folds it again', async () => {
+    const isOpen = () => evaluate(`document.querySelector('#latency').closest('details').open`);
+    assert.equal(await isOpen(), false);
+    await browser.press('Tab');
+    assert.notEqual(await styleOf(':focus', 'outlineStyle'), 'none');
+    await browser.press('Enter');
+    await browser.settle();
+    assert.equal(await evaluate('location.hash'), '#latency');
+    assert.equal(await isOpen(), true);
+    await evaluate(`document.querySelector('#latency').previousElementSibling.focus()`);
+    await browser.press('Enter');
+    assert.equal(await isOpen(), false);
+  });
+
+  await t.test('the replay moves a cursor in charts over time, and a click seeks', async () => {
+    const replay = (seconds) =>
+      evaluate(`document.dispatchEvent(new CustomEvent('replay', {detail: ${seconds}}))`);
+    await evaluate(`document.addEventListener('seek', ({detail}) => (window.sought = detail))`);
+    for (const name of ['availability', 'metric-hit-ratio-cache']) {
+      await replay(4); // when the shaded fault begins
+      const [cursor, fault] = await evaluate(`['.cursor', '.mark-rect path'].map((selector) =>
+        document.querySelector('#${name} ' + selector).getBoundingClientRect().toJSON())`);
+      assert.ok(Math.abs(cursor.left + 1 - fault.left) < 1.5 && cursor.height >= fault.height, name);
+      await evaluate(`document.querySelector('#${name} svg').dispatchEvent(
+        new MouseEvent('click', {bubbles: true, clientX: ${fault.right}}))`);
+      assert.equal((await evaluate('sought')).toFixed(1), '6.0', name);
+    }
+    assert.equal(await evaluate(`document.querySelector('#load .cursor')`), null);
+    await replay(null);
+    assert.equal(await styleOf('#availability .cursor', 'display'), 'none');
+  });
+
+  await t.test('text has contrast in light and dark, and charts follow the scheme', async () => {
+    for (const scheme of ['light', 'dark']) {
+      await browser.emulate(scheme);
+      const paper = await styleOf('body', 'backgroundColor');
+      assert.equal(contrast(paper, 'rgb(0, 0, 0)') < 2, scheme === 'dark');
+      for (const selector of ['h1', '.dim', '.bad', '.findings a', 'th', 'summary']) {
+        assert.ok(contrast(paper, await styleOf(selector, 'color')) >= 4.5, `${selector}, ${scheme}`);
+      }
+      assert.equal((await styleOf('.chart svg', 'filter')) !== 'none', scheme === 'dark');
+    }
+  });
+
+  await t.test('a dark page prints on white, within the width of A4', async () => {
+    await browser.emulate('dark', 'print');
+    assert.equal(await styleOf('body', 'backgroundColor'), 'rgb(255, 255, 255)');
+    assert.equal(await styleOf('.chart svg', 'filter'), 'none');
+    // Printing runs no script, so charts keep the size that they had on the screen.
+    await evaluate(`document.body.style.width = '718px'`);
+    const wider = `[...document.querySelectorAll('svg, table')].filter((each) =>
+      each.getBoundingClientRect().right > document.body.getBoundingClientRect().right + 1).length`;
+    assert.equal(await evaluate(wider), 0);
+    const {data} = await browser.send('Page.printToPDF');
+    assert.ok(atob(data).match(/\/Type \/Page\b/g).length >= 2);
+  });
+
+  assert.deepEqual(browser.errors, []);
 });

@@ -219,7 +219,7 @@ test('a line with its band for each value of the second parameter', async () => 
   );
   assert.match(
     subtitleOf(spec),
-    /a line for each write_quorum; bands are 95\u00a0% intervals over 20 trials/,
+    /a line for each write_quorum; bands are 95\u00a0% confidence intervals over 20 trials/,
   );
   const value = line.data.values.find(({x, series}) => x === 1 && series === '1');
   assert.ok(Math.abs(value.value - 20) < 1e-9 && Math.abs(value.low - 19.95) < 1e-9);
@@ -243,7 +243,7 @@ test('points that failed are said, not drawn', async () => {
   const charts = chartsOfSweep(sweep);
   const words = valuesOf(marks(named(charts, 'heat-latency-p99'), 'text')).map(({cell}) => cell);
   assert.ok(words.includes('failed'));
-  assert.match(subtitleOf(named(charts, 'pareto')), /1 without all of the figures left out/);
+  assert.match(subtitleOf(named(charts, 'pareto')), /1 with missing metrics left out/);
   await assertDrawn(charts);
 });
 
@@ -253,7 +253,7 @@ test('the front of latency and staleness is marked', () => {
   assert.equal(diamonds.data.values.length, 6, 'each point has less of one');
   assert.equal(diamonds.encoding.x.scale.type, 'log');
   assert.equal(marks(spec, 'line')[0].mark.interpolate, 'step-after');
-  assert.match(titleOf(spec), /^6 of 6 points are beaten by none.*latency and stale reads/);
+  assert.match(titleOf(spec), /^6 of 6 points are on the Pareto frontier.*latency and stale reads/);
 });
 
 test('labels of the front cover neither each other nor a point, on a phone either', () => {
@@ -311,7 +311,7 @@ test('missing figures leave a point off the front', () => {
   );
   const spec = named(chartsOfSweep(sweep), 'pareto');
   assert.match(titleOf(spec), /^2 of 2 points/);
-  assert.match(subtitleOf(spec), /1 without all of the figures/);
+  assert.match(subtitleOf(spec), /1 with missing metrics/);
 });
 
 test('points that are best together are not said to be traded', () => {
@@ -327,7 +327,7 @@ test('points that are best together are not said to be traded', () => {
   const spec = named(chartsOfSweep(sweep), 'pareto');
   assert.equal(
     titleOf(spec),
-    'Best in latency and stale reads is read_quorum\u00a01, and 1 other point with the same figures',
+    'Best in latency and stale reads is read_quorum\u00a01, and 1 other point with the same metrics',
   );
 });
 
@@ -346,7 +346,7 @@ test('a percentile that hides failures is marked, and is never the best', () => 
   );
   const page = sweepPage(sweep, [], []);
   assert.equal(page.match(/\u00a0†/g).length, 1);
-  assert.match(page, /† Of answered requests only/);
+  assert.match(page, /† Understated: of successful requests only/);
 });
 
 test('where every percentile hides failures, no point is called best in latency', () => {
@@ -368,7 +368,7 @@ test('a point that was cut short says so, and is not on the front', () => {
   );
   sweep.points[0].summary.workloads.shoppers.phases.all.ended_early = {value: 1};
   assert.match(titleOf(named(chartsOfSweep(sweep), 'pareto')), /is read_quorum\u00a02$/);
-  assert.match(sweepPage(sweep, [], []), /shoppers stopped at most_operations at 1 of 3 points/);
+  assert.match(sweepPage(sweep, [], []), /shoppers reached max_operations at 1 of 3 points/);
 });
 
 test('three figures: the third is the shade', () => {
@@ -429,9 +429,9 @@ test('one parameter at a time: the widest swing is on top, what may be chance is
   assert.equal(chance.data.values[1].most, 'no effect');
   assert.match(
     titleOf(spec),
-    /depends most on read_quorum: from .* \(1\) to .* \(3\); 2 of 3 parameters do not/,
+    /depends most on read_quorum: from .* \(1\) to .* \(3\); 2 of 3 parameters have no/,
   );
-  assert.match(subtitleOf(spec), /the scenario as it is, 10\.0\u00a0ms\u00a0±\u00a01\.0/);
+  assert.match(subtitleOf(spec), /the base scenario, 10\.0\u00a0ms\u00a0±\u00a01\.0/);
   assert.equal(named(charts, 'heat-latency-p99'), null);
   await assertDrawn(charts);
 });
@@ -447,7 +447,7 @@ test('the title of a tornado is about what is proven, though something uncertain
     {plan: 'one_at_a_time', base: ['20ms', 1]},
   );
   const spec = named(chartsOfSweep(sweep), 'tornado-latency-p99');
-  assert.match(titleOf(spec), /depends most on read_quorum: .*; 1 of 2 parameters do not/);
+  assert.match(titleOf(spec), /depends most on read_quorum: .*; 1 of 2 parameters have no/);
 });
 
 test('parameters that are no numbers are rows, not an axis', async () => {
@@ -472,7 +472,7 @@ test('a sweep of single trials has no bands and says so', async () => {
   const charts = chartsOfSweep(sweep);
   const spec = named(charts, 'lines-latency-p99');
   assert.equal(marks(spec, 'area')[0].data.values.length, 0);
-  assert.match(subtitleOf(spec), /one trial a point/);
+  assert.match(subtitleOf(spec), /one trial per point/);
   const cells = valuesOf(marks(named(charts, 'heat-latency-p99'), 'text'));
   assert.ok(cells.every(({cell}) => !cell.includes('±')));
   await assertDrawn(charts);
@@ -527,11 +527,11 @@ test('a Latin hypercube is dots: on its axis, and over two parameters', async ()
   assert.equal(marks(lines, 'point')[0].encoding.x.title, 'rate');
   const map = named(charts, 'heat-latency-p99');
   assert.equal(marks(map, 'point')[0].encoding.fill.field, 'value');
-  assert.match(subtitleOf(lines), /bars are 95\u00a0% intervals/);
+  assert.match(subtitleOf(lines), /bars are 95\u00a0% confidence intervals/);
   const single = sweepOf(parameters, points, {plan: 'latin_hypercube', trials: 1});
   assert.match(
     subtitleOf(named(chartsOfSweep(single), 'lines-latency-p99')),
-    /one trial a point/,
+    /one trial per point/,
   );
   await assertDrawn(charts);
 });
@@ -541,7 +541,7 @@ test('what never differs is not drawn but listed', () => {
   const charts = chartsOfSweep(sweep);
   assert.ok(charts.every(({spec}) => spec === null));
   assert.ok(
-    charts.some(({name, absent}) => name === 'lines-goodput' && /same at every/.test(absent)),
+    charts.some(({name, absent}) => name === 'lines-goodput' && /no significant/.test(absent)),
   );
   assert.equal(varies(sweep, stale), false);
 });

@@ -60,14 +60,14 @@ test('of trials there are charts with intervals, and time series have bands, whi
   }
   assert.ok(names.includes('promises') && names.includes('expectations'));
   const throughput = named(charts, 'throughput');
-  assert.match(subtitleOf(throughput), /; bands are 95\u00a0% intervals over 20 trials$/);
+  assert.match(subtitleOf(throughput), /; bands are 95\u00a0% confidence intervals over 20 trials$/);
   const [band] = marks(throughput, 'area');
-  const point = band.data.values.find(({series, time}) => series === 'answered well' && time > 4);
+  const point = band.data.values.find(({series, time}) => series === 'goodput' && time > 4);
   assert.deepEqual([point.low, point.value, point.high], [4.5, 5, 5.5]);
   assert.match(subtitleOf(named(charts, 'leaders')), /^the first of 20 trials: /);
   assert.match(
     subtitleOf(named(charts, 'phases-latency')),
-    /all trials together.*95\u00a0% intervals over 20 trials/,
+    /all trials together.*95\u00a0% confidence intervals over 20 trials/,
   );
   assert.equal(names.filter((name) => name === 'phases-staleness').length, 1);
   for (const {name, spec} of charts) {
@@ -89,13 +89,13 @@ test('latencies by percentile, and how old stale reads are, are of all trials wi
     boundsOf(latency, ({quantile}) => quantile === 0.99),
     [30, 40, 50],
   );
-  assert.match(subtitleOf(latency), /of all trials together; bands are 95\u00a0% intervals/);
+  assert.match(subtitleOf(latency), /of all trials together; bands are 95\u00a0% confidence intervals/);
   const staleness = named(charts, 'staleness-in-time');
   assert.deepEqual(
-    boundsOf(staleness, ({series, time}) => series === 'the stalest read' && time === 4.5),
+    boundsOf(staleness, ({series, time}) => series === 'max' && time === 4.5),
     [1.8, 2, 2.2],
   );
-  assert.match(titleOf(staleness), /out of date for 3000\u00a0ms in the mean, at 5\.5 s$/);
+  assert.match(titleOf(staleness), /peaks at 3\.00\u00a0s on average, at 5\.5 s$/);
   for (const spec of [latency, staleness]) assert.doesNotMatch(subtitleOf(spec), /the first of/);
 });
 
@@ -105,7 +105,7 @@ test('phases that differ by no more than their intervals are not played off agai
   phases.before.goodput = figure(9.2, 0.5);
   const title = () =>
     titleOf(named(chartsOfRun(firstOfTrials(madeUp('one'), trials)), 'phases-throughput'));
-  assert.match(title(), /^Goodput stays within its intervals: from 9.* to 9\.2/);
+  assert.match(title(), /^Goodput does not differ significantly: from 9.* to 9\.2/);
   phases.before.goodput = figure(12, 0.5);
   assert.match(title(), /^Goodput: from 9.* to 12.*before\)$/);
 });
@@ -127,7 +127,7 @@ test('promises are shares of trials; what was never decided is not drawn', () =>
   const spec = named(charts, 'promises');
   assert.equal(
     titleOf(spec),
-    '1 of 3 promises held in every trial, 1 in none; 1 depend on chance',
+    '1 of 3 guarantees hold in every trial, 1 in none, 1 in some',
   );
   const points = valuesOf(marks(spec, 'point'));
   assert.deepEqual(
@@ -148,7 +148,7 @@ test('promises are shares of trials; what was never decided is not drawn', () =>
 test('a run without trials has no such charts but staleness in time', () => {
   const charts = chartsOfRun(madeUp('one'));
   assert.equal(named(charts, 'promises'), null);
-  assert.match(titleOf(named(charts, 'phases-staleness')), /1500\u00a0ms old/);
+  assert.match(titleOf(named(charts, 'phases-staleness')), /1\.50\u00a0s out of date/);
   assert.match(subtitleOf(named(charts, 'phases-staleness')), /one trial/);
   assert.equal(marks(named(charts, 'phases-staleness'), 'rule')[0].data.values.length, 0);
 });
@@ -159,7 +159,7 @@ test('differences stand around a line of nothing, those beyond chance filled and
   const spec = named(charts, 'difference-latency-p99');
   assert.match(
     titleOf(spec),
-    /\+73\u00a0ms\u00a0±\u00a06 with "other" before; 1 of 2 differences are beyond chance/,
+    /\+73\u00a0ms\u00a0±\u00a06 with "other" before; 1 of 2 differences are significant/,
   );
   const [zero, bars] = marks(spec, 'rule');
   assert.deepEqual(zero.data.values, [{zero: 0}]);
@@ -185,8 +185,8 @@ test('differences stand around a line of nothing, those beyond chance filled and
   );
   assert.match(subtitleOf(spec), /Holm's correction/);
   assert.equal(named(charts, 'difference-lost-updates'), null, 'what never differs is not drawn');
-  assert.match(subtitleOf(named(charts, 'compare-latency')), /; bands are 95\u00a0% intervals/);
-  assert.equal(titleOf(named(charts, 'pacelc-else')), 'Else: "one" and "other" answer fast');
+  assert.match(subtitleOf(named(charts, 'compare-latency')), /; bands are 95\u00a0% confidence intervals/);
+  assert.equal(titleOf(named(charts, 'pacelc-else')), 'Without a partition: "one" and "other" have low latency');
   const [across, upwards] = marks(named(charts, 'pacelc-partition'), 'rule');
   const [bar] = across.data.values;
   assert.deepEqual([bar.left, bar.x, bar.right].map((x) => x.toFixed(3)), ['0.955', '0.950', '0.945']);
@@ -221,7 +221,7 @@ test('of nothing beyond chance the title says so', () => {
   const charts = chartsOfComparison(['one', 'other'].map(madeUp), comparison);
   assert.match(
     titleOf(named(charts, 'difference-availability')),
-    /no difference is beyond chance$/,
+    /no significant difference$/,
   );
 });
 
@@ -241,7 +241,7 @@ test('charts by phase show a fault that strikes again and again once, and say so
     const {domain} = marks(spec, 'point')[0].encoding[name.endsWith('latency') ? 'color' : 'y']
       .scale;
     assert.deepEqual(domain, once, name);
-    assert.match(subtitleOf(spec), /^the first time of each fault: /);
+    assert.match(subtitleOf(spec), /^first occurrence of each fault: /);
   }
   const comparison = comparisonOf(['one', 'other']);
   comparison.scenarios.forEach(repeated);
@@ -249,5 +249,5 @@ test('charts by phase show a fault that strikes again and again once, and say so
   comparison.differences.push({...difference, phase: 'during cut 2'});
   const spec = named(chartsOfComparison([run, run], comparison), 'difference-latency-p99');
   assert.deepEqual(marks(spec, 'point')[0].encoding.y.scale.domain, ['before', 'during cut']);
-  assert.match(subtitleOf(spec), /^the first time of each fault: /);
+  assert.match(subtitleOf(spec), /^first occurrence of each fault: /);
 });

@@ -10,7 +10,7 @@ import {failuresMark} from './words.mjs';
  */
 export const withFootnote = (html) =>
   html.includes(failuresMark)
-    ? `${html}\n<p class="dim">† Of answered requests only: more requests failed than lie above this percentile.</p>`
+    ? `${html}\n<p class="dim">† Understated: of successful requests only, and more requests failed than lie above this percentile.</p>`
     : html;
 
 /**
@@ -18,7 +18,7 @@ export const withFootnote = (html) =>
  * @param {string} where as "in 2 of 3 trials"
  */
 export const cutShortNote = (workload, where) =>
-  `<p><span class="bad">Cut short:</span> ${escape(workload)} stopped at most_operations ${escape(where)} and saw nothing after that.</p>`;
+  `<p><span class="bad">Cut short:</span> ${escape(workload)} reached max_operations ${escape(where)}; nothing was measured after that.</p>`;
 
 /**
  * A note for each workload of trials.json that was cut short.

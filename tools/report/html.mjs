@@ -19,34 +19,43 @@ const inCell = (text) => escape(text).replaceAll('\u00a0±', ' ±');
 
 const attribute = (name, value) => (value ? ` ${name}="${escape(value)}"` : '');
 
+/** A bar in a cell, `from` and `to` shares of its width. */
+const barOf = ({from, to, read}) =>
+  `<span class="span${read ? ' read' : ''}" style="margin-left:${(97 * from).toFixed(1)}%;width:${(97 * (to - from)).toFixed(1)}%"></span>`;
+
 /**
  * `bodyRows` are {cells, head, fault}: `head` groups those below, `fault` is of a phase with one.
- * A cell is a text or {text, tone}; it knows its heading, for screens on which rows become cards.
+ * A cell is a text or {text, tone, bar}; it knows its heading, for screens on which rows become
+ * cards. `kind` is the table's class.
  */
-export function table(headings, bodyRows) {
+export function table(headings, bodyRows, kind = '') {
   const head = headings.map((heading) => `<th>${escape(heading)}</th>`).join('');
   const cellOf = (cell, column) =>
-    `<td${attribute('class', cell.tone)}${attribute('data-of', headings[column])}>${inCell(cell.text ?? cell)}</td>`;
+    `<td${attribute('class', cell.bar ? 'bar' : cell.tone)}${attribute('data-of', headings[column])}>${cell.bar ? barOf(cell.bar) : inCell(cell.text ?? cell)}</td>`;
   const body = bodyRows
     .map((row) => {
       const kinds = ['head', 'fault'].filter((kind) => row[kind]).join(' ');
       return `<tr${attribute('class', kinds)}>${row.cells.map(cellOf).join('')}</tr>`;
     })
     .join('\n');
-  return `<div class="wide"><table><thead><tr>${head}</tr></thead><tbody>\n${body}\n</tbody></table></div>`;
+  return `<div class="wide"><table${attribute('class', kind)}><thead><tr>${head}</tr></thead><tbody>\n${body}\n</tbody></table></div>`;
 }
+
+/** HTML behind a line of text that opens it. */
+export const folded = (summary, html, open = false) =>
+  `<details${open ? ' open' : ''}><summary>${escape(summary)}</summary>\n${html}</details>\n`;
 
 /** Below a table of phases (see phases.mjs): what a row of several says. */
 export const aboutRepeats = (rows) =>
   rows.some(({names}) => names.length > 1)
-    ? '<p class="dim">Of phases that came several times, the least and the most of any.</p>'
+    ? '<p class="dim">A repeated phase shows the range over its occurrences.</p>'
     : '';
 
 /** So many faults are listed each. */
 const mostFaults = 12;
 
-export function faults(result) {
-  if (result.faults.length === 0) return '<p class="dim">No faults.</p>';
+export function faults(result, heading = 'Faults') {
+  if (result.faults.length === 0) return `<p><strong>${escape(heading)}:</strong> none.</p>`;
   const many = result.faults.length > mostFaults;
   const groups = new Map();
   for (const [i, fault] of result.faults.entries()) {
@@ -58,19 +67,31 @@ export function faults(result) {
     .slice(0, mostFaults)
     .map(({label, what, from, to, times}) => {
       const often = times > 1 ? ` ${times} times, first` : '';
-      return `<li>${escape(label)}: ${escape(what)},${often} from ${from} s ${to === null ? 'to the end' : `to ${to} s`}</li>`;
+      const [start, end] = [from, to].map((time) => Number(time?.toFixed(3)));
+      return `${escape(label)}: ${escape(what)},${often} from ${start} s ${to === null ? 'to the end' : `to ${end} s`}`;
     });
-  const more = groups.size > mostFaults ? `<li>and ${groups.size - mostFaults} more</li>` : '';
-  return `<ul>${shown.join('\n')}${more}</ul>`;
+  if (shown.length === 1) return `<p><strong>${escape(heading)}:</strong> ${shown[0]}</p>`;
+  if (groups.size > mostFaults) shown.push(`and ${groups.size - mostFaults} more`);
+  const list = `<ul>${shown.map((text) => `<li>${text}</li>`).join('\n')}</ul>`;
+  return folded(`${heading}: ${result.faults.length}`, list, shown.length <= 4);
 }
 
+/**
+ * Every chart that is drawn; a folded one behind its title. A later run in the same folder finds
+ * the files to remove by `<figure id="`.
+ */
 export function figures(charts) {
-  const drawn = charts
+  return charts
     .filter((chart) => chart.spec !== null)
-    .map(
-      (chart) =>
-        `<figure id="${escape(chart.name)}"><div class="chart wide">${chart.svg}</div></figure>`,
-    );
+    .map(({name, svg, spec, folded: isFolded}) => {
+      const html = `<figure id="${escape(name)}"><div class="chart">${svg}</div></figure>\n`;
+      return isFolded ? folded(spec.title.text.join(' '), html) : html;
+    })
+    .join('');
+}
+
+/** The charts that were not drawn, and why. */
+export function notDrawn(charts) {
   const absent = new Map();
   for (const chart of charts) {
     if (chart.spec !== null || chart.absent === null) continue;
@@ -79,10 +100,7 @@ export function figures(charts) {
   const reasons = [...absent].map(
     ([reason, names]) => `<li>${escape(names.join(', '))}: ${escape(reason)}</li>`,
   );
-  return (
-    drawn.join('\n') +
-    (reasons.length > 0 ? `<h2>Not drawn</h2>\n<ul class="dim">${reasons.join('\n')}</ul>` : '')
-  );
+  return reasons.length > 0 ? folded('Charts not drawn', `<ul>${reasons.join('\n')}</ul>`) : '';
 }
 
 /** Inside a script element nothing may look like its end. */
@@ -93,24 +111,28 @@ function scripts(charts, runtime) {
     charts.filter((chart) => chart.spec !== null).map((chart) => [chart.name, chart.spec]),
   );
   return `${runtime.map((source) => `<script>${inScript(source)}</script>`).join('\n')}
-<script>
+<script>{
 const specs = ${inScript(JSON.stringify(specs))};
 ${inScript(drawing)}
-</script>`;
+}</script>`;
 }
 
-export function page(title, body, charts, runtime) {
+/** `css` and `script` are those of the architecture diagram. */
+export function page(title, body, charts, runtime, {css = '', script = ''} = {}) {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escape(title)}</title>
-<style>${style}</style>
+<style>${style}${css}</style>
 </head>
 <body>
+<main>
 ${body}
+</main>
 ${scripts(charts, runtime)}
+<script>${inScript(script)}</script>
 </body>
 </html>
 `;

@@ -4,7 +4,7 @@
 /**
  * `factor` turns what files say (seconds, shares) into `unit`; `full` is what there is at most and
  * hoped for; `subject` and `verb` make sentences:
- * "the 99th percentile of latency is 12 ms".
+ * "p99 latency is 12 ms".
  */
 const latency = (name, subject) => ({
   name,
@@ -18,7 +18,7 @@ const share = (name, subject, better) => ({name, subject, unit: '%', factor: 100
 
 export const metrics = {
   availability: {
-    ...share('answered well', 'The share that is answered well', 'more'),
+    ...share('availability', 'Availability', 'more'),
     full: 100,
   },
   goodput: {
@@ -29,8 +29,8 @@ export const metrics = {
     factor: 1,
     better: 'more',
   },
-  'latency.p50': latency('median latency', 'The median latency'),
-  'latency.p99': latency('latency p99', 'The 99th percentile of latency'),
+  'latency.p50': latency('latency p50', 'Median latency'),
+  'latency.p99': latency('latency p99', 'p99 latency'),
   'outage.longest': {
     name: 'longest outage',
     subject: 'The longest outage',
@@ -38,7 +38,7 @@ export const metrics = {
     factor: 1,
     better: 'less',
   },
-  degraded_fraction: share('degraded answers', 'The share of degraded answers', 'less'),
+  degraded_fraction: share('degraded responses', 'The share of degraded responses', 'less'),
   stale_fraction: share('stale reads', 'The share of stale reads', 'less'),
   lost_updates: {
     name: 'lost updates',

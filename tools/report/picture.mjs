@@ -1,4 +1,6 @@
 // A chart's specification as a picture.
+import {escape} from './html.mjs';
+import {libraries} from './vega.mjs';
 
 const narrow = /[fijlrt .,:;'|()[\]-]/g;
 const wide = /[mwMW%±–]/g;
@@ -14,10 +16,46 @@ function widthOf({fontSize = 11, fontWeight, limit}, text) {
   return Math.min((fontWeight >= 600 ? 1.1 : 1) * width * fontSize, limit || Infinity);
 }
 
+/** Without tooltips and ARIA labels of single marks: a picture shows neither, and both are dear. */
+function still({encoding, layer, vconcat, ...spec}) {
+  return {
+    ...spec,
+    ...(encoding && {
+      encoding: Object.fromEntries(Object.entries(encoding).filter(([key]) => key !== 'tooltip')),
+    }),
+    ...(layer && {layer: layer.map(still)}),
+    ...(vconcat && {vconcat: vconcat.map(still)}),
+    ...(spec.config && {config: {...spec.config, aria: false}}),
+  };
+}
+
+const rounded = (numbers) =>
+  numbers.replace(/\d+\.\d{2,}(e-\d+)?/g, (number) => String(Math.round(10 * number) / 10));
+
+/** A tenth of a pixel is exact enough. Ids get the chart's name, since a page has many charts. */
+function compact(svg, {name, spec}) {
+  const [font = ''] = / font-family="[^"]*"/.exec(svg) ?? [];
+  const title = [spec.title?.text ?? name].flat().join(' ');
+  const prefix = String(name).replace(/\W/g, '-');
+  return svg
+    .replace(/<[^>]*>/g, (tag) =>
+      /^<path class="(background|foreground)"/.test(tag) && !/ (fill|stroke)="/.test(tag)
+        ? ''
+        : tag
+            .replace(font, '')
+            .replace(/ (class|role|aria-\w+|pointer-events|version|xmlns:xlink)="[^"]*"/g, '')
+            .replace(/ (opacity="1"|transform="translate\(0,0\)")/g, '')
+            .replace(/ (d|transform|[xy]2)="[^"]*"/g, rounded)
+            .replace(/( id="|url\(#)/g, `$1${prefix}-`),
+    )
+    .replace(/<g\/>|<g><\/g>/g, '')
+    .replace(/^<svg([^>]*)>/, (_, rest) => `<svg${rest}${font} role="img" aria-label="${escape(title)}">`);
+}
+
 /** The SVG of a chart ({name, spec}); what Vega warns of is an error. */
 export async function pictured(chart) {
-  const vega = await import('vega');
-  const vegaLite = await import('vega-lite');
+  const {vega, vegaLite} = libraries();
+  vega.resetSVGDefIds();
   vega.textMetrics.width = widthOf;
   const warnings = [];
   const logger = {
@@ -27,7 +65,7 @@ export async function pictured(chart) {
     debug: () => logger,
     error: (...m) => (warnings.push(m.join(' ')), logger),
   };
-  const {spec} = vegaLite.compile(chart.spec, {logger});
+  const {spec} = vegaLite.compile(still(chart.spec), {logger});
   if (warnings.length > 0) throw new Error(`chart ${chart.name}: ${warnings.join('; ')}`);
-  return await new vega.View(vega.parse(spec), {renderer: 'none'}).toSVG();
+  return compact(await new vega.View(vega.parse(spec), {renderer: 'none'}).toSVG(), chart);
 }

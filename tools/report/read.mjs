@@ -2,7 +2,7 @@
 import {existsSync, readFileSync, statSync} from 'node:fs';
 import {basename, join} from 'node:path';
 
-import {BadInput, readJson, requireMembers} from './json.mjs';
+import {BadInput, isObject, readJson, requireMembers} from './json.mjs';
 import {readTrials} from './summaries.mjs';
 
 const columns = ['time', 'scope', 'name', 'metric', 'value'];
@@ -21,11 +21,12 @@ function readSeries(path, columns) {
   const rows = [];
   lines.forEach((line, index) => {
     if (line === '') return;
-    const [time, scope, name, metric, value, low, high] = line.split(',');
+    const cells = line.split(',');
+    const [time, scope, name, metric, value, low, high] = cells;
     const row = {time: Number(time), scope, name, metric, value: Number(value)};
     if (columns === withInterval) Object.assign(row, {low: numberIn(low), high: numberIn(high)});
     const numbers = [row.time, row.value, row.low ?? 0, row.high ?? 0];
-    if (line.split(',').length !== columns.length || !numbers.every(Number.isFinite)) {
+    if (cells.length !== columns.length || !numbers.every(Number.isFinite)) {
       throw new BadInput(
         `${path}:${index + 2}: not a row of ${columns.length} columns with numbers first and last`,
       );
@@ -39,6 +40,32 @@ export function requireFolder(directory) {
   if (!existsSync(directory) || !statSync(directory).isDirectory()) {
     throw new BadInput(`${directory}: there is no such folder`);
   }
+}
+
+/** An architecture.json. */
+export function readArchitecture(path) {
+  const architecture = readJson(path);
+  requireMembers(path, architecture, ['workloads', 'services']);
+  for (const member of ['workloads', 'services']) {
+    if (!isObject(architecture[member])) {
+      throw new BadInput(`${path}: /${member}: not an object (run the scenario again)`);
+    }
+  }
+  return architecture;
+}
+
+/** {findings, settings} of a folder's findings.json; both are empty if there is no such file. */
+export function readFindings(directory) {
+  const path = join(directory, 'findings.json');
+  if (!existsSync(path)) return {findings: [], settings: []};
+  const {findings, settings = []} = readJson(path) ?? {};
+  const check = (name, list, isSound) => {
+    if (Array.isArray(list) && list.every(isSound)) return;
+    throw new BadInput(`${path}: /${name}: not a list of ${name} (run the scenario again)`);
+  };
+  check('findings', findings, (each) => typeof each?.text === 'string');
+  check('settings', settings, (each) => typeof each?.setting === 'string' && Array.isArray(each.values));
+  return {findings, settings};
 }
 
 /**
@@ -65,9 +92,12 @@ export function readRun(directory) {
     throw new BadInput(`${overTrials}: there is no such file (run the trials again)`);
   }
   const filmed = join(directory, 'spacetime.json');
+  const layout = join(directory, 'architecture.json');
   return {
     directory,
     result,
+    findings: readFindings(directory).findings,
+    architecture: existsSync(layout) ? readArchitecture(layout) : null,
     series: readSeries(join(directory, 'timeseries.csv'), columns),
     spacetime: existsSync(filmed) ? readJson(filmed) : null,
     trials,

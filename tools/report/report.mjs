@@ -5,11 +5,13 @@
 //   node report.mjs --compare OUT DIR DIR...    a comparison of several runs in OUT; of trials if
 //                                               there is a comparison.json
 //   node report.mjs --verdict DIR               the witness of DIR/verdict.json as a picture
+//   node report.mjs --draw ARCHITECTURE OUT     the diagram of an architecture.json, as SVG
 // Exit status: 0 drawn, 2 bad input, 3 internal fault.
-import {createRequire} from 'node:module';
-import {existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {dirname, join, relative} from 'node:path';
+import {setFlagsFromString} from 'node:v8';
 
+import {architectureSection, drawArchitecture} from './architecture/index.mjs';
 import {
   chartsOfComparison,
   chartsOfRun,
@@ -21,8 +23,14 @@ import {comparisonPage} from './pages/comparison.mjs';
 import {runPage} from './pages/run.mjs';
 import {sweepPage} from './pages/sweep.mjs';
 import {pictured} from './picture.mjs';
-import {readRun, requireFolder, toldApart} from './read.mjs';
+import {readArchitecture, readFindings, readRun, requireFolder, toldApart} from './read.mjs';
 import {readComparison, readSweep} from './summaries.mjs';
+import {runtimeSources} from './vega.mjs';
+
+// The process ends before optimised code has paid for its compilation, or a small heap for its
+// many collections.
+setFlagsFromString('--no-opt');
+setFlagsFromString('--semi-space-growth-factor=16');
 
 /** Writes all of {path, text} beside their places, then renames them: all of them or none. */
 function writeAll(files) {
@@ -37,24 +45,6 @@ function writeAll(files) {
     }
   }
   files.forEach((file) => renameSync(beside(file), file.path));
-}
-
-/** The browser's builds of Vega, to be inlined in pages. */
-function runtimeSources() {
-  const require = createRequire(import.meta.url);
-  const root = (name) => {
-    for (const folder of require.resolve.paths(name)) {
-      try {
-        return readFileSync(join(folder, name, 'build', `${name}.min.js`), 'utf8');
-      } catch {
-        continue; // not in this folder
-      }
-    }
-    throw new Error(`${name} is not installed (tools/setup installs it)`);
-  };
-  return ['vega', 'vega-lite', 'vega-embed'].map((name) =>
-    root(name).replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n'),
-  );
 }
 
 function sweepIn(directory) {
@@ -79,7 +69,7 @@ class Drawing {
         continue;
       }
       chart.svg = await pictured(chart);
-      this.add(files[0], `${JSON.stringify(chart.spec, null, 1)}\n`);
+      this.add(files[0], `${JSON.stringify(chart.spec)}\n`);
       this.add(files[1], `${chart.svg}\n`);
     }
   }
@@ -89,6 +79,20 @@ class Drawing {
     const gone = this.#files.filter(({text}) => text === null);
     gone.forEach(({path}) => rmSync(path, {force: true}));
   }
+}
+
+/** Each distinct architecture among the runs, with the scenarios that have it. */
+function diagramsOf(runs) {
+  const diagrams = new Map();
+  for (const {architecture, result} of runs.filter((run) => run.architecture)) {
+    const key = JSON.stringify([architecture.workloads, architecture.services]);
+    if (!diagrams.has(key)) {
+      const name = diagrams.size === 0 ? 'architecture' : `architecture-${diagrams.size + 1}`;
+      diagrams.set(key, {name, svg: drawArchitecture(architecture), scenarios: []});
+    }
+    diagrams.get(key).scenarios.push(result.scenario);
+  }
+  return [...diagrams.values()];
 }
 
 async function drawComparison(drawing, out, folders) {
@@ -105,14 +109,19 @@ async function drawComparison(drawing, out, folders) {
   const charts = chartsOfComparison(runs, comparison);
   await drawing.charts(charts, out);
   const links = folders.map((folder) => `${relative(out, folder) || '.'}/report.html`);
-  const page = comparisonPage(runs, comparison, charts, runtimeSources(), links);
+  const diagrams = diagramsOf(runs);
+  diagrams.forEach(({name, svg}) => drawing.add(join(out, `${name}.svg`), svg));
+  const opening = {...readFindings(out), diagrams};
+  const page = comparisonPage(runs, comparison, charts, runtimeSources(), links, opening);
   drawing.add(join(out, 'report.html'), page);
 }
 
 async function drawRun(drawing, run, runtime) {
   const charts = chartsOfRun(run);
   await drawing.charts(charts, run.directory);
-  drawing.add(join(run.directory, 'report.html'), runPage(run, charts, runtime));
+  const diagram = architectureSection(run);
+  if (diagram) drawing.add(join(run.directory, 'architecture.svg'), diagram.svg);
+  drawing.add(join(run.directory, 'report.html'), runPage(run, charts, runtime, diagram));
 }
 
 async function drawSweep(drawing, {directory, sweep}, runtime) {
@@ -121,7 +130,9 @@ async function drawSweep(drawing, {directory, sweep}, runtime) {
   drawing.add(join(directory, 'sweep.html'), sweepPage(sweep, charts, runtime));
 }
 
-const usage = 'usage: report.mjs DIR... | --sweep DIR | --compare OUT DIR DIR... | --verdict DIR';
+const usage =
+  'usage: report.mjs DIR... | --sweep DIR | --compare OUT DIR DIR... | --verdict DIR | ' +
+  '--draw ARCHITECTURE OUT';
 
 async function main(words) {
   const drawing = new Drawing();
@@ -133,6 +144,9 @@ async function main(words) {
     if (words.length !== 2) throw new BadInput(usage);
     const verdict = readJson(join(words[1], 'verdict.json'));
     await drawing.charts(chartsOfVerdict(verdict), words[1]);
+  } else if (words[0] === '--draw') {
+    if (words.length !== 3) throw new BadInput(usage);
+    drawing.add(words[2], drawArchitecture(readArchitecture(words[1])));
   } else if (words[0] === '--sweep') {
     if (words.length !== 2) throw new BadInput(usage);
     await drawSweep(drawing, sweepIn(words[1]), runtimeSources());

@@ -16,21 +16,51 @@ export function span(seconds) {
   if (seconds === null || seconds === undefined) return '–';
   const ms = seconds * 1e3;
   if (ms >= 1e4) return `${seconds.toFixed(1)}${space}s`;
+  if (ms >= 1e3) return `${seconds.toFixed(2)}${space}s`;
+  if (ms === 0) return `0${space}ms`;
+  if (ms < 0.01) return `${Number((ms * 1e3).toPrecision(2))}${space}µs`;
   if (ms >= 100) return `${ms.toFixed(0)}${space}ms`;
   if (ms >= 10) return `${ms.toFixed(1)}${space}ms`;
   return `${ms.toFixed(2)}${space}ms`;
 }
 
+/** Commas between thousands. toLocaleString would load the locale data, which takes 20 ms. */
+const grouped = (value, digits) =>
+  value.toFixed(digits).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
+
 export function count(number) {
-  return number === null || number === undefined
-    ? '–'
-    : Math.round(number).toLocaleString('en-GB');
+  return number === null || number === undefined ? '–' : grouped(Math.round(number), 0);
 }
 
-/** " before", " during partition"; nothing for the only phase of a run without faults. */
+/** Any quantity: whole from 100 on, else with three digits. */
+export const amount = (number) =>
+  Math.abs(number) >= 100 ? count(number) : String(Number(number.toPrecision(3)));
+
+/** " before the fault", " during partition"; nothing for the whole run. */
 export function inPhase(name) {
-  if (name === 'steady') return '';
+  if (name === 'steady' || name === 'all') return '';
+  if (name === 'before') return ' before the fault';
   return name === 'rest of the run' ? ' in the rest of the run' : ` ${name}`;
+}
+
+const kindNames = {get: 'read', put: 'write', read_modify_write: 'read-modify-write'};
+
+/** A kind of operation. Only those of key-value stores are reads and writes. */
+export const kindName = (kind) =>
+  Object.hasOwn(kindNames, kind) ? kindNames[kind] : kind.replaceAll('_', ' ');
+
+/** The verdicts of checks and the outcomes of operations, by their values in files. */
+export const verdictNames = {valid: 'holds', invalid: 'violated', unknown: 'unknown'};
+export const outcomeName = (outcome) =>
+  outcome === 'unknown' ? 'timed out' : outcome;
+
+/** What an operation of a witness did: "read 7", "write 8", or the name of another kind. */
+export function operationText({kind, written, observed}) {
+  const seen = observed.map((value) => value ?? 'nothing').join(', ');
+  if (kind === 'get') return `read ${seen}`.trim();
+  if (kind === 'put' || kind === 'insert') return `${kindName(kind)} ${written ?? 'nothing'}`;
+  if (kind !== 'read_modify_write' || written === null) return kindName(kind);
+  return `${seen && `read ${seen}, `}write ${written}`;
 }
 
 /** "1 election", "2 elections". */
@@ -59,9 +89,6 @@ function decimals(half, value) {
   return Math.min(Math.max(digits, 0), 6);
 }
 
-const grouped = (value, digits) =>
-  value.toLocaleString('en-GB', {minimumFractionDigits: digits, maximumFractionDigits: digits});
-
 /**
  * "12.3 ms ± 0.4": an estimate in the unit of its metric; ± is half of its interval. Without an
  * interval the value alone. `signs` writes + before what is above nothing; without `units` the
@@ -86,9 +113,9 @@ export function plusMinus(estimate, metric, {signs = false, units = true} = {}) 
   return `${number}${unit}${space}±${space}${interval}${mark}`;
 }
 
-/** "95 % interval" */
+/** "95 % confidence interval" */
 export const intervalName = (confidence) =>
-  `${Number((confidence * 100).toPrecision(6))}${space}% interval`;
+  `${Number((confidence * 100).toPrecision(6))}${space}% confidence interval`;
 
 /** "18 of 20" and "70 to 99 %": in how many of the trials that can tell it was so. */
 export function shareOfTrials({value, low, high, trials}) {

@@ -16,22 +16,24 @@ function title(workload, {phases, workloads}) {
   };
   const worst = phases.length > 1 ? phaseOfMost(phases, leastIn) : null;
   if (worst === null) {
-    return `${percent(figures.all.availability)} of all operations of ${workload} go well`;
+    return `Availability for ${workload} is ${percent(figures.all.availability)}`;
   }
   const regions = regionsIn(figures[worst]);
   const [region, least] = regions.reduce((a, b) =>
     b[1].availability < a[1].availability ? b : a,
   );
   if (least.availability > 0.99)
-    return `Every region goes on being served: at the worst ${percent(least.availability)}${inPhase(worst)}`;
-  const well = `${percent(figures[worst].availability)} of all operations go well${inPhase(worst)}`;
+    return least.availability === 1
+      ? `Availability for ${workload} is 100\u00a0% throughout`
+      : `Every region stays available: at worst ${percent(least.availability)}${inPhase(worst)}`;
+  const well = `Availability is ${percent(figures[worst].availability)}${inPhase(worst)}`;
   if (regions.length === 1) return well;
   const cut = regions.filter(([, {availability}]) => availability < 0.5).length;
   return (
     `${well}; ` +
     (cut > 1
-      ? `${cut} of ${regions.length} regions are hardly served (${region}: ${percent(least.availability)})`
-      : `worst off is ${region} with ${percent(least.availability)}`)
+      ? `${cut} of ${regions.length} regions are mostly unavailable (${region}: ${percent(least.availability)})`
+      : `the worst region is ${region} with ${percent(least.availability)}`)
   );
 }
 
@@ -48,11 +50,11 @@ export function availability(run, workload) {
   return overTime({
     title: title(workload, run.result),
     subtitle:
-      'share of the operations begun in each interval that were answered well, by the region of the clients',
+      'share of operations that succeeded, by start time and client region',
     result: run.result,
     values: steps(values, run),
     names,
-    y: {title: 'answered well', axis: {format: '.0%'}, scale: {domain: [0, 1]}},
+    y: {title: 'availability', axis: {format: '.0%'}, scale: {domain: [0, 1]}},
     tooltipFormat: '.1%',
     mark: {interpolate: 'step-after'},
   });

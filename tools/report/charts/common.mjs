@@ -1,5 +1,5 @@
 // What charts over time share: the shaded faults, the axis of time, the frame of a specification.
-import {bySeries, configOf, faultShade, schema, titled} from '../theme.mjs';
+import {bySeries, configOf, faultShade, schema, titled, wrapped} from '../theme.mjs';
 import {scaleOf, ticksOf} from './intervals.mjs';
 
 /** The faults as shaded stretches with their names above; at most `end`. */
@@ -51,7 +51,7 @@ export function pointOf(row, series, factor = 1) {
 }
 
 /** Words for a title that says how large something is, where the points are of several trials. */
-export const inTheMean = (points) => (points.some((each) => 'low' in each) ? ' in the mean' : '');
+export const inTheMean = (points) => (points.some((each) => 'low' in each) ? ' on average' : '');
 
 /** The same point with nothing measured there. */
 const unmeasured = (point) => ({
@@ -67,7 +67,7 @@ const unmeasured = (point) => ({
 export function axisOfLatencies(values, title = 'latency (ms)') {
   const shown = values.map(({value, high}) => ({value, high}));
   const scale = {...scaleOf(shown, {logarithmic: true}), clamp: true};
-  const about = scale.type === 'log' ? '; logarithmic' : '';
+  const about = scale.type === 'log' ? '; log scale' : '';
   return {about, axis: {title, scale, axis: ticksOf(scale)}};
 }
 
@@ -98,12 +98,12 @@ export function overTime({
   mark = {},
 }) {
   const end = result.duration;
-  const line = {type: 'line', interpolate: 'monotone', ...mark};
+  const line = {type: 'line', interpolate: 'linear', strokeJoin: 'round', ...mark};
   const encoding = {
     x: {
       field: 'time',
       type: 'quantitative',
-      title: 'time in the run (s)',
+      title: 'time (s)',
       scale: {domain: [0, end], nice: false},
       axis: {tickCount: {expr: 'width / 60'}},
     },
@@ -114,8 +114,9 @@ export function overTime({
     $schema: schema,
     config: configOf(names),
     title: titled(title, subtitle),
+    usermeta: {overTime: true},
     width: 720,
-    height: 240,
+    height: 200,
     layer: [
       ...faultLayers(result.faults, end),
       ...bands(values, encoding, line.interpolate),
@@ -132,6 +133,29 @@ export function overTime({
         },
       },
     ],
+  };
+}
+
+/**
+ * Charts of overTime() one below the other, on one axis of time. Each keeps its title, unless the
+ * whole has one. `legend`: all have the same series.
+ * @param {any[]} charts
+ * @param {{title?: object, width?: number, height?: number, legend?: boolean}} options
+ */
+export function stacked(charts, {title, width = 720, height = 120, legend = false} = {}) {
+  return {
+    $schema: schema,
+    config: charts[0].config,
+    ...(title && {title}),
+    usermeta: {overTime: true},
+    spacing: 20,
+    resolve: {scale: {x: 'shared', ...(!legend && {color: 'independent', strokeDash: 'independent'})}},
+    vconcat: charts.map((chart) => ({
+      ...(!title && {title: {text: wrapped(chart.title.text.join(' '), width / 10), frame: 'group'}}),
+      width,
+      height,
+      layer: chart.layer,
+    })),
   };
 }
 
@@ -179,6 +203,10 @@ export function placed(found, run, share) {
 
 /** The interval of a run's time series. */
 export function intervalOf(run) {
-  const times = [...new Set(run.series.map((row) => row.time))].sort((a, b) => a - b);
-  return times.length > 1 ? times[1] - times[0] : 1;
+  let [first, second] = [Infinity, Infinity];
+  for (const {time} of run.series) {
+    if (time < first) [first, second] = [time, first];
+    else if (time > first && time < second) second = time;
+  }
+  return second === Infinity ? 1 : second - first;
 }

@@ -1,13 +1,16 @@
 // Several runs in one picture.
+import {hidesFailures} from '../metrics.mjs';
 import {rows} from '../read.mjs';
+import {hasPartition} from '../relevance.mjs';
 import {configOf, inLines, palette, schema, shapes, titled} from '../theme.mjs';
-import {count, inPhase, listed, percent, quoted, span} from '../words.mjs';
+import {count, failuresMark, inPhase, listed, percent, quoted, span} from '../words.mjs';
 import {
   axisOfLatencies,
   intervalOf,
   overTime,
   placed,
   pointOf,
+  stacked,
   steps,
   withGaps,
 } from './common.mjs';
@@ -65,37 +68,73 @@ const rankedBy = (runs, find) =>
     .filter((entry) => typeof entry.value === 'number')
     .sort((a, b) => b.value - a.value);
 
-/** By a figure of such a class. */
-const ranked = (runs, workload, figure) =>
-  rankedBy(runs, (result) => classBehind(result, workload)?.[figure]);
+/**
+ * 'Stale reads: "AP" 28.5 %, "CP" 0 %': the highest and the lowest of the runs. With a partition
+ * it is the `measured` member of their PACELC classes, which holds `when`; else the whole run's.
+ */
+function extremes(runs, workload, {name, text, when, measured, whole}) {
+  const partitioned = runs.every(({result}) => hasPartition(result));
+  const byClass = partitioned ? rankedBy(runs, (each) => classBehind(each, workload)?.[measured]) : [];
+  const entries =
+    byClass.length > 0
+      ? byClass
+      : rankedBy(runs, ({workloads}) => workloads[workload] && whole(workloads[workload].phases.all));
+  if (entries.length === 0) return name;
+  const subject = byClass.length > 0 ? `${name} ${when}` : name;
+  const [most, least] = [entries[0], entries.at(-1)];
+  if (text(most.value) === text(least.value)) return `${subject}: ${text(most.value)} in every scenario`;
+  return `${subject}: ${most.name} ${text(most.value)}, ${least.name} ${text(least.value)}`;
+}
 
 export function compareAvailability(runs, workload) {
-  const entries = ranked(runs, workload, 'worst_region_availability');
-  const title =
-    entries.length > 1
-      ? `During the partition ${entries[0].name} answers ${percent(entries[0].value)} in the worst region, ${entries.at(-1).name} ${percent(entries.at(-1).value)}`
-      : `Operations of ${workload} that went well`;
+  const regional = runs.some(
+    ({result}) => Object.keys(result.workloads[workload]?.phases.all.regions ?? {}).length > 1,
+  );
   return overlaid(runs, linesOf(runs, ofWorstRegion(workload), {line: steps}), {
-    title,
-    subtitle:
-      'share of the operations begun in each interval that were answered well, in the region that is worst off',
+    title: extremes(runs, workload, {
+      name: 'Availability',
+      text: percent,
+      when: 'in the worst region during the partition',
+      measured: 'worst_region_availability',
+      whole: (all) => all.availability,
+    }),
+    subtitle: `share of operations that succeeded, by start time${regional ? ', in the worst region' : ''}`,
     mark: {interpolate: 'step-after'},
-    y: {title: 'answered well', axis: {format: '.0%'}, scale: {domain: [0, 1]}},
+    y: {title: 'availability', axis: {format: '.0%'}, scale: {domain: [0, 1]}},
     tooltipFormat: '.1%',
   });
 }
 
 export function compareLatency(runs, workload) {
-  const entries = ranked(runs, workload, 'median_latency_otherwise');
-  const title =
-    entries.length > 1
-      ? `Without a partition ${entries[0].name} takes ${span(entries[0].value)} in the median, ${entries.at(-1).name} ${span(entries.at(-1).value)}`
-      : `Median latency of ${workload}`;
   const values = linesOf(runs, ofWorkload(workload, 'latency_p50'), {factor: 1e3});
   const {axis, about} = axisOfLatencies(values, 'median latency (ms)');
   return overlaid(runs, values, {
-    title,
-    subtitle: `median latency of operations that went well${about}`,
+    title: extremes(runs, workload, {
+      name: 'Median latency',
+      text: span,
+      when: 'without a partition',
+      measured: 'median_latency_otherwise',
+      whole: (all) => all.latency.p50,
+    }),
+    subtitle: `median latency of successful operations${about}`,
+    y: axis,
+  });
+}
+
+export function compareTailLatency(runs, workload) {
+  const values = linesOf(runs, ofWorkload(workload, 'latency_p99'), {factor: 1e3});
+  const {axis, about} = axisOfLatencies(values, 'p99 latency (ms)');
+  const understated = runs
+    .filter(({result}) => hidesFailures(result.workloads[workload]?.phases.all, 'latency.p99'))
+    .map(({result}) => quoted(result.scenario));
+  const caveat = understated.length > 0 ? `; † understated for ${listed(understated)}, where over 1\u00a0% failed` : '';
+  return overlaid(runs, values, {
+    title: extremes(runs, workload, {
+      name: `p99 latency${caveat && failuresMark}`,
+      text: span,
+      whole: (all) => all.latency.p99,
+    }),
+    subtitle: `p99 latency of successful operations${about}${caveat}`,
     y: axis,
   });
 }
@@ -109,33 +148,56 @@ function titleOfThroughput(runs, workload) {
     })
     .filter(({most}) => most !== undefined)
     .sort((a, b) => b.most.value - b.least.value - (a.most.value - a.least.value));
-  if (widest === undefined) return `Operations of ${workload} that went well`;
+  if (widest === undefined) return `Goodput of ${workload}`;
   const {phase, most, least} = widest;
   const other = most === least ? '' : `, ${least.name} ${count(least.value)}`;
-  return `${most.name} answers ${count(most.value)} operations a second well${inPhase(phase)}${other}`;
+  return `Goodput${inPhase(phase)}: ${most.name} ${count(most.value)} operations/s${other}`;
 }
 
 export function compareThroughput(runs, workload) {
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'goodput')), {
     title: titleOfThroughput(runs, workload),
-    subtitle: 'operations begun in each interval that were answered well, per second',
-    y: {title: 'operations per second', axis: {format: '~s'}, scale: {domainMin: 0}},
+    subtitle: 'successful operations per second, by start time',
+    y: {title: 'operations per second', axis: {tickCount: 5}, scale: {domainMin: 0}},
   });
 }
 
 export function compareStaleness(runs, workload) {
-  const entries = ranked(runs, workload, 'stale_fraction_during');
-  const title =
-    entries.length > 1
-      ? `During the partition ${percent(entries[0].value)} of the reads of ${entries[0].name} are stale, ${percent(entries.at(-1).value)} of those of ${entries.at(-1).name}`
-      : `Stale reads of ${workload}`;
+  const title = extremes(runs, workload, {
+    name: 'Stale reads',
+    text: percent,
+    when: 'during the partition',
+    measured: 'stale_fraction_during',
+    whole: (all) => all.stale_fraction,
+  });
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'stale_fraction')), {
     title,
     subtitle:
-      'share of reads that returned something older than what was certainly there when they began',
+      'share of reads that missed a write which had completed, or been read, before they began',
     y: {title: 'stale reads', axis: {format: '~%'}, scale: {domainMin: 0}},
     tooltipFormat: '.2%',
   });
+}
+
+/**
+ * CP against AP: availability above stale reads, in type that is still readable when the picture
+ * is scaled down to a phone. Null unless a partition leaves one run consistent and one available.
+ */
+export function partitionTradeOff(runs, workload) {
+  const letters = runs.map(({result}) => classBehind(result, workload)?.partition);
+  if (!letters.includes('A') || !letters.includes('C')) return null;
+  const panels = [compareAvailability(runs, workload), compareStaleness(runs, workload)];
+  if (panels.includes(null)) return null;
+  const {config, ...spec} = stacked(panels, {width: 560, legend: true});
+  return {
+    ...spec,
+    config: {
+      ...config,
+      title: {...config.title, fontSize: 16, offset: 18},
+      axis: {...config.axis, labelFontSize: 13, titleFontSize: 14},
+      legend: {...config.legend, labelFontSize: 14},
+    },
+  };
 }
 
 const isNumber = (value) => typeof value === 'number';
@@ -235,20 +297,20 @@ export function pacelcPartition(runs) {
   return map(runs, {
     title: titleByClass(
       runs,
-      'If there is a partition',
+      'During a partition',
       'available, or consistent?',
       'partition',
       {A: ['stays available', 'stay available'], C: ['stays consistent', 'stay consistent']},
     ),
     subtitle:
-      'up: the worst-served region goes on being answered (A); right: no read is stale (C). The upper right corner is what the theorem forbids',
+      'up: the worst region stays available (A); right: no read is stale (C). The CAP theorem rules out the upper right corner',
     x: {
-      title: 'reads that were not stale during the partition',
+      title: 'fresh reads during the partition',
       axis: {format: '.0%', tickCount: 6},
       scale: {domain: [0, 1.02], nice: false, clamp: true},
     },
     y: {
-      title: 'answered well in the worst region',
+      title: 'availability in the worst region',
       axis: {format: '.0%', tickCount: 6},
       scale: {domain: [-0.05, 1.05], nice: false},
     },
@@ -272,13 +334,13 @@ export function pacelcElse(runs) {
   }));
   const {axis, about} = axisOfLatencies(medians, 'median latency without a partition (ms)');
   return map(runs, {
-    title: titleByClass(runs, 'Else', 'low latency, or consistent?', 'else', {
-      L: ['answers fast', 'answer fast'],
-      C: ['waits to be consistent', 'wait to be consistent'],
+    title: titleByClass(runs, 'Without a partition', 'low latency, or consistent?', 'else', {
+      L: ['has low latency', 'have low latency'],
+      C: ['is consistent', 'are consistent'],
     }),
-    subtitle: `down: the median operation is fast (L); right: no read is stale (C)${about}`,
+    subtitle: `down: low latency (L); right: no read is stale (C)${about}`,
     x: {
-      title: 'reads that were not stale without a partition',
+      title: 'fresh reads without a partition',
       axis: {format: '.1%', tickCount: 6},
       scale: {domain: [least - room, 1], nice: false}, // there is no more than 100 %
     },

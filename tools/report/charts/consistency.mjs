@@ -13,10 +13,10 @@ export function staleReads(run, workload) {
   const worst = phases[most];
   return overTime({
     title: worst?.stale_fraction
-      ? `${percent(worst.stale_fraction)} of the reads are stale${inPhase(most)}, the worst by ${span(worst.staleness.time_max)}`
-      : `${percent(phases.all.stale_fraction)} of the reads are stale`,
+      ? `${percent(worst.stale_fraction)} of reads are stale${inPhase(most)}, by up to ${span(worst.staleness.time_max)}`
+      : `${percent(phases.all.stale_fraction)} of reads are stale`,
     subtitle:
-      'share of reads that returned something older than what was certainly there when they began',
+      'share of reads that missed a write which had completed, or been read, before they began',
     result: run.result,
     values: withGaps(values, intervalOf(run)),
     names: [workload],
@@ -25,7 +25,7 @@ export function staleReads(run, workload) {
   });
 }
 
-const ages = {staleness_mean: 'mean of the stale reads', staleness_max: 'the stalest read'};
+const ages = {staleness_mean: 'mean', staleness_max: 'max'};
 
 /**
  * For how long what stale reads returned had been out of date, over the time of the run. Of trials
@@ -42,17 +42,18 @@ export function stalenessOverTime(run, workload) {
   if (values.length === 0) return null;
   const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
   return overTime({
-    title: `The stalest read returns what has been out of date for ${span(most)}${inTheMean(values)}, at ${worst.time.toFixed(1)} s`,
-    subtitle: `for how long what stale reads returned had been out of date when they began${run.trials ? '; trials without any at that time are left out' : ''}`,
+    title: `Staleness peaks at ${span(most)}${inTheMean(values)}, at ${worst.time.toFixed(1)} s`,
+    subtitle: `how long the value of a stale read had been out of date${run.trials ? '; trials without a stale read at that time are left out' : ''}`,
     result: run.result,
     values: withGaps(values, intervalOf(run)),
     names: order,
     y: {
-      title: `out of date for (${unit})`,
+      title: `staleness (${unit})`,
       scale: {domainMin: 0},
       axis: {format: '~g', tickCount: 6},
     },
-    mark: {interpolate: 'linear', point: {size: 14, filled: true}},
+    // A value between two gaps has no line, so sparse series get points.
+    mark: values.length < 60 ? {point: {size: 14, filled: true}} : {strokeCap: 'round'},
   });
 }
 
@@ -68,10 +69,10 @@ export function divergedKeys(run, service) {
     title: healing
       ? `${count(healing.diverged_keys)} keys have diverged when "${healing.fault}" ends; ` +
         (healing.converged_after === null
-          ? 'some never meet again'
-          : `all have met again ${span(healing.converged_after)} later`)
+          ? 'some never converge'
+          : `all converge ${span(healing.converged_after)} later`)
       : `At most ${count(Math.max(...values.map((value) => value.value)))} keys differ between replicas${inTheMean(values)}`,
-    subtitle: 'keys whose replicas do not all hold the same; what is being replicated counts too',
+    subtitle: 'keys whose replicas differ, including writes still being replicated',
     result: {...run.result, duration: end},
     values,
     names: [service],
@@ -85,12 +86,12 @@ export function replicationLag(run, service) {
   if (values.length === 0) return null;
   const most = Math.max(...values.map((value) => value.value)) / 1e3;
   return overTime({
-    title: `The follower farthest behind lags by up to ${span(most)}${inTheMean(values)}`,
+    title: `Replication lag reaches ${span(most)}${inTheMean(values)}`,
     subtitle: 'the largest replication lag of any follower, sampled once an interval',
     result: run.result,
     values: withGaps(values, intervalOf(run)).filter((value) => value.time <= run.result.duration),
     names: [service],
-    y: {title: 'lag (ms)', scale: {domainMin: 0}, axis: {format: ',.0f', tickCount: 6}},
+    y: {title: 'lag (ms)', scale: {domainMin: 0}, axis: {tickCount: 6}},
   });
 }
 
@@ -99,13 +100,13 @@ export function replicationLag(run, service) {
  * has to follow can do nothing. Where a partition leaves both sides available, either one writes.
  */
 function titleOfLeaders(most, {claims, phases}) {
-  if (most <= 1) return 'For a while nobody leads';
+  if (most <= 1) return 'For a while there is no leader';
   const {conflicts} = phases.all;
   if (claims?.partition !== 'A' && conflicts === 0) {
-    return `${most} nodes believe at once that they lead, but no writes conflict`;
+    return `${most} nodes claim to be leader at once, but no writes conflict`;
   }
   const harm = conflicts > 0 ? `, with ${counted(conflicts, 'conflict')}` : '';
-  return `${most} nodes lead at once: a split brain${harm}`;
+  return `Split brain: ${most} leaders at once${harm}`;
 }
 
 export function leaders(run, service) {
@@ -118,7 +119,7 @@ export function leaders(run, service) {
   const most = Math.max(...values.map((value) => value.value));
   return overTime({
     title: titleOfLeaders(most, run.result.services[service]),
-    subtitle: 'nodes that believe that they lead, sampled once an interval',
+    subtitle: 'nodes that claim to be leader, sampled once an interval',
     result: run.result,
     values,
     names: [service],

@@ -20,14 +20,14 @@ function said(comparison, differences, path) {
   const {subject} = metricOf(path);
   const proven = differences.filter((each) => each.differs);
   if (proven.length === 0 && differences.some((each) => each.hides_failures)) {
-    return `${subject}: no difference can be told; where marked †, too many requests failed`;
+    return `${subject}: no significant difference; † is understated, since many requests failed`;
   }
-  if (proven.length === 0) return `${subject}: no difference is beyond chance`;
+  if (proven.length === 0) return `${subject}: no significant difference`;
   const largest = proven.reduce((a, b) => (Math.abs(b.value) > Math.abs(a.value) ? b : a));
   const name = quoted(namesIn(comparison)[largest.position]);
   return (
     `${subject}: ${plusMinus(largest, unitOf(path), {signs: true})} with ${name} ${spokenPhase(largest.phase)}; ` +
-    `${proven.length} of ${differences.length} differences are beyond chance`
+    `${proven.length} of ${differences.length} differences are significant`
   );
 }
 
@@ -53,7 +53,7 @@ export function differencesOf(comparison, workload, path) {
       rows.push(row);
       values.push({
         row,
-        series: each.differs ? 'differs beyond chance' : 'may be chance',
+        series: each.differs ? 'significant' : 'not significant',
         hollow: !each.differs,
         text: plusMinus(each, metric, {signs: true}),
         label: `${plusMinus(each, metric, {signs: true, units: false})}${each.differs ? ' ★' : ''}`,
@@ -66,10 +66,10 @@ export function differencesOf(comparison, workload, path) {
     title: said(comparison, found, path),
     subtitle:
       `${metric.name}: paired differences from ${quoted(names[0])}, by ${one ? '' : 'scenario and '}phase; bars are ${intervalName(comparison.confidence)}s over ${comparison.trials} trials; ` +
-      `★ and filled: all of these are right with ${Number((comparison.confidence * 100).toPrecision(6))}\u00a0% confidence (${comparison.correction}'s correction)`,
+      `★ and filled: significant, jointly at ${Number((comparison.confidence * 100).toPrecision(6))}\u00a0% confidence (${comparison.correction}'s correction)`,
     values,
     rows,
-    names: ['differs beyond chance', 'may be chance'],
+    names: ['significant', 'not significant'],
     headings: one ? [] : names.slice(1),
     labelOfRow: "split(datum.value, '|')[0]",
     x: {title: `difference (${unit})`, scale: {zero: true, nice: true, type: 'linear'}},

@@ -37,9 +37,9 @@ const wideOperations = {
     {x: 4.02, y: -0.45, toX: 4.02, toY: 4.45},
   ],
   notes: [
-    {x: 0.56, y: 0.91, text: 'in the order'},
-    {x: 0.56, y: 1.09, text: 'of sessions'},
-    {x: 5, y: -0.62, text: 'in the order of real time'},
+    {x: 0.56, y: 0.91, text: 'in session'},
+    {x: 0.56, y: 1.09, text: 'order'},
+    {x: 5, y: -0.62, text: 'in real-time order'},
   ],
 };
 /** On a phone there is room for two columns: what knows real time stands below. */
@@ -60,9 +60,9 @@ const narrowOperations = {
     {x: 0.1, y: 5, toX: 3.95, toY: 5},
   ],
   notes: [
-    {x: 0.56, y: 0.92, text: 'in the order'},
-    {x: 0.56, y: 1.12, text: 'of sessions'},
-    {x: 2, y: 4.8, text: 'in the order of real time'},
+    {x: 0.56, y: 0.92, text: 'in session'},
+    {x: 0.56, y: 1.12, text: 'order'},
+    {x: 2, y: 4.8, text: 'in real-time order'},
   ],
 };
 /** Levels of isolation: further to the right, more about the order in which clients asked. */
@@ -89,8 +89,8 @@ const names = {causal_plus: 'causal+', pram: 'PRAM'};
 export const promise = (level) => names[level] ?? level.replaceAll('_', ' ');
 
 const looks = {
-  valid: {sign: '✓', word: 'held', fill: '#e3f3ec', line: good},
-  invalid: {sign: '✗', word: 'broken', fill: '#fbe6da', line: bad},
+  valid: {sign: '✓', word: 'holds', fill: '#e3f3ec', line: good},
+  invalid: {sign: '✗', word: 'violated', fill: '#fbe6da', line: bad},
   unknown: {sign: '?', word: 'unknown', fill: '#f2f2f2', line: '#888888'},
 };
 
@@ -104,8 +104,8 @@ function where(level, result) {
   }
   if (level.because !== null) {
     return level.verdict === 'valid'
-      ? `as is ${promise(level.because)}`
-      : `with ${promise(level.because)}`;
+      ? `implied by ${promise(level.because)}`
+      : `as is ${promise(level.because)}`;
   }
   if (level.at === null) return '';
   const phase = phaseAt(result, level.at);
@@ -157,12 +157,12 @@ function lines(consistency, boxes) {
 function titleOf(consistency) {
   const strongest = consistency.strongest.map(promise);
   const broken = consistency.levels.some((level) => level.verdict === 'invalid');
-  if (strongest.length === 0) return 'No promise of consistency is known to have held';
+  if (strongest.length === 0) return 'No consistency guarantee is known to hold';
   if (!broken && ['linearizable', 'strict serializable'].includes(strongest[0])) {
-    return 'Every promise of consistency held';
+    return `Every consistency guarantee holds: the history is ${strongest[0]}`;
   }
   const last = strongest.pop();
-  return `The strongest promise${strongest.length > 0 ? 's' : ''} that held: ${strongest.length > 0 ? `${strongest.join(', ')} and ` : ''}${last}`;
+  return `The strongest ${strongest.length > 0 ? 'guarantees that hold' : 'guarantee that holds'}: ${strongest.length > 0 ? `${strongest.join(', ')} and ` : ''}${last}`;
 }
 
 const axis = (domain) => ({type: 'quantitative', axis: null, scale: {domain, nice: false}});
@@ -177,7 +177,7 @@ const boxMark = (x, y) => ({
     fill: {field: 'fill', type: 'nominal', scale: null},
     stroke: {field: 'line', type: 'nominal', scale: null},
     tooltip: [
-      {field: 'name', title: 'promise'},
+      {field: 'name', title: 'guarantee'},
       {field: 'verdict'},
       {field: 'detail', title: 'first violation'},
       {field: 'region'},
@@ -281,12 +281,12 @@ export function hierarchy(run, service) {
     config,
     title: titled(
       titleOf(consistency),
-      `promises of ${service} to its clients; ${about}; where a promise broke, the first violation`,
+      `consistency models of ${service}: ✓ holds, ✗ violated (first at this time), ? unknown; ${about}`,
     ),
     ...picture,
   });
   const transactions = consistency.levels.some(({level}) => Object.hasOwn(ofTransactions, level));
-  const joined = 'a line leads down to what is implied';
+  const joined = 'each implies those linked below it';
   const [wide, narrow] = transactions
     ? [
         framed(graph(consistency, result, wideTransactions), joined),

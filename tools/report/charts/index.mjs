@@ -1,17 +1,20 @@
 // The charts of a run and of a comparison, in the order of the report.
 import {metricOf, metrics} from '../metrics.mjs';
 import {comparisonOfFirstTimes, firstTimes, repeats, summaryOfFirstTimes} from '../phases.mjs';
+import {isFoldedInComparison, isFoldedInRun} from '../relevance.mjs';
 import {together} from '../together.mjs';
 import {levels, phasesShown, subjects, varies, workloadsIn} from '../sweep.mjs';
-import {titled} from '../theme.mjs';
+import {titled, wrapped} from '../theme.mjs';
 import {availability} from './availability.mjs';
 import {
   compareAvailability,
   compareLatency,
   compareStaleness,
+  compareTailLatency,
   compareThroughput,
   pacelcElse,
   pacelcPartition,
+  partitionTradeOff,
 } from './compare.mjs';
 import {
   divergedKeys,
@@ -23,7 +26,9 @@ import {
 import {declaredChart} from './declared.mjs';
 import {differencesOf, figuresOf} from './differences.mjs';
 import {hierarchy} from './hierarchy.mjs';
+import {latencyByHop} from './hops.mjs';
 import {latencyDistribution, latencyOverTime} from './latency.mjs';
+import {loadByNode, queueLength, spreadServices, utilisation} from './load.mjs';
 import {
   availabilityByPhase,
   overTrials,
@@ -58,27 +63,45 @@ function fileNames(subjects) {
 
 /** A chart whose subtitle `tell` changes; also as it is drawn on a narrow screen. */
 function retold(tell, spec) {
-  if (spec === null) return null;
+  if (!spec?.title) return spec;
   const {title, usermeta} = spec;
   return {
     ...spec,
     title: titled(title.text.join(' '), tell(title.subtitle.join(' '))),
-    ...(usermeta && {usermeta: {narrow: retold(tell, usermeta.narrow)}}),
+    ...(usermeta?.narrow && {usermeta: {narrow: retold(tell, usermeta.narrow)}}),
   };
 }
 const saidBefore = (words, spec) => retold((subtitle) => `${words}: ${subtitle}`, spec);
 const saidAfter = (words, spec) => retold((subtitle) => `${subtitle}; ${words}`, spec);
 
+/** A chart whose title names its subject; also as it is drawn on a narrow screen. */
+function naming(subject, spec) {
+  if (spec?.vconcat && !spec.title) {
+    const [first, ...others] = spec.vconcat;
+    return {...spec, vconcat: [naming(subject, first), ...others]};
+  }
+  if (spec === null) return null;
+  const text = spec.title.text.join(' ');
+  if ([' for ', ' of '].some((word) => `${text} `.includes(`${word}${subject} `))) return spec;
+  return {
+    ...spec,
+    title: {...spec.title, text: wrapped(`${subject}: ${text}`)},
+    ...(spec.usermeta?.narrow && {usermeta: {narrow: naming(subject, spec.usermeta.narrow)}}),
+  };
+}
+
 /** A chart of each subject; if there are several, each chart says of which it is. */
 function entries(name, absent, subjects, chart) {
   if (subjects.length < 2) {
-    return subjects.map((subject) => ({name, absent, spec: chart(subject)}));
+    return subjects.map((subject) => ({name, kind: name, of: subject, absent, spec: chart(subject)}));
   }
   const files = fileNames(subjects);
   return subjects.map((subject, i) => ({
     name: `${name}-${files[i]}`,
+    kind: name,
+    of: subject,
     absent,
-    spec: saidBefore(subject, chart(subject)),
+    spec: naming(subject, chart(subject)),
   }));
 }
 
@@ -101,7 +124,7 @@ const ofAll = toldOf((all) => all && overTrials(all, 'bands'), saidAfter);
 const ofPoints = toldOf((all) => all && overTrials(all), saidAfter);
 /** Of a fault that strikes again and again, charts by phase show the first time. */
 const ofFirstTimes = toldOf(
-  (result) => repeats(result) && 'the first time of each fault',
+  (result) => repeats(result) && 'first occurrence of each fault',
   saidBefore,
 );
 
@@ -111,35 +134,67 @@ function chartsOfTrials(all, result) {
   const workloads = Object.keys(trials.workloads);
   const byPhase = (...charts) => ofFirstTimes(entries(...charts), result);
   return [
-    ...byPhase('phases-availability', 'no operations, so no availability', workloads, (w) =>
+    ...byPhase('phases-availability', 'no operations', workloads, (w) =>
       availabilityByPhase(trials, w),
     ),
     ...byPhase('phases-staleness', 'no read was stale', workloads, (w) =>
       stalenessInTime(trials.workloads[w].phases, overTrials(trials)),
     ),
-    {name: 'promises', absent: 'no check was made', spec: promisesHeld(trials)},
+    {name: 'promises', absent: 'nothing was checked', spec: promisesHeld(trials)},
     ...byPhase(
       'phases-latency',
-      'no operation went well, so there is no latency',
+      'no operation succeeded',
       workloads,
       (w) => percentilesByPhase(trials, w),
     ),
-    ...byPhase('phases-throughput', 'no operations, so no throughput', workloads, (w) =>
+    ...byPhase('phases-throughput', 'no operations', workloads, (w) =>
       throughputByPhase(trials, w),
     ),
-    {name: 'expectations', absent: 'nothing was expected', spec: expectationsMet(trials)},
+    {name: 'expectations', absent: 'the scenario has no expectations', spec: expectationsMet(trials)},
   ];
 }
 
-/** [{name, spec, absent}]: `spec` is null where there is nothing to draw, and `absent` says so. */
-export function chartsOfRun(run) {
+/** Completes charts: each has a `kind`, and is `folded` if `isFolded` says so. */
+const completed = (charts, isFolded) =>
+  charts
+    .map((chart) => ({kind: chart.name, of: null, ...chart}))
+    .map((chart) => ({...chart, folded: chart.spec !== null && isFolded(chart)}));
+
+/**
+ * [{name, kind, of, spec, absent, folded}]: `name` is that of its files, `of` its workload or
+ * service. `spec` is null where there is nothing to draw, and `absent` says why. A `folded` chart
+ * is flat or beside the point.
+ */
+export const chartsOfRun = (run) =>
+  completed(allChartsOfRun(run), (chart) => isFoldedInRun(chart, run));
+
+/** `load` is of the service with the most uneven load; the others have their names behind it. */
+function chartsOfLoad(run) {
+  const services = Object.keys(run.result.services);
+  const files = fileNames(services);
+  const [first] = spreadServices(run.result);
+  const byNode = spreadServices(run.result).map((service) => ({
+    name: service === first ? 'load' : `load-${files[services.indexOf(service)]}`,
+    kind: 'load',
+    of: service,
+    absent: null,
+    spec: loadByNode(run, service),
+  }));
+  return [
+    {name: 'utilisation', absent: null, spec: utilisation(run)},
+    ...byNode,
+    {name: 'queue-length', absent: null, spec: queueLength(run)},
+  ];
+}
+
+function allChartsOfRun(run) {
   if (run.trials === null || run.trials === undefined) {
     const workloads = Object.keys(run.result.workloads);
     const phases = ['availability', 'throughput'].map((name) => `phases-${name}`);
     const ofTrials = [...namesOf(phases, workloads), 'promises', 'expectations'];
     const sure = entries(
       'phases-latency',
-      'one run does not tell how sure its latencies are',
+      'the run gives no confidence interval for latency',
       workloads,
       (w) => percentilesOfRun(run.result, w),
     );
@@ -159,14 +214,14 @@ function chartsOverTime(run) {
   const workloads = Object.keys(run.result.workloads);
   const services = Object.keys(run.result.services);
   return [
-    ...inAll('availability', 'no operations, so no availability', workloads, (w) =>
+    ...inAll('availability', 'no operations', workloads, (w) =>
       availability(all, w),
     ),
     ...inAll('staleness', 'no read was stale', workloads, (w) => staleReads(all, w)),
-    ...inFirst('consistency', 'no client used it, so nothing was promised', services, (s) =>
+    ...inFirst('consistency', 'no consistency check applies', services, (s) =>
       hierarchy(run, s),
     ),
-    ...inAll('diverged-keys', 'at no sample did replicas differ', services, (s) =>
+    ...inAll('diverged-keys', 'replicas never differed when sampled', services, (s) =>
       divergedKeys(all, s),
     ),
     ...inAll('staleness-in-time', 'no read was stale', workloads, (w) =>
@@ -183,45 +238,51 @@ function chartsOverTime(run) {
           ),
           run.result,
         )),
-    ...inAll('throughput', 'no operations, so no throughput', workloads, (w) =>
+    ...inAll('throughput', 'no operations', workloads, (w) =>
       throughput(all, w),
     ),
-    ...inAll('latency', 'no operation went well, so there is no latency', workloads, (w) =>
+    ...inFirst('latency-by-hop', null, workloads, (w) => latencyByHop(run, w)),
+    ...inAll('latency', 'no operation succeeded', workloads, (w) =>
       latencyOverTime(all, w),
     ),
     ...inAll(
       'latency-distribution',
-      'no operation went well, so there is no distribution of latencies',
+      'no operation succeeded',
       workloads,
       (w) => latencyDistribution(all, w),
     ),
     ...inAll(
       'replication-lag',
-      'no replica follows another, so there is no replication lag',
+      'no followers',
       services,
       (s) => replicationLag(all, s),
     ),
-    ...inFirst('leaders', 'one node led throughout, or the model has no leaders', services, (s) =>
+    ...inFirst('leaders', 'one leader throughout, or a model without leaders', services, (s) =>
       leaders(run, s),
     ),
     // Few services are autoscalers: nothing is said of the others.
     ...ofFirst(
       [
+        ...chartsOfLoad(run),
         ...services.map((s, i) => ({
           name: `size-${fileNames(services)[i]}`,
+          kind: 'size',
+          of: s,
           absent: null,
           spec: sizeOverTime(run, s),
         })),
         ...services.flatMap((s, i) =>
           Object.keys(run.result.services[s].metrics ?? {}).map((metric) => ({
             name: `metric-${fileName(metric)}-${fileNames(services)[i]}`,
+            kind: 'metric',
+            of: s,
             absent: null,
-            spec: declaredChart(run, s, metric),
+            spec: naming(s, declaredChart(run, s, metric)),
           })),
         ),
         {
           name: 'spacetime',
-          absent: 'no check failed, so there is no violation to show',
+          absent: 'no violation',
           spec: spacetime(run),
         },
       ],
@@ -232,6 +293,13 @@ function chartsOverTime(run) {
 
 /** Of several scenarios; `comparison` of their trials, or null if each ran once. */
 export function chartsOfComparison(runs, comparison = null) {
+  const charts = allChartsOfComparison(runs, comparison);
+  const cap = charts.some(({kind, spec}) => kind === 'partition' && spec !== null);
+  const results = runs.map(({result}) => result);
+  return completed(charts, (chart) => isFoldedInComparison(chart, results, cap));
+}
+
+function allChartsOfComparison(runs, comparison) {
   if (comparison === null) {
     const workloads = Object.keys(runs[0].result.workloads);
     const ofTrials = Object.keys(metrics).flatMap((path) =>
@@ -269,7 +337,7 @@ function chartsOfRuns(all, comparison = null) {
   const runs = all.map(together);
   const workloads = Object.keys(runs[0].result.workloads);
   const pacelc = [
-    {name: 'pacelc-partition', absent: 'no partition happened', spec: pacelcPartition(runs)},
+    {name: 'pacelc-partition', absent: 'no network partition', spec: pacelcPartition(runs)},
     {
       name: 'pacelc-else',
       absent: 'nothing was measured without a partition',
@@ -277,11 +345,15 @@ function chartsOfRuns(all, comparison = null) {
     },
   ];
   const overTime = [
+    ...entries('partition', null, workloads, (w) => partitionTradeOff(runs, w)),
     ...entries('compare-availability', 'no operations', workloads, (w) =>
       compareAvailability(runs, w),
     ),
-    ...entries('compare-latency', 'no operation went well', workloads, (w) =>
+    ...entries('compare-latency', 'no operation succeeded', workloads, (w) =>
       compareLatency(runs, w),
+    ),
+    ...entries('compare-latency-p99', 'no operation succeeded', workloads, (w) =>
+      compareTailLatency(runs, w),
     ),
     ...entries('compare-staleness', 'no reads', workloads, (w) => compareStaleness(runs, w)),
     ...entries('compare-throughput', 'no operations', workloads, (w) =>
@@ -298,8 +370,8 @@ const kindsOfSweep = [
   {kind: 'lines', draw: sweepLines, plans: ['grid', 'latin_hypercube', 'one_at_a_time']},
 ];
 
-const tooFew = 'too few points have it, or not at values that make an axis';
-const alike = 'the same at every point, as far as chance lets it be told';
+const tooFew = 'too few points have this metric, or their values make no axis';
+const alike = 'no significant difference between points';
 
 export function chartsOfSweep(sweep) {
   const workloads = Object.entries(workloadsIn(sweep));
@@ -347,5 +419,5 @@ export function chartsOfVerdict(verdict) {
     ? verdict.levels.filter((level) => level.witness.length > 0).at(-1)
     : verdict;
   const draw = verdict.model === 'txn' ? dependencies : calls;
-  return [{name: 'witness', absent: 'no promise was broken', spec: broken ? draw(broken) : null}];
+  return [{name: 'witness', absent: 'no violation', spec: broken ? draw(broken) : null}];
 }

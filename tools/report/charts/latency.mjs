@@ -1,9 +1,9 @@
 // Latency over time (what changes when) and as a distribution (how bad the tail is).
-import {estimated, metricOf, scaled} from '../metrics.mjs';
+import {estimated, hidesFailures, metricOf, scaled} from '../metrics.mjs';
 import {phaseOfMost} from '../phases.mjs';
 import {rows} from '../read.mjs';
 import {bySeries, configOf, schema, titled} from '../theme.mjs';
-import {inPhase, plusMinus, span} from '../words.mjs';
+import {failuresMark, inPhase, kindName, plusMinus, span} from '../words.mjs';
 import {
   axisOfLatencies,
   bands,
@@ -14,7 +14,7 @@ import {
   withGaps,
 } from './common.mjs';
 
-const shown = {latency_p50: 'median', latency_p99: '99th percentile', latency_max: 'maximum'};
+const shown = {latency_p50: 'p50', latency_p99: 'p99', latency_max: 'max'};
 
 export function latencyOverTime(run, workload) {
   const found = placed(rows(run, 'workload', Object.keys(shown), workload), run, 0.5);
@@ -26,13 +26,16 @@ export function latencyOverTime(run, workload) {
   const {phases} = run.result.workloads[workload];
   const [{name: first}, ...later] = run.result.phases;
   const worst = phaseOfMost(later, (phase) => phases[phase]?.latency.p99);
-  const change = worst === null ? '' : `, ${span(phases[worst].latency.p99)}${inPhase(worst)}`;
+  const p99 = (phase) =>
+    span(phases[phase]?.latency.p99) +
+    (hidesFailures(phases[phase], 'latency.p99') ? failuresMark : '') +
+    inPhase(phase);
+  const tail = [first, worst].filter((phase) => phase !== null).map(p99).join(', ');
+  const understated = tail.includes(failuresMark) ? '; † understated, since many requests failed' : '';
   const {axis, about} = axisOfLatencies(values);
   return overTime({
-    title:
-      `Half of the operations take at most ${span(phases.all.latency.p50)}; ` +
-      `the 99th percentile is ${span(phases[first]?.latency.p99)}${inPhase(first)}${change}`,
-    subtitle: `latency of operations that went well, from when their client wanted to start them${about}`,
+    title: `Median latency is ${span(phases.all.latency.p50)}; p99 is ${tail}`,
+    subtitle: `latency of successful operations, from their intended start${about}${understated}`,
     result: run.result,
     values: withGaps(values, intervalOf(run)),
     names: order,
@@ -55,11 +58,14 @@ const nines = (quantile) => -Math.log10(1 - quantile);
 /** A run's slowest operation stands where its rank would, a little beyond the last quantile. */
 const beyond = (quantile) => nines(quantile) + 0.3;
 
-function titleOf({p99, p999}) {
-  const [hundredth, thousandth] = [p99, p999].map(span);
-  return hundredth === thousandth
-    ? `All but one operation in a thousand take at most ${thousandth}`
-    : `One operation in a hundred takes longer than ${hundredth}, one in a thousand longer than ${thousandth}`;
+/** Of several kinds of operations, the p99 of each. */
+function titleOf({latency, kinds}) {
+  const each = Object.entries(kinds ?? {}).filter(([, kind]) => kind.latency?.p99 > 0);
+  if (each.length < 2 || each.length > 4) {
+    return `Tail latency: p99 is ${span(latency.p99)}, p99.9 is ${span(latency.p999)}`;
+  }
+  const said = each.map(([name, kind]) => `${kindName(name)} ${span(kind.latency.p99)}`);
+  return `Tail latency at p99: ${said.join(', ')}`;
 }
 
 /** Latencies of a run, or of all its trials, from the fastest operation to the slowest. */
@@ -70,9 +76,9 @@ export function latencyDistribution(run, workload) {
   );
   const metric = metricOf('latency.p99');
   const values = names
-    .flatMap((series) =>
-      distributions[series].map(([quantile, figure], i, points) => ({
-        series,
+    .flatMap((kind) =>
+      distributions[kind].map(([quantile, figure], i, points) => ({
+        series: kindName(kind),
         quantile,
         nines: quantile < 1 ? nines(quantile) : beyond(points[i - 1]?.[0] ?? 0),
         text: plusMinus(estimated(figure), metric),
@@ -90,7 +96,7 @@ export function latencyDistribution(run, workload) {
     x: {
       field: 'nines',
       type: 'quantitative',
-      title: 'percentile (each step to the right is one nine more)',
+      title: 'percentile',
       scale: {domain: [0, farthest], nice: false},
       axis: {
         values: ticks,
@@ -98,19 +104,19 @@ export function latencyDistribution(run, workload) {
       },
     },
     y: {field: 'value', type: 'quantitative', ...axis},
-    ...bySeries(names),
+    ...bySeries(names.map(kindName)),
   };
-  const interpolate = 'monotone';
+  const interpolate = 'linear';
   const whose = run.trials ? 'of all trials together' : 'each line ends with its maximum';
   return {
     $schema: schema,
     config: configOf(names),
     title: titled(
-      titleOf(phases.all.latency),
-      `latency by percentile over the whole run, after the warm-up; ${whose}${about}`,
+      titleOf(phases.all),
+      `latency of successful operations by percentile, over the whole run; ${whose}${about}`,
     ),
     width: 720,
-    height: 260,
+    height: 200,
     layer: [
       ...bands(values, encoding, interpolate),
       {

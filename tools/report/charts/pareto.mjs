@@ -65,7 +65,7 @@ function labelOf(sweep, point) {
   const changed = sweep.parameters.filter(
     (each) => !same(valueAt(sweep, point, each), sweep.base[each.pointer]),
   );
-  return changed.length === 0 ? 'as it is' : spoken(sweep, point, changed);
+  return changed.length === 0 ? 'base scenario' : spoken(sweep, point, changed);
 }
 
 function valuesOf(sweep, weighed) {
@@ -185,7 +185,7 @@ export function pareto(sweep, workload, phase) {
   const missing = sweep.points.length - values.length - cut;
   const order =
     sweep.plan === 'one_at_a_time'
-      ? 'what is not as in the scenario'
+      ? 'the changed parameter'
       : sweep.parameters.map(({name}) => name).join(', ');
   const position = (name, axis, metric) => (suffix) => ({
     field: `${name}${suffix}`,
@@ -250,11 +250,11 @@ export function pareto(sweep, workload, phase) {
     config,
     title: titled(
       titleOf(weighed, front, values),
-      `${listed(weighed.map(({metric}) => metric.name))} ${spokenPhase(phase)}; diamonds are beaten by no other point, beside them ${order}; ` +
+      `${listed(weighed.map(({metric}) => metric.name))} ${spokenPhase(phase)}; diamonds are the Pareto frontier, labelled with ${order}; ` +
         (sweep.trials > 1
-          ? `${overTrials(sweep)}; where they overlap, chance may have decided`
-          : 'one trial a point') +
-        (missing > 0 ? `; ${missing} without all of the figures left out` : '') +
+          ? `${overTrials(sweep)}; where they overlap, the order may be noise`
+          : 'one trial per point') +
+        (missing > 0 ? `; ${missing} with missing metrics left out` : '') +
         (cut > 0 ? `; ${cut} cut short and left out` : ''),
     ),
     width: 720,
@@ -289,9 +289,9 @@ function titleOf(weighed, front, values) {
   if (front.every((each) => axes.every((axis) => each[axis] === front[0][axis]))) {
     const more =
       front.length > 1
-        ? `, and ${counted(front.length - 1, 'other point')} with the same figures`
+        ? `, and ${counted(front.length - 1, 'other point')} with the same metrics`
         : '';
     return `Best in ${names} is ${front[0].point}${more}`;
   }
-  return `${front.length} of ${values.length} points are beaten by none: among them, ${names} are traded for each other`;
+  return `${front.length} of ${values.length} points are on the Pareto frontier, where ${names} trade off`;
 }

@@ -10,7 +10,7 @@ import {
   withoutInterval,
 } from '../metrics.mjs';
 import {configOf, schema, titled} from '../theme.mjs';
-import {intervalName, listed, plusMinus, span} from '../words.mjs';
+import {inPhase, intervalName, listed, plusMinus, span} from '../words.mjs';
 import {byShape, intervals, lineOfEach, scaleOf, ticksOf, within} from './intervals.mjs';
 
 /** "bars are 95 % intervals over 20 trials" */
@@ -26,12 +26,12 @@ export function fromTo(metric, found) {
   if (found.length === 1) return `${metric.subject} is ${said(least)}`;
   if (said(least) === said(most)) return `${metric.subject} is ${said(least)} throughout`;
   if ((least.estimate.high ?? -Infinity) >= (most.estimate.low ?? Infinity)) {
-    return `${metric.subject} stays within its intervals: from ${said(least)} to ${said(most)}`;
+    return `${metric.subject} does not differ significantly: from ${said(least)} to ${said(most)}`;
   }
   return `${metric.subject}: from ${said(least)} (${least.where}) to ${said(most)} (${most.where})`;
 }
 
-export const spokenPhase = (phase) => (phase === 'all' ? 'on the whole' : phase);
+export const spokenPhase = (phase) => (phase === 'all' ? 'over the whole run' : phase);
 
 function extremes(workload, phases, path) {
   const found = phases
@@ -82,7 +82,7 @@ export function percentilesOfRun(result, name) {
     .map((each) => `; no ${listed(each.paths.map((path) => paths[path]))}: ${each.why}`);
   return percentilesOf(
     {phases},
-    `by percentile, before any fault; bars are 95\u00a0% intervals from stretches of this one run${whys.join('')}`,
+    `by percentile, before any fault; bars are 95\u00a0% confidence intervals within this run${whys.join('')}`,
   );
 }
 
@@ -116,7 +116,7 @@ function percentilesOf(workload, note) {
   const x = {
     field: 'nines',
     type: 'quantitative',
-    title: 'percentile (each step to the right is one nine more)',
+    title: 'percentile',
     scale: {domain: [0.1, nines(shown.at(-1)[1]) + 0.2], nice: false},
     axis: {
       values: shown.map(([, quantile]) => nines(quantile)),
@@ -140,7 +140,7 @@ function percentilesOf(workload, note) {
     config: configOf(phases),
     title: titled(
       extremes(workload, phases, told),
-      `latency of operations that went well, ${note}${scale.type === 'log' ? '; logarithmic' : ''}`,
+      `latency of successful operations, ${note}${scale.type === 'log' ? '; log scale' : ''}`,
     ),
     width: 720,
     height: 260,
@@ -184,7 +184,7 @@ export function availabilityByPhase(trials, name) {
   if (values.length === 0) return null;
   return intervals({
     title: extremes(workload, phases, 'availability'),
-    subtitle: `share of operations that were answered well, by phase${names.length > 1 ? " and the clients' region" : ''}; ${overTrials(trials)}`,
+    subtitle: `share of operations that succeeded, by phase${names.length > 1 ? ' and client region' : ''}; ${overTrials(trials)}`,
     values,
     rows: phases,
     names,
@@ -198,7 +198,7 @@ export function throughputByPhase(trials, name) {
   const workload = trials.workloads[name];
   const phases = apart(workload);
   const metric = metrics.goodput;
-  const named = {goodput: 'answered well', throughput: 'asked for'};
+  const named = {goodput: 'goodput', throughput: 'throughput'};
   const names = Object.values(named);
   const values = phases.flatMap((row) =>
     Object.entries(named).flatMap(([path, series]) => {
@@ -223,8 +223,8 @@ const timeWithUnit =
   "datum.value < 1000 ? format(datum.value, '~g') + ' ms' : format(datum.value / 1000, '~g') + ' s'";
 
 const stale = {
-  time_mean: 'mean of the stale reads',
-  time_max: 'the stalest read',
+  time_mean: 'mean',
+  time_max: 'max',
 };
 
 /**
@@ -247,13 +247,13 @@ export function stalenessInTime(phasesOf, note) {
   if (values.length === 0) return null;
   const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
   const mean = values.find(({row, series}) => row === worst.row && series === stale.time_mean);
-  const where = rows.length > 1 ? ` ${worst.row}` : '';
+  const where = rows.length > 1 ? inPhase(worst.row) : '';
   return intervals({
-    title: `What stale reads return is up to ${span(worst.value / 1e3)} old${where}${mean ? `, ${span(mean.value / 1e3)} in the mean` : ''}`,
-    subtitle: `for how long what stale reads returned had been out of date when they began, by phase; ${note}`,
+    title: `Stale reads are up to ${span(worst.value / 1e3)} out of date${where}${mean ? `, ${span(mean.value / 1e3)} on average` : ''}`,
+    subtitle: `how long the value of a stale read had been out of date, by phase; ${note}`,
     values,
     rows: rows.filter((row) => values.some((value) => value.row === row)),
     names: Object.values(stale),
-    x: {title: 'out of date for', logarithmic: true, axis: {labelExpr: timeWithUnit}},
+    x: {title: 'staleness', logarithmic: true, axis: {labelExpr: timeWithUnit}},
   });
 }

@@ -20,10 +20,10 @@ function shares(entries) {
 }
 
 const note = (trials) =>
-  `bars are ${intervalName(trials.confidence)}s: what chance leaves open after ${trials.trials} trials`;
+  `bars are ${intervalName(trials.confidence)}s over ${trials.trials} trials`;
 
 /** A check's name as people write it; of several services it has theirs behind it. */
-function spoken(check) {
+export function spoken(check) {
   const [level, ...service] = check.split(' ');
   return [promise(level), ...service].join(' ');
 }
@@ -41,16 +41,16 @@ export function promisesHeld(trials) {
   const unsure = values.length - never - always;
   const title =
     always === values.length
-      ? `Every promise of consistency held in all ${trials.trials} trials`
-      : `${always} of ${values.length} promises held in every trial, ${never} in none` +
-        (unsure > 0 ? `; ${unsure} depend on chance` : '');
+      ? `Every consistency guarantee holds in all ${trials.trials} trials`
+      : `${always} of ${values.length} guarantees hold in every trial, ${never} in none` +
+        (unsure > 0 ? `, ${unsure} in some` : '');
   return intervals({
     title,
-    subtitle: `share of the trials in which each promise held, of those that could be judged; ${note(trials)}`,
+    subtitle: `share of the trials in which each guarantee holds, of those with a verdict; ${note(trials)}`,
     values,
     rows: values.map(({row}) => row),
     names: ['trials'],
-    x: {...x, title: 'held in this share of the trials'},
+    x: {...x, title: 'holds in this share of the trials'},
     step: 24,
   });
 }

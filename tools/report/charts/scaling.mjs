@@ -16,13 +16,13 @@ export function sizeOverTime(run, service) {
   return overTime({
     title:
       least === most
-        ? `"${service}" has no need to change anything`
-        : `"${service}" orders from ${least} to ${most}, and changes that ${counted(found.length - 1, 'time')}`,
-    subtitle: 'nodes, or cores of each, that there are to be; they come later',
+        ? `The autoscaler ${service} keeps the size at ${least}`
+        : `The autoscaler ${service} scales between ${least} and ${most}, in ${counted(found.length - 1, 'step')}`,
+    subtitle: 'desired size: nodes, or cores per node; new capacity needs time to start',
     result: run.result,
     values,
     names: [service],
-    y: {title: 'size', axis: {tickMinStep: 1, format: 'd'}, scale: {domainMin: 0}},
+    y: {title: 'desired size', axis: {tickMinStep: 1, format: 'd'}, scale: {domainMin: 0}},
     mark: {interpolate: 'step-after'},
   });
 }

@@ -1,6 +1,7 @@
 // The space-time diagram (Lamport 1978) of a violation: a lane for each process, time to the right,
 // an arrow for each message; what clients did as bars, lost messages dashed and crossed.
 import {bad, config, palette, schema, titled} from '../theme.mjs';
+import {operationText, outcomeName} from '../words.mjs';
 import {faultLayers} from './common.mjs';
 
 const mostMessages = 150;
@@ -8,15 +9,8 @@ const mostMessages = 150;
 const longest = 4;
 
 function what(operation) {
-  const value = (v) => (v === null ? 'nothing' : v);
-  if (operation.kind !== 'get' && operation.written === null) {
-    return operation.outcome === 'ok' ? operation.kind : `${operation.kind} (${operation.outcome})`;
-  }
-  const text =
-    operation.kind === 'get'
-      ? `reads ${operation.observed.map(value).join(', ') || 'no answer'}`
-      : `writes ${value(operation.written)}`;
-  return operation.outcome === 'ok' ? text : `${text} (${operation.outcome})`;
+  const text = operationText(operation);
+  return operation.outcome === 'ok' ? text : `${text} (${outcomeName(operation.outcome)})`;
 }
 
 /** So many times what followed it, a pause leaves of that no more than a hairline. */
@@ -49,7 +43,7 @@ function closeUp(film) {
   };
 }
 
-/** What is wrong, without when it was and why it is wrong: the subtitle has all of it. */
+/** What is wrong, without when it was and why it is wrong: the page has all of it. */
 function titleOf({title}) {
   const [what] = title.replace(/ \[[^\]]*\]/g, '').split(/[:;]|\.(?: |$)/);
   return what[0].toUpperCase() + what.slice(1);
@@ -125,8 +119,8 @@ export function spacetime(run) {
     film.messages.length > mostMessages
       ? `; the first ${mostMessages} of ${film.messages.length} messages`
       : '';
-  const key = film.key === null ? '' : `, of key ${film.key}`;
-  const before = film.before > 0 ? '; what was long before is left out' : '';
+  const key = film.key === null ? '' : `, on key ${film.key}`;
+  const before = film.before > 0 ? '; much earlier operations are left out' : '';
   return {
     $schema: schema,
     config: {
@@ -136,10 +130,10 @@ export function spacetime(run) {
     },
     title: titled(
       titleOf(film),
-      `the messages around the first violation${key}: ${film.title.replace(/\.$/, '')}${before}${dropped}`,
+      `the messages around the first violation${key}; bars are operations, × is a lost message${before}${dropped}`,
     ),
     width: 620,
-    height: 34 * names.length,
+    height: 30 * names.length,
     layer: [
       ...faultLayers(faults, end),
       {

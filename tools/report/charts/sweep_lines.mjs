@@ -152,7 +152,7 @@ export function sweepLines(sweep, subject) {
 
 /** What shows the intervals, if there are any. */
 const spread = (sweep, marks) =>
-  sweep.trials > 1 ? overTrials(sweep, marks) : 'one trial a point';
+  sweep.trials > 1 ? overTrials(sweep, marks) : 'one trial per point';
 
 function lines(sweep, subject, {title, subtitle: below, values, names, along, apart, cloud}) {
   const {metric} = subject;

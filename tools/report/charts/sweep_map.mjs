@@ -101,7 +101,7 @@ export function sweepMap(sweep, subject) {
   const {share, color} = shades(cells, subject.metric, axisTitle(subject.metric));
   const spread =
     sweep.trials > 1
-      ? `; ± is half of the ${intervalName(sweep.confidence)} over ${sweep.trials} trials`
+      ? `; ± is the ${intervalName(sweep.confidence)} over ${sweep.trials} trials`
       : '';
   const title = titled(
     fromTo(subject.metric, cells),

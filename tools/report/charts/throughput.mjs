@@ -5,16 +5,19 @@ import {count, inPhase} from '../words.mjs';
 import {overTime, placed, pointOf} from './common.mjs';
 
 const shown = {
-  goodput: 'answered well',
+  goodput: 'goodput',
   failed: 'failed',
-  unknown: 'in doubt (no answer in time)',
+  unknown: 'timed out',
 };
 
 export function throughput(run, workload) {
   const found = placed(rows(run, 'workload', Object.keys(shown), workload), run, 0.5);
   if (found.length === 0) return null;
-  const order = Object.values(shown);
+  const order = Object.keys(shown)
+    .filter((name) => name === 'goodput' || found.some((row) => row.metric === name && row.value > 0))
+    .map((name) => shown[name]);
   const values = found
+    .filter((row) => order.includes(shown[row.metric]))
     .map((row) => pointOf(row, shown[row.metric]))
     .sort((a, b) => order.indexOf(a.series) - order.indexOf(b.series) || a.time - b.time);
   const {phases} = run.result.workloads[workload];
@@ -22,11 +25,11 @@ export function throughput(run, workload) {
   const worst = phaseOfMost(later, (phase) => (phases[phase] ? -phases[phase].goodput : null));
   const other = worst === null ? '' : `, ${count(phases[worst].goodput)}${inPhase(worst)}`;
   return overTime({
-    title: `${count(phases[first]?.goodput)} operations a second go well${inPhase(first)}${other}`,
-    subtitle: 'operations begun in each interval, per second, by how they ended',
+    title: `Goodput is ${count(phases[first]?.goodput)} operations/s${inPhase(first)}${other}`,
+    subtitle: 'throughput: operations per second, by start time and outcome',
     result: run.result,
     values,
     names: order,
-    y: {title: 'operations per second', axis: {format: '~s'}},
+    y: {title: 'operations per second', axis: {tickCount: 5}},
   });
 }

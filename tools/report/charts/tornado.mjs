@@ -50,12 +50,12 @@ function baseOf(sweep, subject) {
 /** Of what is proven the widest; a wider one that chance explains proves nothing. */
 function titleOf({metric}, found) {
   const first = found.find(({proven}) => proven);
-  if (first === undefined) return `${metric.subject}: no parameter moves it beyond chance`;
+  if (first === undefined) return `${metric.subject}: no parameter has a significant effect`;
   const end = ({at, estimate}) => `${plusMinus(estimate, metric)} (${at})`;
   const idle = found.filter(({proven}) => !proven).length;
   return (
     `${metric.subject} depends most on ${first.parameter.name}: from ${end(first.least)} to ${end(first.most)}` +
-    (idle > 0 ? `; ${idle} of ${found.length} parameters do not move it beyond chance` : '')
+    (idle > 0 ? `; ${idle} of ${found.length} parameters have no significant effect` : '')
   );
 }
 
@@ -107,10 +107,10 @@ export function tornado(sweep, subject) {
     config: {...config, axisY: {labelLimit: 190}},
     title: titled(
       titleOf(subject, found),
-      `${metric.name} ${spokenPhase(subject.phase)}, each parameter varied alone; words are its values at both ends${base === null ? '' : `; the dashed line is the scenario as it is, ${plusMinus(base, metric)}`}; ` +
+      `${metric.name} ${spokenPhase(subject.phase)}, each parameter varied alone; labels are its values at both ends${base === null ? '' : `; the dashed line is the base scenario, ${plusMinus(base, metric)}`}; ` +
         (sweep.trials > 1
-          ? `${overTrials(sweep)}, hollow is what they leave to chance`
-          : 'one trial a point'),
+          ? `${overTrials(sweep)}, hollow points are not significant`
+          : 'one trial per point'),
     ),
     width: 720,
     height: rows.length * 36,

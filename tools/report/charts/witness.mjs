@@ -1,6 +1,7 @@
 // What convinces a person that a history broke its promise: the calls of a witness as bars, one
 // lane a client, the answer that fits nowhere in colour; of transactions a cycle of dependencies.
 import {bad, config, palette, schema, titled} from '../theme.mjs';
+import {counted, outcomeName} from '../words.mjs';
 
 const mostCalls = 60;
 
@@ -32,17 +33,17 @@ export function calls(verdict) {
   const values = witness.operations.map((each) => ({
     lane: lane(each),
     above: turn(each),
-    text: each.outcome === 'ok' ? short(each) : `${short(each)} (${each.outcome})`,
+    text: each.outcome === 'ok' ? short(each) : `${short(each)} (${outcomeName(each.outcome)})`,
     from: at(each.invoked),
     to: each.completed === null || each.outcome === 'unknown' ? end : at(each.completed),
     role:
       each.id === witness.culprit
-        ? 'fits nowhere'
+        ? 'violation'
         : each.outcome === 'unknown'
-          ? 'outcome unknown'
-          : 'answered',
+          ? 'timed out'
+          : 'completed',
   }));
-  const roles = ['answered', 'outcome unknown', 'fits nowhere'];
+  const roles = ['completed', 'timed out', 'violation'];
   const x = (field) => ({
     field,
     type: 'quantitative',
@@ -63,7 +64,7 @@ export function calls(verdict) {
     $schema: schema,
     config,
     title: titled(
-      `Not ${verdict.level.replaceAll('_', ' ')}: ${verdict.violations === 1 ? 'one object' : `${verdict.violations} violations`}`,
+      `Not ${verdict.level.replaceAll('_', ' ')}: ${counted(verdict.violations, 'violation')}`,
       `key ${witness.key}: ${witness.explanation}`,
     ),
     width: 620,

@@ -2,96 +2,97 @@
 // them beyond chance.
 import {cutShortInTrials, cutShortNote, withFootnote} from '../caveats.mjs';
 import {namesIn, unitOf} from '../charts/differences.mjs';
-import {aboutRepeats, escape, faults, figures, page, table} from '../html.mjs';
-import {estimateIn, hidesFailures, metricOf, phasesCompared} from '../metrics.mjs';
+import {spoken} from '../charts/promises.mjs';
+import {aboutRepeats, escape, faults, figures, folded, notDrawn, page, table} from '../html.mjs';
+import {estimateIn, metricOf, phasesCompared} from '../metrics.mjs';
 import {comparisonOfFirstTimes, repeats, rowsOf, textOfRow} from '../phases.mjs';
-import {
-  count,
-  failuresMark,
-  intervalName,
-  percent,
-  plusMinus,
-  shareOfTrials,
-  span,
-} from '../words.mjs';
-import {classesFound, hasFault, pacelcWord, verdictClass} from './run.mjs';
+import {hasPartition} from '../relevance.mjs';
+import {count, intervalName, kindName, listed, percent, plusMinus, shareOfTrials, span} from '../words.mjs';
+import {classesFound, pacelcText, verdictCell} from './checks.mjs';
+import {hasFault, isNothing, longestOutage, percentile, phasesWithLostWrites} from './clients.mjs';
+import {expectationText, unmetList} from './expectations.mjs';
+import {findingsList, topicSections} from './sections.mjs';
 
-/** @param {'p50' | 'p99'} name @returns {(figures: object) => string} */
-const percentile = (name) => (figures) => {
-  const value = figures.latency[name];
-  const marked = value !== null && hidesFailures(figures, `latency.${name}`);
-  return span(value) + (marked ? failuresMark : '');
-};
+/** Only where regions differ. */
+function inWorstRegion({regions, availability}) {
+  const shares = Object.values(regions ?? {}).flatMap((region) => region.availability ?? []);
+  return shares.length > 1 && availability !== null ? percent(Math.min(...shares)) : '–';
+}
 
-const outage = ['longest outage', (p) => span(p.outage?.longest)];
-
-const compared = [
-  ['answered well', (p) => percent(p.availability)],
-  [
-    'in the worst region',
-    (p) => {
-      const shares = Object.values(p.regions ?? {})
-        .map((region) => region.availability)
-        .filter((share) => share !== null);
-      return shares.length > 0 ? percent(Math.min(...shares)) : '–';
-    },
-  ],
-  ['latency p50', percentile('p50')],
-  ['latency p99', percentile('p99')],
+/** The rows of a phase, [title, text]; latency by kind of operation if there are several. */
+const compared = (kinds) => [
+  ['availability', (p) => percent(p.availability)],
+  ['in the worst region', inWorstRegion],
+  ['degraded', (p) => percent(p.degraded_fraction)],
+  ['longest outage', (p) => span(longestOutage(p))],
+  ['time to recover', (p) => span(p.recovery_time)],
+  ['goodput', (p) => `${count(p.goodput)}\u00a0/s`],
+  ...(kinds.length > 1 ? kinds : [null]).flatMap((kind) =>
+    ['p50', 'p99'].map((name) => [
+      `${kind === null ? '' : `${kindName(kind)} `}latency ${name}`,
+      (p) => percentile(kind === null ? p : p.kinds?.[kind], name),
+    ]),
+  ),
   ['stale reads', (p) => percent(p.stale_fraction)],
+  ['lost writes', (p) => count(p.lost_writes)],
   ['lost updates', (p) => count(p.lost_updates)],
 ];
 
+/** A table for each workload of any run; a metric that is zero in all runs has no row. */
 function singleFigures(runs) {
   const names = runs.map((run) => run.result.scenario);
-  const [first] = runs;
-  return Object.keys(first.result.workloads)
+  const workloads = new Set(runs.flatMap(({result}) => Object.keys(result.workloads)));
+  return [...workloads]
     .map((workload) => {
-      const same = runs.map(({result}) => result.workloads[workload]);
-      const rows = rowsOf(phasesCompared(same), first.result.faults);
-      const outages =
-        runs.some(({result}) => result.faults.length > 0) && same[0].phases.all.outage;
-      const shown = outages ? [...compared, outage] : compared;
-      const bodyRows = rows.flatMap((row) => [
-        {
-          head: true,
-          fault: hasFault(first.result, row.names[0]),
-          cells: [row.text, ...names.map(() => '')],
-        },
-        ...shown.map(([title, figure]) => ({
-          cells: [
+      const having = runs.filter(({result}) => result.workloads[workload]);
+      const same = having.map(({result}) => result.workloads[workload]);
+      const phases = runs.map(({result}) => phasesWithLostWrites(result, workload));
+      const [{result}] = having;
+      const rows = rowsOf(phasesCompared(same), result.faults);
+      const kinds = new Set(same.flatMap((each) => Object.keys(each.phases.all.kinds ?? {})));
+      const linesOf = (row) =>
+        compared([...kinds])
+          .map(([title, text]) => [
             title,
-            ...runs.map((run) =>
-              textOfRow(row, run.result.workloads[workload]?.phases ?? {}, (found) =>
-                found ? figure(found) : '–',
-              ),
-            ),
-          ],
-        })),
+            ...phases.map((own) => textOfRow(row, own, (found) => (found ? text(found) : '–'))),
+          ])
+          .filter(([title, ...cells]) =>
+            title === 'in the worst region'
+              ? cells.some((cell) => !['–', percent(1)].includes(cell))
+              : title === 'availability' || !cells.every(isNothing),
+          );
+      const bodyRows = rows.flatMap((row) => [
+        {head: true, fault: hasFault(result, row.names[0]), cells: [row.text, ...names.map(() => '')]},
+        ...linesOf(row).map((cells) => ({cells})),
       ]);
-      return `<h2>${escape(workload)}, by phase</h2>\n${table(['', ...names], bodyRows)}${aboutRepeats(rows)}`;
+      return `<h2>Results: ${escape(workload)}</h2>\n${table(['', ...names], bodyRows)}${aboutRepeats(rows)}`;
     })
     .join('\n');
 }
 
+/** A table of checks, folded if all scenarios have the same cells. */
+function checksTable(heading, names, rows) {
+  if (rows.length === 0) return '';
+  const differing = rows.filter(
+    ({cells: [, ...cells]}) => new Set(cells.map((cell) => cell.text ?? cell)).size > 1,
+  ).length;
+  const summary = differing === 0 ? 'the same in every scenario' : `${differing} of ${rows.length} differ`;
+  return folded(`${heading}: ${summary}`, table(['guarantee', ...names], rows), differing > 0);
+}
+
 function singleChecks(runs) {
-  const checkRows = Object.keys(runs[0].result.checks).map((name) => ({
-    cells: [
-      name.replaceAll('_', ' '),
-      ...runs.map((run) => {
-        const verdict = run.result.checks[name]?.verdict ?? '–';
-        return {text: verdict, tone: verdictClass[verdict]};
-      }),
-    ],
+  const known = new Set(runs.flatMap(({result}) => Object.keys(result.checks)));
+  const rows = [...known].map((name) => ({
+    cells: [spoken(name), ...runs.map(({result}) => verdictCell(result.checks[name]?.verdict))],
   }));
-  return `<h2>Checks</h2>\n${table(['', ...runs.map((run) => run.result.scenario)], checkRows)}`;
+  return checksTable('Guarantees', runs.map((run) => run.result.scenario), rows);
 }
 
 /** The first scenario's figures, and by how much those of the others differ. */
 function differences(all, {result}) {
   const comparison = comparisonOfFirstTimes(all, result.faults);
   const note = repeats(result)
-    ? '<p class="dim">Of a fault that strikes again and again, the first time.</p>'
+    ? '<p class="dim">A repeated fault is shown at its first occurrence.</p>'
     : '';
   const names = namesIn(comparison);
   const [first] = comparison.scenarios;
@@ -120,7 +121,7 @@ function differences(all, {result}) {
             plusMinus(estimateIn(figuresOf.phases[phase], path), metricOf(path)),
             ...names.slice(1).map((_, i) => cell(i + 1, workload, phase, path)),
           ],
-        })),
+        })).filter(({cells: [, own, ...others]}) => !/^(–|0\b[^.]*)$/.test(own) || others.some((text) => !['same', '–'].includes(text))),
       ]);
       return `<h2>${escape(workload)}: differences from ${escape(names[0])}</h2>\n${table(['', ...names], bodyRows)}${note}`;
     })
@@ -131,13 +132,13 @@ function checksHeld(comparison) {
   const known = [...new Set(comparison.scenarios.flatMap(({checks}) => Object.keys(checks)))];
   const rows = known.map((name) => ({
     cells: [
-      name.replaceAll('_', ' '),
+      spoken(name),
       ...comparison.scenarios.map(({checks}) =>
         checks[name] ? shareOfTrials(checks[name].held).times.replaceAll(' ', '\u00a0') : '–',
       ),
     ],
   }));
-  return `<h2>Promises: held in so many trials</h2>\n${table(['', ...namesIn(comparison)], rows)}`;
+  return checksTable('Trials in which each guarantee holds', namesIn(comparison), rows);
 }
 
 /** [{scenario, text}]: of single runs their results say it, of trials their summary. */
@@ -148,19 +149,9 @@ function unmetIn(runs, comparison) {
       .filter(({met}) => !met)
       .map((each) => ({
         scenario: result.scenario,
-        text: `${each.text} (${each.why ?? `found ${JSON.stringify(each.value)}`})`,
+        text: expectationText(each, result),
       })),
   );
-}
-
-/** What scenarios expected and did not get, before anything else is said of them. */
-function unmetExpectations(runs, comparison) {
-  const unmet = unmetIn(runs, comparison);
-  if (unmet.length === 0) return '';
-  const items = unmet.map(
-    ({scenario, text}) => `<li>${escape(scenario)}: <span class="bad">${escape(text)}</span></li>`,
-  );
-  return `<h2>Expectations that were not met</h2>\n<ul>${items.join('\n')}</ul>`;
 }
 
 /** @param {object[]} runs @param {object | null} comparison */
@@ -183,8 +174,8 @@ function conclusions(comparison) {
       const own = comparison.differences.filter(({position}) => position === i + 1);
       const proven = own.filter(({differs}) => differs).length;
       return proven === 0
-        ? `${name}: nothing can be told; none of ${own.length} figures differs beyond chance`
-        : `${name}: ${proven} of ${own.length} figures differ beyond chance (★)${proven < own.length ? '; of the others nothing can be told' : ''}`;
+        ? `${name}: none of ${own.length} metrics differs significantly`
+        : `${name}: ${proven} of ${own.length} metrics differ significantly (★)${proven < own.length ? '; the others are inconclusive' : ''}`;
     });
   return `<ul>${items.map((item) => `<li>${escape(item)}</li>`).join('\n')}</ul>`;
 }
@@ -192,63 +183,95 @@ function conclusions(comparison) {
 function origin(runs, comparison) {
   const {seed} = runs[0].result;
   if (comparison === null) {
-    return `The same seed (${seed}) for all, so that all saw the same clients; one trial each: differences of a few percent may be chance.`;
+    return `One trial each, with the same seed (${seed}). Differences of a few percent may be noise; use --trials to tell.`;
   }
   const sure = intervalName(comparison.confidence);
   return (
-    `Paired differences of ${comparison.trials} trials with the same seeds; ± is half of a ${sure}. ` +
-    `All stars together are right with a confidence of ${sure.replace(' interval', '')}, by ${escape(comparison.correction)}'s correction for ${comparison.differences.length} comparisons.`
+    `Paired differences of ${comparison.trials} trials with the same seeds; ± is the ${sure}. ` +
+    `★ marks significant differences, jointly at ${sure.replace(' interval', '')} by ${escape(comparison.correction)}'s correction for ${comparison.differences.length} comparisons.`
   );
 }
 
 /** Of trials, in how many of them. */
 function measuredOf({result, trials}) {
   const services = Object.values(trials ? trials.measured : result.measured);
-  return services.map(trials ? classesFound : pacelcWord).join('; ');
+  return services.map(trials ? classesFound : pacelcText).join('; ');
 }
 
+/** Measured and claimed PACELC classes; folded without a partition. */
 function classes(runs) {
-  const names = runs.map((run) => run.result.scenario);
-  const words = (each) => each.map(pacelcWord).join(', ');
-  const claimed = ({services}) =>
-    Object.values(services)
-      .map(({claims}) => claims)
-      .filter((claims) => claims !== null);
-  const rows = [
-    {cells: ['claimed', ...runs.map(({result}) => words(claimed(result)))]},
-    {
-      head: true,
-      cells: ['measured', ...runs.map(measuredOf)],
-    },
-  ];
-  return `<h2>PACELC</h2>\n${table(['', ...names], rows)}`;
+  if (runs.every(({result}) => Object.keys(result.measured).length === 0)) return '';
+  const claimed = ({services, measured}) =>
+    Object.keys(measured).map((name) => pacelcText(services[name].claims)).join('; ');
+  const rows = runs.map((run) => {
+    const [measured, claim] = [measuredOf(run), claimed(run.result)];
+    return {cells: [run.result.scenario, measured, claim === measured ? 'the same' : claim]};
+  });
+  const partitioned = runs.some(({result}) => hasPartition(result));
+  return folded(
+    partitioned ? 'PACELC' : 'PACELC: no network partition in these runs',
+    table(['scenario', 'measured', 'claimed'], rows),
+    partitioned,
+  );
 }
 
 /** What befalls the scenarios: said once, if it is the same. */
 function faultsOf(runs) {
   const lists = runs.map(({result}) => faults(result));
   if (lists.every((list) => list === lists[0])) return lists[0];
-  return runs
-    .map(({result}, i) => `<p>${escape(result.scenario)}:</p>\n${lists[i]}`)
-    .join('\n');
+  return runs.map(({result}) => faults(result, `Faults in ${result.scenario}`)).join('\n');
 }
 
-/** `comparison` is of the trials of which `runs` are the first, or null. */
-export function comparisonPage(runs, comparison, charts, runtime, links) {
+/** So many settings fit the first screen. */
+const maxSettings = 8;
+
+/** The settings in which the scenarios differ. */
+function settingsTable(settings, names) {
+  if (settings.length === 0) return '';
+  const tableOf = (some) =>
+    table(
+      ['setting', ...names],
+      some.map(({setting, values}) => ({cells: [setting, ...values.map((value) => String(value ?? '–'))]})),
+      'settings',
+    );
+  if (settings.length <= maxSettings) return tableOf(settings);
+  const others = settings.slice(maxSettings - 2);
+  return (
+    tableOf(settings.slice(0, maxSettings - 2)) +
+    folded(`${others.length} more settings differ`, tableOf(others))
+  );
+}
+
+/** Each diagram once; if there are several, each says whose it is. */
+const diagramsOf = (diagrams) =>
+  diagrams
+    .map(({name, svg, scenarios}) => {
+      const caption = diagrams.length > 1 ? `<figcaption>${escape(listed(scenarios))}</figcaption>` : '';
+      return `<figure id="${name}" class="diagram">${caption}${svg}</figure>`;
+    })
+    .join('\n');
+
+/**
+ * `comparison` is of the trials of which `runs` are the first, or null. `opening` has the findings
+ * and settings of findings.json, and diagrams: {name, svg, scenarios}.
+ */
+export function comparisonPage(runs, comparison, charts, runtime, links, opening = {}) {
+  const {findings = [], settings = [], diagrams = []} = opening;
   const names = runs.map((run) => run.result.scenario);
-  const reports = runs
-    .map(
-      (run, i) => `<a href="${escape(encodeURI(links[i]))}">${escape(run.result.scenario)}</a>`,
-    )
-    .join(', ');
-  const body = `<h1>${names.map(escape).join(' · ')}</h1>
-<p class="dim">${origin(runs, comparison)} The runs by themselves: ${reports}.</p>
-${cutShort(runs, comparison)}${unmetExpectations(runs, comparison)}
+  const title = names.join(' vs ');
+  const reports = names.map((name, i) => `<a href="${escape(encodeURI(links[i]))}">${escape(name)}</a>`);
+  const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
+  const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
+  const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
+${unmetList(unmet)}${cutShort(runs, comparison)}
+${settingsTable(settings, names)}
+${figures(charts.filter(({kind}) => kind === 'partition'))}
+${diagramsOf(diagrams)}
 ${faultsOf(runs)}
-${comparison ? conclusions(comparison) : ''}
-${classes(runs)}
-${figures(charts)}
+<p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>
+${topicSections(charts, findings, {consistency: {below: classes(runs) + checks}})}
 ${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
-${comparison ? checksHeld(comparison) : singleChecks(runs)}`;
-  return page('Comparison', body, charts, runtime);
+<footer>${notDrawn(charts)}</footer>`;
+  const body = `<h1>${escape(title)}</h1>\n${findingsList(findings, charts, rest)}\n${rest}`;
+  return page(title, body, charts, runtime);
 }

@@ -1,161 +1,54 @@
 // The page of a run; of a run that is the first of several trials, all trials' figures.
-import {aboutRepeats, escape, faults, figures, page, table} from '../html.mjs';
-import {estimateIn, metricOf, withoutInterval} from '../metrics.mjs';
-import {faultPhases, rowsOf, textOfRow} from '../phases.mjs';
-import {count, counted, listed, percent, plusMinus, range, span} from '../words.mjs';
-import {expectationsTable, promisesTable, seedsOf, workloadTables} from './trials.mjs';
+import {cutShortInTrials, cutShortNote} from '../caveats.mjs';
+import {bottleneckOf, resources} from '../charts/load.mjs';
+import {escape, faults, folded, notDrawn, page, table} from '../html.mjs';
+import {loadPhase} from '../relevance.mjs';
+import {amount, count, counted, inPhase, percent, range, shareOfTrials, span} from '../words.mjs';
+import {checksTable, pacelc, witnesses} from './checks.mjs';
+import {connectionFacts, isNothing, latencyByKind, outagesList, workloadTables} from './clients.mjs';
+import {expectationText, expectationsList, unmetList, withUnit, withVerdictName} from './expectations.mjs';
+import {findingsList, topicSections} from './sections.mjs';
+import {expectationsTable, promisesTable, seedsOf, tablesOfTrials} from './trials.mjs';
 
-export const verdictClass = {valid: 'good', invalid: 'bad'};
+const rate = (value) => (typeof value === 'number' ? amount(value) : '–');
 
-/** With its interval where this one run tells it. */
-function sure(sureFigures, path, alone) {
-  const estimate = estimateIn(sureFigures, path);
-  return estimate === null ? alone : plusMinus(estimate, metricOf(path));
-}
-
-/** First what a partition makes a store choose between: to answer, or to be right. */
-const phaseColumns = [
-  ['answered well', (p, s) => sure(s, 'availability', percent(p.availability))],
-  ['stale reads', (p) => percent(p.stale_fraction)],
-  ['lost updates', (p) => count(p.lost_updates)],
-  ['latency p50', (p, s) => sure(s, 'latency.p50', span(p.latency.p50))],
-  ['latency p99', (p, s) => sure(s, 'latency.p99', span(p.latency.p99))],
-  ['longest', (p) => span(p.latency.max)],
-  ['goodput', (p, s) => sure(s, 'goodput', `${count(p.goodput)}\u00a0/s`)],
-  ['failed', (p) => count(p.failed)],
-  ['in doubt', (p) => count(p.unknown)],
-  ['operations', (p) => count(p.operations)],
+const loadColumns = [
+  ['requests/s', 'request_rate', rate],
+  ['on the busiest node', 'request_rate_max', rate],
+  ['queue time', 'queue_time', span],
+  ['service time', 'service_time', span],
+  ['share of latency', 'latency_share', percent],
+  ...Object.entries(resources).map(([metric, name]) => [name, metric, percent]),
 ];
 
-/** Where some answers had less than was asked for, these are told apart. */
-const columnsOf = (workload) =>
-  workload.phases.all?.degraded > 0
-    ? [
-        ['answered', phaseColumns[0][1]],
-        ['degraded', (p) => percent(p.degraded_fraction)],
-        ...phaseColumns.slice(1),
-      ]
-    : phaseColumns;
-
-export function phasesOf(result) {
-  const names = result.phases.map((phase) => phase.name);
-  return names.length === 1 ? names : [...names, 'all'];
-}
-
-/** Whether a phase is one of those in which something was wrong. */
-export const hasFault = (result, name) =>
-  faultPhases(result).some((phase) => phase.name === name);
-
-const endedEarly =
-  'It ended early, after as many operations as its most_operations allows: rates are of the time until then.';
-
-function workloadTable(name, workload, result) {
-  const phases = phasesOf(result).filter((phase) => workload.phases[phase]);
-  const rows = rowsOf(phases, result.faults);
-  const textOf = (figure, row) =>
-    textOfRow(row, workload.phases, (found, phase) =>
-      figure(found, workload.intervals?.[phase] ?? {}),
-    );
-  const columns = columnsOf(workload).filter(([, figure]) =>
-    rows.some((row) => textOf(figure, row) !== '–'),
+/** The load of each service; folded behind the bottleneck, unless a resource is saturated. */
+function loadTable(result, charts) {
+  if (result.bottlenecks === undefined) return '';
+  const phase = loadPhase(result);
+  const services = Object.entries(result.services).map(([name, {phases}]) => [name, phases[phase]]);
+  const shown = loadColumns.filter(([, metric, text]) =>
+    services.some(([, metrics]) => !isNothing(text(metrics[metric]))),
   );
-  const bodyRows = rows.map((row) => ({
-    fault: hasFault(result, row.names[0]),
-    cells: [row.text, ...columns.map(([, figure]) => textOf(figure, row))],
+  const rows = services.map(([name, metrics]) => ({
+    cells: [name, ...shown.map(([, metric, text]) => text(metrics[metric]))],
   }));
-  const connections = factsOfConnections(workload.phases.all);
+  const charted = charts.some(({kind, spec}) => kind === 'utilisation' && spec !== null);
+  const bottleneck = charted ? null : bottleneckOf(result);
   return (
-    `<h2>What ${escape(name)} saw of ${escape(workload.target)}</h2>\n` +
-    table(['', ...columns.map(([heading]) => heading)], bodyRows) +
-    aboutRepeats(rows) +
-    (workload.ended_early ? `<p>${endedEarly}</p>` : '') +
-    (connections.length === 0 ? '' : `<p>${escape(connections.join('; '))}.</p>`) +
-    aboutIntervals(workload)
+    (bottleneck === null ? '' : `<p>${escape(bottleneck)}.</p>`) +
+    folded(
+      `Load by service${inPhase(phase)}`,
+      table(['service', ...shown.map(([heading]) => heading)], rows),
+      result.bottlenecks[phase][0]?.saturated,
+    )
   );
-}
-
-/** Of whoever keeps connections to those whom he asks. */
-function factsOfConnections({connections}) {
-  if (connections === undefined) return [];
-  const {used, requests_per_connection: each, retransmissions} = connections;
-  return [
-    `${counted(used, 'connection')} used, ${count(each)} requests on each`,
-    ...(retransmissions > 0 ? [`${counted(retransmissions, 'packet')} sent again`] : []),
-  ];
-}
-
-/** What intervals of one run are, and why some figures have none. */
-function aboutIntervals(workload) {
-  const paths = ['availability', 'goodput', 'latency.p50', 'latency.p99'];
-  return Object.values(workload.intervals ?? {})
-    .map((figures) => {
-      const without = withoutInterval(figures, paths);
-      const known =
-        without.flatMap((each) => each.paths).length < paths.length
-          ? ['± is half of a 95 % interval, from stretches of this run; what chance decides once, at its beginning, only trials show.']
-          : [];
-      const whys = without.map(
-        (each) =>
-          `No interval for ${listed(each.paths.map((path) => metricOf(path).name))}: ${each.why}.`,
-      );
-      return `<p class="dim">${escape([...known, ...whys].join(' '))}</p>`;
-    })
-    .join('');
-}
-
-/** "PC/EL" of what was claimed or measured. */
-export function pacelcWord({partition, else: otherwise}) {
-  return `P${partition ?? '?'}/E${otherwise ?? '?'}`;
-}
-
-/** What services were measured to be, by `wordOf`, beside what they claim; and why, if that is known. */
-function pacelc({services: all}, measured, wordOf) {
-  const services = Object.entries(measured);
-  if (services.length === 0) return ''; // nobody keeps data
-  const classes = services.map(([name, each]) => {
-    const whose = services.length > 1 ? `${name}: ` : '';
-    const claimed = pacelcWord(all[name].claims);
-    const whys = (each.why ?? []).map(
-      (why) => `<p>${escape(why[0].toUpperCase() + why.slice(1))}.</p>`,
-    );
-    return `<p class="class">${escape(`${whose}measured ${wordOf(each)}, claimed ${claimed}`)}</p>
-${whys.join('\n')}`;
-  });
-  return `<h2>PACELC</h2>\n${classes.join('\n')}`;
-}
-
-/** What broke a promise. One witness may break several: the last of them tells it. */
-function witnessOf(name, checks) {
-  const told = ({witness}) => witness[0]?.explanation;
-  const explanation = told(checks[name]);
-  if (explanation === undefined) return '';
-  const last = Object.keys(checks).findLast((each) => told(checks[each]) === explanation);
-  return `<dd>${escape(last === name ? explanation : `See ${last.replaceAll('_', ' ')}.`)}</dd>`;
-}
-
-function checks(result) {
-  if (Object.keys(result.checks).length === 0) return ''; // nobody keeps data
-  const entries = Object.entries(result.checks).map(([name, check]) => {
-    const more =
-      check.violations > 0
-        ? ` – ${counted(check.violations, 'violation')}, ${count(check.checked)} judged`
-        : ` – ${count(check.checked)} judged`;
-    return `<dt>${escape(name.replaceAll('_', ' '))}: <span class="${verdictClass[check.verdict] ?? ''}">${escape(check.verdict)}</span><span class="dim">${escape(more)}</span></dt>${witnessOf(name, result.checks)}`;
-  });
-  return `<h2>Checks</h2>\n<dl>${entries.join('\n')}</dl>`;
 }
 
 /** What the service's model counts: whatever has happened at all. */
-function factsOfModel({figures, metrics}, all) {
-  const shown = (name) => {
-    const unit = metrics?.[name]?.unit;
-    if (unit ? unit === 'fraction' : name.endsWith('_ratio')) return percent(all[name]);
-    const isSpan = unit ? unit === 'duration' : name.endsWith('_time');
-    return isSpan ? span(all[name]) : count(all[name]);
-  };
-  return figures
+function factsOfModel(service, all) {
+  return service.figures
     .filter((name) => all[name] > 0)
-    .map((name) => `${name.replaceAll('_', ' ')}: ${shown(name)}`);
+    .map((name) => `${name.replaceAll('_', ' ')}: ${withUnit(all[name], name, [service])}`);
 }
 
 function factsOfReplicas(all) {
@@ -163,9 +56,8 @@ function factsOfReplicas(all) {
     all.leader_changes === null
       ? null
       : `${counted(all.leader_changes, 'election')}, ${span(all.time_without_leader)} without a leader`,
-    all.conflicts + all.lost_writes > 0
-      ? `${counted(all.conflicts, 'conflict')}, ${counted(all.lost_writes, 'acknowledged write')} lost`
-      : null,
+    all.conflicts > 0 ? counted(all.conflicts, 'conflict') : null,
+    all.lost_writes > 0 ? counted(all.lost_writes, 'lost write') : null,
   ];
 }
 
@@ -188,95 +80,107 @@ function factsOfConvergence({after}) {
   });
 }
 
-/** "3 nodes", or "8 copies of 3 nodes (the busiest took 1.2 times its share of requests)". */
-function deployed({nodes, copies, phases}) {
-  if ((copies ?? 1) === 1) return `${nodes.length} nodes`;
-  const busiest = phases.all.imbalance;
-  const uneven =
-    busiest === null ? '' : ` (the busiest took ${busiest.toFixed(1)} times its share of requests)`;
-  return `${copies} copies of ${nodes.length / copies} nodes${uneven}`;
+/** "3 nodes", or "8 shards of 3 nodes". */
+function deployed({nodes, copies = 1}) {
+  const each = counted(nodes.length / copies, 'node');
+  return copies === 1 ? each : `${count(copies)} shards of ${each}`;
 }
 
 function services(result) {
-  return Object.entries(result.services)
-    .map(([name, service]) => {
-      const {all} = service.phases;
-      const facts = [
-        `${deployed(service)} of the model ${service.model}`,
-        ...service.notes,
-        all.messages_per_operation === null
-          ? null
-          : `${all.messages_per_operation.toFixed(1)} messages and ${count(all.bytes_per_operation)} bytes per operation`,
-        ...(service.claims === null ? [] : factsOfReplicas(all)),
-        ...factsOfConnections(all),
-        ...factsOfModel(service, all),
-        ...factsOfConvergence(service.convergence),
-      ].filter((fact) => fact !== null);
-      return `<h2>${escape(name)}</h2>\n<ul>${facts.map((fact) => `<li>${escape(fact)}</li>`).join('')}</ul>`;
-    })
-    .join('\n');
+  const all = Object.entries(result.services).map(([name, service]) => {
+    const {all} = service.phases;
+    const facts = [
+      ...service.notes,
+      all.messages_per_operation === null
+        ? null
+        : `${all.messages_per_operation.toFixed(1)} messages and ${count(all.bytes_per_operation)} bytes per operation`,
+      ...(service.claims === null ? [] : factsOfReplicas(all)),
+      ...connectionFacts(all),
+      ...factsOfModel(service, all),
+      ...factsOfConvergence(service.convergence),
+    ].filter((fact) => fact !== null);
+    return folded(
+      `${name}: ${service.model}, ${deployed(service)}`,
+      `<ul>${facts.map((fact) => `<li>${escape(fact)}</li>`).join('')}</ul>`,
+    );
+  });
+  return all.join('\n');
 }
 
-function expectations(result) {
-  if (result.expectations.length === 0) return '';
-  const items = result.expectations.map(
-    (expectation) =>
-      `<li><span class="${expectation.met ? 'good' : 'bad'}">${expectation.met ? 'met' : 'not met'}</span> ${escape(expectation.text)} ` +
-      `<span class="dim">(${escape(expectation.why ?? `found ${JSON.stringify(expectation.value)}`)})</span></li>`,
-  );
-  return `<h2>Expectations</h2>\n<ul>${items.join('\n')}</ul>`;
-}
+/** Lost writes and what they are, where there are any. */
+const lostWrites = (result) =>
+  Object.entries(result.services)
+    .filter(([, {phases}]) => phases.all.lost_writes > 0)
+    .map(
+      ([name, {phases}]) =>
+        `<p><strong>Lost writes:</strong> ${escape(name)} lost ${counted(phases.all.lost_writes, 'acknowledged write')}${phases.all.conflicts > 0 ? ', including those overwritten by a concurrent write' : ''}.</p>`,
+    )
+    .join('\n');
 
 /** How the warm-up was found, if nobody gave it. */
 function foundWarmup(result) {
   const found = result.warmup_detection;
-  return found ? ` (found by ${escape(found.method)} in ${found.pilots} pilots)` : '';
+  return found ? ` (found by ${escape(found.method)} in ${found.pilots} pilot runs)` : '';
 }
 
 /** How a run was made: how long, with which seed, how often. */
 function origin(result, trials) {
   const how = trials ? seedsOf(trials) : `seed ${result.seed}, one trial`;
-  return `faultline ${escape(result.faultline)}, ${escape(how)}; ${result.duration} s simulated, the first ${result.warmup} s are not counted${foundWarmup(result)}.`;
+  const warmup = result.warmup > 0 ? `; the first ${result.warmup} s are warm-up and not counted` : '';
+  return `faultline ${escape(result.faultline)}, ${escape(how)}; ${result.duration} s simulated${warmup}${foundWarmup(result)}.`;
 }
 
-function ofOneTrial(run, charts) {
-  const {result} = run;
-  return `${Object.entries(result.workloads)
-    .map(([name, workload]) => workloadTable(name, workload, result))
-    .join('\n')}
-${pacelc(result, result.measured, pacelcWord)}
-${figures(charts)}
-${checks(result)}
-${services(result)}
-${expectations(result)}`;
+/** What a reader must know before any number: unmet expectations, and workloads cut short. */
+function warnings({result, trials}) {
+  if (trials) {
+    const unmet = trials.expectations
+      .filter(({met}) => met.value !== 1)
+      .map(({text, met}) => `${withVerdictName(text)} (met in ${shareOfTrials(met).times} trials)`);
+    return unmetList(unmet) + cutShortInTrials(trials);
+  }
+  const unmet = result.expectations.filter(({met}) => !met);
+  const cut = Object.entries(result.workloads)
+    .filter(([, workload]) => workload.ended_early)
+    .map(([name, {ended_at: at}]) => cutShortNote(name, at ? `at ${span(at)}` : 'early'));
+  return unmetList(unmet.map((each) => expectationText(each, result))) + cut.join('');
 }
 
-/** "PA/EL in 19, PA/EC in 1": what a service was measured to be, and in how many trials. */
-export const classesFound = ({classes}) =>
-  Object.entries(classes)
-    .map(([word, times]) => `${word} in ${times}`)
-    .join(', ');
-
-/** All trials together, then what there is of the first one only. */
-function ofTrials({result, trials}, charts) {
-  return `${workloadTables(trials, result)}
-${pacelc(result, trials.measured, (each) => `${classesFound(each)} of ${trials.trials} trials`)}
-${promisesTable(trials)}
-${expectationsTable(trials)}
-${figures(charts)}
-<h2>The first trial</h2>
-<p class="dim">What follows is of the first of the ${trials.trials} trials, seed ${result.seed}; so are the charts that say it.</p>
-${pacelc(result, result.measured, pacelcWord)}
-${checks(result)}
-${services(result)}`;
+/** The words and tables of each section; of trials, what only single runs have is the first one's. */
+function textsOf(run, charts) {
+  const {result, trials} = run;
+  const first = (html) =>
+    trials && html ? `<p class="dim">In the first of ${trials.trials} trials:</p>${html}` : html;
+  return {
+    availability: {above: first(outagesList(result))},
+    latency: {below: first(latencyByKind(result))},
+    load: {below: first(loadTable(result, charts))},
+    metrics: {below: first(services(result))},
+    consistency: {
+      below:
+        pacelc(run) +
+        (trials ? promisesTable(trials) : '') +
+        first(lostWrites(result) + checksTable(result)),
+    },
+    violations: {below: first(witnesses(result))},
+    expectations: {above: trials ? expectationsTable(trials) : expectationsList(result)},
+  };
 }
 
-export function runPage(run, charts, runtime) {
-  const {result} = run;
-  const body = `<h1>${escape(result.scenario)}</h1>
-<p>${escape(result.description)}</p>
-<p class="dim">${origin(result, run.trials)}</p>
+/** `diagram` is that of architectureSection(), or null. */
+export function runPage(run, charts, runtime, diagram = null) {
+  const {result, trials, findings = []} = run;
+  const rest = `${warnings(run)}
+${diagram?.html ?? ''}
 ${faults(result)}
-${run.trials ? ofTrials(run, charts) : ofOneTrial(run, charts)}`;
-  return page(result.scenario, body, charts, runtime);
+${trials ? tablesOfTrials(trials, result) : workloadTables(result)}
+${topicSections(charts, findings, textsOf(run, charts))}
+<footer>
+<p class="dim">${origin(result, trials)}</p>
+${notDrawn(charts)}
+</footer>`;
+  const body = `<h1>${escape(result.scenario)}</h1>
+<p class="dim">${escape(result.description)}</p>
+${findingsList(findings, charts, rest)}
+${rest}`;
+  return page(result.scenario, body, charts, runtime, diagram ?? {});
 }

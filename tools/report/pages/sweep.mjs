@@ -1,7 +1,7 @@
 // The page of a sweep: its points with the main figures, and what they say of the parameters.
 import {cutShortNote, withFootnote} from '../caveats.mjs';
 import {judged, objectives} from '../charts/pareto.mjs';
-import {escape, figures, page, table} from '../html.mjs';
+import {escape, figures, notDrawn, page, table} from '../html.mjs';
 import {metricOf} from '../metrics.mjs';
 import {
   donePoints,
@@ -20,7 +20,7 @@ const mostRows = 200;
 const columns = ['latency.p99', 'stale_fraction', 'availability', 'goodput'];
 
 const plans = {
-  grid: 'every combination',
+  grid: 'a full grid',
   latin_hypercube: 'a Latin hypercube: points spread evenly, each with values of its own',
   one_at_a_time: 'one parameter at a time, the others as in the scenario',
 };
@@ -57,12 +57,12 @@ function pointsTable(sweep, workload, phase) {
     'point',
     ...sweep.parameters.map(({name}) => name),
     ...columns.map((path) => metricOf(path).name),
-    'promises held in all trials',
+    'guarantees that hold',
   ];
-  const where = phase === 'all' ? 'on the whole' : phase;
+  const where = phase === 'all' ? 'whole run' : phase;
   const note =
     best.length > 0
-      ? `<p class="dim">★ is beaten by no other point in what differs: ${escape(weighed.map(({metric}) => metric.name).join(', '))}.</p>`
+      ? `<p class="dim">★ is on the Pareto frontier of: ${escape(weighed.map(({metric}) => metric.name).join(', '))}.</p>`
       : '';
   return `<h2>${escape(workload)}, ${escape(where)}</h2>\n${table(headings, rows)}${note}${more}`;
 }
@@ -87,8 +87,8 @@ function conclusion(sweep, charts) {
   const drawn = charts.some((chart) => chart.spec !== null);
   const nothing =
     done === 0
-      ? '<p>No point was done, so there is nothing to draw.</p>'
-      : '<p>No figure differs between points beyond chance: either these parameters do not matter here, or more trials are needed.</p>';
+      ? '<p>No point has finished, so there is nothing to draw.</p>'
+      : '<p>No metric differs significantly between points: either these parameters do not matter here, or more trials are needed.</p>';
   return undrawn + (drawn ? '' : nothing);
 }
 
@@ -115,8 +115,8 @@ export function sweepPage(sweep, charts, runtime) {
   const about = sweep.scenario === sweep.sweep ? '' : (sweep.scenario ?? '');
   const trials =
     sweep.trials > 1
-      ? `${sweep.trials} trials a point; ± is half of a ${intervalName(sweep.confidence)}`
-      : 'one trial a point: small differences may be chance';
+      ? `${sweep.trials} trials per point; ± is the ${intervalName(sweep.confidence)}`
+      : 'one trial per point, so small differences may be noise';
   const tables = Object.entries(workloadsIn(sweep)).flatMap(([workload, figuresOf]) =>
     phasesShown(figuresOf).map((phase) => pointsTable(sweep, workload, phase)),
   );
@@ -126,6 +126,7 @@ export function sweepPage(sweep, charts, runtime) {
 ${parametersList(sweep)}
 ${caveats(sweep)}${conclusion(sweep, charts)}
 ${figures(charts)}
-${withFootnote(tables.join('\n'))}`;
+${withFootnote(tables.join('\n'))}
+${notDrawn(charts)}`;
   return page(title, body, charts, runtime);
 }

@@ -1,41 +1,36 @@
 // What all trials of a scenario say together: tables whose figures carry their intervals.
-import {cutShortInTrials, withFootnote} from '../caveats.mjs';
-import {aboutRepeats, escape, table} from '../html.mjs';
+import {withFootnote} from '../caveats.mjs';
+import {spoken} from '../charts/promises.mjs';
+import {aboutRepeats, escape, folded, table} from '../html.mjs';
 import {estimateIn, metricOf, phasesIn} from '../metrics.mjs';
 import {faultPhases, rowsOf, textOfRow} from '../phases.mjs';
 import {intervalName, plusMinus, shareOfTrials} from '../words.mjs';
+import {withVerdictName} from './expectations.mjs';
 
 const operations = {unit: '', factor: 1};
+const optional = true; // left out where it has only zeros
 const columns = [
-  ['answered well', 'availability', metricOf('availability')],
-  ['longest outage', 'outage.longest', metricOf('outage.longest')],
-  ['stale reads', 'stale_fraction', metricOf('stale_fraction')],
-  ['lost updates', 'lost_updates', metricOf('lost_updates')],
+  ['availability', 'availability', metricOf('availability')],
+  ['degraded', 'degraded_fraction', metricOf('degraded_fraction'), optional],
+  ['longest outage', 'outage.longest', metricOf('outage.longest'), optional],
+  ['time to recover', 'recovery_time', metricOf('outage.longest'), optional],
+  ['stale reads', 'stale_fraction', metricOf('stale_fraction'), optional],
+  ['lost updates', 'lost_updates', metricOf('lost_updates'), optional],
   ['latency p50', 'latency.p50', metricOf('latency.p50')],
   ['latency p99', 'latency.p99', metricOf('latency.p99')],
   ['goodput', 'goodput', metricOf('goodput')],
-  ['failed', 'failed', operations],
-  ['in doubt', 'unknown', operations],
+  ['failed', 'failed', operations, optional],
+  ['timed out', 'unknown', operations, optional],
 ];
-
-/** Where some answers had less than was asked for, these are told apart. */
-const columnsOf = (workload) =>
-  workload.phases.all?.degraded_fraction?.value > 0
-    ? [
-        ['answered', ...columns[0].slice(1)],
-        ['degraded', 'degraded_fraction', metricOf('degraded_fraction')],
-        ...columns.slice(1),
-      ]
-    : columns;
 
 function workloadTable(name, workload, result) {
   const target = result.workloads[name]?.target;
   const phases = phasesIn(workload);
   const rows = rowsOf(phases, result.faults);
-  const shown = columnsOf(workload).filter(
-    ([, path]) =>
-      (result.faults.length > 0 || path !== 'outage.longest') &&
-      phases.some((phase) => estimateIn(workload.phases[phase], path) !== null),
+  const shown = columns.filter(([, path, , isOptional]) =>
+    phases
+      .map((phase) => estimateIn(workload.phases[phase], path))
+      .some((estimate) => estimate !== null && !(isOptional && estimate.value === 0)),
   );
   const withFault = new Set(faultPhases(result).map((phase) => phase.name));
   const bodyRows = rows.map((row) => ({
@@ -48,17 +43,17 @@ function workloadTable(name, workload, result) {
     ],
   }));
   return (
-    `<h2>What ${escape(name)} saw of ${escape(target ?? 'its service')}</h2>\n` +
-    table(['', ...shown.map(([heading]) => heading)], bodyRows) +
+    `<h2>Results: ${escape(name)} → ${escape(target ?? 'its service')}</h2>\n` +
+    table(['phase', ...shown.map(([heading]) => heading)], bodyRows) +
     aboutRepeats(rows)
   );
 }
 
-export function workloadTables(trials, result) {
+export function tablesOfTrials(trials, result) {
   const tables = Object.entries(trials.workloads)
     .map(([name, workload]) => workloadTable(name, workload, result))
     .join('\n');
-  return cutShortInTrials(trials) + withFootnote(tables);
+  return `${withFootnote(tables)}\n<p class="dim">± is the ${intervalName(trials.confidence)} over ${trials.trials} trials.</p>`;
 }
 
 function shareRow(name, share, tone) {
@@ -71,19 +66,26 @@ const toneOf = ({value}) => (value === null ? undefined : value === 1 ? 'good' :
 /** In how many trials each check held. */
 export function promisesTable(trials) {
   const rows = Object.entries(trials.checks).map(([name, check]) =>
-    shareRow(name.replaceAll('_', ' '), check.held, toneOf(check.held)),
+    shareRow(spoken(name), check.held, toneOf(check.held)),
   );
   if (rows.length === 0) return '';
-  return `<h2>Promises</h2>\n${table(['', 'held in', intervalName(trials.confidence)], rows)}`;
+  const always = Object.values(trials.checks).filter(({held}) => held.value === 1).length;
+  return folded(
+    `Guarantees that hold in every trial: ${always} of ${rows.length}`,
+    table(['guarantee', 'holds in', intervalName(trials.confidence)], rows),
+    always < rows.length,
+  );
 }
 
 /** In how many trials each expectation was met. */
 export function expectationsTable(trials) {
   if (trials.expectations.length === 0) return '';
-  const rows = trials.expectations.map(({text, met}) => shareRow(text, met, toneOf(met)));
-  return `<h2>Expectations</h2>\n${table(['', 'met in', intervalName(trials.confidence)], rows)}`;
+  const rows = trials.expectations.map(({text, met}) =>
+    shareRow(withVerdictName(text), met, toneOf(met)),
+  );
+  return table(['expectation', 'met in', intervalName(trials.confidence)], rows);
 }
 
 export function seedsOf(trials) {
-  return `${trials.trials} trials, seed ${trials.seeds?.[0] ?? '?'} and others; ± is half of a ${intervalName(trials.confidence)}`;
+  return `${trials.trials} trials, seed ${trials.seeds?.[0] ?? '?'} and others`;
 }

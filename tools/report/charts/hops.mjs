@@ -1,0 +1,118 @@
+// Latency by hop: the critical path of a request as a waterfall, at the median and at p99.
+import {config, palette, schema, titled} from '../theme.mjs';
+import {percent, span} from '../words.mjs';
+
+/** @typedef {Record<string, any>} Json */
+/** @typedef {{hop: string, part: string, seconds: number}} Segment */
+
+const retries = 'timeouts, backoff';
+const colours = {network: palette[5], queue: palette[1], work: palette[0], [retries]: '#888888'};
+
+/** @param {Json} path @returns {Segment[]} in call order */
+const segmentsOf = ({hops, client}) => [
+  ...(client > 0 ? [{hop: 'client', part: retries, seconds: client}] : []),
+  ...hops.flatMap((/** @type {Json} */ hop) =>
+    ['network', 'queue', 'work'].map((part) => ({hop: hop.service, part, seconds: hop[part]})),
+  ),
+];
+
+/** @param {Json} path @returns {{place: string, share: string}} as "queueing at shard", "93 %" */
+function largestPart(path) {
+  const {hop, part, seconds} = segmentsOf(path).reduce((a, b) => (b.seconds > a.seconds ? b : a));
+  const places = {network: `the network to ${hop}`, queue: `queueing at ${hop}`};
+  const place = {...places, work: `work at ${hop}`}[part] ?? 'client timeouts and backoff';
+  return {place, share: percent(seconds / path.total)};
+}
+
+/** @param {Json} paths */
+function titleOf(paths) {
+  const [median, tail] = [paths.p50, paths.p99].map(largestPart);
+  return median.place === tail.place
+    ? `The largest part of latency is ${tail.place}: ${median.share} of p50, ${tail.share} of p99`
+    : `The largest part of p50 is ${median.place} (${median.share}); of p99, ${tail.place} (${tail.share})`;
+}
+
+/** @param {string} percentile @param {Json} path @returns {Json[]} a bar for each segment */
+function barsOf(percentile, path) {
+  const segments = segmentsOf(path);
+  let elapsed = 0;
+  return segments
+    .filter(({seconds}) => seconds > 0)
+    .map(({hop, part, seconds}) => {
+      const total = segments.reduce((sum, each) => sum + (each.hop === hop ? each.seconds : 0), 0);
+      const from = elapsed / path.total;
+      elapsed += seconds;
+      const row = `${hop}: ${span(total)}|${percentile}`;
+      return {row, hop, part, time: span(seconds), from, to: Math.min(1, elapsed / path.total)};
+    });
+}
+
+/**
+ * Each percentile fills the width, because p99 may be a thousand times the median.
+ * @param {Json} run
+ * @param {string} workload
+ * @returns {Json | null} null for results without traced requests
+ */
+export function latencyByHop(run, workload) {
+  const paths = run.result.workloads[workload].latency_by_hop?.all;
+  if (!(paths?.p50?.total > 0 && paths.p99?.total > 0)) return null;
+  const panels = ['p50', 'p99'].map((name) => ({
+    heading: `${name}: ${span(paths[name].total)}`,
+    bars: barsOf(name, paths[name]),
+  }));
+  const values = panels.flatMap(({bars}) => bars);
+  const rows = [...new Set(panels.flatMap(({heading, bars}) => [heading, ...bars.map(({row}) => row)]))];
+  const parts = Object.entries(colours).filter(([name]) => values.some(({part}) => part === name));
+  const y = {
+    field: 'row',
+    type: 'nominal',
+    title: null,
+    scale: {domain: rows, paddingInner: 0.25},
+    axis: {
+      values: rows.filter((row) => row.includes('|')),
+      labelExpr: 'slice(datum.value, 0, -4)',
+      ticks: false,
+      domain: false,
+      labelPadding: 6,
+      labelFontSize: 12,
+    },
+  };
+  return {
+    $schema: schema,
+    config: {...config, axisY: {labelLimit: 190}, legend: {...config.legend, columns: 4}},
+    title: titled(
+      titleOf(paths),
+      'latency by hop: the critical path of successful requests around each percentile, over the whole run; network is the way to a service and back',
+    ),
+    width: 620,
+    height: rows.length * 22,
+    layer: [
+      {
+        data: {values},
+        mark: {type: 'bar'},
+        encoding: {
+          x: {
+            field: 'from',
+            type: 'quantitative',
+            title: 'share of the end-to-end latency',
+            scale: {domain: [0, 1]},
+            axis: {format: '.0%', tickCount: 5},
+          },
+          x2: {field: 'to'},
+          y,
+          color: {
+            field: 'part',
+            type: 'nominal',
+            scale: {domain: parts.map(([name]) => name), range: parts.map(([, colour]) => colour)},
+          },
+          tooltip: [{field: 'hop'}, {field: 'part'}, {field: 'time'}],
+        },
+      },
+      {
+        data: {values: panels.map(({heading}) => ({row: heading}))},
+        mark: {type: 'text', align: 'left', x: 0, dx: 4, dy: 2, fontSize: 13, fontWeight: 600},
+        encoding: {y, text: {field: 'row'}},
+      },
+    ],
+  };
+}

@@ -1,0 +1,218 @@
+// Where the load is: utilisation by service, requests by node or shard, and queues over time.
+import {rows} from '../read.mjs';
+import {loadPhase} from '../relevance.mjs';
+import {bad, config, palette, schema, titled} from '../theme.mjs';
+import {amount, counted, inPhase, percent} from '../words.mjs';
+import {intervalOf, overTime, placed, pointOf} from './common.mjs';
+
+/** @typedef {Record<string, any>} Json */
+
+/** @type {Record<string, string>} names of resources, by their metric */
+export const resources = {
+  cpu_utilisation: 'CPU',
+  disk_utilisation: 'disk',
+  network_utilisation: 'network',
+  thread_utilisation: 'threads',
+};
+
+/** Up to so many bars have a label each. */
+const maxBars = 16;
+/** Below this utilisation a system is idle, and a chart of it is empty. */
+const idle = 0.05;
+
+/**
+ * @param {Json} result
+ * @returns {string | null} a sentence on the resource that limits the system
+ */
+export function bottleneckOf(result) {
+  const phase = loadPhase(result);
+  const [first, ...others] = result.bottlenecks?.[phase] ?? [];
+  if (first === undefined) return null;
+  const named = (/** @type {Json} */ {of, resource, utilisation}) =>
+    `${of} (${resource === 'cpu' ? 'CPU' : resource} at ${percent(utilisation)})`;
+  if (first.saturated) {
+    const also = others.length > 0 ? `; also saturated: ${others.map(named).join(', ')}` : '';
+    return `The bottleneck${inPhase(phase)} is ${named(first)}${also}`;
+  }
+  if (first.saturates_at === null) return null;
+  const limit = amount(Number(first.saturates_at.toPrecision(2)));
+  return `No bottleneck at ${amount(first.load)} operations/s; ${named(first)} would saturate first, at about ${limit}/s`;
+}
+
+/**
+ * Horizontal bars with their values as text.
+ * @param {{row: string, value: number, text: string, marked: boolean}[]} values
+ * @param {Json} x the encoding of the value
+ */
+function bars(values, x) {
+  const encoding = {
+    x: {field: 'value', type: 'quantitative', ...x},
+    y: {
+      field: 'row',
+      type: 'nominal',
+      title: null,
+      scale: {domain: values.map(({row}) => row), paddingInner: 0.25},
+      axis: {ticks: false, domain: false, labelPadding: 6, labelFontSize: 12},
+    },
+  };
+  const color = {condition: {test: 'datum.marked', value: bad}, value: palette[0]};
+  return {
+    height: values.length * 22,
+    data: {values},
+    layer: [
+      {mark: {type: 'bar'}, encoding: {...encoding, color}},
+      {mark: {type: 'text', align: 'left', dx: 4}, encoding: {...encoding, text: {field: 'text'}}},
+    ],
+  };
+}
+
+const frame = {$schema: schema, config: {...config, axisY: {labelLimit: 190}}, width: 620};
+
+/** @param {Json} run @returns {Json | null} the busiest resource of each service; null if all idle */
+export function utilisation({result}) {
+  const phase = loadPhase(result);
+  const values = Object.entries(result.services).map(([name, {phases}]) => {
+    const [[resource, value]] = Object.entries(resources)
+      .map(([metric, label]) => [label, phases[phase]?.[metric] ?? 0])
+      .sort((a, b) => b[1] - a[1]);
+    return {row: `${name}: ${resource}`, value, text: percent(value), marked: value >= 0.95};
+  });
+  const highest = Math.max(...values.map(({value}) => value));
+  if (values.length < 2 || highest < idle) return null;
+  return {
+    ...frame,
+    title: titled(
+      bottleneckOf(result) ?? 'Utilisation by service',
+      `the busiest resource of each service, on its busiest host${inPhase(phase)}; saturated from 95\u00a0%`,
+    ),
+    ...bars(values, {
+      title: 'utilisation',
+      scale: {domain: [0, Math.max(1, highest)], nice: false},
+      axis: {format: '.0%', tickCount: 5},
+    }),
+  };
+}
+
+/**
+ * Request rates of a service's shards, or of its nodes if it has one shard.
+ * @param {Json} result
+ * @param {string} service
+ */
+function loadsOf(result, service) {
+  const {nodes, copies = 1, request_rate_by_node: byPhase} = result.services[service];
+  const phase = byPhase?.[loadPhase(result)] ? loadPhase(result) : 'all';
+  /** @type {number[]} */
+  const rates = byPhase?.[phase] ?? [];
+  const size = copies > 1 ? rates.length / copies : 1;
+  const loads = Array.from({length: rates.length && rates.length / size}, (_, i) => ({
+    row: copies > 1 ? `shard ${i}` : String(nodes[i]),
+    value: rates.slice(i * size, (i + 1) * size).reduce((a, b) => a + b),
+  }));
+  const mean = loads.reduce((sum, {value}) => sum + value, 0) / loads.length;
+  const sorted = [...loads].sort((a, b) => b.value - a.value);
+  const imbalance = loads.length > 1 && mean > 0 ? sorted[0].value / mean : 0;
+  return {phase, unit: copies > 1 ? 'shard' : 'node', loads, sorted, mean, imbalance};
+}
+
+/**
+ * The services that spread requests over several nodes. Sharded ones come first, then the uneven.
+ * @param {Json} result
+ */
+export const spreadServices = (result) =>
+  Object.keys(result.services)
+    .map((name) => ({name, ...loadsOf(result, name)}))
+    .filter(({imbalance}) => imbalance > 0)
+    .sort((a, b) => b.unit.localeCompare(a.unit) || b.imbalance - a.imbalance)
+    .map(({name}) => name);
+
+/**
+ * Many loads as one area, busiest first, with the mean as a line.
+ * @param {{value: number}[]} sorted
+ * @param {number} mean
+ * @param {string} unit
+ */
+function ranking(sorted, mean, unit) {
+  const steps = [...sorted, ...sorted.slice(-1)]
+    .map(({value}, rank) => ({rank, value: Number(value.toPrecision(3))}))
+    .filter(({value}, i, all) => value !== all[i - 1]?.value || i === sorted.length);
+  const y = {field: 'value', type: 'quantitative', title: 'requests per second'};
+  return {
+    height: 200,
+    layer: [
+      {
+        data: {values: steps},
+        // The outline keeps one hot shard among a thousand visible.
+        mark: {type: 'area', interpolate: 'step-after', color: palette[0], stroke: palette[0], strokeWidth: 2},
+        encoding: {
+          x: {
+            field: 'rank',
+            type: 'quantitative',
+            title: `${unit}s, busiest first`,
+            scale: {domain: [-0.01 * sorted.length, sorted.length], nice: false},
+            axis: {tickCount: 6, tickMinStep: 1},
+          },
+          y,
+        },
+      },
+      {data: {values: [{value: mean}]}, mark: {type: 'rule', strokeDash: [4, 3]}, encoding: {y}},
+    ],
+  };
+}
+
+/** @param {Json} run @param {string} service one of spreadServices() @returns {Json} */
+export function loadByNode({result}, service) {
+  const {phase, unit, loads, sorted, mean, imbalance} = loadsOf(result, service);
+  const [busiest] = sorted;
+  const even = imbalance < 1.2;
+  const many = loads.length > maxBars;
+  const labelled = loads.map((load) => ({
+    ...load,
+    text: amount(load.value),
+    marked: !even && load.value >= 0.95 * busiest.value,
+  }));
+  return {
+    ...frame,
+    usermeta: {imbalance},
+    title: titled(
+      even
+        ? `Load on ${service} is even: about ${amount(mean)} requests/s on each of ${counted(loads.length, unit)}`
+        : `Load on ${service} is uneven: ${busiest.row} takes ${amount(busiest.value)} requests/s, ${imbalance.toFixed(1)} times the mean`,
+      `requests per second on each of ${counted(loads.length, unit)}${inPhase(phase)}${many ? '; the dashed line is the mean' : ''}`,
+    ),
+    ...(many
+      ? ranking(sorted, mean, unit)
+      : bars(labelled, {
+          title: 'requests per second',
+          scale: {domain: [0, 1.1 * busiest.value], nice: false},
+          axis: {tickCount: 5},
+        })),
+  };
+}
+
+/** @param {Json} run @returns {Json | null} null if no service has a request waiting on average */
+export function queueLength(run) {
+  /** @type {Json[]} */
+  const found = rows(run, 'service', ['queue_length']).filter(
+    (/** @type {Json} */ {time}) => time < run.result.duration,
+  );
+  const longest = found.filter(({value}) => value >= 1).sort((a, b) => b.value - a.value);
+  if (longest.length === 0) return null;
+  const names = [...new Set(longest.map(({name}) => name))].slice(0, palette.length);
+  const interval = intervalOf(run);
+  // An interval without a row had no queue.
+  const values = names.flatMap((name) => {
+    const own = found.filter((row) => row.name === name);
+    const lengths = new Map(own.map(({time, value}) => [Math.round(time / interval), value]));
+    return Array.from({length: Math.round(run.result.duration / interval)}, (_, i) =>
+      pointOf({time: i * interval, value: lengths.get(i) ?? 0}, name),
+    );
+  });
+  return overTime({
+    title: `The queue at ${longest[0].name} reaches ${amount(longest[0].value)} requests`,
+    subtitle: 'queue length: requests waiting for a thread, a core or a disk, on average in each interval',
+    result: run.result,
+    values: placed(values, run, 0.5),
+    names,
+    y: {title: 'queue length'},
+  });
+}

@@ -1,0 +1,130 @@
+// Consistency in words and tables: PACELC, the verdict of each check, and witnesses of violations.
+import {spoken} from '../charts/promises.mjs';
+import {escape, folded, table} from '../html.mjs';
+import {hasPartition} from '../relevance.mjs';
+import {count, counted, listed, operationText, outcomeName, verdictNames} from '../words.mjs';
+
+/** @typedef {Record<string, any>} Json */
+
+/** @param {string} verdict @returns {{text: string, tone?: string}} a cell of a table */
+export const verdictCell = (verdict) => ({
+  text: /** @type {Json} */ (verdictNames)[verdict] ?? '–',
+  tone: {valid: 'good', invalid: 'bad'}[verdict],
+});
+
+/**
+ * "PA/EL (available during a partition, low latency otherwise)"; only what is known of a class.
+ * @param {{partition?: string | null, else?: string | null}} letters
+ */
+export function pacelcText({partition, else: otherwise}) {
+  const during = {A: 'available', C: 'consistent'}[partition ?? ''];
+  const without = {L: 'low latency', C: 'consistent'}[otherwise ?? ''];
+  const halves = [
+    ...(during ? [[`P${partition}`, `${during} during a partition`]] : []),
+    ...(without ? [[`E${otherwise}`, `${without} ${during ? 'otherwise' : 'without a partition'}`]] : []),
+  ];
+  if (halves.length === 0) return 'unknown';
+  return `${halves.map(([letters]) => letters).join('/')} (${halves.map(([, words]) => words).join(', ')})`;
+}
+
+/** @param {Json} measured of trials @returns {string} each class, and in how many trials it was found */
+export const classesFound = ({classes}) =>
+  Object.entries(classes)
+    .map(([word, times]) => `${pacelcText({partition: word[1], else: word.at(-1)})} in ${counted(times, 'trial')}`)
+    .join(', ');
+
+/** @param {Json} run @returns {string} measured and claimed classes; folded without a partition */
+export function pacelc({result, trials}) {
+  const services = Object.entries((trials ?? result).measured);
+  if (services.length === 0) return '';
+  const html = services.map(([name, measured]) => {
+    const found = trials ? classesFound(measured) : pacelcText(measured);
+    const claimed = pacelcText(result.services[name].claims);
+    const claim = claimed === found ? ', as the model claims' : `. The model claims ${claimed}`;
+    const whys = (measured.why ?? []).map(
+      (/** @type {string} */ why) => `${why[0].toUpperCase()}${why.slice(1)}.`,
+    );
+    return `<p><strong>PACELC of ${escape(name)}:</strong> ${escape(found + claim)}. <span class="dim">${escape(whys.join(' '))}</span></p>`;
+  });
+  return hasPartition(result) ? html.join('\n') : folded('PACELC: no network partition in this run', html.join('\n'));
+}
+
+/** @param {Json} result @returns {string} the verdicts, folded behind their summary */
+export function checksTable({checks}) {
+  const all = Object.entries(checks);
+  if (all.length === 0) return '';
+  const rows = all.map(([name, {verdict, violations, checked, reason = ''}]) => ({
+    cells: [spoken(name), verdictCell(verdict), count(violations), count(checked), reason],
+  }));
+  const tally = Object.entries({valid: 'hold', invalid: 'violated', unknown: 'unknown'})
+    .map(([verdict, word]) => [all.filter(([, check]) => check.verdict === verdict).length, word])
+    .filter(([number]) => number !== 0)
+    .map((each) => each.join(' '));
+  const headings = ['guarantee', 'verdict', 'violations', 'checked', 'reason'];
+  const columns = all.some(([, {reason}]) => reason) ? 5 : 4;
+  return folded(
+    `Guarantees checked: ${tally.join(', ').replace(/^1 hold/, '1 holds')}`,
+    table(headings.slice(0, columns), rows.map(({cells}) => ({cells: cells.slice(0, columns)}))),
+  );
+}
+
+/** Of a longer witness the last operations are shown, where it went wrong. */
+const maxOperations = 40;
+
+/**
+ * Operations in the order of their start, each with a bar. The bars show the order of starts and
+ * ends and not durations, because a witness may have operations of microseconds, seconds apart.
+ * @param {Json[]} all
+ */
+function operationsTable(all) {
+  if (all.length === 0) return '';
+  const operations = [...all].sort((a, b) => a.invoked - b.invoked).slice(-maxOperations);
+  const endOf = (/** @type {Json} */ {completed, outcome}) =>
+    outcome === 'unknown' ? Infinity : (completed ?? Infinity);
+  const instants = [...new Set(operations.flatMap((each) => [each.invoked, endOf(each)]))].sort((a, b) => a - b);
+  const place = (/** @type {number} */ time) => instants.indexOf(time) / Math.max(1, instants.length - 1);
+  const keyed = (/** @type {Json} */ {kind}) => kind !== 'transaction';
+  const rows = operations.map((each) => ({
+    cells: [
+      `session ${each.session}`,
+      each.region,
+      operationText(/** @type {any} */ (each)) + (each.outcome === 'ok' ? '' : ` (${outcomeName(each.outcome)})`),
+      keyed(each) ? String(each.key) : '–',
+      each.invoked.toFixed(6),
+      each.completed?.toFixed(6) ?? '–',
+      {text: '', bar: {from: place(each.invoked), to: place(endOf(each)), read: each.kind === 'get'}},
+    ],
+  }));
+  const cut = all.length > operations.length ? `<p class="dim">The last ${maxOperations} of ${count(all.length)} operations; result.json has them all.</p>` : '';
+  return table(['client', 'region', 'operation', 'key', 'start (s)', 'end (s)', 'order in time'], rows) + cut;
+}
+
+/** @param {Json} witness @returns {string} its claim, its operations, and the steps of a long proof */
+function witnessHtml({explanation, operations = []}) {
+  // The table has the times.
+  /** @type {string[]} */
+  const steps = (operations.length > 0 ? explanation.replace(/ \[[\d.]+ s,[^\]]*\]/g, '') : explanation)
+    .split(/(?<=\.) (?=\S)/)
+    .map((/** @type {string} */ step) => step.charAt(0).toUpperCase() + step.slice(1));
+  if (steps.length <= 2) return `<p>${escape(steps.join(' '))}</p>${operationsTable(operations)}`;
+  const [claim] = steps[0].split(/: |\.$/);
+  const items = steps.map((step) => `<li>${escape(step)}</li>`).join('\n');
+  return `<p>${escape(claim)}.</p>${operationsTable(operations)}${folded(`The proof, in ${steps.length} steps`, `<ol>${items}</ol>`)}`;
+}
+
+/** @param {Json} result @returns {string} each distinct witness once; all but the first are folded */
+export function witnesses({checks}) {
+  /** @type {Map<string, {witness: Json, names: string[]}>} */
+  const distinct = new Map();
+  for (const [name, {witness: [witness] = []}] of Object.entries(checks)) {
+    if (witness === undefined) continue;
+    const names = distinct.get(witness.explanation)?.names ?? [];
+    distinct.set(witness.explanation, {witness, names: [...names, spoken(name)]});
+  }
+  return [...distinct.values()]
+    .map(({witness, names}, i) => {
+      const heading = `Witness: ${listed(names)} ${names.length > 1 ? 'are' : 'is'} violated`;
+      return folded(heading, witnessHtml(witness), i === 0);
+    })
+    .join('\n');
+}

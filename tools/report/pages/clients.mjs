@@ -1,0 +1,225 @@
+// What clients saw in a single run: metrics by phase, outages, and latency by kind of operation.
+import {withFootnote} from '../caveats.mjs';
+import {aboutRepeats, escape, folded, table} from '../html.mjs';
+import {estimateIn, hidesFailures, metricOf, withoutInterval} from '../metrics.mjs';
+import {faultPhases, rowsOf, textOfRow} from '../phases.mjs';
+import {count, counted, failuresMark, kindName, listed, percent, plusMinus, range, span} from '../words.mjs';
+
+/** @typedef {Record<string, any>} Json */
+/**
+ * A heading, and its text from the metrics and the intervals of a phase. An `optional` column is
+ * left out where it has only zeros.
+ * @typedef {{heading: string, text: (phase: Json, intervals: Json) => string, optional?: boolean}} Column
+ */
+
+/** An interval narrower than this share of its value is not worth its digits. */
+const negligible = 0.002;
+
+/** @param {Json} intervals @param {string} path @param {string} plain the text without an interval */
+function withInterval(intervals, path, plain) {
+  const estimate = estimateIn(intervals, path);
+  if (estimate === null || estimate.high - estimate.low < negligible * estimate.value) return plain;
+  return plusMinus(estimate, metricOf(path));
+}
+
+/**
+ * A percentile of latency, marked if failures make it understated.
+ * @param {Json | undefined} metrics of a phase, or of a kind of operation in it
+ * @param {string} name
+ */
+export function percentile(metrics, name) {
+  const value = metrics?.latency?.[name] ?? null;
+  const marked = value !== null && hidesFailures(metrics ?? {}, `latency.${name}`);
+  return span(value) + (marked ? failuresMark : '');
+}
+
+/** @param {Json} phase @returns {number | null} the longest outage of any region or kind */
+export const longestOutage = (phase) =>
+  phase.outage
+    ? [phase, ...Object.values(phase.regions ?? {}), ...Object.values(phase.kinds ?? {})].reduce(
+        (longest, {outage}) => Math.max(longest, outage?.longest ?? 0),
+        0,
+      )
+    : null;
+
+/**
+ * A workload's phases, each with the `lost_writes` of the services that the workload reaches.
+ * @param {Json} result
+ * @param {string} name
+ * @returns {Json}
+ */
+export function phasesWithLostWrites({workloads, services}, name) {
+  const {target, phases = {}} = workloads[name] ?? {};
+  const reached = new Set([target]);
+  for (const each of reached) {
+    for (const next of services[each]?.upstream ?? []) reached.add(next);
+  }
+  const lost = (/** @type {string} */ phase) =>
+    [...reached].reduce((sum, each) => sum + (services[each]?.phases[phase]?.lost_writes ?? 0), 0);
+  return Object.fromEntries(
+    Object.entries(phases).map(([phase, metrics]) => [phase, {...metrics, lost_writes: lost(phase)}]),
+  );
+}
+
+/** @param {string} text of a cell */
+export const isNothing = (text) => /^(–|0(\u00a0\S+)?)$/.test(text);
+
+/** @type {Column[]} */
+const columns = [
+  {heading: 'availability', text: (p, i) => withInterval(i, 'availability', percent(p.availability))},
+  {heading: 'degraded', text: (p) => percent(p.degraded_fraction), optional: true},
+  {heading: 'longest outage', text: (p) => span(longestOutage(p)), optional: true},
+  {heading: 'stale reads', text: (p) => percent(p.stale_fraction), optional: true},
+  {heading: 'lost writes', text: (p) => count(p.lost_writes), optional: true},
+  {heading: 'lost updates', text: (p) => count(p.lost_updates), optional: true},
+  ...['p50', 'p99'].map((name) => ({
+    heading: `latency ${name}`,
+    text: (/** @type {Json} */ p, /** @type {Json} */ i) =>
+      withInterval(i, `latency.${name}`, percentile(p, name)),
+  })),
+  {heading: 'latency max', text: (p) => span(p.latency.max)},
+  {heading: 'goodput', text: (p, i) => withInterval(i, 'goodput', `${count(p.goodput)}\u00a0/s`)},
+  {heading: 'failed', text: (p) => count(p.failed), optional: true},
+  {heading: 'timed out', text: (p) => count(p.unknown), optional: true},
+  {heading: 'operations', text: (p) => count(p.operations)},
+];
+
+/** @param {Json} result @param {string} name of a phase */
+export const hasFault = (result, name) =>
+  faultPhases(result).some((/** @type {Json} */ phase) => phase.name === name);
+
+/**
+ * One table of workloads by phase.
+ * @param {Json} result
+ * @param {string[]} workloads
+ * @param {Column[]} wanted
+ */
+function byPhase(result, workloads, wanted) {
+  /** @type {string[]} */
+  const names = result.phases.map((/** @type {Json} */ phase) => phase.name);
+  const steady = names.length === 1;
+  const rows = workloads.flatMap((workload) => {
+    const phases = phasesWithLostWrites(result, workload);
+    const own = (steady ? names : [...names, 'all']).filter((name) => phases[name]);
+    return rowsOf(own, result.faults).map((/** @type {Json} */ row) => ({...row, workload, phases}));
+  });
+  const shown = wanted
+    .map(({heading, text, optional}) => ({
+      heading,
+      optional,
+      cells: rows.map((row) =>
+        textOfRow(row, row.phases, (/** @type {Json} */ metrics, /** @type {string} */ phase) =>
+          text(metrics, result.workloads[row.workload].intervals?.[phase] ?? {}),
+        ),
+      ),
+    }))
+    .filter(({cells, optional}) => !cells.every(optional ? isNothing : (cell) => cell === '–'));
+  const several = Object.keys(result.workloads).length > 1;
+  const body = rows.flatMap((row, i) => {
+    const label = `${row.workload} → ${result.workloads[row.workload].target}`;
+    const cells = shown.map((column) => column.cells[i]);
+    if (steady) return [{cells: [label, ...cells]}];
+    const first = several && row.workload !== rows[i - 1]?.workload;
+    return [
+      ...(first ? [{head: true, cells: [label, ...cells.map(() => '')]}] : []),
+      {fault: hasFault(result, row.names[0]), cells: [row.text, ...cells]},
+    ];
+  });
+  const headings = [steady ? 'workload' : 'phase', ...shown.map(({heading}) => heading)];
+  return withFootnote(table(headings, body)) + aboutRepeats(rows);
+}
+
+/** @param {Json} metrics of a workload or a service @returns {string[]} */
+export function connectionFacts({connections}) {
+  if (connections === undefined) return [];
+  const {used, requests_per_connection: each, retransmissions} = connections;
+  return [
+    `${counted(used, 'connection')} used, ${count(each)} requests on each`,
+    ...(retransmissions > 0 ? [counted(retransmissions, 'retransmission')] : []),
+  ];
+}
+
+/** @param {Json} result @param {string} name @returns {string} "shoppers: " if there are several */
+const whose = (result, name) => (Object.keys(result.workloads).length > 1 ? `${name}: ` : '');
+
+/** @param {Json} result @returns {string} what ± means, and why some metrics have none */
+function aboutIntervals(result) {
+  const paths = ['availability', 'goodput', 'latency.p50', 'latency.p99'];
+  const all = Object.entries(result.workloads).flatMap(([name, {intervals = {}}]) =>
+    Object.values(intervals).map((metrics) => ({name, without: withoutInterval(metrics, paths)})),
+  );
+  if (all.length === 0) return '';
+  const whys = all.flatMap(({name, without}) =>
+    without.map(({paths: those, why}) => {
+      const names = those.map((/** @type {string} */ path) => metricOf(path).name);
+      return `<li>${escape(`${whose(result, name)}no interval for ${listed(names)}: ${why}`)}</li>`;
+    }),
+  );
+  return folded(
+    '± is the 95 % confidence interval within this run',
+    `<p>It is left out where it is below 0.1 % of the value. Use --trials for run-to-run variation.</p><ul>${whys.join('')}</ul>`,
+  );
+}
+
+/** @param {Json} result @returns {string} the main metrics of all workloads */
+export function workloadTables(result) {
+  const names = Object.keys(result.workloads);
+  if (names.length === 0) return '';
+  const connections = names.map((name) => {
+    const facts = connectionFacts(result.workloads[name].phases.all).join('; ');
+    return facts && `<p>${escape(whose(result, name) + facts)}.</p>`;
+  });
+  return `<h2>What clients saw</h2>\n${byPhase(result, names, columns)}${connections.join('')}${aboutIntervals(result)}`;
+}
+
+/** @param {Json} result @returns {string} p50 and p99 of each kind, where a workload has several */
+export function latencyByKind(result) {
+  const kindsOf = (/** @type {string} */ name) =>
+    Object.keys(result.workloads[name].phases.all.kinds ?? {});
+  const mixed = Object.keys(result.workloads).filter((name) => kindsOf(name).length > 1);
+  if (mixed.length === 0) return '';
+  const wanted = [...new Set(mixed.flatMap(kindsOf))].flatMap((kind) =>
+    ['p50', 'p99'].map((each) => ({
+      heading: `${kindName(kind)} ${each}`,
+      text: (/** @type {Json} */ phase) => percentile(phase.kinds?.[kind], each),
+    })),
+  );
+  return `<h3>Latency by kind of operation</h3>\n${byPhase(result, mixed, wanted)}`;
+}
+
+/** @param {Json[]} outages @returns {string[]} without those that an outage of a wider group covers */
+function outageFacts(outages) {
+  const covers = (/** @type {Json} */ wide, /** @type {Json} */ narrow) =>
+    wide !== narrow &&
+    ['kind', 'region'].every((key) => wide[key] === null || wide[key] === narrow[key]) &&
+    wide.longest >= 0.9 * narrow.longest;
+  return outages
+    .filter((outage) => !outages.some((other) => covers(other, outage)))
+    .map(({kind, region, count: times, longest, total, longest_from: from, ongoing}) => {
+      const group = (kind ? ` of ${kindName(kind)} operations` : '') + (region ? ` in ${region}` : '');
+      const more = times > 1 ? ` (the longest of ${times}, ${span(total)} in total)` : '';
+      return `outage${group}: ${span(longest)} from ${from.toFixed(1)}\u00a0s${more}${ongoing ? ', not over at the end' : ''}`;
+    });
+}
+
+/** @param {Json[]} recoveries @returns {string[]} one for each fault that clients had to recover from */
+const recoveryFacts = (recoveries) =>
+  [...new Set(recoveries.map(({fault}) => fault))].flatMap((fault) => {
+    const times = recoveries.filter((each) => each.fault === fault).map((each) => each.recovered_after);
+    if (times.includes(null)) return `no recovery from ${fault} before the next fault or the end`;
+    const [least, most] = [Math.min(...times), Math.max(...times)];
+    return most === 0 ? [] : `time to recover from ${fault}: ${range(span(least), span(most))}`;
+  });
+
+/** More outages than this are folded. */
+const maxOutages = 8;
+
+/** @param {Json} result @returns {string} outages and times to recover */
+export function outagesList(result) {
+  const facts = Object.entries(result.workloads).flatMap(([name, {outages = [], recoveries = []}]) =>
+    [...outageFacts(outages), ...recoveryFacts(recoveries)].map((fact) => whose(result, name) + fact),
+  );
+  if (facts.length === 0) return '';
+  const list = `<ul>${facts.map((fact) => `<li>${escape(fact)}</li>`).join('\n')}</ul>`;
+  return facts.length > maxOutages ? folded(`${facts.length} outages and recoveries`, list) : list;
+}

@@ -1,0 +1,118 @@
+// The opening of a page, and its sections by topic. Findings link to charts and order the sections.
+import {escape, figures, folded} from '../html.mjs';
+
+/** @typedef {Record<string, any>} Json */
+/** @typedef {{text: string, tone?: string, chart?: string, of?: string | null}} Finding */
+
+/**
+ * Sections in their default order. Each has topics, as findings name them, and each topic has kinds
+ * of charts, the most telling first.
+ * @type {Record<string, {heading: string, topics: Record<string, RegExp[]>}>}
+ */
+const sections = {
+  availability: {
+    heading: 'Availability and throughput',
+    topics: {
+      availability: [/^(compare-)?availability$/, /-(availability|outage-longest|degraded-fraction)$/],
+      throughput: [/^(compare-)?throughput$/, /-(throughput|goodput)$/],
+      leaders: [/^leaders$/],
+    },
+  },
+  latency: {
+    heading: 'Latency',
+    topics: {
+      'latency-by-hop': [/^latency-by-hop$/],
+      latency: [/^(compare-)?latency$/, /^compare-latency/, /^latency-distribution$/, /-latency/],
+    },
+  },
+  load: {heading: 'Load', topics: {load: [/^utilisation$/, /^load$/, /^queue-length$/]}},
+  metrics: {heading: 'Services', topics: {metrics: [/^metric$/, /^size$/]}},
+  consistency: {
+    heading: 'Consistency',
+    topics: {
+      staleness: [/^(compare-)?staleness$/, /stale/, /^replication-lag$/],
+      consistency: [/^consistency$/, /^diverged-keys$/, /lost-updates$/, /^promises$/, /^pacelc/],
+    },
+  },
+  violations: {heading: 'Violations', topics: {violations: [/^spacetime$/]}},
+  expectations: {heading: 'Expectations', topics: {expectations: [/^expectations$/]}},
+};
+
+/** @param {RegExp[]} kinds @param {Json[]} charts @returns {Json[]} those drawn, in that order */
+const ofKinds = (kinds, charts) => [
+  ...new Set(kinds.flatMap((kind) => charts.filter((each) => each.spec && kind.test(each.kind)))),
+];
+
+/** @param {string} [topic] */
+const sectionOf = (topic = '') =>
+  Object.keys(sections).find((name) => Object.hasOwn(sections[name].topics, topic));
+
+/**
+ * The id of what shows a finding best: an open chart before a folded one, then one of its subject.
+ * @param {Finding} finding
+ * @param {Json[]} charts
+ * @param {string} rest the page below the findings
+ * @returns {string | undefined}
+ */
+function anchorOf({chart: topic = '', of}, charts, rest) {
+  const section = sectionOf(topic);
+  const own = section ? ofKinds(sections[section].topics[topic], charts) : [];
+  const about = own.filter((each) => !of || each.of === of || each.of === null);
+  const fitting = about.length > 0 ? about : own;
+  const open = fitting.filter((each) => !each.folded);
+  const cap = ['availability', 'staleness'].includes(topic) ? ofKinds([/^partition$/], charts) : [];
+  const best = [...cap, ...open.filter((each) => each.of === of), ...open];
+  const others = topic === 'expectations' ? [] : fitting;
+  return [...[...best, ...others].map(({name}) => name), `section-${section}`, topic].find((id) =>
+    rest.includes(` id="${id}"`),
+  );
+}
+
+/**
+ * @param {Finding[]} findings
+ * @param {Json[]} charts
+ * @param {string} rest the page below them
+ */
+export function findingsList(findings, charts, rest) {
+  if (findings.length === 0) return '';
+  const items = findings.map((finding) => {
+    const anchor = anchorOf(finding, charts, rest);
+    const text = escape(finding.text);
+    const link = anchor ? `<a href="#${escape(anchor)}">${text}</a>` : text;
+    return `<li data-tone="${escape(finding.tone ?? 'plain')}">${link}</li>`;
+  });
+  return `<ul class="findings" aria-label="Findings">\n${items.join('\n')}\n</ul>`;
+}
+
+/** More folded charts than this in a section share one line. */
+const maxFolded = 4;
+
+/**
+ * All sections that have content. Those that findings point to come first, then those with an open
+ * chart.
+ * @param {Json[]} charts
+ * @param {Finding[]} findings
+ * @param {Record<string, {above?: string, below?: string}>} texts HTML around a section's charts
+ */
+export function topicSections(charts, findings, texts) {
+  const pointedTo = findings.flatMap(({chart}) => sectionOf(chart) ?? []);
+  const telling = Object.keys(sections).filter((name) =>
+    ofKinds(Object.values(sections[name].topics).flat(), charts).some((each) => !each.folded),
+  );
+  const order = [...new Set([...pointedTo, ...telling, ...Object.keys(sections)])].filter(
+    (name) => name !== 'violations' && name !== 'expectations',
+  );
+  order.splice(order.indexOf('consistency') + 1, 0, 'violations');
+  const placed = new Set(ofKinds([/^partition$/], charts));
+  const html = [...order, 'expectations'].map((name) => {
+    const {heading, topics} = sections[name];
+    const own = ofKinds(Object.values(topics).flat(), charts).filter((each) => !placed.has(each));
+    own.forEach((each) => placed.add(each));
+    const {above = '', below = ''} = texts[name] ?? {};
+    const minor = own.filter((each) => each.folded);
+    const more = minor.length > maxFolded ? folded(`${minor.length} more charts`, figures(minor)) : figures(minor);
+    const content = above + figures(own.filter((each) => !each.folded)) + below + more;
+    return content && `<h2 id="section-${name}">${heading}</h2>\n${content}`;
+  });
+  return html.join('\n') + figures(charts.filter((each) => !placed.has(each)));
+}

@@ -1,0 +1,118 @@
+// Decides what a run is about: which phase shows its load, and which charts deserve to be open.
+
+/** @typedef {Record<string, any>} Json */
+
+/** Block means that differ by less than this share of the largest are flat. */
+const flatWithin = 0.2;
+const blocks = 12;
+
+/**
+ * Whether every series of a chart over time keeps its level, noise and start-up aside.
+ * @param {Json} spec
+ * @param {string[]} [ignored] series that do not count
+ */
+export function isFlat(spec, ignored = []) {
+  /** @type {Json[]} */
+  const points = (spec.vconcat ?? [spec]).flatMap(
+    (/** @type {Json} */ panel) => panel.layer.at(-1).data.values,
+  );
+  const end = points.reduce((last, {time}) => Math.max(last, time), 0);
+  /** @type {Map<string, number[][]>} */
+  const bySeries = new Map();
+  for (const {series, time, value} of points) {
+    if (value === null || ignored.includes(series)) continue;
+    const own = bySeries.get(series) ?? Array.from({length: blocks}, () => []);
+    bySeries.set(series, own);
+    own[Math.min(blocks - 1, Math.floor((blocks * time) / (end || 1)))].push(value);
+  }
+  return [...bySeries.values()].every((own) => {
+    const means = own
+      .slice(1)
+      .filter((block) => block.length > 0)
+      .map((block) => block.reduce((a, b) => a + b) / block.length);
+    return Math.max(...means) - Math.min(...means) <= flatWithin * Math.max(0, ...means);
+  });
+}
+
+/**
+ * The phase whose load is shown: the whole run if a resource is saturated throughout, else the
+ * longest phase in which one is, else the time before the first fault.
+ * @param {Json} result
+ * @returns {string}
+ */
+export function loadPhase({bottlenecks, phases}) {
+  const saturated = (/** @type {string} */ name) => bottlenecks?.[name]?.[0]?.saturated;
+  if (saturated('all')) return 'all';
+  const [longest] = /** @type {Json[]} */ (phases)
+    .filter(({name}) => saturated(name))
+    .sort((a, b) => b.to - b.from - (a.to - a.from));
+  return longest?.name ?? (bottlenecks?.before?.[0]?.load > 0 ? 'before' : 'all');
+}
+
+/** @param {Json} result */
+export const hasPartition = (result) =>
+  Object.values(result.measured).some((measured) => measured.partition !== null);
+
+/** @param {Json} result @param {string} workload @returns {boolean} whether any operation failed */
+export const hasFailures = (result, workload) =>
+  (result.workloads[workload]?.phases.all.availability ?? 1) < 1;
+
+/** @param {Json} result @param {string} service */
+const hasViolations = (result, service) =>
+  result.consistency[service].levels.some((/** @type {Json} */ {verdict}) => verdict === 'invalid');
+
+/** @typedef {{of: string, spec: Json}} Drawn */
+/** @typedef {(chart: Drawn, run: Json) => boolean} Rule */
+
+/** @type {Rule} */
+const always = () => true;
+/** @type {Rule} */
+const flat = ({spec}) => isFlat(spec);
+/** @type {Rule} */
+const noFailures = ({of}, {result}) => !hasFailures(result, of);
+/** @type {Rule} */
+const singleRun = (_, {trials}) => !trials;
+
+/** @type {Record<string, Rule>} when a kind of chart is folded; kinds not listed are open */
+const foldedInRun = {
+  availability: noFailures,
+  throughput: (chart, run) => noFailures(chart, run) && flat(chart, run),
+  latency: ({spec}) => isFlat(spec, ['max']),
+  'latency-by-hop': ({of}, {result}) => {
+    const {p50, p99} = result.workloads[of].latency_by_hop.all;
+    return p99.hops.length < 2 && p99.total < 1.5 * p50.total;
+  },
+  'latency-distribution': ({of}, {result}) => {
+    const {p50, p999} = result.workloads[of].phases.all.latency;
+    return p999 < 1.5 * p50;
+  },
+  consistency: ({of}, {result}) => !hasViolations(result, of),
+  'phases-availability': ({of}, {trials}) =>
+    trials.workloads[of].phases.all.availability.value === 1,
+  'phases-latency': singleRun,
+  'phases-staleness': always,
+  'replication-lag': flat,
+  'diverged-keys': flat,
+  'queue-length': flat,
+  metric: ({spec}) => !spec.vconcat && isFlat(spec),
+  load: ({spec}) => spec.usermeta.imbalance < 1.2,
+  promises: always,
+  expectations: always,
+};
+
+/** @param {Drawn & {kind: string}} chart @param {Json} run */
+export const isFoldedInRun = (chart, run) => foldedInRun[chart.kind]?.(chart, run) ?? false;
+
+/** @param {Drawn & {kind: string}} chart @param {Json[]} results @param {boolean} cap CP against AP */
+export function isFoldedInComparison({kind, of, spec}, results, cap) {
+  const failures = results.some((result) => hasFailures(result, of));
+  const stale = results.some((result) => result.workloads[of]?.phases.all.stale_reads > 0);
+  if (kind.startsWith('pacelc')) return !cap;
+  if (kind === 'compare-availability') return cap || !failures;
+  if (kind === 'compare-staleness') return cap || !stale;
+  if (kind === 'compare-throughput') {
+    const rates = results.map((result) => result.workloads[of]?.phases.all.goodput ?? 0);
+    return !failures && isFlat(spec) && Math.min(...rates) > 0.95 * Math.max(...rates);
+  }
+  return kind.startsWith('phases-');
+}

@@ -1,0 +1,47 @@
+// Loads Vega and Vega-Lite from their single-file builds, which pages inline too. Importing the
+// packages instead resolves and parses hundreds of modules, which costs more than a small run.
+import {existsSync, readFileSync} from 'node:fs';
+import {createRequire} from 'node:module';
+import {join} from 'node:path';
+import {compileFunction} from 'node:vm';
+
+/** @type {Map<string, string>} */
+const sources = new Map();
+
+/** @param {string} name of a package @returns {string} its minified UMD build */
+function sourceOf(name) {
+  const known = sources.get(name);
+  if (known !== undefined) return known;
+  const path = (createRequire(import.meta.url).resolve.paths(name) ?? [])
+    .map((folder) => join(folder, name, 'build', `${name}.min.js`))
+    .find((each) => existsSync(each));
+  if (path === undefined) throw new Error(`${name} is not installed (tools/setup installs it)`);
+  const text = readFileSync(path, 'utf8');
+  const map = text.lastIndexOf('\n//# sourceMappingURL=');
+  const source = map < 0 ? text : text.slice(0, map);
+  sources.set(name, source);
+  return source;
+}
+
+/** The scripts that a page needs to draw its charts. */
+export const runtimeSources = () => ['vega', 'vega-lite', 'vega-embed'].map(sourceOf);
+
+/** @param {string} name @param {object} [dependency] @returns {any} the package's exports */
+function load(name, dependency) {
+  const module = {exports: {}};
+  const run = compileFunction(sourceOf(name), ['module', 'exports', 'require'], {filename: name});
+  run(module, module.exports, () => dependency);
+  return module.exports;
+}
+
+/** @type {{vega: any, vegaLite: any} | undefined} */
+let loaded;
+
+/** Both libraries, loaded at the first call. */
+export function libraries() {
+  if (loaded === undefined) {
+    const vega = load('vega');
+    loaded = {vega, vegaLite: load('vega-lite', vega)};
+  }
+  return loaded;
+}
