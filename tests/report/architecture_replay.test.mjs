@@ -116,10 +116,24 @@ async function measure() {
   return {others: others.length, outside, scrolled, legible: letters >= 9};
 }
 
+/** Runs in the page: what is shown when it is printed in the middle of a replay. */
+async function printMidway() {
+  document.dispatchEvent(new CustomEvent('seek', {detail: 6}));
+  globalThis.dispatchEvent(new Event('beforeprint'));
+  for (const {media} of document.styleSheets[0].cssRules) {
+    if (media) media.mediaText = media.mediaText === 'print' ? 'all' : 'not all';
+  }
+  const shown = ['.replay', '.landscape', '.portrait'].filter(
+    (selector) => getComputedStyle(document.querySelector(selector)).display !== 'none',
+  );
+  return [...shown, document.querySelector('figcaption').textContent];
+}
+
 test('the replay in a browser', {skip}, async (t) => {
-  const [views, controls, ...screens] = inBrowser([
+  const [views, controls, printed, ...screens] = inBrowser([
     [failover(), seekAround, 1100],
     [failover(), useControls, 1100],
+    [chain(), printMidway, 1100],
     [chain(), measure, 390],
     [chain(), measure, 1100],
     [failover(), measure, 390],
@@ -155,6 +169,10 @@ test('the replay in a browser', {skip}, async (t) => {
     assert.ok(controls.played.length > 30);
     assert.deepEqual(controls.paused, []);
     assert.deepEqual(controls.end, [10, 'Play']);
+  });
+
+  await t.test('paper has the overview without controls, and a long chain runs downwards', () => {
+    assert.deepEqual(printed, ['.portrait', 'Means over the whole run.']);
   });
 
   await t.test('the diagram is legible on a phone and on a desktop', () => {

@@ -14,7 +14,7 @@ import {availabilityOf, availabilityText, compact, utilisationText} from './text
  * @typedef {import('./views.mjs').View} View
  * @typedef {import('./views.mjs').Load} Load
  * @typedef {{share: number, heat: number, text: string}} Reading
- * @typedef {{width: number, height: number, svg: string}} Drawn
+ * @typedef {import('./layout.mjs').Size & {svg: string}} Drawn
  * @typedef {{width: number, height: number, hosts?: string[],
  *   draw: (y: number, width: number) => string}} Line  A box is a stack of these.
  */
@@ -71,7 +71,8 @@ function square(markup, box, cell, x, y, size) {
         : 0.1;
     const cut =
       view.splits.length > 0 && cell.some(({host}) => isCutOff(view.splits, host, box.rows));
-    return `${box.dense ? '' : 'node '}${heatClass(heat)}${cut ? ' cut' : ''}`;
+    if (box.dense) return cut ? `${heatClass(heat)} thin cut` : heatClass(heat);
+    return `node ${heatClass(heat)}${cut ? ' cut' : ''}`;
   };
   const [first] = cell;
   const names = cell.length > 1 ? `${first.name} to ${cell[cell.length - 1].name}` : first.name;
@@ -278,5 +279,5 @@ export function drawBox(markup, box) {
     markup.element('rect', {class: (view) => (isHot(view) ? 'bad' : 'dim'), ...pill}) +
       markup.element('text', {class: 'tag mid', x: width / 2, y: 2, text: tagIn}),
   );
-  return {width, height, svg: frame + content + tag};
+  return {width, height, svg: frame + content + tag, overhang: tag ? -pill.y : 0};
 }

@@ -44,7 +44,7 @@ function standalone(name, graph, view) {
   const drawn = diagram(new Markup([view]), graph, {name, caption: true})(frames.file);
   const zoom = Math.max(1, Math.min(maxZoom, fit(drawn, frames.file)));
   const style = `\n<style>${styleSheet(drawn.svg)}</style>`;
-  return `${svgElement(drawn, zoom, 'xmlns="http://www.w3.org/2000/svg"', style)}\n`;
+  return `${svgElement(drawn, zoom, 'xmlns="http://www.w3.org/2000/svg" class="arch"', style)}\n`;
 }
 
 /**
@@ -103,13 +103,15 @@ export function architectureSection(run) {
     '{#architecture svg.landscape{display:none}#architecture svg.portrait{display:block}}';
   const onPaper = fit(wide, frames.paper) < Math.min(minZoom, fit(narrow, frames.paper));
   const breakpoint = Math.max(480, Math.round(minZoom * wide.width) + 40);
-  const caption = markup.element('figcaption', {text: ({text}) => text.replaceAll('\n', ' ')});
+  const caption = markup.element('figcaption', {
+    text: ({text}) => text.replaceAll('\n', ' ') || 'Means over the whole run.',
+  });
   const html = `<figure id="architecture"><div class="picture">
 ${svgElement(wide, zoom, 'class="landscape"')}
 ${svgElement(narrow, 1, `class="portrait" style="--least:${Math.round(minZoom * narrow.width)}px"`)}
 </div>
 ${controls(views)}
-${caption.replace(/\/>$/, '></figcaption>')}
+${caption}
 </figure>`;
 
   const tracks = markup.tracks().replaceAll('<', '\\u003c');

@@ -8,7 +8,7 @@ import {connectedParts, groupBy} from './graph.mjs';
  * @typedef {import('./graph.mjs').Box} Box
  * @typedef {import('./graph.mjs').Call} Call
  * @typedef {{x: number, y: number}} Point
- * @typedef {{width: number, height: number}} Size
+ * @typedef {{width: number, height: number, overhang?: number}} Size  A tag may overhang the top.
  * @typedef {{call: Call, points: Point[], label: Point}} Route
  * @typedef {Size & {downwards: boolean, corners: Map<Box, Point>, routes: Route[]}} Part
  * @typedef {Size & {parts: (Part & Point)[]}} Layout
@@ -49,26 +49,21 @@ function layOutPart({boxes, calls}, sizeOf, downwards) {
   const id = (/** @type {Box} */ box) => `box${boxes.indexOf(box)}`;
   const leaving = groupBy(calls, ({from}) => from);
   const arriving = groupBy(calls, ({to}) => to);
-  // Bends need room, the more the more calls share a box at either end.
-  const crowd = Math.max(
-    0,
-    ...calls.map(
-      ({from, to}) => (leaving.get(from)?.length ?? 0) * (arriving.get(to)?.length ?? 0),
-    ),
-  );
-  const ranksep = crowd <= 1 ? 14 : crowd < 4 || downwards ? 36 : 64;
+  // A bend needs room, the more the more calls share a box at either end.
+  const bendOf = (/** @type {Call} */ {from, to}) => {
+    const crowd = (leaving.get(from)?.length ?? 0) * (arriving.get(to)?.length ?? 0);
+    return crowd === 1 ? 0 : crowd < 4 ? 22 : 50;
+  };
+  const ranksep = downwards && calls.some(bendOf) ? 36 : downwards ? 22 : 14;
   const graph = new Graph();
   graph.setGraph({rankdir: downwards ? 'TB' : 'LR', nodesep: 16, edgesep: 14, ranksep});
   for (const box of boxes) {
     const {width, height} = sizeOf(box);
     graph.setNode(id(box), {width, height});
   }
-  for (const {from, to} of calls) {
-    graph.setEdge(id(from), id(to), {
-      width: downwards ? 64 : labelWidth,
-      height: 18,
-      labelpos: 'c',
-    });
+  for (const call of calls) {
+    const width = downwards ? 64 : labelWidth + bendOf(call);
+    graph.setEdge(id(call.from), id(call.to), {width, height: 18, labelpos: 'c'});
   }
   layout(graph);
 
@@ -87,15 +82,16 @@ function layOutPart({boxes, calls}, sizeOf, downwards) {
     const position = [...all].sort((a, b) => side(a) - side(b)).indexOf(call);
     const step = Math.min(18, ((downwards ? width : height) - 12) / all.length);
     const shift = (position - (all.length - 1) / 2) * step;
+    const overhang = end > 0 ? 0 : (sizeOf(call.to).overhang ?? 0);
     return downwards
-      ? {x: x + shift, y: y + (end * height) / 2}
+      ? {x: x + shift, y: y + (end * height) / 2 - overhang}
       : {x: x + (end * width) / 2, y: y + shift};
   }
 
   const routes = calls.map((call) => {
     const edge = edgeOf(call);
     const [from, to] = [port(call, 1), port(call, -1)];
-    const half = (labelWidth + ranksep) / 2;
+    const half = (labelWidth + bendOf(call) + ranksep) / 2;
     const {points, label} =
       downwards || edge.points.length > 3
         ? {points: [from, ...edge.points.slice(1, -1), to], label: edge}
@@ -156,7 +152,7 @@ export function layouts(graph, sizeOf) {
   return (frame) => {
     // A page scrolls downwards but not sideways, so too much height counts for less.
     const scale = (/** @type {Size} */ {width, height}) =>
-      Math.min(1, frame.width / width, Math.sqrt(frame.height / height));
+      Math.min(1, frame.width / width, Math.cbrt(frame.height / height));
     const best = (/** @type {Part[]} */ parts) =>
       parts
         .map((_, i) => inGrid(parts, i + 1))

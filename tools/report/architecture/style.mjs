@@ -72,12 +72,14 @@ const shapeRules = [
   ['.crown', 'stroke-width:.8'],
   ['.hot', 'stroke-width:2.5'],
   ['.cut', 'stroke-width:2;stroke-dasharray:4 3'],
+  ['.thin', 'stroke-width:1.2;stroke-dasharray:none'],
   ['.degraded', 'stroke-width:2;stroke-dasharray:2 2'],
   ['.mark', 'fill:none;stroke-width:2.2;stroke-linecap:round;stroke-linejoin:round'],
 ];
 
 /**
- * The style sheet; with `markup`, only of the classes that it uses.
+ * The style sheet of the report's figure; with `markup`, that of a file, which has only the classes
+ * that it uses. Either may be inlined in a page, so neither applies outside its diagram.
  * @param {string} [markup]
  */
 export function styleSheet(markup) {
@@ -86,7 +88,7 @@ export function styleSheet(markup) {
   const sheet = (rules) =>
     rules
       .filter(([selector]) => !markup || selector === 'text' || used.has(selector.slice(1)))
-      .map(([selector, rule]) => `${markup ? '' : '#architecture svg '}${selector}{${rule}}`)
+      .map(([selector, rule]) => `${markup ? '.arch ' : '#architecture svg '}${selector}{${rule}}`)
       .join('');
   const inDark = `@media screen and (prefers-color-scheme:dark){${sheet(colourRules(dark))}}`;
   return sheet(shapeRules) + sheet(colourRules(light)) + inDark;

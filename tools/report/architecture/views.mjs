@@ -273,7 +273,7 @@ export class Views {
       const system = this.systemOf.get(name) ?? [];
       const first = limits.find(({of, resource}) => resource === 'link' || system.includes(of));
       const isFirst = first?.of === name && first.resource !== 'link';
-      const isNext = isFirst && i === null && system.length > 1 && first.utilisation >= 0.1;
+      const isNext = isFirst && i === null && system.length > 1 && busiest.value >= 0.1;
       loads.set(name, {
         resource: busiest.name,
         utilisation: busiest.value,
