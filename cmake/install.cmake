@@ -4,7 +4,16 @@ include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
 install(TARGETS faultline EXPORT faultline RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
-# The program looks for it there, from its own place.
+set(generated ${CMAKE_BINARY_DIR}/tools/faultline/faultline)
+install(FILES ${generated}.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+install(FILES ${generated}.bash RENAME faultline
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
+# Debian's zsh searches the first under /usr/local and the second under /usr.
+foreach(folder site-functions vendor-completions)
+  install(FILES ${generated}.zsh RENAME _faultline
+          DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/${folder})
+endforeach()
+# The program looks for the report there, from its own place.
 set(report ${CMAKE_SOURCE_DIR}/tools/report)
 install(CODE "
   if(NOT EXISTS \"${report}/node_modules\")
@@ -56,6 +65,6 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
 # Debian's libraries, as the program needs them; reports are drawn by node.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 18)")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 18), xdg-utils")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "cmake, g++, robin-map-dev")
 include(CPack)

@@ -135,11 +135,11 @@ sed -i 's/"200\/s"/"300\/s"/' altered/scenario.json
 expect 2 reproduce altered
 warns "altered/scenario.json: is not the scenario that the result came from"
 expect 2 reproduce nowhere
-warns "nowhere: holds no result.json"
+warns "nowhere: contains no result.json"
 for broken in '{}' '[]' '{"digests":{},"engine":{"compiler":"x"}}'; do
   echo "$broken" > altered/result.json
   expect 2 reproduce altered
-  warns "altered/result.json: does not say what it came from"
+  warns "altered/result.json: does not record its origin"
 done
 # What was printed is enough.
 expect 0 run small.json --json
@@ -159,7 +159,7 @@ expect 0 reproduce printed.json
   complain "not all that was printed is reproduced: $(cat out)"
 cp result/result.json alone.json
 expect 2 reproduce alone.json
-warns "alone.json: holds no scenario to run again (name the whole folder"
+warns "alone.json: contains no scenario (name the whole --out folder"
 # All of several trials.
 expect 0 run small.json --trials 3 -j 2 --out trials --no-report
 expect 0 reproduce trials -j 2
@@ -173,7 +173,7 @@ expect 1 reproduce trials
 says "trials.json           differs"
 sed -i '/"seeds"/,/]/d' trials/trials.json
 expect 2 reproduce trials
-warns "trials/trials.json: does not say what it came from"
+warns "trials/trials.json: does not record its origin"
 expect 0 run small.json small.json --trials 2 --json
 cp out printed.json
 expect 0 reproduce printed.json -j 2
@@ -203,10 +203,10 @@ expect 1 reproduce sides
 says "comparison.json       differs"
 rm sides/small-2/trials.json
 expect 2 reproduce sides
-warns "sides: does not hold what was compared"
+warns "sides: lacks the compared results"
 echo '{}' > sides/comparison.json
 expect 2 reproduce sides
-warns "sides/comparison.json: does not say which folders were compared"
+warns "sides/comparison.json: does not list the compared folders"
 
 # ---- placement -----------------------------------------------------------------------------------
 expect 0 placement --keys 20000 --out places
@@ -222,7 +222,7 @@ expect 0 placement range --ranges 0-99:0,100-999:4 --keys 1000
 says "1.800"
 expect 0 placement --nodes 300 --keys 30000
 says round_robin
-warns "composite is left out: the 100 keys of a prefix"
+warns "composite is skipped: the 100 keys of a prefix"
 expect 0 placement --nodes 5
 # shellcheck disable=SC2016  # these are the backticks that end the table
 sed -n '/^partitioner  max/,/^```/{/^```/!p}' "$tests/../docs/sharding.md" > shown
@@ -242,15 +242,15 @@ refused "keys 100 to 199 are in no range" range --ranges 0-99:0,200-299:1
 refused "is not a range (such as 0-499:3)" range --ranges 0-99
 refused "\"x\" in \"0-99:x\" is not a whole number" range --ranges 0-99:x
 refused "is for number 7, which is not there (0 to 4)" range --nodes 5 --ranges 0-499:0,500-999:7
-refused "is for ranges alone" jump --ranges 0-99:0
+refused "applies only to the range partitioner" jump --ranges 0-99:0
 refused "such as 65537" maglev --table-size 65536
 refused "(more than 1)" bounded --bound 0.5
 refused "did you mean \"maglev\"?" maglew
-refused "--nodes: 1 cannot be" --nodes 1
-refused "--keys: 0 cannot be" --keys 0
+refused "--nodes: 1 is out of range" --nodes 1
+refused "--keys: 0 is out of range" --keys 0
 refused "take too long" --nodes 10000 --keys 100000000
 refused "--slots" directory --slots -1
-refused "makes a table of 4294967291 entries" maglev --table-size 4294967291
+refused "needs a table of 4294967291 entries" maglev --table-size 4294967291
 
 # ---- a warm-up that is found ---------------------------------------------------------------------
 cat > queue.json <<'END'
@@ -277,10 +277,10 @@ expect 0 compare queue.json queue.json small.json --set /duration=20s
 says "seed 4"
 overload='/workloads/clients/arrivals={"poisson": "1500/s"}'
 expect 2 run queue.json --set "$overload" --out never --no-report
-warns "queue.json: /warmup: within 20s, what operations of clients take has not settled"
+warns "queue.json: /warmup: within 20s, the latency of clients has not reached a steady state"
 [[ ! -e never ]] || complain "a run that was refused leaves files"
 expect 2 sweep queue.json --set "$overload" --vary /seed=1..2 --out never
-warns "point 1 (seed=1): /warmup: within 20s, what operations of clients take has not settled"
+warns "point 1 (seed=1): /warmup: within 20s, the latency of clients has not reached a steady state"
 [[ ! -e never ]] || complain "a sweep that was refused leaves files"
 
 # ---- trials --------------------------------------------------------------------------------------
@@ -413,9 +413,9 @@ expect 0 run small.json --out demanding --no-report
 expect 0 models
 says "leader_follower"
 expect 0 models quorum
-says "read_quorum (derived, or absent): a whole number"
-says "timeout (500ms): a span of time of at least 1us"
-says "on_partition (consistency): one of these"
+says "read_quorum  integer (total or by region) or keyword, optional"
+says "timeout  duration, default 500ms (at least 1us)"
+says "on_partition  choice, default consistency"
 expect 2 models qourum
 warns 'did you mean "quorum"?'
 expect 0 schema
@@ -498,14 +498,14 @@ cat > stale.edn <<'END'
 {:process 1, :type :ok, :f :read, :value nil}
 END
 expect 1 check stale.edn
-says "linearizable: invalid"
-says "process 1's read of nothing"
+says "linearizable: violated"
+grep -qE '#2 +1 +[^ ]+ +read of (nothing|nil) +event' out || complain "no witness in: $(< out)"
 expect 1 check stale.edn --out judged
 for file in verdict.json witness.svg witness.vl.json; do
   [[ -s judged/$file ]] || complain "no judged/$file"
 done
 expect 1 check stale.edn --level all
-says "linearizable         invalid"
+says "linearizable         violated"
 expect 0 check stale.edn --level read_your_writes
 cat > skew.edn <<'END'
 {:process 0, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}
@@ -516,7 +516,7 @@ cat > skew.edn <<'END'
 {:process 0, :type :ok, :f :txn, :value [[:r :x [2]] [:r :y [1]]]}
 END
 expect 1 check skew.edn --model txn
-says "serializable: invalid"
+says "serializable: violated"
 says "G2-item"
 expect 0 check skew.edn --model txn --level snapshot-isolation
 expect 1 check skew.edn --model txn --out judged
@@ -561,7 +561,7 @@ warns "cas-register"
 expect 2 check stale.edn --level linearisable
 warns "read_your_writes"
 expect 2 check stale.edn --model queue
-warns "does not know"
+warns "does not support"
 expect 2 check skew.edn
 expect 4 check "$(dirname "$scenarios")/tests/sim/check/consistency/hard.edn" \
   --model cas-register --bound 3
@@ -587,14 +587,14 @@ cat > fragile.json <<'END'
 }
 END
 expect 1 hunt fragile.json --seeds 30 -j 2 --out found.json
-says "linearizable broke with seed"
+says "linearizable is violated with seed"
 expect 1 run found.json
 says "UNMET"
 cp found.json found-by-two.json
 expect 1 hunt fragile.json --seeds 30 -j 1 --out found.json
 cmp -s found.json found-by-two.json || complain "two jobs find something else than one"
 expect 0 hunt small.json --claim convergence --seeds 2 --faults pause --out held.json
-says "held on 2 random schedules"
+says "holds in 2 random fault schedules"
 [[ ! -e held.json ]] || complain "a hunt that found nothing leaves a file"
 expect 2 hunt fragile.json --claim consistent
 warns "read_your_writes"
@@ -625,7 +625,7 @@ expect 2 run
 expect 2 run small.json --sed 3
 expect 2 nonsense
 expect 2 runn small.json
-warns 'runn: there is no such command (did you mean "run"?)'
+warns 'runn: unknown command (did you mean "run"?)'
 for command in run compare "sweep --vary /seed=1,2" hunt "placement --keys 100"; do
   # shellcheck disable=SC2086
   expect 2 $command small.json --out ""
@@ -633,7 +633,7 @@ for command in run compare "sweep --vary /seed=1,2" hunt "placement --keys 100";
 done
 for seed in -1 18446744073709551615 99999999999999999999; do
   expect 2 run small.json --seed "$seed"
-  warns "--seed: $seed is no whole number from 0 to 9007199254740992"
+  warns "--seed: $seed is not an integer from 0 to 9007199254740992"
 done
 expect 2 run small.json --set '/name="\u001b[31mred"'
 warns "/name: a control character in a text"

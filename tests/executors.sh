@@ -66,7 +66,7 @@ killed_worker() {
   kill -KILL "$(workers_of "$1" | head -n 1)"
   wait "$sweeping" || status=$?
   (( status == 3 )) || complain "$1: a worker was killed, and the exit status is $status"
-  warns "of 12 runs have left no result (--resume runs them again)"
+  warns "of 12 runs produced no result (--resume runs them again)"
 }
 # slurm_conf PORT: a controller and a node, of this user, at that port and the next.
 slurm_conf() {
@@ -134,21 +134,21 @@ slurm_conf "$(free_port)" > nobody/slurm.conf
 ) &
 nobody=$!
 PATH=/nowhere expect 2 "${by_slurm[@]}" --out never
-warns "--executor slurm: there is no sbatch here"
+warns "--executor slurm: sbatch was not found"
 PATH=/nowhere expect 2 "${by_mpi[@]}" --out never
-warns "--executor mpi: there is no mpirun here"
+warns "--executor mpi: mpirun was not found"
 mkdir other
 printf '#!/bin/sh\necho HYDRA build details\n' > other/mpirun
 chmod +x other/mpirun
 PATH=$work/other:$PATH expect 2 "${by_mpi[@]}" --out never
-warns "mpirun is not Open MPI's, but says: HYDRA build details"
+warns "mpirun is not from Open MPI; it reports: HYDRA build details"
 # What mpirun does not take is refused in a line, with what it says itself.
 expect 2 "${sweep[@]}" --executor mpi --executor-options --nonsense --out never
 reason='mpirun: Error: unknown option "--nonsense"'
 if [[ $(mpirun --version) != *") 4."* ]]; then  # Open MPI 5
   reason='An unrecognized option was included on the mpirun command line:'
 fi
-warns "mpirun starts nothing: $reason (\`mpirun --nonsense -n 1"
+warns "mpirun failed: $reason (make \`mpirun --nonsense -n 1"
 (( $(wc -l < err) == 1 )) || complain "mpirun does not start, and it says: $(< err)"
 if (( $(id -u) == 0 )); then
   OMPI_ALLOW_RUN_AS_ROOT=0 expect 2 "${by_mpi[@]}" --out never
@@ -157,13 +157,13 @@ if (( $(id -u) == 0 )); then
 fi
 for name in 'sp%j' 'back\slash'; do
   expect 2 "${by_slurm[@]}" --out "$name"
-  warns "Slurm reads % and \\ in the path $work/$name as something else"
+  warns "Slurm treats % and \\ in the path $work/$name as special characters"
   [[ ! -e $name ]] || complain "a sweep that is refused leaves a folder"
 done
 expect 2 "${sweep[@]}" --executor slrum --out never
-warns "--executor slrum: is none (local, slurm or mpi)"
+warns "--executor slrum: unknown executor (local, slurm or mpi)"
 expect 2 "${sweep[@]}" --executor-options --oversubscribe --out never
-warns "says nothing without"
+warns "has no effect without"
 expect 2 "${by_mpi[@]}" -j 0 --out never
 [[ ! -e never ]] || complain "a sweep that is refused leaves a folder"
 
@@ -194,13 +194,13 @@ until_true is_idle || { tail -n 20 ./*.log; exit 1; }
 
 for option in "--array=1-2" "--chdir=/" "-D /"; do
   expect 2 "${by_slurm[@]}" --executor-options "$option" --out never
-  warns "is for the sweep itself to say"
+  warns "is set by the sweep itself"
 done
 [[ ! -e never ]] || complain "a sweep that is refused leaves a folder"
 # Nothing that Slurm refuses is lost, nor waited for.
 expect 2 "${by_slurm[@]}" --executor-options "--partition=none" --out slurm
 warns "invalid partition specified"
-warns "go on with --resume"
+warns "continue with --resume"
 # The sweep is killed when Slurm has taken the job and nobody has heard its number, and a task
 # requeued that runs: whoever resumes waits for the same job, and runs nothing beside it.
 mkdir killing
@@ -218,11 +218,11 @@ until_true is_running
 grep -q -- '--array=0-2$' slurm/tasks/slurm.sh || complain "not as many tasks as an array may have"
 job=$(squeue --noheader --format=%F | sort -u)
 expect 2 "${sweep[@]}" --resume --executor local --out slurm
-warns "job $job of Slurm's still runs this sweep"
+warns "Slurm job $job is still running this sweep"
 scontrol requeue "${job}_0" || complain "nothing to requeue"
 # It needs no more words: whoever began it by Slurm goes on so.
 expect 0 sweep --resume --no-report --out slurm
-warns "job $job of this sweep still goes on"
+warns "job $job of this sweep is still running"
 scontrol show job "${job}_0" | grep -q 'Restarts=1' || complain "no task was requeued"
 same_as_local slurm
 [[ ! -e slurm/tasks ]] || complain "a sweep that is done leaves tasks"
@@ -237,7 +237,7 @@ sleep 2
 kill -INT "$sweeping"
 { wait "$sweeping"; } 2> /dev/null
 job=$(squeue --noheader --format=%F | sort -u)
-warns "stopped waiting; job $job of this sweep goes on"
+warns "stopped waiting; job $job of this sweep is still running"
 scancel "$job"
 until_true is_idle
 
@@ -254,7 +254,7 @@ search=(frontier small.json --set /duration=20s --vary /services/store/read_quor
 expect 0 "${search[@]}" --out found
 "$faultline" "${search[@]}" --executor slurm --executor-options --hold --out held > out 2> err &
 searching=$!
-until_true grep -q "waits, Slurm says why: JobHeldUser" err || kill "$searching"
+until_true grep -q "is pending: JobHeldUser" err || kill "$searching"
 scontrol release "$(squeue --noheader --format=%F | sort -u)"
 wait "$searching" || complain "a search by Slurm has failed: $(< err)"
 cmp -s held/frontier.json found/frontier.json || complain "a search by Slurm finds another"
@@ -283,13 +283,13 @@ until_true workers_of ended
 sleep 1
 kill -INT -- "-$sweeping"
 { wait "$sweeping"; } 2> /dev/null
-warns "go on with --resume"
+warns "continue with --resume"
 no_workers() { ! workers_of ended; }
 until_true no_workers
 
 wait "$nobody"
 cp nobody/err err
-warns "Slurm does not answer"
+warns "Slurm does not respond"
 [[ $(tail -n 1 err) == 2 && ! -e never ]] || complain "a Slurm that does not answer: $(< err)"
 
 (( problems == 0 )) || exit 1

@@ -120,7 +120,7 @@ mkdir own
 cp small.json own/scenario.json
 echo mine > own/trace.json
 expect 2 run own/scenario.json --out own
-warns "own/scenario.json: no run has written this"
+warns "own/scenario.json: is not from an earlier run"
 cmp -s small.json own/scenario.json || complain "a run has overwritten its scenario"
 rm own/scenario.json
 expect 0 run small.json --out own --no-report --seed 010
@@ -145,13 +145,13 @@ done
 mkdir bare
 for program in sh timeout; do ln -s "$(command -v "$program")" bare; done
 PATH=$work/bare expect 0 run small.json --out plain
-warns "the report was not drawn: there is no node"
+warns "the report was not drawn: node was not found"
 says "results plain/result.json"
 PATH=$work/bare expect 1 run small.json --out plain --set /expect/0/above=1
 PATH=$work/bare expect 0 run small.json --trials 2 --out plain
 PATH=$work/bare expect 0 compare small.json small.json --out compared
 PATH=$work/bare expect 0 sweep small.json --vary /seed=1..2 --trials 2 --out swept-plainly
-warns "the report was not drawn: there is no node"
+warns "the report was not drawn: node was not found"
 PATH=$work/bare expect 0 check result/history.jsonl --out judged
 PATH=$work/bare expect 2 report plain
 [[ -s compared/comparison.json && -s swept-plainly/sweep.json && -s judged/verdict.json ]] ||
@@ -179,7 +179,7 @@ sleep 0.1
 for words in "run small.json" "run small.json --trials 2" "compare small.json small.json"; do
   # shellcheck disable=SC2086
   expect 2 $words --out shared
-  warns "--out shared: another run writes there"
+  warns "--out shared: is in use by another run"
 done
 { kill -KILL "$first" && wait "$first"; } 2> /dev/null
 sleep 0.2

@@ -59,6 +59,8 @@ installed=(dpkg --root="$work/root")
 "${installed[@]}" --install "$package" > log 2>&1 ||
   { grep -v '^dpkg: warning' log; complain "cannot be installed"; exit 1; }
 for file in bin/faultline include/faultline/{plugin/plugin.hpp,headers_digest.hpp} \
+            share/{man/man1/faultline.1,bash-completion/completions/faultline} \
+            share/zsh/{site-functions,vendor-completions}/_faultline \
             share/faultline/{docs/scenarios.md,scenarios/README.md} \
             share/faultline/report/{report.mjs,node_modules/vega/LICENSE}; do
   [[ -s root/usr/$file ]] || complain "has no /usr/$file"
@@ -77,6 +79,13 @@ scenario=/usr/share/faultline/scenarios/cap/quorum-ap.json
 for threshold in 1MB 1KB; do
   chroot root faultline run $scenario --set /network/bulk_threshold=$threshold > log 2>&1 ||
     complain "its program fails with what the package depends on: $(< log)"
+done
+chroot root faultline init etcd --out /tmp/etcd.json > log 2>&1 || complain "init fails: $(< log)"
+for generated in "man:man/man1/faultline.1" "completion zsh:zsh/vendor-completions/_faultline" \
+                 "completion bash:bash-completion/completions/faultline"; do
+  # shellcheck disable=SC2086
+  chroot root faultline ${generated%:*} | cmp -s - "root/usr/share/${generated#*:}" ||
+    complain "/usr/share/${generated#*:} is not what its program prints"
 done
 # Reports are drawn by node, which this machine has.
 root/usr/bin/faultline run root$scenario --out result > log 2>&1 ||

@@ -100,7 +100,7 @@ settling=(small.json --set /warmup=detect --set /duration=40s --no-report --tria
           --set '/topology/within={"latency": "exponential(0.25ms)"}'
           --vary "/services/store/read_quorum=1,2")
 expect 0 sweep "${settling[@]}" --out settled
-says "are warm-up and left out everywhere, the longest of 2 points"
+says "are warm-up and left out at all points (the longest of 2)"
 grep -q '"span": "[1-9]' settled/plan.json || complain "no warm-up in the plan"
 expect 0 query settled --csv "SELECT count(DISTINCT value) || ' number' FROM metrics WHERE
   metric = 'operations' AND phase = 'all' AND run IN (1, 3)"
@@ -137,7 +137,7 @@ kill -INT "$stopped"
 status=0
 { wait "$stopped"; } 2> /dev/null || status=$?
 (( status == 130 )) || complain "Ctrl-C, and the exit status is $status"
-[[ $(< err) == "stopped; all finished runs are kept: go on with --resume" ]] ||
+[[ $(< err) == "stopped; all finished runs are kept: continue with --resume" ]] ||
   complain "Ctrl-C, and it says: $(< err)"
 # Again and again, until it is done.
 rm -rf killed
@@ -154,7 +154,7 @@ expect 0 sweep "${quorums[@]}" --out counted --no-run
 expect 0 sweep-task counted 1
 for jobs in 0 -1; do
   expect 2 sweep --resume --out counted -j "$jobs"
-  warns "--jobs $jobs: not a number from 1"
+  warns "--jobs $jobs: must be from 1"
 done
 [[ -s counted/tasks/1 ]] || complain "jobs that cannot be cost a run that was done"
 # What another plan has left behind is not taken in.
@@ -180,7 +180,7 @@ for file in asked others; do
   for again in "sweep --resume --out reading" "sweep-task reading 2" "sweep-collect reading"; do
     # shellcheck disable=SC2086
     expect 2 $again
-    warns "reading/plan.json: $file.csv is not what it was when the sweep began"
+    warns "reading/plan.json: $file.csv has changed since the sweep started"
   done
   expect 2 sweep "${reading[@]}" --resume
   warns "/files/$file.csv was "
@@ -214,15 +214,15 @@ expect 0 sweep-collect shares
 says "18 of 18 runs are done"
 dump shares | cmp -s - whole.txt || complain "a sweep in shares fills other tables"
 expect 2 sweep-worker shares
-warns "only a rank of Open MPI has one unasked"
+warns "it is optional only under Open MPI"
 for share in 0/2 3/2 1 1/2/3 a/b; do
   expect 2 sweep-worker shares --share "$share"
-  warns "--share $share: is no share"
+  warns "--share $share: must be I/N"
 done
 mkdir shares/tasks
 echo 19 > shares/tasks/pending
 expect 2 sweep-worker shares --share 1/2
-warns "19 is no task of the plan"
+warns "19 is not a task of the plan"
 expect 2 sweep-task pieces 19
 warns "1 to 18"
 expect 2 sweep-task . 1
@@ -232,9 +232,9 @@ expect 2 sweep-collect .
 mkdir early
 : > early/sweep.sqlite
 expect 2 sweep --resume --out early
-warns "early: no plan was written there yet (name the scenario"
+warns "early: contains no plan yet (repeat the command with its scenario"
 expect 2 query early
-warns "early: holds no tables yet"
+warns "early: contains no tables yet"
 
 # ---- a worker dies -------------------------------------------------------------------------------
 expect_killed sweep small.json --set /duration=2000s --vary /services/store/read_quorum=1,2 \
@@ -257,7 +257,7 @@ warns "another process"
 kill -KILL "$sweep"
 { wait "$sweep"; } 2> /dev/null
 expect 2 sweep "${quorums[@]}" --out whole
-warns "--resume goes on with it"
+warns "continue it with --resume"
 expect 2 sweep "${quorums[@]}" --out whole --resume --set /duration=3s
 warns '/scenario/duration was "2s", now "3s"'
 expect 2 sweep "${quorums[@]:0:5}" --out whole --resume --trials 4
@@ -266,7 +266,7 @@ warns "/scenario/sweep/trials was 3, now 4"
 # differs WORDS OPTIONS...
 differs() {
   expect 2 sweep --resume --no-report --out whole "${@:2}"
-  warns "cannot go on: $1"
+  warns "cannot resume: $1"
 }
 differs "/scenario/seed was 4, now 5" --seed 5
 differs "/scenario/sweep/trials was 3, now 4" --trials 4
@@ -288,8 +288,8 @@ status=0
   exec "$faultline" sweep "${longer[@]}" --out full
 ) > out 2> err || status=$?
 (( status == 2 )) || complain "a full disk, and the exit status is $status"
-warns "full: cannot be written: File too large (make room"
-warns "go on with --resume"
+warns "full: cannot be written: File too large (free some space"
+warns "continue with --resume"
 (( $(wc -l < err) == 1 )) || complain "a full disk, and it says: $(< err)"
 : > full/tasks/executor.json  # as a power failure may leave it
 expect 0 sweep "${longer[@]}" --out full --resume
@@ -324,7 +324,7 @@ warns '"1..2,3" is a range and other values'
 expect 2 sweep small.json --vary "/services/store/read_quorum=[1,2" --out never
 warns "the text ends before the list"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..3 --points 5 --out never
-warns "--points 5: is for a Latin hypercube alone"
+warns "--points 5: applies only to a Latin hypercube"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..4 --out never
 warns "--vary /services/store/read_quorum=1..4: /services/store/read_quorum: 4 of 3 replicas"
 warns "[point 4: read_quorum=4]"
@@ -339,7 +339,7 @@ warns "wrong.json:3:64: /services/store/read_quorum: 5 of 3 replicas"
 expect 2 sweep small.json --vary /seed=1..1000 --vary /services/store/read_quorum=3,4 --out never \
   --trials 1
 warns "[1000 points, first point 2: seed=1, read_quorum=4]"
-warns "1000 of 2000 points are no valid scenarios"
+warns "1000 of 2000 points are not valid scenarios"
 expect 2 sweep small.json --vary /services/store/read_quorum=4..5 --skip-invalid --out never
 warns "no point is a valid scenario"
 expect 2 sweep small.json --vary /seed=1..1000000000 --set /warmup=detect --out never
@@ -357,8 +357,8 @@ warns "--out"
 [[ ! -e never ]] || complain "a sweep that is refused leaves a folder"
 expect 0 sweep small.json --vary /services/store/read_quorum=1..4 --trials 1 --skip-invalid \
   --out some
-says "3 of 3 points are done, one trial each: only more (--trials 10) give intervals"
-says "1 of 4 points are left out"
+says "3 of 3 points are done, one trial each (use --trials 10 for confidence intervals)"
+says "1 of 4 points were skipped"
 expect 0 query some
 says "3 of 3 points"
 if command -v script > /dev/null; then
@@ -371,15 +371,15 @@ fi
 expect 0 sweep small.json --vary /services/store/read_quorum=1..3 --plan latin_hypercube \
   --trials 1 --no-report --out few
 says "3 of 3 points"
-says "of 100 points of the Latin hypercube 3 differ"
+says "the Latin hypercube of 100 points has 3 distinct points"
 
 # ---- reproduce -----------------------------------------------------------------------------------
 expect 0 reproduce whole --run 5
 says "run 5                 the same"
 expect 2 reproduce whole
-warns "is a sweep (say which of its runs"
+warns "is a sweep (choose one of its runs"
 expect 2 reproduce whole --run 19
-warns "--run 19: is no run of whole that has ended well"
+warns "--run 19: is not a finished run of whole"
 cp -r whole changed
 sqlite3 changed/sweep.sqlite "UPDATE runs SET digest = 'another' WHERE run = 5" \
   "UPDATE metrics SET value = 1 WHERE run = 5 AND metric = 'operations'" ||
@@ -390,7 +390,7 @@ says "operations of workload "
 expect 0 reproduce changed --run 6
 sqlite3 changed/sweep.sqlite "ALTER TABLE runs DROP COLUMN digest"
 expect 2 reproduce changed --run 6
-warns "changed/sweep.sqlite: says of no run what it came from"
+warns "changed/sweep.sqlite: has no digests of its runs"
 
 # ---- query ---------------------------------------------------------------------------------------
 expect 0 query whole
@@ -418,8 +418,8 @@ cost="/services/store/read_quorum + /services/store/write_quorum"
 # Writes and reads must both wait for a second answer, or p99 is that of one round trip.
 expect 0 frontier "${bounds[@]}" --minimise "$cost" --out cheapest
 says "read_quorum=2, write_quorum=2"
-says "are dearer and were not run"
-says "confidence of 95 %"
+says "more expensive points were not run"
+says "have 95 % confidence"
 node -e '
   const { answer, points } = JSON.parse(require("fs").readFileSync("cheapest/frontier.json"));
   const run = points.filter(({ trials }) => trials > 0);
@@ -440,7 +440,7 @@ for moment in 0.1 0.2; do
   cmp -s searched/frontier.json cheapest/frontier.json || complain "a killed search finds another"
 done
 expect 1 frontier "${bounds[@]}" --where "latency.mean < 0.1ms" --minimise latency.mean
-says "every point surely breaks a bound"
+says "every point violates a constraint"
 expect 4 frontier small.json --vary /services/store/read_quorum=2,3 --where "goodput > 200/s" \
   --minimise latency.mean --trials 2 --max-trials 2
 says "raise --max-trials"

@@ -79,7 +79,7 @@ expect 0 run "$scenario" --plugin "$plugin" --out result
 [[ -s result/report.html ]] || complain "the installed program draws no report"
 mv prefix/share/faultline/report elsewhere
 expect 2 report result
-grep -qF "there is no $work/prefix/share/faultline/report/report.mjs" err ||
+grep -qF "$work/prefix/share/faultline/report/report.mjs is missing" err ||
   complain "without its report program: $(< err)"
 
 # ---- plug-ins can do what built-in models can ----------------------------------------------------
@@ -94,10 +94,10 @@ expect 0 run "${stampede[@]}" --out copied --set /services/early/model=cache_cop
 cmp {built-in,copied}/history.jsonl || complain "cache as a plug-in gives another history"
 
 # ---- what is refused -----------------------------------------------------------------------------
-refuses "there is no such plug-in" nowhere.so
-refuses "is no file" .
-refuses "is no plug-in of faultline" "$scenario"
-refuses "is no plug-in of faultline" /bin/true
+refuses "plug-in not found" nowhere.so
+refuses "is not a file" .
+refuses "is not a faultline plug-in" "$scenario"
+refuses "is not a faultline plug-in" /bin/true
 expect 2 models --plugin
 # altered NAME CHANGE: the plug-in, its stamp changed.
 altered() { LC_ALL=C sed "$2" "$plugin" > "$1"; }
@@ -108,20 +108,20 @@ refuses "another faultline: headers zzzz" headers.so
 altered compiler.so 's/^compiler: \(.\)/compiler: z/'
 refuses "another faultline: compiler z" compiler.so
 altered name.so 's/\x00read_one_write_all\x00/\x00read_one_Write_all\x00/g'
-refuses 'name.so: brings a model "read_one_Write_all" (a name is' name.so
+refuses 'name.so: defines a model "read_one_Write_all" (a name is' name.so
 head -c $(($(stat -c %s "$plugin") / 2)) "$plugin" > half.so
-refuses "half.so: is cut short" half.so
+refuses "half.so: is truncated" half.so
 build_project impostor "$source/impostor"
-refuses 'brings a model "quorum", which there is already' impostor/libimpostor.so
+refuses 'defines a model "quorum", which already exists' impostor/libimpostor.so
 altered key.so 's/\x00read_back\x00/\x00subscribe\x00/g'
-refuses 'key.so: brings a workload "subscribe", which there is already' key.so
+refuses 'key.so: defines a workload "subscribe", which already exists' key.so
 altered metric.so 's/pending_writes\x00/pending,writes\x00/g'
-refuses 'metric.so: brings a metric "pending,writes" (a name is' metric.so
+refuses 'metric.so: defines a metric "pending,writes" (a name is' metric.so
 cp "$plugin" again.so
 # With clang the second one has a class of its own, and only its name is there already.
 there=' whose class is there already'
-[[ $compiler != *clang* ]] || there=', which there is already'
-refuses "again.so: brings a model \"read_one_write_all\"$there" "$plugin" again.so
+[[ $compiler != *clang* ]] || there=', which already exists'
+refuses "again.so: defines a model \"read_one_write_all\"$there" "$plugin" again.so
 expect 0 models --plugin "$plugin" --plugin "$plugin"
 [[ $(grep -c read_one_write_all out) == 1 ]] || complain "a plug-in counts twice: $(< out)"
 

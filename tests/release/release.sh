@@ -89,7 +89,7 @@ reproduces() {
     *) complain "reproduce $*: exit status $status; $(head -c 300 err)" ;;
   esac
   never_says "/digests/"
-  never_says "what else it says"
+  never_says "other parts of the result differ"
 }
 for name in run web printed.json trials comparison; do reproduces "old/$name"; done
 reproduces old/sweep --run 3
@@ -111,7 +111,7 @@ edit earlier/result.json '
   for (const p of Object.values(j.workloads.clients.phases)) p.ok += 1, p.failed += 1;
   j.services.store.phases.all.messages += 1'
 expect 1 reproduce earlier
-says "changed are: failed, messages, ok"
+says "changed metrics: failed, messages, ok"
 
 # ---- old sweeps ----------------------------------------------------------------------------------
 expect 0 query old/sweep

@@ -1,6 +1,7 @@
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp
                                     ${CMAKE_CURRENT_SOURCE_DIR}/sweep/*.cpp)
 add_library(command_line OBJECT ${sources})
+include(${CMAKE_SOURCE_DIR}/cmake/starters.cmake)
 faultline_compile_as(command_line cold)
 target_include_directories(command_line PRIVATE ${CMAKE_BINARY_DIR}/include)
 add_dependencies(command_line faultline_plugin_headers)
@@ -18,6 +19,12 @@ list(TRANSFORM objects REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
 add_executable(faultline ${objects})
 target_link_libraries(faultline PRIVATE command_line)
 set_target_properties(faultline PROPERTIES ENABLE_EXPORTS ON)
+
+# The program writes its own man page and completion scripts.
+add_custom_command(TARGET faultline POST_BUILD
+                   COMMAND faultline man > faultline.1
+                   COMMAND faultline completion bash > faultline.bash
+                   COMMAND faultline completion zsh > faultline.zsh)
 
 # The report beside the program as it is when installed: bin and share in one folder.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/tools/share/faultline)

@@ -24,8 +24,11 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/document.hpp"
 
+#include "tools/faultline/browser.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/layout.hpp"
 #include "tools/faultline/terminal.hpp"
+#include "tools/faultline/witness_table.hpp"
 
 namespace faultline {
 namespace {
@@ -46,7 +49,7 @@ std::string read_file(const std::string& path) {
 void check_initial(const std::string& initial, bool events) {
   if (initial == "nil") return;
   if (!events)
-    refuse("--initial " + initial, "our own histories begin with nothing (leave it out)");
+    refuse("--initial " + initial, "objects in faultline's own histories start empty (remove it)");
   try {
     read_events("", {initial});
   } catch (const HistoryFormatError&) {
@@ -79,7 +82,7 @@ const ObjectKind& object_kind(const JudgeOptions& options) {
   const ObjectKind* kind = find_object_kind(options.model);
   if (kind == nullptr) {
     refuse("--model " + options.model,
-           fmt::format("there is no such model ({}, {})", names_of(object_kinds()), transactions));
+           fmt::format("unknown model ({}, {})", names_of(object_kinds()), transactions));
   }
   return *kind;
 }
@@ -88,7 +91,7 @@ const HistoryCheck& level(const JudgeOptions& options) {
   const HistoryCheck* check = find_history_check(options.level);
   if (check == nullptr) {
     refuse("--level " + options.level,
-           fmt::format("there is no such level ({}, {})", names_of(history_checks()), all_levels));
+           fmt::format("unknown level ({}, {})", names_of(history_checks()), all_levels));
   }
   return *check;
 }
@@ -117,7 +120,7 @@ void require_known_operations(const History& history, const ObjectKind& kind,
     for (const OperationKind each : kind.operations) {
       known += fmt::format("{}{}", known.empty() ? "" : ", ", name_of(each));
     }
-    refuse(path, fmt::format("operation {} is \"{}\", which the model {} does not know ({})", id,
+    refuse(path, fmt::format("operation {} is \"{}\", which the model {} does not support ({})", id,
                              name_of(found), kind.name, known));
   }
 }
@@ -127,17 +130,18 @@ void require_sense(const History& history, const JudgeOptions& options) {
   const ObjectKind& kind = object_kind(options);
   if (options.level != all_levels) level(options);
   if (options.initial != "nil" && kind.begins_empty) {
-    refuse("--initial " + options.initial, "objects of this model begin empty (leave it out)");
+    refuse("--initial " + options.initial, "objects of this model start empty (remove it)");
   }
   if (kind.name == "kv" && !history.counts_events) {
-    refuse("--model kv", "judges texts, and our own histories have numbers (--model register)");
+    refuse("--model kv",
+           "checks strings, but faultline's own histories hold numbers (use --model register)");
   }
   require_known_operations(history, kind, options.history);
   for (std::size_t id = 0; kind.is_register && id < history.operations.size(); ++id) {
     if (history.counts_events && history.operations[id].more_count > 0) {
       refuse(options.history,
-             fmt::format("operation {} returns several values, and a register holds one (keys of "
-                         "independent objects stand under :key)",
+             fmt::format("operation {} returns several values, but a register holds one (put the "
+                         "keys of independent objects under :key)",
                          id));
     }
   }
@@ -157,7 +161,7 @@ CheckResult judge(const History& history, const JudgeOptions& options) {
   if (check.name == "linearizable") return check_object(history, kind, settings);
   if (kind.name != "register") {
     refuse("--level " + options.level,
-           "judges registers only (use --model register, or --level linearizable)");
+           "applies to registers only (use --model register, or --level linearizable)");
   }
   return check.run(history, settings);
 }
@@ -191,6 +195,18 @@ Json verdict_json(const History& history, const JudgeOptions& options, const Che
           {"witness", witnesses}};
 }
 
+std::string verdict_word(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::valid:
+      return "holds";
+    case Verdict::invalid:
+      return "violated";
+    case Verdict::unknown:
+      break;
+  }
+  return "unknown";
+}
+
 terminal::Tone tone_of(Verdict verdict) {
   switch (verdict) {
     case Verdict::valid:
@@ -203,23 +219,33 @@ terminal::Tone tone_of(Verdict verdict) {
   return terminal::Tone::strong;
 }
 
+void print_verdict_line(const std::string& level, Verdict verdict) {
+  fmt::print("{}: {}\n", level, terminal::tinted(verdict_word(verdict), tone_of(verdict)));
+}
+
+layout::Grid verdict_table(const char* first_title) {
+  layout::Grid table;
+  for (const char* title : {first_title, "verdict", "reason"}) {
+    table.add_column(title, layout::Grid::Align::left);
+  }
+  return table;
+}
+
 void print(const History& history, const JudgeOptions& options, const CheckResult& result) {
-  fmt::print("{}: {}\n", options.level,
-             terminal::tinted(std::string(name_of(result.verdict)), tone_of(result.verdict)));
+  constexpr std::size_t max_witnesses = 3;
+  print_verdict_line(options.level, result.verdict);
   const HistoryCheck& check = level(options);
-  fmt::print("  {} {}{} judged, {} {}\n", result.checked, check.checked,
+  fmt::print("  {} {}{} checked, {} {}\n", result.checked, check.checked,
              result.checked == 1 ? "" : "s", result.violations,
              result.violations == 1 ? "violation" : "violations");
-  if (result.violations > 0) fmt::print("{}", terminal::paragraph(std::string(check.violation)));
-  if (!result.reason.empty()) fmt::print("  {}\n", result.reason);
-  for (const Witness& witness : result.witnesses) {
-    fmt::print("\n  key {}: {}\n", key_in_words(history, witness.key), witness.explanation);
-    const std::size_t shown = std::min<std::size_t>(witness.operations.size(), 40);
-    const std::size_t left_out = witness.operations.size() - shown;
-    if (left_out > 0) fmt::print("    ({} calls before these: see --json)\n", left_out);
-    for (std::size_t place = left_out; place < witness.operations.size(); ++place) {
-      fmt::print("    {}\n", in_words(history, history.operations[witness.operations[place]]));
-    }
+  if (result.violations > 0) fmt::print("{}", layout::wrap("  ", std::string(check.violation), 2));
+  if (!result.reason.empty()) fmt::print("{}", layout::wrap("  ", result.reason, 2));
+  for (std::size_t i = 0; i < std::min(result.witnesses.size(), max_witnesses); ++i) {
+    fmt::print("{}{}", layout::heading(fmt::format("Violation {}", i + 1)),
+               witness_table(history, result.witnesses[i]));
+  }
+  if (result.witnesses.size() > max_witnesses) {
+    fmt::print("\n--json shows {} more.\n", result.witnesses.size() - max_witnesses);
   }
 }
 
@@ -275,7 +301,8 @@ int check_one_level(const History& history, const JudgeOptions& options) {
 
 int check_all_levels(const History& history, const JudgeOptions& options) {
   const ObjectKind& kind = object_kind(options);
-  if (kind.name != "register") refuse("--level all", "judges registers only (--model register)");
+  if (kind.name != "register")
+    refuse("--level all", "applies to registers only (use --model register)");
   const Hierarchy hierarchy = judge_hierarchy(history, settings_for(history, options));
   Verdict worst = Verdict::valid;
   Json levels = Json::array();
@@ -292,12 +319,15 @@ int check_all_levels(const History& history, const JudgeOptions& options) {
                      {"verdict", std::string(name_of(worst))},
                      {"levels", levels}};
   return show(json, worst, options, [&] {
-    for (const ConsistencyVerdict& each : hierarchy.levels) {
-      fmt::print(
-          "{:<20} {}{}\n", each.result.check,
-          terminal::tinted(std::string(name_of(each.result.verdict)), tone_of(each.result.verdict)),
-          each.because.empty() ? "" : fmt::format("  (because of {})", each.because));
+    layout::Grid table = verdict_table("consistency model");
+    for (const auto& each : hierarchy.levels) {
+      const CheckResult& result = each.result;
+      table.add_row(
+          {std::string(result.check), verdict_word(result.verdict),
+           each.because.empty() ? result.reason : fmt::format("follows from {}", each.because)},
+          tone_of(result.verdict));
     }
+    fmt::print("{}", table.text());
   });
 }
 
@@ -310,7 +340,7 @@ IsolationLevel isolation_level(const JudgeOptions& options) {
     if (name_of(level) == options.level) return level;
     known += fmt::format("{}{}", known.empty() ? "" : ", ", name_of(level));
   }
-  refuse("--level " + options.level, fmt::format("there is no such level ({})", known));
+  refuse("--level " + options.level, fmt::format("unknown level ({})", known));
 }
 
 Json isolation_json(const TransactionHistory& history, const JudgeOptions& options,
@@ -349,24 +379,26 @@ Json isolation_json(const TransactionHistory& history, const JudgeOptions& optio
           {"anomalies", anomalies}};
 }
 
-void print_isolation(const JudgeOptions& options, const IsolationResult& result, Verdict verdict) {
-  fmt::print("{}: {}\n", options.level,
-             terminal::tinted(std::string(name_of(verdict)), tone_of(verdict)));
-  fmt::print("  {} transactions judged, {} dependencies between them\n\n", result.transactions,
+void print_isolation(const TransactionHistory& history, const JudgeOptions& options,
+                     const IsolationResult& result, Verdict verdict) {
+  print_verdict_line(options.level, verdict);
+  fmt::print("  {} transactions checked, {} dependencies between them\n\n", result.transactions,
              result.dependencies);
+  layout::Grid table = verdict_table("isolation level");
   for (const IsolationVerdict& each : result.levels) {
     std::string why = each.reason;
     for (const Anomaly anomaly : each.broken_by) {
       why += fmt::format("{}{}", why.empty() ? "" : ", ", name_of(anomaly));
     }
-    fmt::print("  {:<34} {}{}\n", name_of(each.level),
-               terminal::tinted(std::string(name_of(each.verdict)), tone_of(each.verdict)),
-               why.empty() ? "" : "  (" + why + ")");
+    table.add_row({std::string(name_of(each.level)), verdict_word(each.verdict), why},
+                  tone_of(each.verdict));
   }
+  fmt::print("{}", table.text(2));
   for (const FoundAnomaly& found : result.anomalies) {
-    fmt::print("\n  {} ({}): {}\n", name_of(found.anomaly), found.count, meaning_of(found.anomaly));
+    fmt::print("\n{}", layout::sentence(fmt::format("{} ({} found): {}", name_of(found.anomaly),
+                                                    found.count, meaning_of(found.anomaly))));
     for (const AnomalyWitness& witness : found.witnesses) {
-      fmt::print("    {}\n", witness.explanation);
+      fmt::print("{}", witness_table(history, witness));
     }
   }
 }
@@ -376,7 +408,7 @@ TransactionHistory transactions_in(const std::string& text, const JudgeOptions& 
   if (!is_event_text(text)) {
     const History history = read_any(options.history, text, options.initial);
     if (history.counts_events) {
-      refuse(options.history, "holds no transactions (events in EDN, with :f :txn)");
+      refuse(options.history, "contains no transactions (expected EDN events with :f :txn)");
     }
     return transactions_of(history, chosen_workloads(history, options)).history;
   }
@@ -390,7 +422,7 @@ TransactionHistory transactions_in(const std::string& text, const JudgeOptions& 
 int check_transactions(const std::string& text, const JudgeOptions& options) {
   const IsolationLevel level = isolation_level(options);
   if (options.initial != "nil") {
-    refuse("--initial " + options.initial, "transactions begin with nothing (leave it out)");
+    refuse("--initial " + options.initial, "transactions start from an empty database (remove it)");
   }
   const TransactionHistory history = transactions_in(text, options);
   const IsolationResult result = check_isolation(history);
@@ -404,17 +436,15 @@ int check_transactions(const std::string& text, const JudgeOptions& options) {
   if (!options.out.empty()) prepare_folder(options.out);
   const Verdict verdict = result[level].verdict;
   return show(isolation_json(history, options, result, verdict), verdict, options,
-              [&] { print_isolation(options, result, verdict); });
+              [&] { print_isolation(history, options, result, verdict); });
 }
 
-}  // namespace
-
-int check_command(JudgeOptions options) {
+int check_file(JudgeOptions options) {
   const bool of_transactions = options.model == transactions;
   if (options.level.empty()) options.level = of_transactions ? "serializable" : "linearizable";
   const std::string text = read_file(options.history);
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) {
-    refuse(options.history, "is empty (a history has at least one operation)");
+    refuse(options.history, "is empty (a history needs at least one operation)");
   }
   if (of_transactions) return check_transactions(text, options);
   const History history = read_any(options.history, text, options.initial);
@@ -424,9 +454,39 @@ int check_command(JudgeOptions options) {
                                      : check_one_level(history, options);
 }
 
+}  // namespace
+
+std::vector<std::string> checked_object_names() {
+  std::vector<std::string> names;
+  for (const ObjectKind& kind : object_kinds()) names.emplace_back(kind.name);
+  names.emplace_back(transactions);
+  return names;
+}
+
+std::vector<std::string> checked_level_names() {
+  std::vector<std::string> names{std::string(all_levels)};
+  for (const HistoryCheck& check : history_checks()) names.emplace_back(check.name);
+  for (std::size_t i = 0; i < isolation_level_count; ++i) {
+    names.emplace_back(name_of(static_cast<IsolationLevel>(i)));
+  }
+  return names;
+}
+
+int check_command(JudgeOptions options) {
+  if (!options.open) return check_file(options);
+  int status = exit_ok;
+  return run_and_open(
+      options.out, [&] { return status = check_file(options); },
+      [&] {
+        if (status == exit_unmet) return std::vector{options.out + "/witness.svg"};
+        fmt::print(stderr, "nothing to open: no violation was found\n");
+        return std::vector<std::string>();
+      });
+}
+
 int export_command(const ExportOptions& options) {
   if (options.notation != "edn" && options.notation != "porcupine") {
-    refuse("--as " + options.notation, "there is no such notation (edn, porcupine)");
+    refuse("--format " + options.notation, "unknown format (edn, porcupine)");
   }
   const History history = read_any(options.history, read_file(options.history), options.initial);
   const auto write = [&](std::ostream& out) {

@@ -17,7 +17,12 @@ struct JudgeOptions {
   std::size_t bound = 0;               ///< of searches; 0 = the usual
   std::string out;                     ///< folder for the verdict and its picture
   bool json = false;
+  bool open = false;
 };
+
+/// The values of --model and of --level.
+std::vector<std::string> checked_object_names();
+std::vector<std::string> checked_level_names();
 
 /// The exit status: ok if valid, unmet if invalid, undecided if unknown. Throws BadInput.
 int check_command(JudgeOptions options);

@@ -23,21 +23,21 @@ std::string faults_in_words(const Json& scenario) {
 int run_hunt(const HuntCommandOptions& options) {
   const auto [smallest, undecided] =
       hunt_for_violation(options, registry(), console(), [&](const Json& found) {
-        fmt::print("{} broke with seed {} and {}\n", options.claim,
+        fmt::print("{} is violated with seed {} and {}\n", options.claim,
                    found["seed"].get<std::uint64_t>(), faults_in_words(found));
       });
   if (!smallest && undecided > 0) {
-    fmt::print("{} of {} runs could not be judged; the others kept {}\n", undecided, options.seeds,
-               options.claim);
+    fmt::print("{2} is unknown in {0} of {1} runs and holds in the others\n", undecided,
+               options.seeds, options.claim);
     return exit_undecided;
   }
   if (!smallest) {
-    fmt::print("{} held on {} random schedules of faults (more with --seeds)\n", options.claim,
+    fmt::print("{} holds in {} random fault schedules (try more with --seeds)\n", options.claim,
                options.seeds);
     return exit_ok;
   }
   write_json(options.out, *smallest);
-  fmt::print("the smallest scenario found has {}: faultline run {}\n", faults_in_words(*smallest),
+  fmt::print("the smallest failing scenario has {}: faultline run {}\n", faults_in_words(*smallest),
              options.out);
   return exit_unmet;
 }
@@ -45,8 +45,8 @@ int run_hunt(const HuntCommandOptions& options) {
 }  // namespace
 
 int hunt_command(const HuntCommandOptions& options) {
-  if (options.seeds == 0) refuse("--seeds 0", "nothing would be tried (1 or more)");
-  if (options.jobs == 0) refuse("--jobs 0", "nobody would run anything (1 or more)");
+  if (options.seeds == 0) refuse("--seeds 0", "must be at least 1");
+  if (options.jobs == 0) refuse("--jobs 0", "must be at least 1");
   HuntCommandOptions settled = options;
   if (settled.out.empty()) {
     // Beside the scenario, so that the files that it names are found.

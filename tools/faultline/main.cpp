@@ -7,25 +7,33 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
+#include "sim/experiment/hunt/hunt.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/scenario/reader/presets.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/schema.hpp"
 
+#include "tools/faultline/browser.hpp"
 #include "tools/faultline/check.hpp"
 #include "tools/faultline/compare.hpp"
+#include "tools/faultline/completion.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/help.hpp"
 #include "tools/faultline/hunt.hpp"
+#include "tools/faultline/init.hpp"
+#include "tools/faultline/layout.hpp"
+#include "tools/faultline/man_page.hpp"
+#include "tools/faultline/models.hpp"
 #include "tools/faultline/output.hpp"
 #include "tools/faultline/placement.hpp"
 #include "tools/faultline/plugins.hpp"
-#include "tools/faultline/presets.hpp"
 #include "tools/faultline/report.hpp"
 #include "tools/faultline/reproduce.hpp"
 #include "tools/faultline/run_options.hpp"
@@ -34,7 +42,6 @@
 #include "tools/faultline/sweep/query.hpp"
 #include "tools/faultline/sweep/sweep.hpp"
 #include "tools/faultline/sweep/worker.hpp"
-#include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trials.hpp"
 
 namespace faultline {
@@ -85,131 +92,117 @@ int run_command(const RunOptions& options) {
 }
 
 int validate_command(const RunOptions& options) {
+  const auto count = [](std::size_t number, const char* noun) {
+    return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
+  };
   for (const Scenario& scenario : read_all(options)) {
-    fmt::print("{}: {} hosts, {} services, {} workloads, {} faults\n", scenario.name,
-               scenario.topology.hosts.size() - scenario.client_hosts.size(),
-               scenario.services.size(), scenario.workloads.size(), scenario.faults.size());
+    const std::size_t hosts = scenario.topology.hosts.size() - scenario.client_hosts.size();
+    fmt::print("{}", layout::sentence(fmt::format("{}: valid ({}, {}, {}, {})", scenario.name,
+                                                  count(hosts, "host"),
+                                                  count(scenario.services.size(), "service"),
+                                                  count(scenario.workloads.size(), "workload"),
+                                                  count(scenario.faults.size(), "fault"))));
     for (const ServiceSettings& service : scenario.services) {
-      for (const std::string& note : service.notes) fmt::print("  {}: {}\n", service.name, note);
+      for (const std::string& note : service.notes) {
+        fmt::print("{}", layout::wrap("  ", service.name + ": " + note, 4));
+      }
     }
   }
   return exit_ok;
 }
 
-/// What a parameter may be: "a whole number from 1 to 100", "a span of time above 0s".
-std::string permitted(const ParameterInfo& info) {
-  switch (info.kind) {
-    case ParameterKind::boolean:
-      return "true or false";
-    case ParameterKind::choice:
-      return "one of these";
-    case ParameterKind::text:
-      return "a text";
-    case ParameterKind::distribution:
-      return "a distribution";
-    default:
-      break;
-  }
-  const Unit unit = info.kind == ParameterKind::duration ? Unit::duration : info.unit;
-  std::string text = info.kind == ParameterKind::integer ? "a whole number" : "a number";
-  if (unit != Unit::none) {
-    const std::string_view example = example_of(unit);
-    text = example.substr(0, example.find(" such as"));
-  }
-  const auto bound = [&](double value) { return print_quantity(value, unit); };
-  if (info.minimum && info.maximum) {
-    text += fmt::format(" from {} to {}", bound(*info.minimum), bound(*info.maximum));
-  } else if (info.minimum) {
-    text +=
-        fmt::format(" {} {}", info.above_minimum ? "above" : "of at least", bound(*info.minimum));
-  } else if (info.maximum) {
-    text += fmt::format(" up to {}", bound(*info.maximum));
-  }
-  if (info.by_region) text += ", or one for each region";
-  if (!info.choices.empty()) text += ", or one of these";
-  return text;
+/// `run` or `compare`, followed by --open.
+int run_scenarios(RunOptions& options, bool comparing) {
+  const auto command = [&] { return comparing ? compare_command(options) : run_command(options); };
+  if (!options.open) return command();
+  return run_and_open(options.out, command, [&] {
+    auto pages = comparing ? std::vector{options.out} : folders_for(options, options.out, false);
+    for (std::string& page : pages) page += "/report.html";
+    return pages;
+  });
 }
 
-void describe(const ParameterInfo& info) {
-  std::string value = "derived, or absent";
-  if (const auto* text = std::get_if<std::string>(&info.default_value)) value = *text;
-  if (const auto* flag = std::get_if<bool>(&info.default_value)) value = *flag ? "true" : "false";
-  if (const auto* whole = std::get_if<std::int64_t>(&info.default_value)) {
-    value = fmt::format("{}", *whole);
-  }
-  if (const auto* real = std::get_if<double>(&info.default_value)) value = fmt::format("{}", *real);
-  fmt::print("  {} ({}): {}\n      {}\n", terminal::tinted(info.name, terminal::Tone::strong),
-             value, permitted(info), info.sentence);
-  for (const auto& choice : info.choices) {
-    fmt::print("      {}: {}\n", choice.name, choice.sentence);
-  }
-}
-
-int models_command(const std::string& name) {
-  std::vector<std::string> names;
-  for (const Model* model : catalog()) {
-    names.emplace_back(model->name());
-    if (name.empty()) fmt::print("{:<18} {}\n", model->name(), model->summary());
-    if (model->name() != name) continue;
-    fmt::print("{}\n{}\n\nparameters (default)\n", model->name(), model->summary());
-    for (const ParameterInfo& info : model->parameters().info()) describe(info);
-    return exit_ok;
-  }
-  if (name.empty()) {
-    print_preset_list();
-    return exit_ok;
-  }
-  if (const Preset* preset = find_preset(name)) {
-    print_preset(*preset);
-    return exit_ok;
-  }
-  for (const Preset& preset : presets()) names.push_back(preset.name);
-  fmt::print(stderr, "there is no model \"{}\" ({})\n", name, suggestion(name, names));
-  return exit_bad_input;
+void add_initial_option(CLI::App& command, std::string& initial) {
+  command.add_option("--initial", initial, "the initial value of each object, in EDN")
+      ->type_name("VALUE")
+      ->capture_default_str();
 }
 
 void add_check_options(CLI::App& command, JudgeOptions& options) {
-  command.add_option("HISTORY", options.history, "history.jsonl, EDN, or a log of Jepsen's")
+  command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
       ->required();
-  command
-      .add_option("--model", options.model,
-                  "what was used: register, cas-register, kv, append, set, counter, queue, "
-                  "mutex, txn")
-      ->capture_default_str();
-  command.add_option("--initial", options.initial, "what each object holds at the beginning")
-      ->capture_default_str();
-  command.add_option("--level", options.level,
-                     "the promise: linearizable, sequential, causal, ... or all; of transactions: "
-                     "serializable, snapshot-isolation, ...");
-  command.add_option("--workload", options.workloads, "judges the operations of this one only")
+  const std::vector<std::string> models = checked_object_names();
+  complete_with(command
+                    .add_option("--model", options.model,
+                                fmt::format("the type of object: {}", fmt::join(models, ", ")))
+                    ->type_name("TYPE")
+                    ->capture_default_str(),
+                models);
+  add_initial_option(command, options.initial);
+  complete_with(command
+                    .add_option("--level", options.level,
+                                "the consistency model: linearizable (default), sequential, "
+                                "causal, ... or all; with --model txn the isolation level: "
+                                "serializable (default), snapshot-isolation, ...")
+                    ->type_name("LEVEL"),
+                checked_level_names());
+  command.add_option("--workload", options.workloads, "check only this workload (repeatable)")
+      ->type_name("NAME")
       ->allow_extra_args(false);
-  command.add_option("--bound", options.bound, "the most configurations to try for one object");
-  command.add_option("--out", options.out, "folder for verdict.json and the witness as a picture");
-  command.add_flag("--json", options.json, "prints verdict.json instead of sentences");
+  command.add_option("--max-states,--bound", options.bound,
+                     "give up on an object after searching this many states");
+  command.add_option("--out", options.out, "write verdict.json and witness.svg into this folder")
+      ->type_name("DIR");
+  command.add_flag("--open", options.open, "open the picture of a violation in a browser");
+  command.add_flag("--json", options.json, "print verdict.json instead of text");
   command.footer(
-      "exit status: 0 valid, 1 invalid, 2 bad input, 4 unknown\n"
+      "exit status: 0 the guarantee holds, 1 violated, 2 bad input, 4 unknown\n"
       "example: faultline check history.edn --model cas-register --initial 0");
+}
+
+void add_export_options(CLI::App& command, ExportOptions& options) {
+  command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
+      ->required();
+  complete_with(command.add_option("--format,--as", options.notation, "edn or porcupine")
+                    ->type_name("FORMAT")
+                    ->required(),
+                {"edn", "porcupine"});
+  add_initial_option(command, options.initial);
+  command.add_option("--out", options.out, "write this file instead of standard output")
+      ->type_name("FILE");
+  command.footer("example: faultline export result/history.jsonl --format edn --out history.edn");
 }
 
 void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   command.add_option("SCENARIO", options.scenario, "a scenario file")->required();
-  command.add_option("--claim", options.claim, "the check that is to break")->capture_default_str();
-  command.add_option("--seeds", options.seeds, "random schedules to try")->capture_default_str();
-  command.add_option("--seed", options.first_seed, "the first of them")->capture_default_str();
-  command
-      .add_option("--faults", options.hazards,
-                  "what to throw: crash, partition, pause, loss (these four unless told "
-                  "otherwise), clock, lost_disk")
-      ->delimiter(',')
-      ->allow_extra_args(false);
-  command.add_option("-j,--jobs", options.jobs, "runs at the same time")->capture_default_str();
-  command.add_option("--shrinking", options.shrinking, "the most runs spent on making it smaller")
+  complete_with(command.add_option("--check,--claim", options.claim, "the guarantee to test")
+                    ->type_name("NAME")
+                    ->capture_default_str(),
+                all_checks(registry()));
+  command.add_option("--seeds", options.seeds, "how many random fault schedules to try")
       ->capture_default_str();
-  command.add_option("--out", options.out,
-                     "file for the smallest scenario (beside it: NAME-broken.json)");
+  command.add_option("--seed", options.first_seed, "the first seed")->capture_default_str();
+  complete_with(command
+                    .add_option("--faults", options.hazards,
+                                "the kinds of faults to inject: crash, partition, pause, loss "
+                                "(these four by default), clock, lost_disk")
+                    ->type_name("KIND,...")
+                    ->delimiter(',')
+                    ->allow_extra_args(false),
+                hazard_names());
+  command.add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
+  command
+      .add_option("--max-shrink-runs,--shrinking", options.shrinking,
+                  "the maximum number of runs spent on shrinking a failing scenario")
+      ->capture_default_str();
+  command
+      .add_option("--out", options.out,
+                  "write the smallest failing scenario here (default NAME-broken.json, next to "
+                  "the scenario)")
+      ->type_name("FILE");
   command.footer(
-      "exit status: 0 the claim held, 1 it broke, 2 bad input\n"
-      "example: faultline hunt scenarios/replication/failover.json --claim linearizable -j 2");
+      "exit status: 0 no violation found, 1 violated, 2 bad input, 4 unknown\n"
+      "example: faultline hunt scenarios/replication/failover.json --check linearizable -j 2");
 }
 
 void add_run_options(CLI::App& command, RunOptions& options) {
@@ -219,27 +212,41 @@ void add_run_options(CLI::App& command, RunOptions& options) {
 
 void add_trial_options(CLI::App& command, RunOptions& options) {
   command.add_option("--trials", options.trials,
-                     "runs so many times with seeds of their own; figures carry intervals of 95 %");
-  command.add_option("-j,--jobs", options.jobs, "trials at the same time")->capture_default_str();
-}
-
-void add_precision_options(CLI::App& command, RunOptions& options) {
+                     "run N times with different seeds, for 95 % confidence intervals");
+  command.add_option("-j,--jobs", options.jobs, "parallel trials")->capture_default_str();
   CLI::Option* const precision =
       command
           .add_option("--precision", options.precision,
-                      "as many trials as it takes until half of an interval is at most this share "
-                      "of its value")
-          ->type_name("SHARE");
-  command
-      .add_option("--metric", options.metrics,
-                  "what is to be so precise, for each workload (throughput, latency.p50, "
-                  "latency.p99 and availability unless told otherwise)")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->needs(precision);
-  command.add_option("--max-trials", options.most_trials, "bounds the trials of --precision")
+                      "add trials until each confidence interval is within this fraction of its "
+                      "value, such as 2%")
+          ->type_name("FRACTION");
+  complete_with(command
+                    .add_option("--metric", options.metrics,
+                                "the workload metrics that must reach the precision; by default "
+                                "throughput, latency.p50, latency.p99 and availability")
+                    ->type_name("NAME,...")
+                    ->delimiter(',')
+                    ->allow_extra_args(false)
+                    ->needs(precision),
+                workload_metrics());
+  command.add_option("--max-trials", options.most_trials, "give up after this many trials")
       ->capture_default_str()
       ->needs(precision);
+}
+
+void add_output_options(CLI::App& command, RunOptions& options) {
+  CLI::Option* const out =
+      command
+          .add_option("--out", options.out, "write result files and the report into this folder")
+          ->type_name("DIR");
+  CLI::Option* const open = command.add_flag(
+      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
+  command.add_flag("--json", options.json, "print result.json and the scenario instead of text");
+  command
+      .add_flag("--trace", options.trace,
+                "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
+      ->needs(out);
+  command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
 }
 
 /// What is wrong with a number that counts something. (CLI11 takes -1 for the largest there is.)
@@ -249,7 +256,7 @@ std::string no_whole_number(const std::string& text) {
   const char* const end = text.data() + text.size();
   const auto [stopped, error] = std::from_chars(text.data(), end, number);
   if (error == std::errc{} && stopped == end && number <= most) return "";
-  return fmt::format("{} is no whole number from 0 to {}", text, most);
+  return fmt::format("{} is not an integer from 0 to {}", text, most);
 }
 
 std::string no_path(const std::string& text) {
@@ -261,7 +268,7 @@ std::string no_text(const std::string& text) {
     static_cast<void>(Json(text).dump());
     return "";
   } catch (const Json::type_error&) {
-    return "has a byte that is not UTF-8 (set the terminal to UTF-8)";
+    return "contains a byte that is not UTF-8 (set the terminal to UTF-8)";
   }
 }
 
@@ -289,105 +296,132 @@ void check_command_name(const CLI::App& app, const std::string& word) {
   std::vector<std::string> names;
   for (const CLI::App* command : app.get_subcommands({})) names.push_back(command->get_name());
   if (word.starts_with('-') || std::count(names.begin(), names.end(), word) > 0) return;
-  refuse(word, fmt::format("there is no such command ({})", suggestion(word, names)));
+  refuse(word, fmt::format("unknown command ({})", suggestion(word, names)));
 }
 
 int parse_and_run(int argc, char** argv) {
-  CLI::App app{"faultline: what happens to a distributed system if ..."};
+  CLI::App app{
+      "faultline simulates a distributed system under load and faults, and checks what its "
+      "clients saw.",
+      "faultline"};
+  use_wrapped_help(app);
   app.require_subcommand(1);
-  app.set_version_flag("--version", version);
-  RunOptions options;
-  std::string model;
-  std::vector<std::string> folders;
+  app.set_version_flag("--version", version)->description("show the version");
+  app.footer(
+      "faultline COMMAND --help describes a command.\n"
+      "example: faultline init etcd && faultline run etcd.json --open\n"
+      "example: faultline compare scenarios/cap/quorum-cp.json scenarios/cap/quorum-ap.json");
 
-  CLI::App* run = app.add_subcommand("run", "runs scenarios and says what clients saw");
-  add_run_options(*run, options);
-  add_trial_options(*run, options);
-  add_precision_options(*run, options);
-  run->footer(
-      "example: faultline run scenarios/cap/quorum-cp.json --set /duration=30s --out result\n"
-      "example: faultline run scenarios/cap/quorum-cp.json --precision 2% -j 2");
-  CLI::App* compare = app.add_subcommand(
-      "compare", "runs scenarios with the same seeds and sets them side by side");
-  add_run_options(*compare, options);
-  add_trial_options(*compare, options);
-  add_precision_options(*compare, options);
-  compare->footer(
-      "differences are from the first; * is beyond chance, after Holm's correction\n"
-      "example: faultline compare scenarios/cap/*.json --out comparison\n"
-      "example: faultline compare scenarios/cap/*.json --trials 20 -j 2\n"
-      "example: faultline compare scenarios/cap/*.json --precision 2% -j 2");
-  for (CLI::App* command : {run, compare}) {
-    CLI::Option* const out =
-        command->add_option("--out", options.out, "folder for result files and the report");
-    command->add_flag("--json", options.json,
-                      "prints result.json instead of tables, with the scenario");
-    command
-        ->add_flag("--trace", options.trace,
-                   "records every message: messages.jsonl, trace.json (Perfetto), otlp.json")
-        ->needs(out);
-    command->add_flag("--no-report", options.no_report, "writes result files only");
-  }
-  CLI::App* validate = app.add_subcommand("validate", "checks scenarios without running them");
+  // The help lists groups in the order of their first commands.
+  const char* const writing = "Write a scenario";
+  const char* const running = "Run it";
+  const char* const exploring = "Explore parameters";
+  const char* const checking = "Check consistency";
+  const char* const shell_setup = "Set up your shell";
+  const auto add = [&](const char* group, const char* name, const char* summary) {
+    return app.add_subcommand(name, summary)->group(group);
+  };
+
+  InitOptions starting;
+  CLI::App* init = add(writing, "init", "Write a scenario to start from, or list the choices");
+  complete_with(init->add_option("NAME", starting.name, "a preset, a design or a model"),
+                starter_names());
+  init->add_option("--out", starting.out, "the file to create (default NAME.json)")
+      ->type_name("FILE");
+  init->footer("example: faultline init postgres\nexample: faultline init cache --out mine.json");
+  std::string model;
+  CLI::App* models =
+      add(writing, "models", "List models, presets and workload types, or describe one");
+  complete_with(models->add_option("NAME", model, "a model, a preset or a workload type"),
+                documented_names());
+  models->footer("example: faultline models quorum\nexample: faultline models etcd");
+  RunOptions options;
+  CLI::App* validate = add(writing, "validate", "Find errors in scenarios without running them");
   add_run_options(*validate, options);
   validate->footer("example: faultline validate scenarios/*/*.json");
-  JudgeOptions judging;
-  CLI::App* check = app.add_subcommand("check", "judges a history, whoever recorded it");
-  add_check_options(*check, judging);
-  ExportOptions exporting;
-  CLI::App* exports = app.add_subcommand("export", "writes a history for other judges");
-  exports->add_option("HISTORY", exporting.history, "as check takes them")->required();
-  exports->add_option("--as", exporting.notation, "edn or porcupine")->required();
-  exports->add_option("--initial", exporting.initial, "what each object holds at the beginning")
-      ->capture_default_str();
-  exports->add_option("--out", exporting.out, "a file, instead of standard output");
-  exports->footer("example: faultline export result/history.jsonl --as edn --out history.edn");
-  HuntCommandOptions hunting;
-  CLI::App* hunt = app.add_subcommand(
-      "hunt", "throws random faults until a claim breaks; finds the least of them");
-  add_hunt_options(*hunt, hunting);
+  CLI::App* schema = add(writing, "schema", "Print the JSON Schema of scenarios, for editors");
+  schema->footer("example: faultline schema > faultline.schema.json");
+
+  CLI::App* run = add(running, "run", "Run scenarios and report what their clients saw");
+  run->footer(
+      "example: faultline run scenarios/cap/quorum-cp.json --set /duration=30s --open\n"
+      "example: faultline run scenarios/cap/quorum-cp.json --precision 2% -j 2");
+  CLI::App* compare =
+      add(running, "compare", "Run scenarios with the same seeds and compare them to the first");
+  compare->footer(
+      "With trials, * marks a significant difference (95 %, Holm's correction).\n"
+      "example: faultline compare scenarios/cap/*.json --out comparison --open\n"
+      "example: faultline compare scenarios/cap/*.json --trials 20 -j 2");
+  for (CLI::App* command : {run, compare}) {
+    add_run_options(*command, options);
+    add_trial_options(*command, options);
+    add_output_options(*command, options);
+  }
+  std::vector<std::string> folders;
+  CLI::App* report = add(running, "report", "Draw the reports of result folders again");
+  report->add_option("DIR", folders, "folders of runs, comparisons or sweeps")->required();
+  report->add_flag("--open", options.open, "open the reports in a browser");
+  report->footer("example: faultline report result --open");
   ReproduceOptions reproducing;
   CLI::App* reproduce =
-      app.add_subcommand("reproduce", "runs again what a result came from, and compares");
+      add(running, "reproduce", "Run a stored result's scenario again and show what changed");
   add_reproduce_options(*reproduce, reproducing);
+
   SweepCommandOptions sweeping;
-  CLI::App* sweep = add_sweep_command(app, sweeping);
-  SweepPieceOptions piece;
-  CLI::App* sweep_task = add_sweep_task_command(app, piece);
-  SweepWorkerOptions worker;
-  CLI::App* sweep_worker = add_sweep_worker_command(app, worker);
-  CLI::App* sweep_collect = add_sweep_collect_command(app, piece);
+  CLI::App* sweep = add_sweep_command(app, sweeping)->group(exploring);
   QueryOptions querying;
-  CLI::App* query = add_query_command(app, querying);
+  CLI::App* query = add_query_command(app, querying)->group(exploring);
   FrontierOptions searching;
-  CLI::App* frontier = add_frontier_command(app, searching);
+  CLI::App* frontier = add_frontier_command(app, searching)->group(exploring);
   PlacementOptions placing;
-  CLI::App* placement = add_placement_command(app, placing);
-  CLI::App* models = app.add_subcommand("models", "lists the models and presets, or explains one");
-  models->add_option("NAME", model, "a model or a preset");
-  models->footer("example: faultline models quorum\nexample: faultline models etcd");
-  CLI::App* schema =
-      app.add_subcommand("schema", "prints the JSON Schema of scenarios, for editors");
-  schema->footer("example: faultline schema > faultline.schema.json");
-  CLI::App* report = app.add_subcommand("report", "draws the reports of result folders again");
-  report->add_option("DIR", folders, "result folders")->required();
-  report->footer("example: faultline report result");
+  CLI::App* placement = add_placement_command(app, placing)->group(exploring);
+
+  JudgeOptions judging;
+  CLI::App* check =
+      add(checking, "check", "Check a history from faultline or Jepsen against a guarantee");
+  add_check_options(*check, judging);
+  HuntCommandOptions hunting;
+  CLI::App* hunt = add(checking, "hunt",
+                       "Inject random faults until a guarantee is violated, then shrink the case");
+  add_hunt_options(*hunt, hunting);
+  ExportOptions exporting;
+  CLI::App* exports = add(checking, "export", "Convert a history for Knossos, Elle or Porcupine");
+  add_export_options(*exports, exporting);
+
+  std::string shell;
+  CLI::App* completion = add(shell_setup, "completion", "Print the completion script of a shell");
+  complete_with(completion->add_option("SHELL", shell, "bash or zsh")->required(), {"bash", "zsh"});
+  completion->footer(
+      "example: faultline completion bash > ~/.local/share/bash-completion/completions/faultline");
+  CLI::App* man = add(shell_setup, "man", "Print the man page");
+  man->footer("example: faultline man | man -l -");
+
+  SweepPieceOptions piece;
+  CLI::App* sweep_task = add_sweep_task_command(app, piece)->group(internal_commands);
+  SweepWorkerOptions worker;
+  CLI::App* sweep_worker = add_sweep_worker_command(app, worker)->group(internal_commands);
+  CLI::App* sweep_collect = add_sweep_collect_command(app, piece)->group(internal_commands);
+
   std::vector<std::string> plugins;
   for (CLI::App* command : {run, compare, validate, hunt, reproduce, sweep, sweep_task,
-                            sweep_worker, sweep_collect, frontier, models, schema}) {
+                            sweep_worker, sweep_collect, frontier, init, models, schema}) {
     add_plugin_option(*command, plugins);
   }
   check_values(app);
 
-  if (argc > 1) check_command_name(app, argv[1]);
+  if (argc == 1) {
+    fmt::print("{}", app.help());
+    return exit_bad_input;
+  }
+  check_command_name(app, argv[1]);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? exit_ok : exit_bad_input;
   }
   load_plugins(plugins);
-  if (run->parsed()) return run_command(options);
-  if (compare->parsed()) return compare_command(options);
+  if (init->parsed()) return init_command(starting);
+  if (run->parsed() || compare->parsed()) return run_scenarios(options, compare->parsed());
   if (validate->parsed()) return validate_command(options);
   if (check->parsed()) return check_command(judging);
   if (exports->parsed()) return export_command(exporting);
@@ -401,8 +435,10 @@ int parse_and_run(int argc, char** argv) {
   if (query->parsed()) return query_command(querying);
   if (placement->parsed()) return placement_command(placing);
   if (models->parsed()) return models_command(model);
-  if (report->parsed()) return report_command(folders);
-  std::cout << schema_of(registry()).dump(1) << "\n";
+  if (report->parsed()) return report_command(folders, options.open);
+  if (completion->parsed()) std::cout << completion_script(shell, commands_of(app));
+  if (man->parsed()) std::cout << man_page(help_of(app), commands_of(app));
+  if (schema->parsed()) std::cout << schema_of(registry()).dump(1) << "\n";
   return exit_ok;
 }
 
@@ -420,7 +456,7 @@ int run_guarded(int argc, char** argv) {
     return error.status;
   } catch (const std::exception& error) {
     if (std::ferror(stdout) != 0) return exit_bad_input;  // which finish_output() explains
-    fmt::print(stderr, "faultline: internal fault: {}\n", error.what());
+    fmt::print(stderr, "faultline: internal error: {}\n", error.what());
     return exit_internal;
   }
 }

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/components/placement/figures.hpp"
 #include "sim/components/placement/range_map.hpp"
@@ -13,6 +14,8 @@
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/help.hpp"
+#include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/terminal.hpp"
 
@@ -37,7 +40,7 @@ std::vector<PartitionerName> chosen(const PlacementOptions& options) {
     const auto kind = partitioner_named(wanted);
     if (!kind) {
       refuse("PARTITIONER",
-             fmt::format("there is no \"{}\" ({})", wanted, suggestion(wanted, names)));
+             fmt::format("unknown partitioner \"{}\" ({})", wanted, suggestion(wanted, names)));
     }
     for (const PartitionerName& one : partitioner_names()) {
       if (one.kind == *kind) chosen.push_back(one);
@@ -64,11 +67,11 @@ std::int64_t keys_of(const PlacementOptions& options) {
 
 void check_sizes(const PlacementOptions& options, std::int64_t keys) {
   if (options.nodes < 2 || options.nodes > most_nodes) {
-    refuse("--nodes",
-           fmt::format("{} cannot be (2 to {}, one of which leaves)", options.nodes, most_nodes));
+    refuse("--nodes", fmt::format("{} is out of range (2 to {}: one node must be able to leave)",
+                                  options.nodes, most_nodes));
   }
   if (keys < 1 || keys > most_keys) {
-    refuse("--keys", fmt::format("{} cannot be (1 to {})", keys, most_keys));
+    refuse("--keys", fmt::format("{} is out of range (1 to {})", keys, most_keys));
   }
   if (options.nodes * keys > most_weighings) {
     refuse("--keys", fmt::format("{} keys on {} nodes take too long (at most {} keys)", keys,
@@ -77,16 +80,17 @@ void check_sizes(const PlacementOptions& options, std::int64_t keys) {
   const PartitionerSettings& settings = options.settings;
   for (const auto& [option, size] :
        {std::pair{"--virtual-nodes", options.nodes * settings.virtual_nodes},
-        std::pair{"--ranges-each", options.nodes * settings.ranges},
+        std::pair{"--ranges-per-node", options.nodes * settings.ranges},
         std::pair{"--partitions", std::int64_t{settings.partitions.value_or(0)}},
         std::pair{"--slots", std::int64_t{settings.slots}},
         std::pair{"--table-size", std::int64_t{settings.table_size}}}) {
     if (size > most_entries) {
-      refuse(option, fmt::format("makes a table of {} entries (at most {})", size, most_entries));
+      refuse(option, fmt::format("needs a table of {} entries (at most {})", size, most_entries));
     }
   }
   if (!options.ranges.empty() && options.partitioners != std::vector<std::string>{"range"}) {
-    refuse("--ranges", "is for ranges alone (faultline placement range --ranges ...)");
+    refuse("--ranges",
+           "applies only to the range partitioner (faultline placement range --ranges ...)");
   }
 }
 
@@ -132,46 +136,60 @@ std::vector<std::string> row(const PartitionerName& name, const PlacementFigures
           print_quantity(static_cast<double>(figures.bytes), Unit::size),
           fmt::format("{:.1f}", figures.steps),
           terminal::percent(figures.moved_by_join),
-          figures.moved_by_leave ? terminal::percent(*figures.moved_by_leave) : "none may"};
+          figures.moved_by_leave ? terminal::percent(*figures.moved_by_leave) : "n/a"};
 }
 
 }  // namespace
 
 CLI::App* add_placement_command(CLI::App& app, PlacementOptions& options) {
   CLI::App* command = app.add_subcommand(
-      "placement", "says how partitioners spread keys over nodes, and what they move");
-  std::string known;
-  for (const PartitionerName& one : partitioner_names()) {
-    known += (known.empty() ? "" : ", ") + std::string(one.name);
-  }
+      "placement", "Compare partitioners: how evenly they spread keys, and how many they move");
+  std::vector<std::string> known;
+  for (const PartitionerName& one : partitioner_names()) known.emplace_back(one.name);
   PartitionerSettings& settings = options.settings;
-  command->add_option("PARTITIONER", options.partitioners, known + "; all unless told otherwise");
-  command->add_option("--nodes", options.nodes, "before one joins or leaves")
+  complete_with(command->add_option("PARTITIONER", options.partitioners,
+                                    fmt::format("{} (default: all)", fmt::join(known, ", "))),
+                known);
+  command->add_option("--nodes", options.nodes, "nodes before one joins or leaves")
       ->capture_default_str();
   command->add_option("--keys", options.keys,
-                      "all as popular; as many as --ranges have, or 1000000, if it is not given");
+                      "keys, all equally popular (default: those of --ranges, or 1000000)");
   command
       ->add_option("--virtual-nodes", settings.virtual_nodes,
-                   "points of a node: consistent, bounded, geographic")
+                   "consistent, bounded, geographic: virtual nodes for each node")
       ->capture_default_str();
-  command->add_option("--bound", settings.bound, "the most that a node has, over the mean: bounded")
+  command
+      ->add_option("--load-bound,--bound", settings.bound,
+                   "bounded: a node's maximum load, relative to the mean")
+      ->type_name("RATIO")
       ->capture_default_str();
   command->add_option("--partitions", settings.partitions,
-                      "that are placed as a whole: bounded; 256 for each node, at least 4096");
-  command->add_option("--table-size", settings.table_size, "a prime: maglev")
+                      "bounded: partitions to place (default 256 for each node, at least 4096)");
+  command
+      ->add_option("--table-size", settings.table_size, "maglev: size of the lookup table, a prime")
       ->capture_default_str();
-  command->add_option("--slots", settings.slots, "of the directory")->capture_default_str();
-  command->add_option("--ranges-each", settings.ranges, "of a node: range")->capture_default_str();
-  command->add_option("--ranges", options.ranges, "ranges by hand: 0-499:0,500-999:1")
+  command->add_option("--slots", settings.slots, "directory: number of slots")
+      ->capture_default_str();
+  command
+      ->add_option("--ranges-per-node,--ranges-each", settings.ranges,
+                   "range: ranges for each node")
+      ->capture_default_str();
+  command
+      ->add_option("--ranges", options.ranges, "range: explicit ranges, such as 0-499:0,500-999:1")
       ->type_name("FIRST-LAST:NODE,...");
-  command->add_option("--groups", settings.groups, "regions or groups: geographic, composite")
+  command
+      ->add_option("--groups", settings.groups,
+                   "geographic, composite: number of regions or groups")
       ->capture_default_str();
-  command->add_option("--span", settings.span, "keys that share a prefix: composite")
+  command
+      ->add_option("--keys-per-prefix,--span", settings.span, "composite: keys that share a prefix")
       ->capture_default_str();
-  command->add_option("--out", options.out, "folder for placement.json");
-  command->add_flag("--json", options.json, "prints placement.json instead of a table");
+  command->add_option("--out", options.out, "write placement.json into this folder")
+      ->type_name("DIR");
+  command->add_flag("--json", options.json, "print placement.json instead of a table");
   command->footer(
-      "steps are hashes of nodes and entries of tables; moved is the share of all keys\n"
+      "\"steps\" counts the hashes and table entries of a lookup; \"moved\" is a fraction of all "
+      "keys.\n"
       "example: faultline placement consistent maglev --nodes 5 --virtual-nodes 100");
   return command;
 }
@@ -181,21 +199,25 @@ int placement_command(const PlacementOptions& options) {
   check_sizes(options, keys);
   const std::vector<PartitionerName> partitioners = chosen(options);
   if (!options.out.empty()) prepare_folder(options.out);
-  terminal::Table table({"partitioner", "max/mean", "deviation", "memory", "steps", "moved by join",
-                         "moved by leave"});
+  layout::Grid table;
+  table.add_column("partitioner", layout::Grid::Align::left);
+  for (const char* title :
+       {"max/mean", "deviation", "memory", "steps", "moved by join", "moved by leave"}) {
+    table.add_column(title);
+  }
   Json all = Json::array();
   for (const PartitionerName& one : partitioners) {
     try {
       const PlacementFigures figures =
           figures_of(*make(options, one.kind, keys), static_cast<std::uint64_t>(keys));
-      table.add(row(one, figures));
+      table.add_row(row(one, figures));
       all.push_back(as_json(one, figures));
     } catch (const BadValue& error) {
       // Nobody has chosen it, or how it is set: the others are still worth seeing.
       const bool unasked = options.partitioners.empty() && keys > options.nodes &&
                            !fits_by_default(options, one.kind, keys);
       if (!unasked) refuse(std::string(one.name), error.what());
-      fmt::print(stderr, "{} is left out: {}\n", one.name, error.what());
+      fmt::print(stderr, "{} is skipped: {}\n", one.name, error.what());
     }
   }
   if (!options.out.empty()) write_json(options.out + "/placement.json", all);

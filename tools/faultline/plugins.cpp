@@ -29,13 +29,13 @@ constexpr std::uintmax_t most_bytes = std::uintmax_t{1} << 30U;
 
 std::string read_plugin(const std::string& path) {
   std::error_code error;
-  if (!fs::exists(path, error)) refuse(path, "there is no such plug-in");
-  if (!fs::is_regular_file(path, error)) refuse(path, "is no file (name a plug-in's .so)");
-  if (fs::file_size(path, error) > most_bytes) refuse(path, "is no plug-in (more than 1 GiB)");
+  if (!fs::exists(path, error)) refuse(path, "plug-in not found");
+  if (!fs::is_regular_file(path, error)) refuse(path, "is not a file (name a plug-in's .so)");
+  if (fs::file_size(path, error) > most_bytes) refuse(path, "is not a plug-in (more than 1 GiB)");
   std::ifstream in(path, std::ios::binary);
   std::string content(fs::file_size(path, error), '\0');
   if (error || !in.read(content.data(), static_cast<std::streamsize>(content.size()))) {
-    refuse(path, "cannot be read (may you read it?)");
+    refuse(path, "cannot be read (check its permissions)");
   }
   return content;
 }
@@ -67,7 +67,7 @@ std::string difference(const std::string& stamp) {
     if (value == here) continue;
     text += fmt::format("{}{} {} (here {})", text.empty() ? "" : ", ", name, value, here);
   }
-  return text.empty() ? "more is said of how it was made than is known here" : text;
+  return text.empty() ? "its build stamp has unknown fields" : text;
 }
 
 /// Whether a library's content ends before its last part, the table of its sections, does. To load
@@ -83,14 +83,14 @@ void check_stamp(const std::string& path) {
   const std::string content = read_plugin(path);
   const std::string stamp = find_stamp(content);
   if (stamp.empty()) {
-    refuse(path, "is no plug-in of faultline (it has no FAULTLINE_PLUGIN in it)");
+    refuse(path, "is not a faultline plug-in (it has no FAULTLINE_PLUGIN)");
   }
   if (stamp != FAULTLINE_PLUGIN_STAMP) {
     refuse(path, fmt::format("was built for another faultline: {} (build it again with the package "
                              "of this one)",
                              difference(stamp)));
   }
-  if (cut_short(content)) refuse(path, "is cut short (copy or build it again)");
+  if (cut_short(content)) refuse(path, "is truncated (copy or build it again)");
 }
 
 /// Where the library or program begins that an address belongs to.
@@ -104,15 +104,14 @@ void check_name(const std::string& path, const char* what, std::string_view name
   const auto is_lower = [](char c) { return c >= 'a' && c <= 'z'; };
   const auto may_follow = [&](char c) { return is_lower(c) || (c >= '0' && c <= '9') || c == '_'; };
   if (name.empty() || !is_lower(name[0]) || !std::all_of(name.begin(), name.end(), may_follow)) {
-    refuse(path, fmt::format("brings a {} \"{}\" (a name is a small letter, then small letters, "
-                             "digits and _)",
+    refuse(path, fmt::format("defines a {} \"{}\" (a name is a lower-case letter, then lower-case "
+                             "letters, digits and _)",
                              what, name));
   }
 }
 
 [[noreturn]] void refuse_taken(const std::string& path, const char* what, std::string_view name) {
-  refuse(path,
-         fmt::format("brings a {} \"{}\", which there is already (name it otherwise)", what, name));
+  refuse(path, fmt::format("defines a {} \"{}\", which already exists (rename it)", what, name));
 }
 
 void check_model(const std::string& path, const Model& added, const void* home) {
@@ -120,9 +119,11 @@ void check_model(const std::string& path, const Model& added, const void* home) 
   check_name(path, "model", name);
   // First the class: of one that the program has, the name would be the program's, too.
   if (home_of(&typeid(added)) != home) {
-    refuse(path, fmt::format("brings a model \"{}\" whose class is there already, by namespace and "
-                             "name (give it a namespace of its own)",
-                             name));
+    refuse(
+        path,
+        fmt::format(
+            "defines a model \"{}\" whose class name already exists (put it in its own namespace)",
+            name));
   }
   if (std::ranges::count(catalog(), name, &Model::name) > 0) refuse_taken(path, "model", name);
   const std::vector<std::string> metrics = service_metrics(added);
@@ -158,7 +159,7 @@ void load(const std::string& path) {
   using Entry = const Plugin* (*)();
   const auto entry = reinterpret_cast<Entry>(dlsym(library, "faultline_plugin"));
   if (entry == nullptr) {
-    refuse(path, "is no plug-in of faultline (FAULTLINE_PLUGIN in it is hidden)");
+    refuse(path, "is not a faultline plug-in (its FAULTLINE_PLUGIN symbol is hidden)");
   }
   const void* home = home_of(reinterpret_cast<const void*>(entry));
   const Registry& added = entry()->added;
@@ -180,9 +181,7 @@ void load(const std::string& path) {
 }  // namespace
 
 void add_plugin_option(CLI::App& command, std::vector<std::string>& plugins) {
-  command
-      .add_option("--plugin", plugins,
-                  "adds the models of a shared library (as often as there are some)")
+  command.add_option("--plugin", plugins, "load models from a shared library (repeatable)")
       ->type_name("FILE")
       ->allow_extra_args(false);
 }

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/layout.hpp"
 
 namespace faultline {
 namespace {
@@ -29,27 +29,25 @@ std::string default_heading(const PresetDefault& entry) {
 }
 
 void print_section(const char* title, const std::vector<std::string>& items) {
-  fmt::print("\n{}\n", terminal::tinted(title, terminal::Tone::strong));
-  for (const std::string& item : items) fmt::print("{}", terminal::paragraph(item));
+  fmt::print("{}", layout::heading(title));
+  for (const std::string& item : items) fmt::print("{}", layout::wrap("  ", item, 4));
 }
 
 }  // namespace
 
-void print_preset_list() {
-  fmt::print("\npresets of real systems, as in {{\"preset\": \"etcd\"}}\n");
-  for (const Preset& preset : presets()) fmt::print("{:<18} {}\n", preset.name, preset.summary);
-}
-
 void print_preset(const Preset& preset) {
-  fmt::print("{0}\n{1}\n\n{{\"preset\": \"{0}\"}} runs the model {2}. Other keys override its ",
-             preset.name, preset.summary, preset.model);
-  fmt::print("defaults;\n`faultline models {}` lists all parameters.\n", preset.model);
+  fmt::print("{}\n{}", layout::sentence(preset.summary),
+             layout::wrap("",
+                          fmt::format("{{\"preset\": \"{0}\"}} runs the model {1}. Other keys "
+                                      "override its defaults; `faultline models {1}` lists them.",
+                                      preset.name, preset.model),
+                          0));
   std::vector<std::string> defaults;
   defaults.reserve(preset.defaults.size());
   for (const PresetDefault& entry : preset.defaults) {
     defaults.push_back(fmt::format("{}. {}", default_heading(entry), entry.basis));
   }
-  print_section("defaults", defaults);
+  print_section("Defaults", defaults);
   std::vector<std::string> variants;
   for (const auto& [name, overrides] : preset.variants.items()) {
     std::vector<std::string> keys;
@@ -58,9 +56,10 @@ void print_preset(const Preset& preset) {
     }
     variants.push_back(fmt::format("{}: {}", name, fmt::join(keys, ", ")));
   }
-  print_section("common overrides", variants);
-  print_section("not modelled", preset.not_modelled);
-  print_section("sources", preset.sources);
+  print_section("Common overrides", variants);
+  print_section("Not modelled", preset.not_modelled);
+  print_section("Sources", preset.sources);
+  fmt::print("\nexample: faultline init {}\n", preset.name);
 }
 
 }  // namespace faultline

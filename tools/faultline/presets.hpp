@@ -5,7 +5,6 @@
 
 namespace faultline {
 
-void print_preset_list();
 /// Prints the preset's defaults, its variants, what it does not model, and its sources.
 void print_preset(const Preset& preset);
 

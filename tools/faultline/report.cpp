@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 
+#include "tools/faultline/browser.hpp"
 #include "tools/faultline/console.hpp"
 
 namespace faultline {
@@ -32,13 +33,13 @@ std::vector<std::string> compared_in(const std::string& folder) {
       if (name.is_string()) all.push_back(folder + "/" + name.get<std::string>());
     }
   }
-  if (all.empty()) refuse(path, "does not say which folders were compared (compare again)");
+  if (all.empty()) refuse(path, "does not list the compared folders (run compare again)");
   return all;
 }
 
 }  // namespace
 
-int report_command(const std::vector<std::string>& folders) {
+int report_command(const std::vector<std::string>& folders, bool open) {
   std::map<std::string, std::vector<std::string>> comparisons;
   std::vector<std::string> alone;
   for (const std::string& folder : folders) {
@@ -53,10 +54,14 @@ int report_command(const std::vector<std::string>& folders) {
   }
   if (!draw_report(alone, console())) return exit_bad_input;
   for (const auto& [folder, compared] : comparisons) draw_comparison(folder, compared, console());
+  const auto announce = [&](const std::string& page) {
+    fmt::print("report {}\n", page);
+    if (open) open_in_browser(page);
+  };
   for (const std::string& folder : folders) {
-    if (holds(folder, "sweep.json")) fmt::print("report {}/sweep.html\n", folder);
+    if (holds(folder, "sweep.json")) announce(folder + "/sweep.html");
     if (comparisons.count(folder) > 0 || holds(folder, "result.json")) {
-      fmt::print("report {}/report.html\n", folder);
+      announce(folder + "/report.html");
     }
   }
   return exit_ok;

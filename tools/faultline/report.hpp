@@ -7,6 +7,6 @@
 namespace faultline {
 
 /// Runs, trials, sweeps and comparisons. The exit status. Throws BadInput if a folder holds none.
-int report_command(const std::vector<std::string>& folders);
+int report_command(const std::vector<std::string>& folders, bool open);
 
 }  // namespace faultline

@@ -13,6 +13,7 @@
 
 #include "tools/faultline/compare.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/terminal.hpp"
 
@@ -25,10 +26,10 @@ bool print_changes(const std::string& file, const Changes& changes) {
   const std::vector<std::string>& lines = changes.lines;
   fmt::print("{:<21} {}\n", file, lines.empty() ? "the same" : "differs");
   for (std::size_t i = 0; i < std::min(lines.size(), max_listed); ++i) {
-    fmt::print("  {}\n", lines[i]);
+    fmt::print("{}", layout::wrap("  ", lines[i], 4));
   }
   if (lines.size() > max_listed) {
-    fmt::print("{}", terminal::paragraph(fmt::format("and {} more; changed are: {}",
+    fmt::print("{}", terminal::paragraph(fmt::format("and {} more; changed metrics: {}",
                                                      lines.size() - max_listed,
                                                      fmt::join(changes.metrics, ", "))));
   }
@@ -69,7 +70,8 @@ bool report(const Scenario& scenario, const Json& stored_scenario, const Remains
   say_what_made(then.result.is_null() ? then.trials : then.result);
   const std::vector<std::string> defaults = defaults_added(stored_scenario, scenario);
   if (!defaults.empty()) {
-    fmt::print("settings added since, at their defaults:\n{}", terminal::filled(defaults, ", "));
+    fmt::print("settings added since then, at their defaults:\n{}",
+               terminal::filled(defaults, ", "));
   }
   bool same = true;
   for (const auto& [file, changes] : changes_in_run(then, now, !defaults.empty())) {
@@ -77,10 +79,10 @@ bool report(const Scenario& scenario, const Json& stored_scenario, const Remains
   }
   if (!then.trials.is_null()) {
     fmt::print("{} trials were run again{}\n", then.trials["seeds"].size(),
-               then.files.empty() ? "" : "; the files without \"trials\" are of the first");
+               then.files.empty() ? "" : "; the files without \"trials\" are from the first");
   }
   if (!same && scenario.as_run.contains("folder")) {
-    fmt::print("the scenario reads files below {}: they may have changed\n",
+    fmt::print("the scenario reads files in {}, which may have changed\n",
                scenario.as_run["folder"].get<std::string>());
   }
   return same;
@@ -124,21 +126,21 @@ int reproduce(const Original& original, std::int64_t jobs) {
 void add_reproduce_options(CLI::App& command, ReproduceOptions& options) {
   command
       .add_option("RESULT", options.result,
-                  "a folder of results, of a comparison or of a sweep, or what --json has printed")
+                  "the folder of a run, comparison or sweep, or a file with the output of --json")
       ->required();
-  command.add_option("--run", options.run, "which run of a sweep (1, 2, ...)");
-  command.add_option("-j,--jobs", options.jobs, "trials at the same time")->capture_default_str();
+  command.add_option("--run", options.run, "the number of a sweep's run, from 1");
+  command.add_option("-j,--jobs", options.jobs, "parallel trials")->capture_default_str();
   command.footer(
-      "exit status: 0 the same figures, 1 something differs, 2 bad input\n"
+      "exit status: 0 the results are the same, 1 they differ, 2 bad input\n"
       "example: faultline reproduce result\n"
-      "         faultline reproduce sweep --run 17");
+      "example: faultline reproduce sweep --run 17");
 }
 
 int reproduce_command(const ReproduceOptions& options) {
   if (SweepFolder(options.result).holds_sweep()) {
     return reproduce_in_sweep(options.result, options.run);
   }
-  if (options.run != 0) refuse("--run", "is of a sweep, and this is none");
+  if (options.run != 0) refuse("--run", "applies only to a sweep (remove it)");
   check_jobs(options.jobs);
   int status = exit_ok;
   for (const Original& original : runs_at(options.result, registry())) {

@@ -18,11 +18,13 @@ namespace fs = std::filesystem;
 
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
                           std::optional<std::uint64_t>& seed) {
-  command.add_option("--set", overrides, "changes a value of the scenario: /json/pointer=value")
+  command
+      .add_option("--set", overrides,
+                  "override a value of the scenario, such as /duration=10s (repeatable)")
       ->type_name("/POINTER=VALUE")
       ->take_all()
       ->allow_extra_args(false);
-  command.add_option("--seed", seed, "the seed, instead of the scenario's");
+  command.add_option("--seed", seed, "override the scenario's seed");
 }
 
 void apply_overrides(Document& document, const std::vector<std::string>& overrides,
@@ -30,7 +32,7 @@ void apply_overrides(Document& document, const std::vector<std::string>& overrid
   for (const std::string& assignment : overrides) {
     const std::size_t equals = assignment.find('=');
     if (equals == std::string::npos) {
-      refuse("--set " + assignment, "no value (as in --set /duration=10s)");
+      refuse("--set " + assignment, "has no value (for example --set /duration=10s)");
     }
     document.set(assignment.substr(0, equals), assignment.substr(equals + 1));
   }
@@ -39,7 +41,7 @@ void apply_overrides(Document& document, const std::vector<std::string>& overrid
 
 void check_range(const std::string& option, std::int64_t value, std::int64_t most) {
   if (value >= 1 && value <= most) return;
-  refuse(fmt::format("{} {}", option, value), fmt::format("not a number from 1 to {}", most));
+  refuse(fmt::format("{} {}", option, value), fmt::format("must be from 1 to {}", most));
 }
 
 void check_jobs(std::int64_t jobs) {
@@ -55,8 +57,8 @@ void add_endangered(const RunOptions& options, std::vector<Problem>& problems) {
     std::error_code error;
     if (!fs::exists(folder / "scenario.json", error) || holds_result(folder)) continue;
     problems.push_back({folder / "scenario.json", 0, 0, "",
-                        "no run has written this, and it would be overwritten (name another --out, "
-                        "or remove it)"});
+                        "is not from an earlier run and would be overwritten (choose another "
+                        "--out, or remove it)"});
   }
 }
 

@@ -26,6 +26,7 @@ struct RunOptions {
   bool json = false;
   bool trace = false;
   bool no_report = false;
+  bool open = false;
 
   std::optional<std::int64_t> trials;
   std::int64_t jobs = 1;

@@ -65,7 +65,8 @@ class Hunt {
     read_claim();
     read_hazards();
     if (random_faults(*scenario_, hazards_, options.first_seed).empty()) {
-      refuse(options.scenario, "none of the faults can strike here (choose others with --faults)");
+      refuse(options.scenario,
+             "none of the faults applies to this scenario (choose others with --faults)");
     }
   }
 
@@ -73,8 +74,8 @@ class Hunt {
     const std::optional<Json> broken = find_broken(found);
     if (!broken) return {std::nullopt, undecided_};
     Json smallest = shrink(*broken);
-    smallest["description"] =
-        fmt::format("The smallest scenario that a hunt found to break \"{}\".", options_.claim);
+    smallest["description"] = fmt::format(
+        "The smallest scenario found by faultline hunt that violates \"{}\".", options_.claim);
     smallest["expect"] = Json::array();
     for (const auto& workload : smallest["workloads"].items()) {
       smallest["expect"].push_back({{"check", options_.claim}, {"of", workload.key()}});
@@ -99,7 +100,7 @@ class Hunt {
 
   void read_claim() const {
     if (options_.claim == "bounded_staleness") {
-      refuse("--claim bounded_staleness", "some bound always holds (name another check)");
+      refuse("--check bounded_staleness", "always holds for some bound (choose another check)");
     }
     std::vector<std::string> names;
     for (const ServiceSettings& service : scenario_->services) {
@@ -110,8 +111,9 @@ class Hunt {
         }
       }
     }
-    refuse("--claim " + options_.claim,
-           fmt::format("nothing here is judged by it ({})", fmt::join(names, ", ")));
+    refuse("--check " + options_.claim,
+           fmt::format("does not apply to any service here (choose from: {})",
+                       fmt::join(names, ", ")));
   }
 
   void read_hazards() {
@@ -123,7 +125,7 @@ class Hunt {
       for (const std::string& each : hazard_names()) {
         names += (names.empty() ? "" : ", ") + each;
       }
-      refuse("--faults " + name, fmt::format("no kind of fault that is thrown ({})", names));
+      refuse("--faults " + name, fmt::format("unknown kind of fault ({})", names));
     }
   }
 
@@ -164,7 +166,7 @@ class Hunt {
   }
 
   std::optional<Json> find_broken(const HuntFound& hear) {
-    const auto bar = progress_.stage(fmt::format("hunting for {}", options_.claim));
+    const auto bar = progress_.stage(fmt::format("testing {}", options_.claim));
     for (std::uint64_t tried = 0; tried < options_.seeds;) {
       bar->show(static_cast<double>(tried) / static_cast<double>(options_.seeds));
       std::vector<Json> batch;
@@ -183,7 +185,7 @@ class Hunt {
 
   /// Takes the first smaller scenario that still breaks the claim, again and again.
   Json shrink(Json scenario) {
-    const auto bar = progress_.stage("making it smaller");
+    const auto bar = progress_.stage("shrinking");
     tried_ = 0;
     std::vector<Json> candidates = smaller_scenarios(scenario);
     for (std::size_t first = 0; first < candidates.size() && tried_ < options_.shrinking;) {

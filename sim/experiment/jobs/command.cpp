@@ -50,7 +50,7 @@ std::string quoted_for_shell(const std::string& text) {
 std::vector<std::string> words_of_option(const std::string& option, const std::string& text) {
   wordexp_t parts{};
   if (wordexp(text.c_str(), &parts, WRDE_NOCMD) != 0) {
-    refuse(option + " " + text, "is no list of words (quote it as in a shell)");
+    refuse(option + " " + text, "cannot be split into words (quote it as in a shell)");
   }
   std::vector<std::string> words(parts.we_wordv, parts.we_wordv + parts.we_wordc);
   wordfree(&parts);

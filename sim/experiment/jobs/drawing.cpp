@@ -30,10 +30,11 @@ bool call_report(const std::vector<std::string>& arguments, Progress& progress) 
     return false;
   };
   if (!std::filesystem::exists(program)) {
-    return cannot(fmt::format("there is no {} (install faultline again)", program));
+    return cannot(fmt::format("{} is missing (reinstall faultline)", program));
   }
   if (!has_command("node")) {
-    return cannot("there is no node (install version 18 or later; faultline report draws it then)");
+    return cannot(
+        "node was not found (install Node.js version 18 or later, then run faultline report)");
   }
   std::vector<std::string> words{"node", program};
   words.insert(words.end(), arguments.begin(), arguments.end());
@@ -44,7 +45,8 @@ bool call_report(const std::vector<std::string>& arguments, Progress& progress) 
       },
       progress);
   if (status == node_failed) {
-    return cannot("node cannot run its program (version 18 or later can; tools/setup installs it)");
+    return cannot(
+        "node failed to load the report program (it needs version 18 or later; run tools/setup)");
   }
   if (status != exit_ok) throw NotDrawn{status};
   return true;

@@ -25,11 +25,11 @@ std::string folder_of_file(const std::string& path) {
 Json read_result(const std::string& folder) {
   std::ifstream in(folder + "/result.json");
   if (!in) {
-    refuse(folder, "holds no result.json (name a folder that `run --out` has written)");
+    refuse(folder, "contains no result.json (name the --out folder of a run)");
   }
   Json result = Json::parse(in, nullptr, false);
   if (result.is_discarded()) {
-    refuse(folder + "/result.json", "is not JSON (run again)");
+    refuse(folder + "/result.json", "is not valid JSON (run the scenario again)");
   }
   return result;
 }
@@ -41,7 +41,7 @@ HeldFolder::HeldFolder(const std::string& folder) {
   // locks keeps nobody out.
   if (folder_ >= 0 && flock(folder_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
     close(folder_);
-    refuse("--out " + folder, "another run writes there (wait for it, or name another)");
+    refuse("--out " + folder, "is in use by another run (wait for it, or choose another folder)");
   }
   std::error_code error;
   fs::remove(folder + "/comparison.json", error);

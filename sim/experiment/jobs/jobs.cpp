@@ -51,7 +51,7 @@ pid_t start_child(const std::function<int()>& work, Progress& progress) {
   try {
     if (!try_to_write([&] { status = work(); }, progress)) status = exit_bad_input;
   } catch (const std::exception& error) {
-    progress.warn(fmt::format("faultline: internal fault: {}", error.what()));
+    progress.warn(fmt::format("faultline: internal error: {}", error.what()));
   }
   std::cout.flush();
   std::fflush(nullptr);
@@ -85,7 +85,7 @@ int status_of_child(pid_t child, Progress& progress, const std::function<void()>
   if (ended < 0) return exit_internal;
   if (WIFEXITED(status)) return WEXITSTATUS(status);
   progress.warn(
-      fmt::format("faultline: internal fault: the run ended by signal {}", WTERMSIG(status)));
+      fmt::format("faultline: internal error: the run ended by signal {}", WTERMSIG(status)));
   return exit_internal;
 }
 
@@ -130,7 +130,7 @@ std::string words_of(const ProcessEnd& end) {
   if (end.signal != 0) {
     return fmt::format("ended by signal {} ({})", end.signal, strsignal(end.signal));
   }
-  return "an internal fault";
+  return "an internal error";
 }
 
 }  // namespace faultline

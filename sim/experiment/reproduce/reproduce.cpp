@@ -22,7 +22,7 @@ Statement digests_in(const Database& tables) {
   try {
     return tables.prepare("SELECT digest FROM runs WHERE run = ? AND status = 'done'");
   } catch (const DatabaseError&) {
-    refuse(tables.path(), "says of no run what it came from (sweep anew with this version)");
+    refuse(tables.path(), "has no digests of its runs (run the sweep again with this version)");
   }
 }
 
@@ -152,12 +152,12 @@ std::vector<std::string> metrics_compared_in(const Json& comparison) {
 int reproduce_run_of_sweep(const std::string& path, std::uint64_t number, const Registry& registry,
                            Progress& progress, const SweepRunFound& found, Changes& changes) {
   const SweepPlan plan = load_plan(path, registry);
-  if (number == 0) refuse(path, "is a sweep (say which of its runs, as in --run 17)");
+  if (number == 0) refuse(path, "is a sweep (choose one of its runs, for example --run 17)");
   const Database tables(SweepFolder(path).tables_file(), Database::Access::read);
   Statement ask = digests_in(tables);
   if (number > plan.tasks() || !ask.bind(1, number).step()) {
     refuse(fmt::format("--run {}", number),
-           fmt::format("is no run of {} that has ended well (faultline query {} \"SELECT * FROM "
+           fmt::format("is not a finished run of {} (faultline query {} \"SELECT * FROM "
                        "runs\" lists them)",
                        path, path));
   }
@@ -179,7 +179,7 @@ int reproduce_run_of_sweep(const std::string& path, std::uint64_t number, const 
     }
     // The digest covers new metrics, too: it compares only results of one version.
     if (changes.lines.empty() && begun_by(tables) == this_version()) {
-      changes.lines.emplace_back("not in its figures, but in what else it says");
+      changes.lines.emplace_back("the metrics are the same, but other parts of the result differ");
     }
   }
   return exit_ok;

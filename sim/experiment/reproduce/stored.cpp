@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 
 std::string content_of(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
-  if (!in) refuse(path, "cannot be read (a result is reproduced from its whole folder)");
+  if (!in) refuse(path, "cannot be read (reproduce needs the whole result folder)");
   std::ostringstream content;
   content << in.rdbuf();
   return content.str();
@@ -43,7 +43,7 @@ bool says_what_it_came_from(const Json& result) {
 
 void require_origin(const Json& result, const std::string& path) {
   if (says_what_it_came_from(result)) return;
-  refuse(path, "does not say what it came from (run the scenario again)");
+  refuse(path, "does not record its origin (run the scenario again)");
 }
 
 /// The digest is of the scenario as it was stored: this version may fill in more defaults.
@@ -51,8 +51,9 @@ void add_scenario(Original& original, Scenario scenario, Json stored, const Json
                   const std::string& path) {
   const Json& digest = result["digests"]["scenario"];
   if (digest != digest_of(stored.dump()) && digest != digest_of(scenario.as_run.dump())) {
-    refuse(path,
-           "is not the scenario that the result came from (it was changed since: run it instead)");
+    refuse(
+        path,
+        "is not the scenario that the result came from (it was edited: use faultline run instead)");
   }
   original.scenarios.push_back(std::move(scenario));
   original.stored_scenarios.push_back(std::move(stored));
@@ -60,7 +61,7 @@ void add_scenario(Original& original, Scenario scenario, Json stored, const Json
 
 Json json_in(const std::string& path) {
   Json json = Json::parse(content_of(path), nullptr, false);
-  if (json.is_discarded()) refuse(path, "is not JSON (run again)");
+  if (json.is_discarded()) refuse(path, "is not valid JSON (run the scenario again)");
   return json;
 }
 
@@ -84,7 +85,7 @@ void require_compared(const Original& original, const std::string& path) {
   const bool repeated = original.results.comparison.contains("differences");
   for (const Remains& run : original.results.runs) {
     if (run.trials.is_null() == repeated) {
-      refuse(path, "does not hold what was compared (compare again)");
+      refuse(path, "lacks the compared results (run compare again)");
     }
   }
 }
@@ -98,7 +99,7 @@ Original comparison_in(const std::string& folder, const Registry& registry) {
     if (name.is_string()) add_folder(compared, folder + "/" + name.get<std::string>(), registry);
   }
   if (compared.scenarios.empty()) {
-    refuse(path, "does not say which folders were compared (compare again)");
+    refuse(path, "does not list the compared folders (run compare again)");
   }
   require_compared(compared, folder);
   return compared;
@@ -109,9 +110,9 @@ void add_printed(Original& original, Json result, const std::string& path,
                  const Registry& registry) {
   require_origin(result, path);
   if (!result.contains("as_run")) {
-    refuse(path,
-           "holds no scenario to run again (name the whole folder that --out has written, or what "
-           "--json prints)");
+    refuse(
+        path,
+        "contains no scenario (name the whole --out folder, or a file with the output of --json)");
   }
   add_scenario(original,
                read_scenario(Document::parse(result["as_run"].dump(), path), registry, "."),

@@ -15,9 +15,8 @@ constexpr int patience_ms = 10'000;  // with another process that is in the midd
   const int code = sqlite3_errcode(database) & 0xFF;
   const std::string why = sqlite3_errmsg(database);
   if (code == SQLITE_BUSY || code == SQLITE_LOCKED) {
-    throw CannotWrite(
-        file, "another process keeps it", why,
-        "end that process, such as a query that waits for its terminal, and go on with --resume");
+    throw CannotWrite(file, "is locked by another process", why,
+                      "end that process, for example a paused query, then continue with --resume");
   }
   switch (code) {
     case SQLITE_FULL:
@@ -37,9 +36,9 @@ constexpr int patience_ms = 10'000;  // with another process that is in the midd
 }  // namespace
 
 CannotWriteSweep::CannotWriteSweep(const std::string& place, std::string why)
-    : CannotWrite(
-          place, "cannot be written", std::move(why),
-          "make room, or let it be written; all finished runs are kept: go on with --resume") {}
+    : CannotWrite(place, "cannot be written", std::move(why),
+                  "free some space or fix its permissions; finished runs are kept: continue with "
+                  "--resume") {}
 
 void Statement::Finalise::operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 
@@ -159,12 +158,12 @@ void Database::open(Access access) {
       throw BadInput({Problem{path_, 0, 0, "", fmt::format("cannot be opened: {}", why)}});
     }
     throw CannotWrite(path_, "cannot be opened", why,
-                      "see to the permissions of it and its folder");
+                      "check the permissions of the file and its folder");
   }
   // SQLite opens for reading what it may not write.
   if (access != Access::read && sqlite3_db_readonly(opened, "main") == 1) {
     throw CannotWrite(path_, "cannot be written", "it is read-only",
-                      "let it be written; all finished runs are kept: go on with --resume");
+                      "make it writable; finished runs are kept: continue with --resume");
   }
   sqlite3_busy_timeout(opened, patience_ms);
   sqlite3_extended_result_codes(opened, 1);
@@ -182,7 +181,7 @@ Statement Database::prepare(std::string_view sql) const {
   statement.file_ = path_;
   const std::string_view tail(rest, static_cast<std::size_t>(sql.data() + sql.size() - rest));
   if (prepared == nullptr || tail.find_first_not_of(" \n;") != std::string_view::npos) {
-    throw DatabaseError("not one statement of SQL");
+    throw DatabaseError("expected exactly one SQL statement");
   }
   return statement;
 }

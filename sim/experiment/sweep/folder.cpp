@@ -102,8 +102,8 @@ std::optional<Trial> SweepCollector::left_by(std::uint64_t number) const {
   if (!std::ifstream(path)) {
     if (errno == ENOENT) return std::nullopt;
     throw BadInput({Problem{path, 0, 0, "",
-                            fmt::format("cannot be read: {} (a finished run is in it: let it be "
-                                        "read, and go on with --resume)",
+                            fmt::format("cannot be read: {} (it holds a finished run: make it "
+                                        "readable, then continue with --resume)",
                                         std::strerror(errno))}});
   }
   try {

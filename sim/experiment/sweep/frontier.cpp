@@ -42,14 +42,15 @@ Subject subject_of(const std::string& name, const Scenario& scenario) {
   std::vector<std::string> known;
   for (const auto& workload : scenario.workloads) known.push_back(workload.name);
   if (name.empty() && known.size() == 1) return {known.front()};
-  if (name.empty()) throw BadValue("say whose figure it is (as in \"latency.p99 of clients\")");
+  if (name.empty())
+    throw BadValue("name the workload or service (for example \"latency.p99 of clients\")");
   if (holds(known, name)) return {name};
   for (const auto& service : scenario.services) {
     if (service.name == name) return {name, &service};
     known.push_back(service.name);
   }
   throw BadValue(
-      fmt::format("there is no workload or service \"{}\" ({})", name, suggestion(name, known)));
+      fmt::format("unknown workload or service \"{}\" ({})", name, suggestion(name, known)));
 }
 
 FigureName read_figure(const std::string& text, const Scenario& scenario) {
@@ -71,11 +72,11 @@ FigureName read_figure(const std::string& text, const Scenario& scenario) {
                                    scenario.topology.regions)
                  : all_workload_metrics(scenario.topology.regions);
   if (!holds(known, metric)) {
-    throw BadValue(fmt::format("there is no figure \"{}\" of {} ({})", metric, subject.name,
+    throw BadValue(fmt::format("unknown metric \"{}\" of {} ({})", metric, subject.name,
                                suggestion(metric, is_service ? known : workload_metrics())));
   }
   if (const auto phases = phases_of(scenario); !holds(phases, phase)) {
-    throw BadValue(fmt::format("there is no phase \"{}\" ({})", phase, suggestion(phase, phases)));
+    throw BadValue(fmt::format("unknown phase \"{}\" ({})", phase, suggestion(phase, phases)));
   }
   std::string path = metric;
   std::replace(path.begin(), path.end(), '.', '/');
@@ -117,7 +118,8 @@ FrontierCost::Term read_term(const std::string& text, const SweepPlan& plan) {
     ++term.axis;
   }
   if (const std::string first(trimmed(pointer.substr(0, pointer.find('*')))); holds(known, first)) {
-    throw BadValue(fmt::format("a factor stands before its parameter (as in \"2*{}\")", first));
+    throw BadValue(
+        fmt::format("put the factor before the parameter (for example \"2*{}\")", first));
   }
   throw BadValue(fmt::format("{} is not varied, so it costs the same everywhere ({})", pointer,
                              suggestion(pointer, known)));
@@ -128,7 +130,7 @@ FrontierCost::Term read_term(const std::string& text, const SweepPlan& plan) {
 FrontierBound read_frontier_bound(const std::string& text, const Scenario& scenario) {
   const std::size_t sign = text.find_first_of("<>");
   if (sign == std::string::npos) {
-    throw BadValue("is not a bound on a figure (as in \"latency.p99 < 50ms\")");
+    throw BadValue("is not a constraint on a metric (for example \"latency.p99 < 50ms\")");
   }
   FrontierBound bound;
   bound.text = trimmed(text);
@@ -167,7 +169,7 @@ double cost_of_point(const FrontierCost& cost, const SweepPlan& plan, std::uint6
   for (const FrontierCost::Term& term : cost.terms) {
     const Json number = number_of_value(values[term.axis]);
     if (!number.is_number()) {
-      throw BadValue(fmt::format("{} of {} is not a number, so nothing is the cheaper for it",
+      throw BadValue(fmt::format("{} of {} is not a number, so it cannot be a cost",
                                  values[term.axis].dump(), plan.names()[term.axis]));
     }
     sum += term.weight * number.get<double>();

@@ -167,9 +167,11 @@ void FrontierSearch::look_at(std::uint64_t point, std::uint64_t number) {
   const bool is_candidate =
       tried.verdict == FrontierVerdict::meets || tried.verdict == FrontierVerdict::undecided;
   if (is_candidate && !tried.figures[cost->text]["value"].is_number()) {
-    refuse("--minimise " + cost->text,
-           fmt::format("point {} ({}) has no such figure, so its cost is not known (name another)",
-                       point, plan_.words(point)));
+    refuse(
+        "--minimise " + cost->text,
+        fmt::format(
+            "point {} ({}) has no value for this metric, so its cost is unknown (choose another)",
+            point, plan_.words(point)));
   }
 }
 

@@ -77,7 +77,7 @@ SweepPlan SweepPlan::load(const std::string& path, const Registry& registry) {
     throw bad(path, "is not the plan of a sweep");
   }
   if (!is_known_version(root["faultline"])) {
-    throw bad(path, fmt::format("was made by version {}, this is {} (sweep anew into another "
+    throw bad(path, fmt::format("was made by version {}, this is {} (start a new sweep in another "
                                 "folder)",
                                 shown_value(root["faultline"]), version));
   }
@@ -85,8 +85,8 @@ SweepPlan SweepPlan::load(const std::string& path, const Registry& registry) {
                  root["folder"].get<std::string>());
   for (const auto& [name, digest] : plan.files_.items()) {
     if (root.value("files", Json::object()).value(name, Json()) == digest) continue;
-    throw bad(path, fmt::format("{} is not what it was when the sweep began (undo that, or sweep "
-                                "anew into another --out)",
+    throw bad(path, fmt::format("{} has changed since the sweep started (undo that, or start a new "
+                                "sweep in another --out)",
                                 name));
   }
   if (root.contains("question")) plan.set_question(root["question"]);
@@ -169,16 +169,18 @@ void SweepPlan::count_points() {
     case SweepPlanKind::one_at_a_time:
       for (const Axis& axis : axes) many += static_cast<double>(axis.count());
       if (many > static_cast<double>(most_alone)) {
-        throw bad(document_.name(), fmt::format("a sweep of one at a time has at most {} points, "
-                                                "not {:.0f} (larger steps)",
+        throw bad(document_.name(), fmt::format("a one_at_a_time sweep has at most {} points, "
+                                                "not {:.0f} (use larger steps)",
                                                 most_alone, many));
       }
       break;
   }
   if (many * static_cast<double>(trials()) > static_cast<double>(most_tasks)) {
-    throw bad(document_.name(), fmt::format("{:.3g} combinations cannot even be counted (fewer "
-                                            "values, or the plan latin_hypercube)",
-                                            many));
+    throw bad(
+        document_.name(),
+        fmt::format(
+            "{:.3g} combinations are too many (use fewer values, or the plan latin_hypercube)",
+            many));
   }
   points_ = static_cast<std::uint64_t>(many);
   if (settings().plan == SweepPlanKind::latin_hypercube) draw_hypercube();
@@ -302,7 +304,7 @@ Scenario SweepPlan::scenario(std::uint64_t point) const {
   Scenario scenario = read(std::move(document));
   if (scenario.detect_warmup && !wants_warmup()) {
     throw BadInput({Problem{document_.name(), 0, 0, "/warmup",
-                            "is found for all points or for none (let the scenario itself say "
+                            "is detected for all points or for none (in the scenario itself, set "
                             "\"detect\")"}});
   }
   return scenario;

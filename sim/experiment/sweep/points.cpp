@@ -107,7 +107,7 @@ Flaws flaws_of(const SweepPlan& plan, const PointChecks& checks, Progress& progr
     return flaws_among(part * size + 1, std::min((part + 1) * size, plan.points()), plan, checks);
   };
   const std::vector<Handover> found(parts);
-  const auto bar = progress.stage(fmt::format("{}, reading the points", plan.base().name));
+  const auto bar = progress.stage(fmt::format("{}, validating points", plan.base().name));
   std::uint64_t begun = 0;
   std::uint64_t ended = 0;
   run_in_processes({std::max(std::thread::hardware_concurrency(), 1U),
@@ -155,12 +155,13 @@ std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const PointChecks&
     problems.push_back({flaw["file"], flaw["line"], flaw["column"], flaw["pointer"],
                         flaw["message"].get<std::string>() + who_has(flaw, plan)});
   }
-  problems.push_back({checks.scenario, 0, 0, "",
-                      none_left ? std::string("no point is a valid scenario (mend what is said "
-                                              "above)")
-                                : fmt::format("{} of {} points are no valid scenarios "
-                                              "(--skip-invalid leaves them out)",
-                                              invalid.size(), plan.points())});
+  problems.push_back(
+      {checks.scenario, 0, 0, "",
+       none_left
+           ? std::string("no point is a valid scenario (fix the errors "
+                         "above)")
+           : fmt::format("{} of {} points are not valid scenarios (--skip-invalid skips them)",
+                         invalid.size(), plan.points())});
   throw BadInput(std::move(problems));
 }
 

@@ -75,10 +75,11 @@ std::string first_difference(const Json& before, const Json& now) {
 }
 
 BadInput not_resumable(const std::string& path, const std::string& why) {
-  return BadInput({Problem{path, 0, 0, "",
-                           fmt::format("cannot go on: {} (undo that, or sweep anew into another "
-                                       "--out)",
-                                       why)}});
+  return BadInput(
+      {Problem{path, 0, 0, "",
+               fmt::format("cannot resume: {} (undo that, or start a new sweep in another "
+                           "--out)",
+                           why)}});
 }
 
 bool is_plain_number(const Json& node) { return node.is_number(); }
@@ -175,7 +176,7 @@ SweepTables SweepTables::resume(const std::string& path, const SweepPlan& plan) 
   } catch (const DatabaseError& error) {
     throw not_resumable(path, error.what());
   }
-  if (!before.is_object()) throw not_resumable(path, "it holds no plan of a sweep");
+  if (!before.is_object()) throw not_resumable(path, "it contains no sweep plan");
   const Json now = plan.json();
   before["faultline"] = now["faultline"];
   if (before != now) throw not_resumable(path, first_difference(before, now));

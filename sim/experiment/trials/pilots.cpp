@@ -15,7 +15,7 @@ namespace {
 /// Simulates the pilots of a scenario, each in a process of its own. Their exit status.
 int run_pilots(const Scenario& scenario, std::size_t at_once, const std::string& folder,
                Progress& progress) {
-  const auto bar = progress.stage(fmt::format("{}, looking for the warm-up", scenario.name));
+  const auto bar = progress.stage(fmt::format("{}, detecting the warm-up", scenario.name));
   std::uint64_t next = 1;
   std::size_t done = 0;
   int worst = exit_ok;

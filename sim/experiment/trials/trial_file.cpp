@@ -76,7 +76,7 @@ void mark_phases_cut_short(Json& measured, const Run& run) {
 }
 
 [[noreturn]] void unreadable(const std::string& path) {
-  throw std::runtime_error(path + ": what a trial has left behind cannot be read");
+  throw std::runtime_error(path + ": a trial's result cannot be read");
 }
 
 std::vector<Duration> read_latencies(const std::string& path, std::uint64_t offset,

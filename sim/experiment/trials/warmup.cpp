@@ -46,11 +46,11 @@ bool asked_nothing(const std::vector<Pilot>& pilots, std::size_t workload) {
 
 [[noreturn]] void never_settles(const std::string& workload, Duration stretch, bool faults) {
   throw WarmupNotFound(fmt::format(
-      "within {}{}, what operations of {} take has not settled: MSER-5 would leave out more than "
-      "half of them ({}; if the load is more than can be served, it never settles)",
+      "within {}{}, the latency of {} has not reached a steady state: MSER-5 would discard more "
+      "than half of its operations ({}; an overloaded system never reaches one)",
       print_duration(stretch), faults ? " before the first fault" : "", workload,
-      faults ? "let the faults begin later, or give the warm-up as a span"
-             : "make \"duration\" longer, or give the warm-up as a span"));
+      faults ? "start the faults later, or set \"warmup\" to a duration"
+             : "make \"duration\" longer, or set \"warmup\" to a duration"));
 }
 
 /// When the warm-up of a workload ends, in seconds.
@@ -75,8 +75,8 @@ Scenario pilot_of(const Scenario& scenario, std::size_t number) {
   pilot.duration = stretch_of(scenario);
   if (pilot.duration <= Duration::zero()) {
     throw WarmupNotFound(
-        "faults begin with the run, so nothing shows how it settles (let them "
-        "begin later, or give the warm-up as a span)");
+        "faults start at 0s, so the warm-up cannot be detected (start them later, or set "
+        "\"warmup\" to a duration)");
   }
   for (WorkloadSettings& workload : pilot.workloads) {
     workload.stop = std::min(workload.stop, Time{pilot.duration});
@@ -120,7 +120,7 @@ void write_pilot(const Pilot& pilot, const std::string& path) {
 Pilot read_pilot(const std::string& path) {
   std::ifstream in(path);
   const Json all = Json::parse(in, nullptr, false);
-  if (all.is_discarded()) throw std::runtime_error(path + ": what a pilot has left is cut short");
+  if (all.is_discarded()) throw std::runtime_error(path + ": a pilot run's result is truncated");
   Pilot pilot;
   for (const Json& fives : all) {
     pilot.push_back({fives[0].get<std::vector<double>>(), fives[1].get<std::vector<double>>()});
@@ -140,8 +140,8 @@ FoundWarmup find_warmup(const Scenario& scenario, const std::vector<Pilot>& pilo
   }
   if (by_workload.empty()) {
     throw WarmupNotFound(
-        "nobody asks anything before the first fault (let it begin later, or "
-        "give the warm-up as a span)");
+        "no requests are sent before the first fault (start it later, or set \"warmup\" to a "
+        "duration)");
   }
   found.span = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>(longest));
   found.detection = {{"method", "MSER-5"},

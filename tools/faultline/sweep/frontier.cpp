@@ -8,6 +8,7 @@
 #include "sim/scenario/reader/shared_hosts.hpp"
 
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/sweep/summary.hpp"
 #include "tools/faultline/terminal.hpp"
@@ -31,7 +32,7 @@ FrontierQuestion read_question(const FrontierOptions& options, const SweepPlan& 
   }
   for (const std::string& text : options.minimise) {
     if (!question.costs.empty() && question.costs.back().figure) {
-      refuse("--minimise " + text, "stands behind a figure, which never ties (name that last)");
+      refuse("--minimise " + text, "follows a metric, which never ties (put the metric last)");
     }
     read("--minimise", text, [&] {
       question.costs.push_back(read_frontier_cost(text, plan));
@@ -74,19 +75,19 @@ class FrontierPrinter {
 
   static std::string bound_cell(const Json& figure, const FrontierBound& bound) {
     if (figure["value"].is_null() && figure.contains("unanswered")) {
-      return terminal::percent(figure["unanswered"].get<double>()) + " unanswered";
+      return terminal::percent(figure["unanswered"].get<double>()) + " unsuccessful";
     }
     return plus_minus(figure, style_of(bound.figure));
   }
 
   std::string table(const Json& result) const {
-    std::vector<std::string> headings{plan_.base().name};
-    for (const std::string& name : plan_.names()) headings.push_back(name);
-    headings.emplace_back("trials");
-    for (const FrontierBound& bound : question_.bounds) headings.push_back(bound.text);
-    if (const auto* cost = question_.measured_cost()) headings.push_back(cost->text);
-    headings.emplace_back("");
-    terminal::Table rows(headings);
+    layout::Grid rows;
+    rows.add_column("", layout::Grid::Align::left);
+    for (const std::string& name : plan_.names()) rows.add_column(name);
+    rows.add_column("trials");
+    for (const FrontierBound& bound : question_.bounds) rows.add_column(bound.text);
+    if (const auto* cost = question_.measured_cost()) rows.add_column(cost->text);
+    rows.add_column("verdict");
     for (const Json& point : result["points"]) {
       if (!point.contains("trials")) continue;
       std::vector<std::string> row{fmt::format("  point {}", point["point"].get<std::uint64_t>())};
@@ -103,10 +104,9 @@ class FrontierPrinter {
       }
       row.push_back(point["verdict"].get<std::string>());
       const bool meets = row.back() == "meets";
-      rows.add(row);
-      rows.tint(row.size() - 1, meets ? terminal::Tone::good : terminal::Tone::plain);
+      rows.add_row(std::move(row), meets ? terminal::Tone::good : terminal::Tone::plain);
     }
-    return rows.text();
+    return layout::sentence(plan_.base().name) + rows.text();
   }
 
   std::string caveat(std::uint64_t point, const FrontierBound& bound) const {
@@ -120,22 +120,22 @@ class FrontierPrinter {
     std::string text;
     if (result["answer"].is_null()) {
       text = search_.count(FrontierVerdict::undecided) > 0
-                 ? "no point surely keeps the bounds, but some may (raise --max-trials)\n"
+                 ? "no point is proven to meet the constraints, but some may (raise --max-trials)\n"
              : search_.count(FrontierVerdict::cut_short) > 0
-                 ? "no point is known to keep the bounds\n"
-                 : "every point surely breaks a bound\n";
+                 ? "no point is known to meet the constraints\n"
+                 : "every point violates a constraint\n";
     } else {
       const auto best = result["answer"]["point"].get<std::uint64_t>();
-      text = fmt::format("the cheapest that surely keeps the bounds: point {}, {}\n", best,
-                         plan_.words(best));
+      text = layout::sentence(fmt::format("cheapest point that meets the constraints: point {}, {}",
+                                          best, plan_.words(best)));
       for (const FrontierBound& bound : question_.bounds) text += caveat(best, bound);
       if (const std::size_t near = search_.as_cheap_as(best); near > 0) {
-        text += fmt::format("{} may cost no more: the intervals of their {} overlap\n", near,
+        text += fmt::format("{} may be as cheap: the confidence intervals of {} overlap\n", near,
                             question_.costs.back().text);
       }
       if (const std::size_t others = search_.count(FrontierVerdict::meets) - 1; others > 0) {
-        text += fmt::format("{} more {} them among those tried\n", others,
-                            others == 1 ? "keeps" : "keep");
+        text += fmt::format("{} more of the points tried {} the constraints\n", others,
+                            others == 1 ? "meets" : "meet");
       }
       if (const std::size_t open = search_.count(FrontierVerdict::undecided); open > 0) {
         text += fmt::format("{} {} undecided and may be as cheap, or cheaper\n", open,
@@ -143,13 +143,15 @@ class FrontierPrinter {
       }
     }
     if (const std::size_t cut = search_.count(FrontierVerdict::cut_short); cut > 0) {
-      text += fmt::format("{} cannot be judged: a bound is about time that was not seen\n", cut);
+      text += fmt::format(
+          "{} cannot be decided: a workload stopped before a constraint's phase ended\n", cut);
     }
     const std::size_t dearer = search_.untried();
-    if (dearer > 0) text += fmt::format("{} are dearer and were not run\n", dearer);
-    text +=
-        fmt::format("all verdicts at once have a confidence of 95 %: each interval has {:.4g} %\n",
-                    question_.confidence * 100);
+    if (dearer > 0)
+      text += fmt::format("{} more expensive {} not run\n", dearer,
+                          dearer == 1 ? "point was" : "points were");
+    text += fmt::format("all verdicts together have 95 % confidence ({:.4g} % for each interval)\n",
+                        question_.confidence * 100);
     return text;
   }
 
@@ -162,31 +164,34 @@ class FrontierPrinter {
 }  // namespace
 
 CLI::App* add_frontier_command(CLI::App& app, FrontierOptions& options) {
-  CLI::App* command =
-      app.add_subcommand("frontier", "finds the cheapest point that surely keeps some bounds");
+  CLI::App* command = app.add_subcommand(
+      "frontier", "Find the cheapest parameter values that meet given constraints");
   add_varying_options(*command, options);
   command
       ->add_option("--where", options.where,
-                   "a bound: METRIC [of WORKLOAD][, PHASE] < BOUND, such as \"latency.p99 < 50ms\"")
+                   "METRIC [of WORKLOAD][, PHASE] < VALUE (or >), such as \"latency.p99 < 50ms\" "
+                   "(repeatable)")
+      ->type_name("CONDITION")
       ->required()
       ->take_all()
       ->allow_extra_args(false);
   command
-      ->add_option("--minimise", options.minimise,
-                   "what it costs: parameters (\"/a/b + 2*/c/d\") or a METRIC; further ones where "
-                   "those before are equal")
+      ->add_option("--minimise,--minimize", options.minimise,
+                   "a sum of parameters (\"/a/b + 2*/c/d\") or a metric; repeat it to break ties")
+      ->type_name("COST")
       ->required()
       ->take_all()
       ->allow_extra_args(false);
-  command->add_option("--trials", options.first_trials, "of each point at first")
+  command->add_option("--trials", options.first_trials, "initial trials for each point")
       ->capture_default_str();
-  command->add_option("--max-trials", options.most_trials, "of a point that stays undecided")
+  command->add_option("--max-trials", options.most_trials, "maximum trials for an undecided point")
       ->capture_default_str();
-  command->add_flag("--json", options.json, "prints frontier.json instead of a table");
+  command->add_flag("--json", options.json, "print frontier.json instead of a table");
   command->footer(
-      "exit status: 0 there is an answer, 1 every point breaks a bound, 2 bad input, 4 undecided\n"
+      "exit status: 0 found, 1 every point violates a constraint, 2 bad input, 4 undecided\n"
       "example: faultline frontier scenarios/cap/quorum-ap.json --vary "
-      "/services/store/read_quorum=1..3 --where \"stale_reads < 0.1%\" --minimise latency.mean");
+      "/services/store/read_quorum=1..3 \\\n"
+      "           --where \"stale_reads < 0.1%\" --minimize latency.mean");
   return command;
 }
 
@@ -196,9 +201,10 @@ int frontier_command(FrontierOptions options) {
   if (options.first_trials < 2 || options.most_trials < options.first_trials ||
       options.most_trials > most) {
     refuse(fmt::format("--trials {} --max-trials {}", options.first_trials, options.most_trials),
-           fmt::format("not 2 or more, then as many or more up to {}", most));
+           fmt::format("must satisfy 2 <= trials <= max-trials <= {}", most));
   }
-  if (options.resume && options.out.empty()) refuse("--resume", "needs the --out of before");
+  if (options.resume && options.out.empty())
+    refuse("--resume", "needs the --out of the interrupted search");
   std::optional<ScratchFolder> scratch;
   if (options.out.empty()) scratch.emplace();
   SweepOptions planned = options;
@@ -223,7 +229,7 @@ int frontier_command(FrontierOptions options) {
   } catch (const CannotWriteSweep& error) {
     if (!scratch) throw;
     refuse(out, "cannot be written: " + error.why() +
-                    " (make room, or name another folder: --out lets --resume go on, too)");
+                    " (free some space, or use --out, which also allows --resume)");
   }
 }
 

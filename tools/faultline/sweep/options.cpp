@@ -13,6 +13,7 @@
 #include "sim/experiment/sweep/points.hpp"
 
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/help.hpp"
 #include "tools/faultline/plugins.hpp"
 #include "tools/faultline/run_options.hpp"
 
@@ -28,7 +29,8 @@ void put_axes(Document& document, const std::vector<std::string>& vary) {
   for (const std::string& each : vary) {
     const std::size_t equals = each.find('=');
     if (equals == std::string::npos) {
-      refuse("--vary " + each, "no values (as in --vary /services/store/read_quorum=1..3)");
+      refuse("--vary " + each,
+             "has no values (for example --vary /services/store/read_quorum=1..3)");
     }
     const std::string pointer = each.substr(0, equals);
     if (!known.insert(pointer).second) refuse("--vary " + each, "is varied twice");
@@ -63,29 +65,33 @@ void add_varying_options(CLI::App& command, SweepOptions& options) {
   command.add_option("SCENARIO", options.scenario, "a scenario file");
   command
       .add_option("--vary", options.vary,
-                  "what to vary, instead of what the scenario says: /json/pointer=1..3, "
-                  "=1..9 step 2, =10ms..100ms step 10ms, =a,b,c or =[JSON, JSON]")
+                  "a parameter and its values: 1..3, 1..9 step 2, 10ms..100ms step 10ms, a,b,c or "
+                  "[JSON, JSON] (repeatable; replaces the scenario's own sweep)")
       ->type_name("/POINTER=VALUES")
       ->take_all()
       ->allow_extra_args(false);
   add_override_options(command, options.overrides, options.seed);
-  command.add_option("-j,--jobs", options.jobs, "runs at the same time")
+  command.add_option("-j,--jobs", options.jobs, "parallel runs")
       ->capture_default_str()
       ->each([&](const std::string&) { options.jobs_given = true; });
+  complete_with(command
+                    .add_option("--executor", options.executor.name,
+                                "local, slurm or mpi; -j then counts processes, array tasks (else "
+                                "one for each run) or ranks (else one for each slot)")
+                    ->type_name("NAME")
+                    ->default_str("local"),
+                {"local", "slurm", "mpi"});
   command
-      .add_option("--executor", options.executor.name,
-                  "where: local (-j processes), slurm (a job array of -j tasks; as many as runs, "
-                  "unless told otherwise) or mpi (-j ranks; as many as slots)")
-      ->default_str("local");
-  command.add_option("--executor-options", options.executor.words,
-                     "for sbatch or mpirun, quoted as in a shell");
-  command.add_option("--out", options.out, "folder for results; runs can go on there");
+      .add_option("--executor-options", options.executor.words,
+                  "extra options for sbatch or mpirun, quoted as in a shell")
+      ->type_name("WORDS");
+  command.add_option("--out", options.out, "write results into this folder")->type_name("DIR");
   command.add_flag("--skip-invalid", options.skip_invalid,
-                   "leaves out points that are no valid scenario (such as R > N)");
-  command.add_flag("--yes", options.yes, "starts even very many runs without asking");
+                   "skip points that are not valid scenarios (such as R > N)");
+  command.add_flag("--yes", options.yes, "do not ask before starting more than 10,000 runs");
   command.add_flag("--resume", options.resume,
-                   "goes on with what --out holds, if it holds anything; where and with -j as many "
-                   "as before, unless told otherwise");
+                   "continue the sweep in --out, if there is one; --executor and -j default to "
+                   "their earlier values");
 }
 
 Problem of_option(Problem problem, const SweepOptions& options) {
@@ -119,7 +125,7 @@ SweepPlan plan_from(Document document, const std::string& folder, const SweepOpt
     SweepPlan plan(document, registry(), folder);
     if (options.points && plan.settings().plan != SweepPlanKind::latin_hypercube) {
       refuse(fmt::format("--points {}", *options.points),
-             "is for a Latin hypercube alone (add --plan latin_hypercube)");
+             "applies only to a Latin hypercube (add --plan latin_hypercube)");
     }
     return plan;
   } catch (const BadInput& error) {
@@ -166,8 +172,7 @@ void ask_whether_so_many(const SweepPlan& plan, const SweepOptions& options, std
                     options.jobs, options.jobs == 1 ? "job" : "jobs");
   }
   const std::string remedy =
-      "--yes starts them all the same; larger steps, or --plan latin_hypercube --points 200, take "
-      "less";
+      "--yes starts them anyway; larger steps or --plan latin_hypercube --points 200 need fewer";
   if (isatty(STDIN_FILENO) == 0) refuse(options.scenario, words + " (" + remedy + ")");
   fmt::print(stderr, "{}\n({})\nStart? [y/N] ", words, remedy);
   std::fflush(stderr);

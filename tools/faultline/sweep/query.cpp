@@ -12,9 +12,9 @@
 #include "sim/experiment/sweep/folder.hpp"
 #include "sim/experiment/sweep/results.hpp"
 
+#include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/sweep/summary.hpp"
-#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {
@@ -52,13 +52,15 @@ void print_rows_as_json(Statement& rows) {
 }
 
 void print_table(Statement& rows) {
-  std::vector<std::string> headings;
-  for (int column = 0; column < rows.columns(); ++column) headings.push_back(rows.name(column));
-  terminal::Table table(headings);
+  layout::Grid table;
+  for (int column = 0; column < rows.columns(); ++column) {
+    table.add_column(rows.name(column),
+                     column == 0 ? layout::Grid::Align::left : layout::Grid::Align::right);
+  }
   while (rows.step()) {
     std::vector<std::string> row;
     for (int column = 0; column < rows.columns(); ++column) row.push_back(cell(rows.value(column)));
-    table.add(std::move(row));
+    table.add_row(std::move(row));
   }
   fmt::print("{}", table.text());
 }
@@ -66,28 +68,29 @@ void print_table(Statement& rows) {
 }  // namespace
 
 CLI::App* add_query_command(CLI::App& app, QueryOptions& options) {
-  CLI::App* command = app.add_subcommand("query", "asks the tables of a sweep in SQL");
+  CLI::App* command = app.add_subcommand("query", "Query the results of a sweep with SQL");
   command->add_option("DIR", options.folder, "the folder of a sweep")->required();
-  command->add_option("SQL", options.sql, "one statement that reads; none shows the main figures");
-  command->add_flag("--json", options.json, "prints rows as JSON");
-  command->add_flag("--csv", options.csv, "prints rows as CSV");
+  command->add_option("SQL", options.sql,
+                      "one read-only statement; without it, the main metrics of each point");
+  command->add_flag("--json", options.json, "print rows as JSON");
+  command->add_flag("--csv", options.csv, "print rows as CSV");
   command->footer(
       "tables: points, parameters, runs, metrics, checks, expectations, estimates\n"
-      "(docs/sweeps.md has their columns)\n"
-      "example: faultline query sweep \"SELECT point, value, low, high FROM estimates WHERE "
-      "metric = 'latency.p99' AND phase = 'all' ORDER BY value\"");
+      "docs/sweeps.md lists their columns.\n"
+      "example: faultline query sweep \"SELECT point, value, low, high FROM estimates \\\n"
+      "           WHERE metric = 'latency.p99' AND phase = 'all' ORDER BY value\"");
   return command;
 }
 
 int query_command(const QueryOptions& options) {
   const SweepFolder folder(options.folder);
   if (!std::filesystem::exists(folder.tables_file())) {
-    refuse(options.folder, "holds no sweep.sqlite (name a folder that sweep has made)");
+    refuse(options.folder, "contains no sweep.sqlite (name the --out folder of a sweep)");
   }
-  if (options.json && options.csv) refuse("--csv", "and --json are two formats (choose one)");
+  if (options.json && options.csv) refuse("--csv", "cannot be combined with --json (choose one)");
   const Database database(folder.tables_file(), Database::Access::read);
   if (!database.prepare("SELECT 1 FROM sqlite_master").step()) {
-    refuse(options.folder, "holds no tables yet: its sweep has not begun (begin it anew)");
+    refuse(options.folder, "contains no tables yet: the sweep has not started (start it again)");
   }
   try {
     if (options.sql.empty() && !options.json && !options.csv) {
@@ -108,7 +111,7 @@ int query_command(const QueryOptions& options) {
     fmt::print(stderr, "{}", sweep_caveats(database));
   } catch (const DatabaseError& error) {
     refuse(options.sql.empty() ? options.folder : options.sql,
-           fmt::format("cannot be asked: {} (tables: points, parameters, runs, metrics, checks, "
+           fmt::format("query failed: {} (tables: points, parameters, runs, metrics, checks, "
                        "expectations, estimates)",
                        error.what()));
   }

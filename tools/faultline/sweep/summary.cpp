@@ -5,13 +5,13 @@
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 
+#include "tools/faultline/layout.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
 
 namespace faultline {
 namespace {
 
-using terminal::Table;
 using terminal::Tone;
 
 /// A figure that a person looks at first.
@@ -19,11 +19,14 @@ struct MainFigure {
   const char* metric;
   const char* title;
   FigureStyle style;
+  bool anomaly = false;  ///< gets no column if it never occurs
 };
-constexpr MainFigure main_figures[] = {
-    {"availability", "ok", as_percent},      {"goodput", "goodput/s", as_count},
-    {"latency.p50", "p50", as_milliseconds}, {"latency.p99", "p99", as_milliseconds},
-    {"stale_fraction", "stale", as_percent}, {"lost_updates", "lost updates", as_count}};
+constexpr MainFigure main_figures[] = {{"availability", "availability", as_percent},
+                                       {"goodput", "goodput/s", as_count},
+                                       {"latency.p50", "p50", as_milliseconds},
+                                       {"latency.p99", "p99", as_milliseconds},
+                                       {"stale_fraction", "stale reads", as_percent, true},
+                                       {"lost_updates", "lost updates", as_count, true}};
 
 class SweepTable {
  public:
@@ -39,7 +42,10 @@ class SweepTable {
     Statement workloads = tables_.prepare(
         "SELECT DISTINCT subject FROM estimates WHERE kind = 'workload' ORDER BY subject");
     while (workloads.step()) all += of_workload(workloads.text(0), most_points) + "\n";
-    all += failures_footnote(all) + sweep_caveats(tables_);
+    if (const std::string footnote = failures_footnote(all); !footnote.empty()) {
+      all += layout::sentence(footnote);
+    }
+    all += sweep_caveats(tables_);
     // Points have no row before they begin; those of a search may never do.
     Statement counts = tables_.prepare(
         "SELECT total(status = 'done'), total(status != 'left out'), total(status = 'left out'), "
@@ -51,40 +57,58 @@ class SweepTable {
     const bool is_search = !counts.text(5).empty();
     const std::uint64_t points = is_search ? begun : std::stoull(counts.text(3)) - counts.whole(2);
     const std::string trials = counts.text(4);
-    all += fmt::format("{} of {} points are done, {}\n", counts.whole(0), points,
-                       trials == "1" ? "one trial each: only more (--trials 10) give intervals"
-                                     : trials + " trials each; ± is half of a 95 % interval");
+    all += layout::sentence(
+        fmt::format("{} of {} points are done, {}", counts.whole(0), points,
+                    trials == "1" ? "one trial each (use --trials 10 for confidence intervals)"
+                                  : trials + " trials each; ± is the 95 % confidence interval"));
     if (begun > most_points) {
-      all += fmt::format("({} are shown; query them with SQL)\n", most_points);
+      all += fmt::format("(the first {} are shown; faultline query shows all)\n", most_points);
     }
     return all;
   }
 
  private:
   std::string of_workload(const std::string& workload, std::size_t most_points) {
-    std::vector<std::string> headings{workload};
+    layout::Grid table;
+    table.add_column(workload, layout::Grid::Align::left);
     Statement names = tables_.prepare(
         "SELECT name FROM parameters WHERE point = (SELECT min(point) FROM parameters) ORDER BY "
         "pointer");
-    while (names.step()) headings.push_back(names.text(0));
-    for (const MainFigure& figure : main_figures) headings.emplace_back(figure.title);
-    Table table(headings);
+    while (names.step()) table.add_column(names.text(0));
+    std::vector<MainFigure> shown;
+    std::string absent;
+    for (const MainFigure& figure : main_figures) {
+      if (figure.anomaly && zero_everywhere(workload, figure.metric)) {
+        absent += fmt::format("{} no {}", absent.empty() ? " " : " and", figure.title);
+        continue;
+      }
+      shown.push_back(figure);
+      table.add_column(figure.title);
+    }
     Statement points = tables_.prepare(
         "SELECT point, status FROM points WHERE status != 'left out' ORDER BY point LIMIT ?");
     points.bind(1, static_cast<std::uint64_t>(most_points));
-    while (points.step()) add(table, workload, points.whole(0), points.text(1));
-    return table.text();
+    while (points.step()) add(table, shown, workload, points.whole(0), points.text(1));
+    return table.text() + (absent.empty() ? "" : absent + " at any point\n");
   }
 
-  void add(Table& table, const std::string& workload, std::uint64_t point,
-           const std::string& status) {
+  /// False if the metric was never measured.
+  bool zero_everywhere(const std::string& workload, const std::string& metric) const {
+    Statement largest = tables_.prepare(
+        "SELECT max(value) FROM points CROSS JOIN estimates USING (point) WHERE kind = 'workload' "
+        "AND subject = ? AND phase = 'all' AND metric = ?");
+    return largest.bind(1, workload).bind(2, metric).step() && largest.value(0) == 0;
+  }
+
+  void add(layout::Grid& table, const std::vector<MainFigure>& figures, const std::string& workload,
+           std::uint64_t point, const std::string& status) {
     std::vector<std::string> row{
         fmt::format("  point {}{}", point, status == "done" ? "" : ", " + status)};
     values_.bind(1, point);
     while (values_.step()) row.push_back(shown_value(Json::parse(values_.text(0))));
     values_.reset();
     const Json availability = estimate(point, workload, "availability")["value"];
-    for (const MainFigure& figure : main_figures) {
+    for (const MainFigure& figure : figures) {
       const Json found = estimate(point, workload, figure.metric);
       const auto quantile =
           quantile_named(Json::json_pointer(pointer_to(workload, "all", figure.metric)));
@@ -93,7 +117,7 @@ class SweepTable {
       row.push_back(plus_minus(found, figure.style) + (marked ? failures_mark : ""));
     }
     if (estimate(point, workload, "ended_early")["value"] > 0) row.front() += ", cut short";
-    table.add(std::move(row), status == "done" ? Tone::plain : Tone::bad);
+    table.add_row(std::move(row), status == "done" ? Tone::plain : Tone::bad);
   }
 
   /// Its value is null if there is none.
@@ -130,7 +154,7 @@ std::string sweep_caveats(const Database& tables) {
   if (resumed.step()) {
     text += fmt::format(
         "mixed versions: begun by faultline {}, resumed by {}. Earlier runs lack new\n"
-        "  metrics and corrections (sweep anew for comparable points)\n",
+        "  metrics and corrections (start a new sweep for comparable points)\n",
         begun_by(tables), resumed.text(0));
   }
   return text;

@@ -1,6 +1,7 @@
 #include "tools/faultline/sweep/sweep.hpp"
 
 #include <iostream>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -12,7 +13,9 @@
 #include "sim/experiment/sweep/sweep.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/browser.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/help.hpp"
 #include "tools/faultline/sweep/summary.hpp"
 #include "tools/faultline/warmups.hpp"
 
@@ -25,11 +28,11 @@ void print_sweep(const SweepPlan& plan, const SweepCommandOptions& options,
   fmt::print("{}{}", sweep_summary(sweep.database(), most_rows), warmup_found(sweep_head(plan)));
   const SweepSettings& settings = plan.settings();
   if (settings.plan == SweepPlanKind::latin_hypercube && plan.points() < settings.points) {
-    fmt::print("of {} points of the Latin hypercube {} differ: each of these was run once\n",
+    fmt::print("the Latin hypercube of {} points has {} distinct points; each was run once\n",
                settings.points, plan.points());
   }
   if (!left_out.empty()) {
-    fmt::print("{} of {} points are left out: no valid scenarios\n", left_out.size(),
+    fmt::print("{} of {} points were skipped: they are not valid scenarios\n", left_out.size(),
                plan.points());
   }
   fmt::print("\nresults {0}/sweep.sqlite, {0}/sweep.json, {0}/sweep.csv\n", options.out);
@@ -56,53 +59,65 @@ int run_sweep(const SweepPlan& plan, const SweepCommandOptions& options,
 }  // namespace
 
 CLI::App* add_sweep_command(CLI::App& app, SweepCommandOptions& options) {
-  CLI::App* command = app.add_subcommand("sweep", "runs a scenario at many values of parameters");
+  CLI::App* command = app.add_subcommand("sweep", "Run a scenario over ranges of parameter values");
   add_varying_options(*command, options);
-  command->add_option("--plan", options.plan,
-                      "which values come together: grid, latin_hypercube or one_at_a_time");
-  command->add_option("--points", options.points, "of a Latin hypercube: how many");
-  command->add_option("--trials", options.trials, "runs of each point, with seeds of their own");
-  command->add_flag("--no-run", options.no_run,
-                    "writes the plan only: sweep-task runs its parts, anywhere");
-  command->add_flag("--no-report", options.no_report, "draws nothing");
+  complete_with(
+      command
+          ->add_option("--plan", options.plan,
+                       "how to combine values: grid (default), latin_hypercube or one_at_a_time")
+          ->type_name("PLAN"),
+      {"grid", "latin_hypercube", "one_at_a_time"});
+  command->add_option("--points", options.points, "the number of points of a Latin hypercube");
+  command->add_option("--trials", options.trials, "runs of each point, with different seeds");
+  CLI::Option* const open = command->add_flag(
+      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
+  command->add_flag("--no-run", options.no_run, "only write the plan, for sweep-task to run")
+      ->excludes(open);
+  command->add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
   command->footer(
-      "exit status: 0 done, whatever the scenario expects; 2 bad input; 3 a run's process died\n"
+      "exit status: 0 done (even if expectations are not met), 2 bad input, 3 a run crashed\n"
       "example: faultline sweep scenarios/cap/quorum-ap.json --vary "
-      "/services/store/read_quorum=1..3 --trials 10 -j 2 --out sweep");
+      "/services/store/read_quorum=1..3 \\\n"
+      "           --trials 10 -j 2 --out sweep");
   return command;
 }
 
 CLI::App* add_sweep_task_command(CLI::App& app, SweepPieceOptions& options) {
-  CLI::App* command = app.add_subcommand("sweep-task", "runs one task of a sweep's plan");
+  CLI::App* command = app.add_subcommand("sweep-task", "Run one task of a sweep's plan");
   command->add_option("DIR", options.folder, "the folder of a sweep")->required();
-  command->add_option("NUMBER", options.task, "from 1")->required();
+  command->add_option("NUMBER", options.task, "the number of the task, from 1")->required();
   command->footer("example: faultline sweep-task sweep 17");
   return command;
 }
 
 CLI::App* add_sweep_collect_command(CLI::App& app, SweepPieceOptions& options) {
-  CLI::App* command =
-      app.add_subcommand("sweep-collect", "puts what tasks have left into a sweep's tables");
+  CLI::App* command = app.add_subcommand(
+      "sweep-collect", "Load the results of finished tasks into a sweep's tables");
   command->add_option("DIR", options.folder, "the folder of a sweep")->required();
   command->footer("example: faultline sweep-collect sweep");
   return command;
 }
 
 int sweep_command(SweepCommandOptions options) {
-  if (options.out.empty()) refuse("--out", "is missing (a folder for the results)");
+  // A cluster needs a shared folder, and --resume the earlier one: a temporary one would not do.
+  const bool local = options.executor.name.empty() || options.executor.name == "local";
+  if (std::exchange(options.open, false) && (!options.out.empty() || (local && !options.resume))) {
+    return run_and_open(
+        options.out, [&] { return sweep_command(options); },
+        [&] { return std::vector{options.out + "/sweep.html"}; });
+  }
+  if (options.out.empty()) refuse("--out", "is missing (name a folder for the results)");
   auto executor = executor_of(options);
   const SweepFolder folder(options.out);
   if (options.resume && options.scenario.empty() && !folder.holds_sweep()) {
-    refuse(options.out,
-           "no plan was written there yet (name the scenario and the options again, with --resume "
-           "or without)");
+    refuse(options.out, "contains no plan yet (repeat the command with its scenario and options)");
   }
   // Killed before it had a plan, or never begun: whoever asks to go on wants it begun.
   options.resume = options.resume && folder.holds_sweep();
   const bool as_begun = options.resume && options.scenario.empty();
   SweepPlan plan = as_begun ? plan_as_begun(options) : plan_of(options);
   if (!plan.question().is_null()) {
-    refuse(options.out, "holds a search (go on with it by frontier --resume)");
+    refuse(options.out, "contains a frontier search (continue it with frontier --resume)");
   }
   if (as_begun) {
     options.scenario = folder.plan_file();
@@ -120,7 +135,7 @@ int sweep_task_command(const SweepPieceOptions& options) {
   const SweepPlan plan = load_plan(options.folder, registry());
   if (options.task < 1 || options.task > plan.tasks()) {
     refuse(fmt::format("sweep-task {}", options.task),
-           fmt::format("no number from 1 to {}, which are the tasks of the plan", plan.tasks()));
+           fmt::format("unknown task (the plan has tasks 1 to {})", plan.tasks()));
   }
   const SweepFolder folder(options.folder);
   const SweepTask task = plan.task(options.task);
@@ -128,8 +143,8 @@ int sweep_task_command(const SweepPieceOptions& options) {
   try {
     carry_out(plan, task, folder);
   } catch (const BadInput&) {  // or the sweep would not have begun without --skip-invalid
-    fmt::print("task {}: point {} ({}) is left out: no valid scenario\n", task.number, task.point,
-               plan.words(task.point));
+    fmt::print("task {}: point {} ({}) was skipped: it is not a valid scenario\n", task.number,
+               task.point, plan.words(task.point));
   }
   return exit_ok;
 }

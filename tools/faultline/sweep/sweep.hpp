@@ -18,6 +18,7 @@ struct SweepPieceOptions {
 struct SweepCommandOptions : SweepOptions {
   bool no_run = false;     ///< writes the plan only
   bool no_report = false;  ///< draws nothing
+  bool open = false;
 };
 
 CLI::App* add_sweep_command(CLI::App& app, SweepCommandOptions& options);

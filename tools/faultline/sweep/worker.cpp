@@ -21,7 +21,7 @@ WorkerShare read_share(const std::string& text) {
   char behind = 0;
   const int read = std::sscanf(text.c_str(), "%lu/%lu%c", &share.number, &share.of, &behind);
   if (read != 2 || share.number < 1 || share.number > share.of) {
-    refuse("--share " + text, "is no share (as in --share 3/16, from 1 to 16)");
+    refuse("--share " + text, "must be I/N with I from 1 to N (for example --share 3/16)");
   }
   return share;
 }
@@ -31,7 +31,7 @@ std::string share_of_rank() {
   const char* rank = std::getenv("OMPI_COMM_WORLD_RANK");
   const char* size = std::getenv("OMPI_COMM_WORLD_SIZE");
   if (rank == nullptr || size == nullptr) {
-    refuse("--share", "is missing (as in --share 3/16; only a rank of Open MPI has one unasked)");
+    refuse("--share", "is missing (for example --share 3/16; it is optional only under Open MPI)");
   }
   return fmt::format("{}/{}", std::strtoull(rank, nullptr, 10) + 1, size);
 }
@@ -39,12 +39,12 @@ std::string share_of_rank() {
 }  // namespace
 
 CLI::App* add_sweep_worker_command(CLI::App& app, SweepWorkerOptions& options) {
-  CLI::App* command = app.add_subcommand(
-      "sweep-worker", "runs a share of a sweep's pending tasks (what --executor starts)");
+  CLI::App* command =
+      app.add_subcommand("sweep-worker", "Run one worker's share of a sweep's pending tasks");
   command->add_option("DIR", options.folder, "the folder of a sweep")->required();
-  command->add_option("--share", options.share, "which, of how many; a rank of Open MPI knows it")
+  command->add_option("--share", options.share, "be worker I of N (default: the Open MPI rank)")
       ->type_name("I/N");
-  command->add_option("-j,--jobs", options.jobs, "runs at the same time")->capture_default_str();
+  command->add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
   command->footer("example: faultline sweep-worker sweep --share 3/16");
   return command;
 }
@@ -57,7 +57,7 @@ int sweep_worker_command(const SweepWorkerOptions& options) {
   const int worst = run_share(plan, SweepFolder(options.folder), share, options.jobs, console());
   if (worst == exit_bad_input && !is_rank) {  // ranks print where the sweep says it for all
     fmt::print(stderr,
-               "{}: stopped, as results cannot be written (make room, and run this again)\n",
+               "{}: stopped: results cannot be written (free some space, then run this again)\n",
                options.folder);
   }
   return is_rank ? exit_ok : worst;  // mpirun ends the other ranks of one that fails

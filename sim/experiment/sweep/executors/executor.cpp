@@ -42,13 +42,14 @@ class MpiExecutor : public Executor {
     words_ = words_of_option("--executor-options", options.words);
     if (!has_command("mpirun")) {
       refuse("--executor mpi",
-             "there is no mpirun here (install openmpi-bin, or put Open MPI's bin on the PATH)");
+             "mpirun was not found (install openmpi-bin, or put Open MPI's bin on the PATH)");
     }
     const CommandResult answer = call_command({"mpirun", "--version"}, patience_seconds);
     if (answer.said.find("Open MPI") == std::string::npos) {
       refuse("--executor mpi",
-             fmt::format("mpirun is not Open MPI's, but says: {} (put Open MPI's bin on the PATH)",
-                         first_words(answer.said)));
+             fmt::format(
+                 "mpirun is not from Open MPI; it reports: {} (put Open MPI's bin on the PATH)",
+                 first_words(answer.said)));
     }
     rehearse();
   }
@@ -90,10 +91,9 @@ class MpiExecutor : public Executor {
     command.insert(command.end(), {"-n", "1", "true"});
     const CommandResult answer = call_command(command, patience_seconds);
     if (answer.status == 0) return;
-    refuse("--executor mpi",
-           fmt::format("mpirun starts nothing: {} (`{}` says more and must work first; as root it "
-                       "takes --executor-options --allow-run-as-root)",
-                       first_words(answer.said), fmt::join(command, " ")));
+    refuse("--executor mpi", fmt::format("mpirun failed: {} (make `{}` work first; as root it "
+                                         "needs --executor-options --allow-run-as-root)",
+                                         first_words(answer.said), fmt::join(command, " ")));
   }
 
   static constexpr int patience_seconds = 60;
@@ -110,13 +110,13 @@ std::unique_ptr<Executor> find_executor(const ExecutorOptions& options, const st
                                         Progress& progress) {
   if (options.name == "local") {
     if (options.words.empty()) return nullptr;
-    refuse("--executor-options", "says nothing without --executor slurm or mpi");
+    refuse("--executor-options", "has no effect without --executor slurm or mpi");
   }
   if (options.name != "slurm" && options.name != "mpi") {
-    refuse("--executor " + options.name, "is none (local, slurm or mpi)");
+    refuse("--executor " + options.name, "unknown executor (local, slurm or mpi)");
   }
   if (folder.empty()) {
-    refuse("--executor " + options.name, "needs --out (a folder that all machines see)");
+    refuse("--executor " + options.name, "needs --out (a folder shared by all machines)");
   }
   // Workers start elsewhere.
   const std::string whole = std::filesystem::absolute(folder).lexically_normal();

@@ -17,7 +17,8 @@ namespace {
 SweepFolder checked(const std::string& path, bool resume) {
   SweepFolder folder(path);
   if (!resume && folder.holds_sweep()) {
-    refuse("--out " + path, "holds a sweep already (--resume goes on with it; or name another)");
+    refuse("--out " + path,
+           "already contains a sweep (continue it with --resume, or choose another folder)");
   }
   try {
     prepare_folder(path);
@@ -33,7 +34,7 @@ SweepFolder checked(const std::string& path, bool resume) {
 SweepTables tables_in(const SweepFolder& folder, const SweepPlan& plan, bool resume) {
   if (resume) return SweepTables::resume(folder.tables_file(), plan);
   if (folder.holds_sweep()) {  // begun by another process a moment ago
-    refuse("--out " + folder.path(), "holds a sweep already (--resume goes on with it)");
+    refuse("--out " + folder.path(), "already contains a sweep (continue it with --resume)");
   }
   for (const char* leftover : {"", "-journal"}) {
     std::remove((folder.tables_file() + leftover).c_str());
@@ -50,7 +51,7 @@ SweepTables tables_in(const SweepFolder& folder, const SweepPlan& plan, bool res
 SweepPlan load_plan(const std::string& folder, const Registry& registry) {
   const SweepFolder sweep(folder);
   if (!sweep.holds_sweep())
-    refuse(folder, "holds no plan.json (name a folder that sweep has made)");
+    refuse(folder, "contains no plan.json (name the --out folder of a sweep)");
   return SweepPlan::load(sweep.plan_file(), registry);
 }
 
@@ -104,7 +105,7 @@ int SweepRunner::run_elsewhere(const Next& next, const Finished& finished) {
   const std::size_t missing = pending.size() - static_cast<std::size_t>(done);
   if (missing == 0) return exit_ok;
   heed_word();
-  progress.warn(fmt::format("{} of {} runs have left no result (--resume runs them again)", missing,
+  progress.warn(fmt::format("{} of {} runs produced no result (--resume runs them again)", missing,
                             pending.size()));
   return exit_internal;
 }

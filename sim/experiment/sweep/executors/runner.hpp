@@ -39,7 +39,7 @@ struct SweepRunner {
 
 /// What to say of a sweep that ends before its time.
 inline constexpr const char* what_is_kept =
-    "stopped; all finished runs are kept: go on with --resume";
+    "stopped; finished runs are kept: continue with --resume";
 
 /// The plan in a sweep's folder. Throws BadInput.
 SweepPlan load_plan(const std::string& folder, const Registry& registry);

@@ -31,8 +31,10 @@ std::uint64_t setting(const std::string& config, const std::string& name) {
   const std::size_t at = config.find("\n" + name + " ");
   const std::size_t equals = at == std::string::npos ? at : config.find('=', at);
   if (equals == std::string::npos) {
-    refuse("--executor slurm",
-           fmt::format("scontrol show config says no {} (this is no Slurm that is known)", name));
+    refuse(
+        "--executor slurm",
+        fmt::format("scontrol show config reports no {} (this version of Slurm is not supported)",
+                    name));
   }
   return std::strtoull(config.c_str() + equals + 1, nullptr, 10);
 }
@@ -107,7 +109,7 @@ void refuse_options_of_sweep(const std::vector<std::string>& words) {
       const bool is_long = option.size() > 2;
       const bool same =
           is_long ? word == option || word.starts_with(option + "=") : word.starts_with(option);
-      if (same) refuse("--executor-options " + word, "is for the sweep itself to say");
+      if (same) refuse("--executor-options " + word, "is set by the sweep itself (remove it)");
     }
   }
 }
@@ -122,22 +124,23 @@ SlurmExecutor::SlurmExecutor(const ExecutorOptions& options, const std::string& 
       progress_(progress) {
   if (folder.find_first_of("%\\") != std::string::npos) {
     refuse("--executor slurm",
-           fmt::format("Slurm reads % and \\ in the path {} as something else (name another --out)",
-                       folder));
+           fmt::format(
+               "Slurm treats % and \\ in the path {} as special characters (choose another --out)",
+               folder));
   }
   words_ = words_of_option("--executor-options", options.words);
   refuse_options_of_sweep(words_);
   for (const char* name : {"sbatch", "squeue", "scontrol"}) {
     if (has_command(name)) continue;
     refuse("--executor slurm",
-           fmt::format("there is no {} here (start the sweep where jobs are submitted; Debian has "
+           fmt::format("{} was not found (start the sweep on a submit host; Debian has "
                        "it in slurm-client)",
                        name));
   }
   const CommandResult config = call_command({"scontrol", "show", "config"}, patience_seconds);
   if (config.status != 0) {
     refuse("--executor slurm",
-           fmt::format("Slurm does not answer: {} (`scontrol ping` must find a controller; "
+           fmt::format("Slurm does not respond: {} (`scontrol ping` must find a controller; "
                        "SLURM_CONF, if set, must name its slurm.conf)",
                        config.said.substr(config.said.rfind('\n') + 1)));
   }
@@ -151,12 +154,12 @@ void SlurmExecutor::finish_earlier(const std::function<void()>& poll) {
   const Look look = look_for_job(tasks_);
   if (!look.answered) {
     refuse("--executor slurm",
-           "Slurm does not say whether the job of this sweep still goes on (try again; two jobs at "
-           "once would run the same)");
+           "Slurm does not report whether this sweep's job is still running (try again; a second "
+           "job would repeat its runs)");
   }
   if (look.job.empty()) return forget_job(tasks_);
   progress_.warn(fmt::format(
-      "job {0} of this sweep still goes on: waiting for it (scancel {0} ends it)", look.job));
+      "job {0} of this sweep is still running: waiting for it (scancel {0} ends it)", look.job));
   wait(poll);
 }
 
@@ -199,7 +202,8 @@ void SlurmExecutor::wait(const std::function<void()>& poll) const {
   // Whoever stops waiting stops nothing else.
   const auto going_on = [](const std::string& job) {
     return fmt::format(
-        "stopped waiting; job {0}of this sweep goes on: --resume with --executor slurm waits "
+        "stopped waiting; job {0}of this sweep is still running: --resume with --executor slurm "
+        "waits "
         "for it again, scancel {0}ends it",
         job);
   };
@@ -214,7 +218,7 @@ void SlurmExecutor::wait(const std::function<void()>& poll) const {
     poll();
     silent = look.answered ? 0 : silent + 1;
     if (silent == most_silent_looks) {
-      progress_.warn("Slurm has ceased to answer; the job of this sweep may go on");
+      progress_.warn("Slurm stopped responding; the job of this sweep may still be running");
       return;
     }
     if (!look.answered) continue;
@@ -225,10 +229,10 @@ void SlurmExecutor::wait(const std::function<void()>& poll) const {
     }
     const std::string reason = look.running ? "" : look.reason;
     if (!reason.empty() && reason == before && reason != told) {
-      progress_.warn(fmt::format(
-          "job {0} waits, Slurm says why: {1} (squeue and scontrol show job {0} say more; "
-          "scontrol release {0} lets go what is held, scancel {0} ends it)",
-          look.job, reason));
+      progress_.warn(
+          fmt::format("job {0} is pending: {1} (see squeue and scontrol show job {0}; scontrol "
+                      "release {0} releases a held job, scancel {0} ends it)",
+                      look.job, reason));
       told = reason;
     }
     before = reason;
@@ -243,12 +247,12 @@ void refuse_beside_slurm(const std::string& folder) {
   const Look look = look_for_job(tasks);
   if (!look.answered) {
     refuse(folder,
-           fmt::format("Slurm has a job for this sweep and does not say whether it still "
-                       "goes on (--executor slurm waits for it; if it has ended, remove {})",
+           fmt::format("Slurm has a job for this sweep and does not report whether it is still "
+                       "running (--executor slurm waits for it; if it has ended, remove {})",
                        job_file(tasks)));
   }
   if (!look.job.empty()) {
-    refuse(folder, fmt::format("job {0} of Slurm's still runs this sweep (--executor slurm waits "
+    refuse(folder, fmt::format("Slurm job {0} is still running this sweep (--executor slurm waits "
                                "for it, scancel {0} ends it)",
                                look.job));
   }

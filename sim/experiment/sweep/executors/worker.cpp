@@ -28,11 +28,11 @@ std::vector<std::uint64_t> tasks_of(const WorkerShare& share, const SweepFolder&
   std::uint64_t line = 0;
   for (std::uint64_t number = 0; in >> number; ++line) {
     if (number < 1 || number > plan.tasks()) {
-      refuse(pending_file(folder), fmt::format("{} is no task of the plan", number));
+      refuse(pending_file(folder), fmt::format("{} is not a task of the plan", number));
     }
     if (line % share.of == share.number - 1) mine.push_back(number);
   }
-  if (!in.eof()) refuse(pending_file(folder), fmt::format("line {} is no number", line + 1));
+  if (!in.eof()) refuse(pending_file(folder), fmt::format("line {} is not a number", line + 1));
   return mine;
 }
 

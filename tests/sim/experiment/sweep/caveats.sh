@@ -19,7 +19,7 @@ cp "$here/overloaded.json" .
 nodes=(overloaded.json --vary "/services/app/nodes=4,8,12" --trials 3)
 expect 0 frontier "${nodes[@]}" --where "latency.p99 < 200ms" --minimise /services/app/nodes
 says "nodes=12"
-matches "point 1 .* (59|60)[.0-9]* % unanswered +fails"
+matches "point 1 .* (59|60)[.0-9]* % unsuccessful +fails"
 # With 8 nodes, half of all requests are answered.
 expect 0 frontier "${nodes[@]}" --where "latency.p50 < 1s" --minimise /services/app/nodes
 says "nodes=8"

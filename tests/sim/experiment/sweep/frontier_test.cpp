@@ -76,9 +76,9 @@ TEST_CASE("points come in tiers of equal cost, the cheapest first") {
   const auto finer = cost_tiers({sum, timeout}, plan(), {2, 1, 3});
   CHECK(finer == std::vector<std::vector<std::uint64_t>>{{1}, {2}, {3}});
   CHECK_THROWS_AS(read_frontier_cost("/services/store/replicas", plan()), BadValue);
-  CHECK_THROWS_WITH_AS(read_frontier_cost("/services/store/timeout * 2", plan()),
-                       "a factor stands before its parameter (as in \"2*/services/store/timeout\")",
-                       BadValue);
+  CHECK_THROWS_WITH_AS(
+      read_frontier_cost("/services/store/timeout * 2", plan()),
+      "put the factor before the parameter (for example \"2*/services/store/timeout\")", BadValue);
   CHECK(read_frontier_cost("latency.mean", plan()).figure.has_value());
 }
 

@@ -198,7 +198,7 @@ TEST_CASE("what cannot be swept is refused with its place") {
             .find("lies on the way") != std::string::npos);
   CHECK(refusal(R"({"vary": {"/seed": "1..1000000000000000", "/services/store/read_quorum":
             "1..1000000000000000"}})")
-            .find("cannot even be counted") != std::string::npos);
+            .find("combinations are too many") != std::string::npos);
 }
 
 }  // namespace

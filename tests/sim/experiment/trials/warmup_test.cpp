@@ -92,9 +92,9 @@ TEST_CASE("what has settled from the beginning needs no warm-up") {
 TEST_CASE("what settles in the second half, or never, has no warm-up") {
   const Scenario scenario = scenario_with();
   const std::string late = why_not(scenario, pilots_of(60, 0));
-  CHECK(late.find("within 100s, what operations of early take has not settled") == 0);
+  CHECK(late.find("within 100s, the latency of early has not reached a steady state") == 0);
   CHECK(late.find("make \"duration\" longer") != std::string::npos);
-  CHECK(why_not(scenario, pilots_of(20, 90)).find("of late take") != std::string::npos);
+  CHECK(why_not(scenario, pilots_of(20, 90)).find("latency of late") != std::string::npos);
   std::vector<Pilot> rising = pilots_of(0, 0);
   for (Pilot& pilot : rising) std::iota(pilot[0].took.begin(), pilot[0].took.end(), 0.0);
   CHECK(!why_not(scenario, rising).empty());
@@ -106,7 +106,7 @@ TEST_CASE("a workload that asks nothing has no say, and if all are silent nothin
   for (Pilot& pilot : pilots) pilot[1] = {};
   CHECK(!find_warmup(scenario, pilots).detection["workloads"].contains("late"));
   for (Pilot& pilot : pilots) pilot[0] = {};
-  CHECK(why_not(scenario, pilots).find("nobody asks anything") == 0);
+  CHECK(why_not(scenario, pilots).find("no requests are sent") == 0);
 }
 
 TEST_CASE("pilots end where faults begin, and draw what no trial draws") {

@@ -1,0 +1,14 @@
+// `faultline completion`: scripts that complete commands, options and their values in a shell.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/faultline/help.hpp"
+
+namespace faultline {
+
+/// `shell` is "bash" or "zsh". Throws BadInput for any other.
+std::string completion_script(const std::string& shell, const std::vector<CommandHelp>& commands);
+
+}  // namespace faultline

@@ -1,0 +1,128 @@
+#include "tools/faultline/init.hpp"
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "models/catalog.hpp"
+#include "sim/core/text.hpp"
+#include "sim/experiment/jobs/command.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/scenario/reader/schema.hpp"
+
+#include "tools/faultline/layout.hpp"
+#include "tools/faultline/starters.hpp"
+
+namespace faultline {
+namespace {
+
+/// Hidden, so that `faultline compare *.json` does not take it for a scenario.
+constexpr const char* schema_file = ".faultline-schema.json";
+
+void list_starter_files(const char* title, const std::vector<StarterFile>& files) {
+  constexpr std::size_t column = 21;
+  if (!files.empty()) fmt::print("{}", layout::heading(title));
+  for (const StarterFile& file : files) {
+    const std::string about = Json::parse(file.json).value("name", "");
+    fmt::print("{}", layout::definition(std::string(file.name), about, column));
+  }
+}
+
+void list_starters() {
+  fmt::print("faultline init NAME writes NAME.json, a scenario to start from.\n");
+  list_starter_files("Real systems", system_starters());
+  list_starter_files("Designs", design_starters());
+  std::vector<std::string_view> models;
+  for (const Model* model : catalog()) models.push_back(model->name());
+  fmt::print("{}{}\nexample: faultline init etcd\n",
+             layout::heading("Models (faultline models describes them)"),
+             layout::wrap("  ", fmt::format("{}", fmt::join(models, ", ")), 2));
+}
+
+Json starter_named(const std::string& name) {
+  for (const auto& files : {system_starters(), design_starters()}) {
+    for (const StarterFile& file : files) {
+      if (file.name == name) return Json::parse(file.json);
+    }
+  }
+  for (const Model* model : catalog()) {
+    if (model->name() == name) return starter_of(*model);
+  }
+  const auto similar = nearest(name, starter_names());
+  refuse(name, fmt::format("unknown preset, design or model ({})",
+                           similar ? fmt::format("did you mean \"{}\"?", *similar)
+                                   : "faultline init lists them"));
+}
+
+/// Writes a new file. False if the path exists. Throws BadInput if it cannot be written.
+bool create_new_file(const std::string& path, const std::string& text) {
+  std::FILE* file = std::fopen(path.c_str(), "wx");
+  if (file == nullptr && errno == EEXIST) return false;
+  if (file != nullptr) {
+    const bool written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
+    if (std::fclose(file) == 0 && written) return true;
+  }
+  const std::string reason = std::strerror(errno);
+  if (file != nullptr) std::remove(path.c_str());
+  refuse(path, fmt::format("cannot be written: {} (choose another place with --out)", reason));
+}
+
+std::string shell_word(const std::string& path) {
+  const bool plain = std::ranges::all_of(path, [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::strchr("/._-", c) != nullptr;
+  });
+  return plain ? path : quoted_for_shell(path);
+}
+
+void provide_schema(const std::string& path) {
+  const std::string schema = schema_of(registry()).dump(1) + "\n";
+  if (create_new_file(path, schema)) {
+    fmt::print("wrote {}, with which editors complete and check scenarios\n", path);
+    return;
+  }
+  std::ostringstream existing;
+  existing << std::ifstream(path).rdbuf();
+  if (existing.str() == schema) return;
+  fmt::print("kept {0}, which is out of date (faultline schema > {0})\n", shell_word(path));
+}
+
+}  // namespace
+
+std::vector<std::string> starter_names() {
+  std::vector<std::string> names;
+  for (const auto& files : {system_starters(), design_starters()}) {
+    for (const StarterFile& file : files) names.emplace_back(file.name);
+  }
+  for (const Model* model : catalog()) names.emplace_back(model->name());
+  return names;
+}
+
+int init_command(const InitOptions& options) {
+  if (options.name.empty()) {
+    if (!options.out.empty()) refuse("--out", "needs a NAME (faultline init lists them)");
+    list_starters();
+    return exit_ok;
+  }
+  Json scenario = {{"$schema", fmt::format("./{}", schema_file)}};
+  scenario.update(starter_named(options.name));
+  const std::string path = options.out.empty() ? options.name + ".json" : options.out;
+  if (!create_new_file(path, readable_json(scenario))) {
+    refuse(path, "already exists (choose another file with --out)");
+  }
+  fmt::print("wrote {}\n", path);
+  provide_schema(std::filesystem::path(path).replace_filename(schema_file));
+  if (scenario.contains("expect")) {
+    fmt::print("\"expect\" lists the results of this setup: adapt or remove it as you edit.\n");
+  }
+  fmt::print("\nnext: faultline run {} --open\n", shell_word(path));
+  return exit_ok;
+}
+
+}  // namespace faultline

@@ -1,0 +1,184 @@
+#include "tools/faultline/models.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "models/catalog.hpp"
+#include "sim/components/naming/resolver.hpp"
+#include "sim/components/rpc/health.hpp"
+#include "sim/components/rpc/settings.hpp"
+#include "sim/components/storage/settings.hpp"
+#include "sim/components/transactions/partitioning.hpp"
+#include "sim/core/text.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+#include "tools/faultline/layout.hpp"
+#include "tools/faultline/presets.hpp"
+#include "tools/faultline/starters.hpp"
+
+namespace faultline {
+namespace {
+
+std::string parameter_type(const ParameterInfo& info) {
+  const std::string unit(info.unit == Unit::none ? "number" : name_of(info.unit));
+  switch (info.kind) {
+    case ParameterKind::boolean:
+      return "boolean";
+    case ParameterKind::choice:
+      return "choice";
+    case ParameterKind::text:
+      return "string";
+    case ParameterKind::distribution:
+      return unit + " or distribution";
+    case ParameterKind::integer:
+      return fmt::format("integer{}{}", info.by_region ? " (total or by region)" : "",
+                         info.choices.empty() ? "" : " or keyword");
+    default:
+      return unit;
+  }
+}
+
+std::string parameter_default(const ParameterValue& value) {
+  if (const auto* text = std::get_if<std::string>(&value); text != nullptr && !text->empty()) {
+    return "default " + *text;
+  }
+  if (const auto* flag = std::get_if<bool>(&value)) return fmt::format("default {}", *flag);
+  if (const auto* whole = std::get_if<std::int64_t>(&value)) {
+    return fmt::format("default {}", *whole);
+  }
+  if (const auto* real = std::get_if<double>(&value)) return fmt::format("default {}", *real);
+  return "optional";
+}
+
+/// " (1 to 64)". Leaves out what the type implies, such as the limits of an integer.
+std::string parameter_range(const ParameterInfo& info) {
+  constexpr double integer_limit = std::numeric_limits<std::int32_t>::max();
+  const bool integer = info.kind == ParameterKind::integer;
+  const auto stated = [&](const std::optional<double>& bound) {
+    return bound && !(integer && std::abs(*bound) >= integer_limit);
+  };
+  const auto shown = [&](double bound) { return print_quantity(bound, info.unit); };
+  const bool has_min = stated(info.minimum);
+  if (stated(info.maximum)) {
+    if (!has_min) return fmt::format(" (at most {})", shown(*info.maximum));
+    return fmt::format(
+        info.above_minimum ? fmt::runtime(" (above {}, at most {})") : fmt::runtime(" ({} to {})"),
+        shown(*info.minimum), shown(*info.maximum));
+  }
+  if (!has_min || (*info.minimum == 0 && !info.above_minimum)) return "";
+  return fmt::format(" ({} {})", info.above_minimum ? "above" : "at least", shown(*info.minimum));
+}
+
+std::string parameter_entry(const ParameterInfo& info) {
+  std::string text =
+      layout::wrap(fmt::format("  {}  ", info.name),
+                   fmt::format("{}, {}{}", parameter_type(info),
+                               parameter_default(info.default_value), parameter_range(info)),
+                   6);
+  text.replace(2, info.name.size(), terminal::tinted(info.name, terminal::Tone::strong));
+  text += layout::wrap("      ", info.sentence, 6);
+  for (const auto& choice : info.choices) {
+    text += layout::wrap("      - ", choice.name + ": " + choice.sentence, 8);
+  }
+  return text;
+}
+
+/// Prints the model's own parameters, then those from each table that models share.
+void print_parameters(const ParameterList& parameters) {
+  struct Group {
+    const char* title;
+    const ParameterList* shared;
+    std::string entries{};
+  };
+  // A table that is part of another comes after it: the last match wins.
+  Group groups[] = {{"Parameters", nullptr},
+                    {"Partitioning", &partitioning_parameters()},
+                    {"Health checks", &health_parameters()},
+                    {"Name resolution", &resolver_parameters()},
+                    {"Calls to upstream services", &call_parameters()},
+                    {"Retries", &retry_parameters()},
+                    {"Connections", &connection_parameters()},
+                    {"Storage engine", &storage_parameters()}};
+  for (const ParameterInfo& info : parameters.info()) {
+    // Models include shared tables under prefixes, so a parameter is known by its description.
+    const auto group = std::find_if(std::rbegin(groups), std::rend(groups), [&](const Group& each) {
+      return each.shared == nullptr ||
+             std::ranges::count(each.shared->info(), info.sentence, &ParameterInfo::sentence) > 0;
+    });
+    group->entries += parameter_entry(info);
+  }
+  for (const Group& group : groups) {
+    if (!group.entries.empty()) fmt::print("{}{}", layout::heading(group.title), group.entries);
+  }
+}
+
+void print_starter(const Model& model) {
+  fmt::print("{}{}",
+             layout::heading(fmt::format("Example (faultline init {} writes it)", model.name())),
+             readable_json(starter_of(model)));
+}
+
+void print_model(const Model& model) {
+  fmt::print("{}", layout::sentence(fmt::format("{}: {}", model.name(), model.summary())));
+  print_parameters(model.parameters());
+  print_starter(model);
+}
+
+void print_workload_type(const WorkloadType& type) {
+  fmt::print(
+      "{}", layout::sentence(fmt::format("{} (a key of a workload): {}", type.name, type.summary)));
+  print_parameters(type.parameters);
+  for (const Model* model : catalog()) {
+    const Json starter = starter_of(*model);
+    for (const Json& workload : starter["workloads"]) {
+      if (workload.contains(type.name)) return print_starter(*model);
+    }
+  }
+}
+
+void print_catalog() {
+  const auto item = [](std::string_view name, std::string_view summary) {
+    constexpr std::size_t column = 21;
+    fmt::print("{}", layout::definition(std::string(name), std::string(summary), column));
+  };
+  fmt::print("faultline models NAME describes one of these in full.\n");
+  fmt::print("{}", layout::heading(R"(Models, as in {"model": "raft"})"));
+  for (const Model* model : catalog()) item(model->name(), model->summary());
+  fmt::print("{}", layout::heading(R"(Presets of real systems, as in {"preset": "etcd"})"));
+  for (const Preset& preset : presets()) item(preset.name, preset.summary);
+  fmt::print("{}", layout::heading("Workload types, each a key of a workload"));
+  for (const WorkloadType* type : registry().workloads()) item(type->name, type->summary);
+}
+
+}  // namespace
+
+std::vector<std::string> documented_names() {
+  std::vector<std::string> names = preset_names();
+  for (const Model* model : catalog()) names.emplace_back(model->name());
+  for (const WorkloadType* type : registry().workloads()) names.emplace_back(type->name);
+  return names;
+}
+
+int models_command(const std::string& name) {
+  const auto model = std::ranges::find(catalog(), name, &Model::name);
+  const auto type = std::ranges::find(registry().workloads(), name, &WorkloadType::name);
+  if (name.empty()) {
+    print_catalog();
+  } else if (model != catalog().end()) {
+    print_model(**model);
+  } else if (const Preset* preset = find_preset(name)) {
+    print_preset(*preset);
+  } else if (type != registry().workloads().end()) {
+    print_workload_type(**type);
+  } else {
+    refuse(name, fmt::format("unknown model, preset or workload type ({})",
+                             suggestion(name, documented_names())));
+  }
+  return exit_ok;
+}
+
+}  // namespace faultline

@@ -1,0 +1,108 @@
+#include "tools/faultline/starters.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/model/catalog.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr std::string_view starter_base = R"({
+  "duration": "20s",
+  "topology": {"regions": {"us-east-1": 3}},
+  "services": {},
+  "workloads": {
+    "clients": {"target": "", "arrivals": {"poisson": "200/s"}, "mix": {"get": 4, "put": 1}}
+  }
+})";
+
+constexpr std::string_view behind_store = R"({"store": {"model": "leader_follower"}})";
+constexpr std::string_view behind_servers = R"({"app": {"model": "microservice", "work": "5ms"}})";
+constexpr std::string_view behind_shards =
+    R"({"store": {"model": "raft", "copies": 4, "nodes": 3}})";
+
+/// How a model's starter differs from the default, which is the model alone if it keeps data, and
+/// otherwise the model in front of a store.
+struct StarterVariant {
+  std::string_view model;
+  std::string_view upstream;      ///< the services behind it
+  std::string_view patch = "{}";  ///< a JSON merge patch of the whole scenario
+};
+constexpr StarterVariant starter_variants[] = {
+    {"api_gateway", behind_servers},
+    {"autoscaler", behind_servers,
+     R"({"duration": "120s", "topology": {"regions": {"us-east-1": 6}, "host": {"cores": 1}},
+         "services": {"autoscaler": {"nodes": 1}},
+         "workloads": {"clients": {"target": "app", "arrivals": {"poisson": "150/s"}}}})"},
+    {"causal", "{}", R"({"topology": {"regions": {"eu-west-1": 3}}})"},
+    {"dns", behind_servers},
+    {"load_balancer", behind_servers},
+    {"microservice", behind_store, R"({"services": {"microservice": {"work": "5ms"}}})"},
+    {"multi_leader", "{}", R"({"topology": {"regions": {"us-east-1": 1, "eu-west-1": 1}}})"},
+    {"notifier", "{}",
+     R"({"workloads": {
+           "clients": {"mix": {"get": null}, "keys": {"count": 100}},
+           "subscribers": {"target": "notifier", "sessions": 100, "keys": {"count": 100},
+                           "subscribe": {"by": "websocket"}}}})"},
+    {"proxy", behind_servers},
+    {"rate_limiter", behind_servers},
+    {"secondary_index", behind_shards,
+     R"({"topology": {"regions": {"us-east-1": 12}},
+         "workloads": {"clients": {"mix": {"get": null, "query": 1}}}})"},
+    {"service_discovery", behind_servers},
+    {"sharded", behind_shards, R"({"topology": {"regions": {"us-east-1": 12}}})"}};
+
+std::string on_one_line(const Json& json) {
+  if (!json.is_structured()) return json.dump();
+  std::string members;
+  for (const auto& [key, value] : json.items()) {
+    if (!members.empty()) members += ", ";
+    members += (json.is_object() ? Json(key).dump() + ": " : "") + on_one_line(value);
+  }
+  return json.is_object() ? "{" + members + "}" : "[" + members + "]";
+}
+
+/// `json` starts at `column` of a line that is indented by `indent`.
+std::string indented_json(const Json& json, std::size_t indent, std::size_t column) {
+  constexpr std::size_t max_columns = 99;  // and a comma
+  std::string text = on_one_line(json);
+  if (!json.is_structured() || (indent > 0 && column + text.size() <= max_columns)) return text;
+  text.clear();
+  for (const auto& [key, value] : json.items()) {
+    const std::string start =
+        std::string(indent + 2, ' ') + (json.is_object() ? Json(key).dump() + ": " : "");
+    text += (text.empty() ? "\n" : ",\n") + start + indented_json(value, indent + 2, start.size());
+  }
+  text += "\n" + std::string(indent, ' ');
+  return json.is_object() ? "{" + text + "}" : "[" + text + "]";
+}
+
+}  // namespace
+
+Json starter_of(const Model& model) {
+  const std::string name(model.name());
+  StarterVariant variant{name, model.keeps_data() ? "{}" : behind_store};
+  for (const StarterVariant& special : starter_variants) {
+    if (special.model == name) variant = special;
+  }
+  Json scenario = {{"name", name}};
+  scenario.update(Json::parse(starter_base));
+  const Json upstream = Json::parse(variant.upstream);
+  scenario["services"][name]["model"] = name;
+  if (!upstream.empty()) scenario["services"][name]["upstream"] = upstream.begin().key();
+  scenario["services"].update(upstream);
+  Json& clients = scenario["workloads"]["clients"];
+  clients["target"] = name;
+  if (model.keeps_data() &&
+      model.serves(model.make_parameters().get(), OperationKind::transaction)) {
+    clients["mix"] = {{"transaction", 1}};
+  }
+  scenario.merge_patch(Json::parse(variant.patch));
+  const std::string victim = upstream.empty() ? name : upstream.begin().key();
+  scenario["faults"].push_back({{"at", "10s"}, {"for", "5s"}, {"crash", victim + "/random"}});
+  return scenario;
+}
+
+std::string readable_json(const Json& json) { return indented_json(json, 0, 0) + "\n"; }
+
+}  // namespace faultline

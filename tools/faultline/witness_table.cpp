@@ -1,0 +1,75 @@
+#include "tools/faultline/witness_table.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/check/consistency/wording.hpp"
+
+#include "tools/faultline/layout.hpp"
+
+namespace faultline {
+namespace {
+
+void replace_every(std::string& text, const std::string& from, const std::string& to) {
+  for (std::size_t at = text.find(from); at != std::string::npos;
+       at = text.find(from, at + to.size())) {
+    text.replace(at, from.size(), to);
+  }
+}
+
+std::string instant_cell(const History& history, Time instant) {
+  if (instant == never) return "-";
+  if (history.counts_events) return fmt::format("event {}", instant.time_since_epoch().count());
+  return fmt::format("{:.6f} s", seconds(instant));
+}
+
+std::string outcome_cell(const Operation& operation) {
+  if (operation.outcome == Outcome::unknown || operation.completed == never) return "timed out";
+  return operation.outcome == Outcome::ok ? "succeeded" : "failed";
+}
+
+}  // namespace
+
+std::string witness_table(const History& history, const Witness& witness) {
+  constexpr std::size_t max_rows = 40;
+  constexpr auto left = layout::Grid::Align::left;
+  layout::Grid table;
+  table.add_column("", left);
+  table.add_column(history.counts_events ? "process" : "session");
+  table.add_column("key");
+  table.add_column("operation", left);
+  table.add_column("start");
+  table.add_column("end");
+  table.add_column("outcome", left);
+  const std::size_t count = witness.operations.size();
+  const std::size_t omitted = count - std::min(count, max_rows);
+  std::string explanation = witness.explanation;
+  for (std::size_t row = omitted; row < count; ++row) {
+    const OperationId id = witness.operations[row];
+    const Operation& operation = history.operations[id];
+    const std::string label = fmt::format("#{}", row + 1);
+    replace_every(explanation, in_words(history, operation), label);
+    replace_every(explanation, in_words_with_key(history, operation), label);
+    table.add_row({label, std::to_string(operation.session), key_in_words(history, operation.key),
+                   deed_in_words(history, operation), instant_cell(history, operation.invoked),
+                   instant_cell(history, operation.completed), outcome_cell(operation)},
+                  witness.culprit == id ? terminal::Tone::bad : terminal::Tone::plain);
+  }
+  const std::string note =
+      omitted > 0 ? fmt::format("  ({} earlier operations: see --json)\n", omitted) : "";
+  return note + (count > 0 ? table.text(2) : "") + layout::wrap("  ", explanation, 2);
+}
+
+std::string witness_table(const TransactionHistory& history, const AnomalyWitness& witness) {
+  if (witness.cycle.empty()) return layout::wrap("  ", witness.explanation, 4);
+  layout::Grid table;
+  for (const char* title : {"first", "then", "dependency", "reason"}) {
+    table.add_column(title, layout::Grid::Align::left);
+  }
+  for (const DependencyEdge& edge : witness.cycle) {
+    table.add_row({name_of(history, edge.from), name_of(history, edge.to),
+                   std::string(name_of(edge.kind)), edge.reason});
+  }
+  return table.text(2);
+}
+
+}  // namespace faultline
