@@ -84,7 +84,7 @@ expect 0 models quorum  # its timeout is its own, though calls have one of the s
   complain "groups of quorum: $(grep '^\S' out)"
 
 expect 0 schema
-schema=$(node -p 'require("./starters/etcd.json").$schema')
+schema=$(grep -oP '"[$]schema": "\K[^"]+' starters/etcd.json)
 cmp -s out "starters/$schema" || complain "\$schema does not lead to the schema: $schema"
 expect 0 init etcd
 cmp -s etcd.json starters/etcd.json || complain "init etcd does not write etcd.json"

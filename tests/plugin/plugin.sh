@@ -119,7 +119,7 @@ altered metric.so 's/pending_writes\x00/pending,writes\x00/g'
 refuses 'metric.so: defines a metric "pending,writes" (a name is' metric.so
 cp "$plugin" again.so
 # With clang the second one has a class of its own, and only its name is there already.
-there=' whose class is there already'
+there=' whose class name already exists'
 [[ $compiler != *clang* ]] || there=', which already exists'
 refuses "again.so: defines a model \"read_one_write_all\"$there" "$plugin" again.so
 expect 0 models --plugin "$plugin" --plugin "$plugin"
