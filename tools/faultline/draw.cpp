@@ -10,6 +10,7 @@
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/browser.hpp"
 #include "tools/faultline/console.hpp"
 
 namespace faultline {
@@ -24,6 +25,7 @@ int draw_command(const RunOptions& options) {
   write_json(architecture, architecture_of(read_all(options).front()));
   if (!draw_architecture(architecture, picture, console())) return exit_bad_input;
   fmt::print("diagram {}\n", picture);
+  if (options.open) open_in_browser(picture);
   return exit_ok;
 }
 

@@ -27,6 +27,7 @@ struct RunOptions {
   bool trace = false;
   bool no_report = false;
   bool verbose = false;
+  bool open = false;
 
   std::optional<std::int64_t> trials;
   std::int64_t jobs = 1;

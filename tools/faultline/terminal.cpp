@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
-#include <sstream>
 
 #include <fmt/format.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "sim/experiment/findings/wording.hpp"
+
+#include "tools/faultline/layout.hpp"
 
 namespace faultline::terminal {
 namespace {
@@ -24,23 +24,11 @@ bool colours() {
   return shown;
 }
 
-/// Characters, not bytes: continuation bytes of UTF-8 take no room.
-std::size_t width(const std::string& text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;
-  }));
+std::size_t indent_after(const std::string& lead) {
+  return lead == "  " ? 4 : std::max<std::size_t>(lead.size(), 2);
 }
 
 }  // namespace
-
-std::size_t page_width() {
-  constexpr std::size_t narrowest = 40;
-  constexpr std::size_t usual = 100;
-  winsize size{};
-  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-vararg)
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return usual;
-  return std::max<std::size_t>(size.ws_col, narrowest);
-}
 
 std::string tinted(const std::string& text, Tone tone) {
   if (!colours() || tone == Tone::plain) return text;
@@ -66,38 +54,34 @@ std::string tinted(const std::string& text, Tone tone) {
 
 std::string filled(const std::vector<std::string>& parts, const std::string& separator,
                    const std::string& lead) {
-  const std::size_t page = std::min<std::size_t>(page_width(), 100);
-  const std::string indent(lead == "  " ? 4 : std::max<std::size_t>(width(lead), 2), ' ');
+  const std::size_t page = std::min<std::size_t>(layout::page_width(), 100);
+  const std::string indent(indent_after(lead), ' ');
   std::string text = lead;
-  std::size_t column = width(lead);
+  std::size_t column = layout::display_width(lead);
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const std::string part = parts[i] + (i + 1 < parts.size() ? separator : "");
-    if (i > 0 && column + width(part) > page + (part.ends_with(' ') ? 1 : 0)) {
+    if (i > 0 && column + layout::display_width(part) > page + (part.ends_with(' ') ? 1 : 0)) {
       text.resize(text.find_last_not_of(' ') + 1);
       text += "\n" + indent;
       column = indent.size();
     }
     text += part;
-    column += width(part);
+    column += layout::display_width(part);
   }
   return text + "\n";
 }
 
 std::string paragraph(const std::string& text, const std::string& lead) {
-  std::istringstream stream(text);
-  std::vector<std::string> words;
-  for (std::string word; stream >> word;) {
-    // A unit stays on the line of its number.
-    const bool is_unit = word.starts_with('%') ||
-                         word.substr(0, word.find_first_of(".,;:)")) == "ms" ||
-                         word.substr(0, word.find_first_of(".,;:)")) == "s";
-    if (is_unit && !words.empty()) {
-      words.back() += " " + word;
-    } else {
-      words.push_back(std::move(word));
-    }
-  }
-  return filled(words, " ", lead);
+  return layout::wrap(lead, text, indent_after(lead));
+}
+
+Table::Table(const std::vector<std::string>& headings) {
+  for (const std::string& title : headings)
+    add_column(title, rows_[0].empty() ? Align::left : Align::right);
+}
+
+void Table::add_column(std::string title, Align align) {
+  rows_[0].push_back({std::move(title), Tone::strong, align});
 }
 
 void Table::add(std::vector<std::string> cells, Tone tone) {
@@ -108,40 +92,49 @@ void Table::add(std::vector<std::string> cells, Tone tone) {
 
 void Table::tint(std::size_t column, Tone tone) { rows_.back()[column].tone = tone; }
 
-std::string Table::text() const {
-  std::vector<std::size_t> widths;
+bool Table::wraps(std::size_t column) const {
+  return column > 0 && column + 1 == rows_[0].size() && rows_[0][column].align == Align::left;
+}
+
+std::string Table::text(std::size_t indent) const {
+  constexpr std::size_t min_wrapped_width = 30;
+  std::vector<std::size_t> widths(rows_[0].size());
+  if (widths.empty()) return "";
   for (const auto& row : rows_) {
-    widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i) {
-      widths[i] = std::max(widths[i], width(row[i].text));
+      widths.at(i) = std::max(widths.at(i), layout::display_width(row[i].text));
     }
   }
-  // Columns that do not fit go into further blocks, each with the first column.
   std::string text;
   std::size_t from = 1;
   do {
     std::size_t to = from;
-    for (std::size_t used = widths[0]; to < widths.size(); ++to) {
-      used += 2 + widths[to];
-      if (used > page_width() && to > from) break;
+    for (std::size_t used = indent + widths[0]; to < widths.size(); ++to) {
+      used += 2 + (wraps(to) ? std::min(widths[to], min_wrapped_width) : widths[to]);
+      if (used > layout::page_width() && to > from) break;
     }
-    text += (from > 1 ? "\n" : "") + block(widths, from, to);
+    text += (from > 1 ? "\n" : "") + block(widths, from, to, indent);
     from = to;
   } while (from < widths.size());
   return text;
 }
 
-std::string Table::block(const std::vector<std::size_t>& widths, std::size_t from,
-                         std::size_t to) const {
+std::string Table::block(const std::vector<std::size_t>& widths, std::size_t from, std::size_t to,
+                         std::size_t indent) const {
   std::string text;
   for (const auto& row : rows_) {
-    std::string line;
+    std::string line(indent, ' ');
+    std::size_t start = indent;
     for (std::size_t i = 0; i < std::min(row.size(), to); i = std::max(i + 1, from)) {
-      const std::string room(widths[i] - width(row[i].text), ' ');
-      const std::string cell = tinted(row[i].text, row[i].tone);
-      line += (i == 0 ? "" : "  ") + (i == 0 ? cell + room : room + cell);
+      const std::string room(widths[i] - layout::display_width(row[i].text), ' ');
+      const std::string cell =
+          tinted(wraps(i) ? layout::break_lines(row[i].text, start, start, layout::page_width())
+                          : row[i].text,
+                 row[i].tone);
+      line += (rows_[0][i].align == Align::left ? cell + room : room + cell) + "  ";
+      start += widths[i] + 2;
     }
-    while (!line.empty() && line.back() == ' ') line.pop_back();
+    line.erase(line.find_last_not_of(' ') + 1);
     text += line + "\n";
   }
   return text;

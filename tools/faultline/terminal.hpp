@@ -10,9 +10,6 @@ namespace faultline::terminal {
 
 enum class Tone { plain, strong, good, bad, dim };
 
-/// The columns of the terminal; 100 if standard output is none.
-std::size_t page_width();
-
 /// `text` in colour if standard output shows colours.
 std::string tinted(const std::string& text, Tone tone);
 
@@ -23,26 +20,34 @@ std::string filled(const std::vector<std::string>& parts, const std::string& sep
 /// The same with the words of a text.
 std::string paragraph(const std::string& text, const std::string& lead = "  ");
 
-/// Rows of cells, aligned: the first column to the left, the others to the right.
+/// A table that fits the terminal. If it is too wide, a last column that is aligned to the left is
+/// wrapped; otherwise the table continues in further blocks that repeat the first column.
 class Table {
  public:
-  explicit Table(std::vector<std::string> headings) { add(std::move(headings), Tone::strong); }
+  enum class Align { left, right };
+
+  Table() = default;
+  /// The first column to the left, the others to the right.
+  explicit Table(const std::vector<std::string>& headings);
+  void add_column(std::string title, Align align = Align::right);
   void add(std::vector<std::string> cells, Tone tone = Tone::plain);
   /// One cell of the last row in its own tone.
   void tint(std::size_t column, Tone tone);
   /// Removes the columns from `from` on in which every cell below the heading is one of `blanks`.
   void drop_columns_of(const std::vector<std::string>& blanks, std::size_t from);
-  /// In several blocks if it is wider than the page.
-  std::string text() const;
+  std::string text(std::size_t indent = 0) const;
 
  private:
   struct Cell {
     std::string text;
     Tone tone;
+    Align align = Align::right;  ///< of the column, in its heading
   };
-  std::string block(const std::vector<std::size_t>& widths, std::size_t from, std::size_t to) const;
+  bool wraps(std::size_t column) const;
+  std::string block(const std::vector<std::size_t>& widths, std::size_t from, std::size_t to,
+                    std::size_t indent) const;
 
-  std::vector<std::vector<Cell>> rows_;
+  std::vector<std::vector<Cell>> rows_{1};  ///< the first has the headings
 };
 
 /// A bar on standard error, rewritten in place; silent in a pipe.

@@ -53,7 +53,8 @@ TEST_CASE("findings: an outage is as long as the crash that caused it") {
 TEST_CASE("findings: a fault that fails nothing is reported with its effect on latency") {
   CHECK(
       findings_of_server(
-          "10/s", R"({"label": "slow", "at": "5s", "for": "5s", "slow": "here/0", "factor": 0.1})")
+          "10/s",
+          R"({"label": "slow", "at": "5s", "for": "5s", "slow": {"target": "here/0", "factor": 0.1}})")
           .starts_with("latency: Availability stayed at 100 % during the slowdown, but p99 latency "
                        "rose from 3.00 ms to 12.0 ms.\n"));
 }
