@@ -413,7 +413,7 @@ expect 0 run small.json --out demanding --no-report
 expect 0 models
 says "leader_follower"
 expect 0 models quorum
-says "read_quorum  integer (total or by region) or keyword, optional"
+says "read_quorum  integer or keyword, optional (1 to 16)"
 says "timeout  duration, default 500ms (at least 1us)"
 says "on_partition  choice, default consistency"
 expect 2 models qourum

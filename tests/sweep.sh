@@ -100,7 +100,7 @@ settling=(small.json --set /warmup=detect --set /duration=40s --no-report --tria
           --set '/topology/within={"latency": "exponential(0.25ms)"}'
           --vary "/services/store/read_quorum=1,2")
 expect 0 sweep "${settling[@]}" --out settled
-says "are warm-up and left out at all points (the longest of 2)"
+says "are warm-up and left out everywhere, the longest of 2 points"
 grep -q '"span": "[1-9]' settled/plan.json || complain "no warm-up in the plan"
 expect 0 query settled --csv "SELECT count(DISTINCT value) || ' number' FROM metrics WHERE
   metric = 'operations' AND phase = 'all' AND run IN (1, 3)"
@@ -137,7 +137,7 @@ kill -INT "$stopped"
 status=0
 { wait "$stopped"; } 2> /dev/null || status=$?
 (( status == 130 )) || complain "Ctrl-C, and the exit status is $status"
-[[ $(< err) == "stopped; all finished runs are kept: continue with --resume" ]] ||
+[[ $(< err) == "stopped; finished runs are kept: continue with --resume" ]] ||
   complain "Ctrl-C, and it says: $(< err)"
 # Again and again, until it is done.
 rm -rf killed

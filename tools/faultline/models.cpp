@@ -24,7 +24,7 @@ namespace faultline {
 namespace {
 
 std::string parameter_type(const ParameterInfo& info) {
-  const std::string unit(info.unit == Unit::none ? "number" : name_of(info.unit));
+  std::string unit(info.unit == Unit::none ? "number" : name_of(info.unit));
   switch (info.kind) {
     case ParameterKind::boolean:
       return "boolean";

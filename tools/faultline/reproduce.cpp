@@ -13,7 +13,6 @@
 
 #include "tools/faultline/compare.hpp"
 #include "tools/faultline/console.hpp"
-#include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/terminal.hpp"
 
@@ -26,7 +25,7 @@ bool print_changes(const std::string& file, const Changes& changes) {
   const std::vector<std::string>& lines = changes.lines;
   fmt::print("{:<21} {}\n", file, lines.empty() ? "the same" : "differs");
   for (std::size_t i = 0; i < std::min(lines.size(), max_listed); ++i) {
-    fmt::print("{}", layout::wrap("  ", lines[i], 4));
+    fmt::print("  {}\n", lines[i]);
   }
   if (lines.size() > max_listed) {
     fmt::print("{}", terminal::paragraph(fmt::format("and {} more; changed metrics: {}",

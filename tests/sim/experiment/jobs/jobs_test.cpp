@@ -99,12 +99,12 @@ TEST_CASE("a job that throws or is killed does not affect the others") {
   run_in_processes(jobs.pool, progress);
   REQUIRE(jobs.ends.size() == 4);
   CHECK(jobs.ends[0].status == exit_internal);
-  CHECK(words_of(jobs.ends[0]) == "an internal fault");
+  CHECK(words_of(jobs.ends[0]) == "an internal error");
   CHECK(jobs.ends[1].status == exit_internal);
   CHECK(words_of(jobs.ends[1]) == "ended by signal 9 (Killed)");
   CHECK(jobs.ends[2].status == exit_ok);
   CHECK(jobs.ends[3].status == exit_ok);
-  CHECK(progress.warnings() == "faultline: internal fault: broken invariant\n");
+  CHECK(progress.warnings() == "faultline: internal error: broken invariant\n");
 }
 
 TEST_CASE("the pool starts no job after the caller has stopped it") {
@@ -212,7 +212,7 @@ TEST_CASE("a result folder is held by one run at a time") {
   const auto hold = [&] { const HeldFolder held(out); };
   {
     const HeldFolder first(out);
-    CHECK(contains(bad_input_of(hold), "another run writes there"));
+    CHECK(contains(bad_input_of(hold), "is in use by another run"));
   }
   CHECK(bad_input_of(hold).empty());
 }

@@ -62,7 +62,7 @@ TEST_CASE_FIXTURE(StoredRun, "a changed metric is named, and a new one is no cha
 
 TEST_CASE_FIXTURE(StoredRun, "a result whose scenario was edited is refused") {
   edit("scenario.json", [](Json& scenario) { scenario["seed"] = 5; });
-  CHECK(contains(bad_input_of([&] { runs_at(stored.path(), registry()); }), "was changed since"));
+  CHECK(contains(bad_input_of([&] { runs_at(stored.path(), registry()); }), "it was edited"));
 }
 
 TEST_CASE("one run of a sweep reproduces by its number") {

@@ -37,7 +37,7 @@ TEST_CASE("a sweep's file that cannot be written is said of its folder, with wha
     CHECK(error.why() == "No such file or directory");
     const std::string said = error.what();
     CHECK(said.starts_with(sweep.folder().path() + ": cannot be written: No such file"));
-    CHECK(said.ends_with("go on with --resume)"));
+    CHECK(said.ends_with("continue with --resume)"));
   }
 }
 

@@ -113,7 +113,7 @@ TEST_CASE_FIXTURE(SweepFixture, "a local sweep runs each task once, and a resume
   CHECK(progress.shown == std::vector<double>{0.25, 0.5, 0.75, 1});
   CHECK(contains(csv(), "latency.p99"));
   CHECK_FALSE(fs::exists(tasks()));
-  CHECK(contains(bad_input_of([&] { sweep(nullptr); }), "holds a sweep already"));
+  CHECK(contains(bad_input_of([&] { sweep(nullptr); }), "already contains a sweep"));
 
   options.resume = true;
   CHECK(sweep(nullptr) == exit_ok);
@@ -124,7 +124,7 @@ TEST_CASE_FIXTURE(SweepFixture, "after a lost worker, a resumed sweep equals a l
   SharesExecutor first_only(options.out, {1}, progress);
   CHECK(sweep(&first_only) == exit_internal);
   CHECK(first_only.offered == 4);
-  CHECK(progress.warnings() == "2 of 4 runs have left no result (--resume runs them again)\n");
+  CHECK(progress.warnings() == "2 of 4 runs produced no result (--resume runs them again)\n");
 
   options.resume = true;
   SharesExecutor both(options.out, {2, 1}, progress);
@@ -164,7 +164,7 @@ TEST_CASE_FIXTURE(SweepFixture, "invalid points are refused or left out") {
   plan = tiny_plan("[1, 9, 2]");
   PointChecks checks;
   const auto settle = [&] { settle_points(plan, options, checks, registry(), progress, left_out); };
-  CHECK(contains(bad_input_of(settle), "1 of 3 points are no valid scenarios"));
+  CHECK(contains(bad_input_of(settle), "1 of 3 points are not valid scenarios"));
   checks.skip_invalid = true;
   settle();
   CHECK(left_out == std::set<std::uint64_t>{2});
@@ -189,14 +189,14 @@ TEST_CASE_FIXTURE(SweepFixture, "a search stops at the cheapest point that meets
 
 TEST_CASE_FIXTURE(SweepFixture, "an executor that cannot work is refused before any file exists") {
   CHECK(contains(refusal("condor"), "local, slurm or mpi"));
-  CHECK(contains(refusal("slurm"), "there is no sbatch"));
-  CHECK(contains(refusal("mpi"), "there is no mpirun"));
+  CHECK(contains(refusal("slurm"), "sbatch was not found"));
+  CHECK(contains(refusal("mpi"), "mpirun was not found"));
   commands.add("mpirun", "echo HYDRA");
-  CHECK(contains(refusal("mpi"), "is not Open MPI's, but says: HYDRA"));
+  CHECK(contains(refusal("mpi"), "is not from Open MPI; it reports: HYDRA"));
   commands.add_slurm();
-  CHECK(contains(refusal("slurm", "--array=1-2"), "is for the sweep itself"));
+  CHECK(contains(refusal("slurm", "--array=1-2"), "is set by the sweep itself"));
   commands.add("scontrol", "echo controller is down; exit 1");
-  CHECK(contains(refusal("slurm"), "Slurm does not answer: controller is down"));
+  CHECK(contains(refusal("slurm"), "Slurm does not respond: controller is down"));
   CHECK_FALSE(fs::exists(options.out));
 }
 
@@ -224,7 +224,7 @@ TEST_CASE_FIXTURE(SweepFixture, "a Slurm job of an earlier call is waited for, n
     notices = progress.notices;
     commands.add("squeue");  // the job ends
   });
-  CHECK(contains(progress.warnings(), "job 42 of this sweep still goes on"));
+  CHECK(contains(progress.warnings(), "job 42 of this sweep is still running"));
   REQUIRE(notices.size() == 1);
   CHECK(contains(notices[0], "scancel 42"));
   CHECK(progress.notices.empty());
