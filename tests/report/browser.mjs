@@ -4,7 +4,9 @@ import {once} from 'node:events';
 import {pathToFileURL} from 'node:url';
 
 /** Why tests that need a browser are skipped, or false. */
-export const noBrowser = spawnSync('chromium', ['--version']).error ? 'there is no chromium' : false;
+export const noBrowser = spawnSync('chromium', ['--version']).error
+  ? 'there is no chromium'
+  : false;
 
 /** @param {string} profile a folder for the browser's own files */
 export async function startBrowser(profile) {
@@ -67,7 +69,12 @@ export async function startBrowser(profile) {
     })()`);
 
   const resize = (width, height = 768) =>
-    send('Emulation.setDeviceMetricsOverride', {width, height, deviceScaleFactor: 1, mobile: false});
+    send('Emulation.setDeviceMetricsOverride', {
+      width,
+      height,
+      deviceScaleFactor: 1,
+      mobile: false,
+    });
 
   return {
     send,
@@ -88,7 +95,10 @@ export async function startBrowser(profile) {
       await settle();
     },
     async press(key) {
-      const codes = {Tab: {windowsVirtualKeyCode: 9}, Enter: {windowsVirtualKeyCode: 13, text: '\r'}};
+      const codes = {
+        Tab: {windowsVirtualKeyCode: 9},
+        Enter: {windowsVirtualKeyCode: 13, text: '\r'},
+      };
       for (const type of ['keyDown', 'keyUp']) {
         await send('Input.dispatchKeyEvent', {type, key, ...codes[key]});
       }

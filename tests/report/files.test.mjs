@@ -131,7 +131,10 @@ test('a sweep in which nothing differs, or of which nothing is done, says so', (
     const parameters = [parameter('read_quorum', [1, 2])];
     write(join(folder, 'sweep.json'), sweepOf(parameters, [{values: [1]}, {values: [2]}]));
     assert.equal(run(folder).status, 0);
-    has(readFileSync(join(folder, 'sweep.html'), 'utf8'), /No metric differs significantly between points/);
+    has(
+      readFileSync(join(folder, 'sweep.html'), 'utf8'),
+      /No metric differs significantly between points/,
+    );
     write(join(folder, 'sweep.json'), sweepOf(parameters, [{values: [1], failed: true}]));
     assert.equal(run(folder).status, 0);
     has(readFileSync(join(folder, 'sweep.html'), 'utf8'), /1 point failed/);
@@ -148,7 +151,10 @@ test('a report of trials has their intervals in its tables', () =>
     has(page, /9\u00a0of\u00a020<\/td><td>23 to 68\u00a0%/);
     has(page, /In the first of 20 trials:/);
     has(page, /moves: 42/);
-    has(page, /PC\/EL \(consistent .*\) in 19 trials, PC \(consistent during a partition\) in 1 trial/);
+    has(
+      page,
+      /PC\/EL \(consistent .*\) in 19 trials, PC \(consistent during a partition\) in 1 trial/,
+    );
   }));
 
 test('a report of one trial says so, also where trials were before', () =>

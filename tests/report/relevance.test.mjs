@@ -30,8 +30,16 @@ test('findings come first, link to their charts and order the sections', () => {
   ];
   const diagram = {html: '<figure id="architecture"></figure>'};
   const page = plain(runPage(run, chartsOfRun(run), [], diagram));
-  assert.deepEqual(linksOf(page), ['staleness', 'load', 'metric-hit-ratio-cache', 'section-expectations']);
-  assert.match(page, /<\/h1>[^]*Stale &lt;reads&gt;[^]*later version[^]*not met:[^]*"architecture"[^]*<table/);
+  assert.deepEqual(linksOf(page), [
+    'staleness',
+    'load',
+    'metric-hit-ratio-cache',
+    'section-expectations',
+  ]);
+  assert.match(
+    page,
+    /<\/h1>[^]*Stale &lt;reads&gt;[^]*later version[^]*not met:[^]*"architecture"[^]*<table/,
+  );
   const sections = [...page.matchAll(/<h2 id="section-(\w+)"/g)].map(([, name]) => name);
   assert.deepEqual(sections.slice(0, 4), ['consistency', 'violations', 'load', 'metrics']);
 });
@@ -47,7 +55,43 @@ test('what is flat or holds everywhere is folded, and open otherwise', () => {
   run.result.consistency.store.levels[0].verdict = 'valid';
   run.series = run.series.filter(({time}) => time < 4);
   assert.deepEqual(folded(), names);
-  assert.match(pageOf(run), /<details><summary>Median latency[^<]*<\/summary>\n<figure id="latency"/);
+  assert.match(
+    pageOf(run),
+    /<details><summary>Median latency[^<]*<\/summary>\n<figure id="latency"/,
+  );
+});
+
+test('several workloads share a chart, and only those of findings keep their own open', () => {
+  const run = madeUp('one');
+  const {workloads} = run.result;
+  for (const [name, changes] of Object.entries({
+    admins: {availability: 0.4},
+    'warm-up': {availability: null, operations: 0, latency: {p50: null, p99: null}},
+  })) {
+    workloads[name] = structuredClone(workloads.shoppers);
+    Object.assign(workloads[name].phases.all, changes);
+  }
+  run.series.push(
+    ...run.series.filter(({name}) => name === 'shoppers').map((row) => ({...row, name: 'admins'})),
+    ...['shoppers', 'admins'].map((name) => ({
+      time: 0,
+      scope: 'workload',
+      name,
+      metric: 'availability',
+      value: 1,
+    })),
+  );
+  run.findings = [{text: 'Admins fail.', chart: 'throughput', of: 'admins'}];
+  assert.equal(
+    title(named(chartsOfRun(run), 'workloads-availability')),
+    'Availability ranges from 40.0 % (admins) to 90.0 % (shoppers)',
+  );
+  assert.deepEqual(
+    ['admins', 'shoppers'].map((name) => isFolded(run, `throughput-${name}`)),
+    [false, true],
+  );
+  assert.match(pageOf(run), /No operations after the warm-up: warm-up\./);
+  assert.doesNotMatch(pageOf(run), /warm-up → store/);
 });
 
 test('PACELC is spelled out, and folded without a partition', () => {
@@ -105,14 +149,20 @@ test('a witness is a table of operations with bars in their order', () => {
   const witness = [{explanation: 'No order: a [1 s, 2 s] came first. b too. c too.', operations}];
   run.result.checks = {pram: {verdict: 'invalid', checked: 2, violations: 1, witness}};
   const page = pageOf(run);
-  assert.match(page, /<p>No order\.<\/p>[^]*>write 8<.*margin-left:0\.0%[^]*>read nothing<.*margin-left:64\.7%/);
+  assert.match(
+    page,
+    /<p>No order\.<\/p>[^]*>write 8<.*margin-left:0\.0%[^]*>read nothing<.*margin-left:64\.7%/,
+  );
   assert.match(page, /The proof, in 3 steps/);
   assert.equal(operationText(operation('publish', 1, {written: 8})), 'publish');
 });
 
 test('latency by hop is a waterfall that ends at the total of each percentile', async () => {
   const spec = named(chartsOfRun(withHotShard(madeUp('one'), 4)), 'latency-by-hop');
-  assert.equal(title(spec), 'The largest part of p50 is work at store (50.0 %); of p99, queueing at store (90.0 %)');
+  assert.equal(
+    title(spec),
+    'The largest part of p50 is work at store (50 %); of p99, queueing at store (90 %)',
+  );
   const tail = valuesOf(marks(spec, 'bar')).filter(({row}) => row.endsWith('p99'));
   assert.deepEqual(
     tail.map(({hop, part, from, to}) => `${hop} ${part} ${from.toFixed(3)} ${to.toFixed(3)}`),
@@ -129,7 +179,10 @@ test('latency by hop is a waterfall that ends at the total of each percentile', 
 
 test('load is by shard, names the hot one, and stays small with 1,000 shards', async () => {
   const few = chartsOfRun(withHotShard(madeUp('one'), 4));
-  assert.deepEqual(named(few, 'load').data.values.map(({value}) => value), [10, 1000, 10, 10]);
+  assert.deepEqual(
+    named(few, 'load').data.values.map(({value}) => value),
+    [10, 1000, 10, 10],
+  );
   assert.equal(title(named(few, 'utilisation')), 'The bottleneck is store (CPU at 100 %)');
   const spec = named(chartsOfRun(withHotShard(madeUp('one'), 1000)), 'load');
   assert.match(title(spec), /shard 1 takes 1,000 requests\/s, 91\.0 times the mean$/);

@@ -33,10 +33,12 @@ function drawPages(folder) {
   runs[0].result.measured.store.partition = 'A';
   runs[0].result.workloads.shoppers.phases.all.latency.p999 = 0.025; // no chart of latency is open
   runs[0].result.expectations = [{text: 'goodput of shoppers: above 10', value: 9, met: false}];
-  const findings = ['latency', 'load', 'staleness', 'availability', 'architecture'].map((chart) => ({
-    text: `The partition made ap-northeast-1 unavailable for 15.2 s, as the chart of ${chart} shows.`,
-    chart,
-  }));
+  const findings = ['latency', 'load', 'staleness', 'availability', 'architecture'].map(
+    (chart) => ({
+      text: `The partition made ap-northeast-1 unavailable for 15.2 s, as the chart of ${chart} shows.`,
+      chart,
+    }),
+  );
   runs.forEach(({result, series, architecture}, i) => {
     mkdirSync(folders[i]);
     const rows = series.map((row) => Object.values(row).join());
@@ -48,7 +50,9 @@ function drawPages(folder) {
   write(folders[1], 'trials.json', trialsOf(names[1]));
   write(folders[1], 'trials_timeseries.csv', seriesOfTrials(names[1]));
   write(folder, 'comparison.json', comparisonOf(names));
-  const settings = [{setting: 'services.store.on_partition', values: ['availability', 'consistency']}];
+  const settings = [
+    {setting: 'services.store.on_partition', values: ['availability', 'consistency']},
+  ];
   write(folder, 'findings.json', {findings, settings});
   for (const words of [folders, ['--compare', folder, ...folders]]) {
     const {status, stderr} = spawnSync('node', [program, ...words], {encoding: 'utf8'});
@@ -115,7 +119,9 @@ test('pages in Chromium', {skip: noBrowser}, async (t) => {
 
   await t.test('findings, unmet expectations and the diagram are on the first screen', async () => {
     for (const selector of ['.findings', '.unmet', '#architecture svg']) {
-      const bottom = await evaluate(`document.querySelector('${selector}').getBoundingClientRect().bottom`);
+      const bottom = await evaluate(
+        `document.querySelector('${selector}').getBoundingClientRect().bottom`,
+      );
       assert.ok(bottom > 0 && bottom <= 768, `${selector} ends at ${bottom}`);
     }
   });
@@ -142,7 +148,10 @@ test('pages in Chromium', {skip: noBrowser}, async (t) => {
       await replay(4); // when the shaded fault begins
       const [cursor, fault] = await evaluate(`['.cursor', '.mark-rect path'].map((selector) =>
         document.querySelector('#${name} ' + selector).getBoundingClientRect().toJSON())`);
-      assert.ok(Math.abs(cursor.left + 1 - fault.left) < 1.5 && cursor.height >= fault.height, name);
+      assert.ok(
+        Math.abs(cursor.left + 1 - fault.left) < 1.5 && cursor.height >= fault.height,
+        name,
+      );
       await evaluate(`document.querySelector('#${name} svg').dispatchEvent(
         new MouseEvent('click', {bubbles: true, clientX: ${fault.right}}))`);
       assert.equal((await evaluate('sought')).toFixed(1), '6.0', name);
@@ -158,7 +167,10 @@ test('pages in Chromium', {skip: noBrowser}, async (t) => {
       const paper = await styleOf('body', 'backgroundColor');
       assert.equal(contrast(paper, 'rgb(0, 0, 0)') < 2, scheme === 'dark');
       for (const selector of ['h1', '.dim', '.bad', '.findings a', 'th', 'summary']) {
-        assert.ok(contrast(paper, await styleOf(selector, 'color')) >= 4.5, `${selector}, ${scheme}`);
+        assert.ok(
+          contrast(paper, await styleOf(selector, 'color')) >= 4.5,
+          `${selector}, ${scheme}`,
+        );
       }
       assert.equal((await styleOf('.chart svg', 'filter')) !== 'none', scheme === 'dark');
     }

@@ -60,7 +60,10 @@ test('of trials there are charts with intervals, and time series have bands, whi
   }
   assert.ok(names.includes('promises') && names.includes('expectations'));
   const throughput = named(charts, 'throughput');
-  assert.match(subtitleOf(throughput), /; bands are 95\u00a0% confidence intervals over 20 trials$/);
+  assert.match(
+    subtitleOf(throughput),
+    /; bands are 95\u00a0% confidence intervals over 20 trials$/,
+  );
   const [band] = marks(throughput, 'area');
   const point = band.data.values.find(({series, time}) => series === 'goodput' && time > 4);
   assert.deepEqual([point.low, point.value, point.high], [4.5, 5, 5.5]);
@@ -89,7 +92,10 @@ test('latencies by percentile, and how old stale reads are, are of all trials wi
     boundsOf(latency, ({quantile}) => quantile === 0.99),
     [30, 40, 50],
   );
-  assert.match(subtitleOf(latency), /of all trials together; bands are 95\u00a0% confidence intervals/);
+  assert.match(
+    subtitleOf(latency),
+    /of all trials together; bands are 95\u00a0% confidence intervals/,
+  );
   const staleness = named(charts, 'staleness-in-time');
   assert.deepEqual(
     boundsOf(staleness, ({series, time}) => series === 'max' && time === 4.5),
@@ -185,7 +191,10 @@ test('differences stand around a line of nothing, those beyond chance filled and
   );
   assert.match(subtitleOf(spec), /Holm's correction/);
   assert.equal(named(charts, 'difference-lost-updates'), null, 'what never differs is not drawn');
-  assert.match(subtitleOf(named(charts, 'compare-latency')), /; bands are 95\u00a0% confidence intervals/);
+  assert.match(
+    subtitleOf(named(charts, 'compare-latency')),
+    /; bands are 95\u00a0% confidence intervals/,
+  );
   assert.equal(titleOf(named(charts, 'pacelc-else')), 'Without a partition: "one" and "other" have low latency');
   const [across, upwards] = marks(named(charts, 'pacelc-partition'), 'rule');
   const [bar] = across.data.values;

@@ -30,12 +30,19 @@ const barOf = ({from, to, read}) =>
  */
 export function table(headings, bodyRows, kind = '') {
   const head = headings.map((heading) => `<th>${escape(heading)}</th>`).join('');
+  const textOf = (cell) =>
+    kind === 'settings' // a long path breaks at its dots
+      ? inCell(cell).replace(/\.(?=[a-z])/g, '.<wbr>')
+      : inCell(cell.text ?? cell);
   const cellOf = (cell, column) =>
-    `<td${attribute('class', cell.bar ? 'bar' : cell.tone)}${attribute('data-of', headings[column])}>${cell.bar ? barOf(cell.bar) : inCell(cell.text ?? cell)}</td>`;
+    `<td${attribute('class', cell.bar ? 'bar' : cell.tone)}${attribute('data-of', headings[column])}>${cell.bar ? barOf(cell.bar) : textOf(cell)}</td>`;
   const body = bodyRows
     .map((row) => {
       const kinds = ['head', 'fault'].filter((kind) => row[kind]).join(' ');
-      return `<tr${attribute('class', kinds)}>${row.cells.map(cellOf).join('')}</tr>`;
+      const cells = row.head
+        ? `<td colspan="${headings.length}">${escape(row.cells[0])}</td>`
+        : row.cells.map(cellOf).join('');
+      return `<tr${attribute('class', kinds)}>${cells}</tr>`;
     })
     .join('\n');
   return `<div class="wide"><table${attribute('class', kind)}><thead><tr>${head}</tr></thead><tbody>\n${body}\n</tbody></table></div>`;

@@ -1,5 +1,6 @@
 // The figures that reports show of workloads: what they are called, in which unit they are drawn,
 // and which way is better.
+import {failuresMark, span} from './words.mjs';
 
 /**
  * `factor` turns what files say (seconds, shares) into `unit`; `full` is what there is at most and
@@ -72,6 +73,17 @@ export function hidesFailures(figures, path) {
   const quantile = quantiles[/^latency\.(\w+)$/.exec(path)?.[1]];
   const availability = estimated(figures?.availability)?.value;
   return typeof availability === 'number' && availability < quantile - 1e-12;
+}
+
+/**
+ * A percentile of latency as text, marked if failures make it understated.
+ * @param {object | undefined} figures of a phase, or of a kind of operation in it
+ * @param {string} name as "p99"
+ */
+export function percentile(figures, name) {
+  const value = figures?.latency?.[name] ?? null;
+  const marked = value !== null && hidesFailures(figures, `latency.${name}`);
+  return span(value) + (marked ? failuresMark : '');
 }
 
 /** The estimate of a phase's figure; null if there is none. */

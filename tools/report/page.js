@@ -45,7 +45,9 @@ for (const chart of charts.filter(({spec}) => spec.usermeta?.overTime)) {
   chart.place.addEventListener('click', ({clientX}) => {
     if (chart.view === null) return;
     const scale = chart.view.scale('x');
-    const seconds = scale.invert(clientX - chart.place.getBoundingClientRect().left - leftOf(chart));
+    const seconds = scale.invert(
+      clientX - chart.place.getBoundingClientRect().left - leftOf(chart),
+    );
     const [from, to] = scale.domain();
     if (seconds < from || seconds > to) return;
     document.dispatchEvent(new CustomEvent('seek', {detail: seconds}));
@@ -126,7 +128,9 @@ function fitted(spec, width) {
   const mostOfRows = Math.min(spec.config.axisY?.labelLimit ?? 0, 0.4 * room);
   const rows = Math.min(mostOfRows, longest('y', axis.labelFontSize)); // left of the legend
   const symbol = 45; // beside each label, with the room between columns
-  const columns = Math.floor((room - rows - (spec.vconcat ? 60 : 0)) / (longest('color', legend.labelFontSize) + symbol));
+  const columns = Math.floor(
+    (room - rows - (spec.vconcat ? 60 : 0)) / (longest('color', legend.labelFontSize) + symbol),
+  );
   const titled = (own) =>
     own && {
       title: {
@@ -139,7 +143,13 @@ function fitted(spec, width) {
     };
   const axisRoom = 70; // Vega does not fit panels into a width
   const sized = spec.vconcat
-    ? {vconcat: spec.vconcat.map((panel) => ({...panel, ...titled(panel.title), width: room - axisRoom}))}
+    ? {
+        vconcat: spec.vconcat.map((panel) => ({
+          ...panel,
+          ...titled(panel.title),
+          width: room - axisRoom,
+        })),
+      }
     : {width, autosize: {type: 'fit-x', contains: 'padding'}};
   return {
     ...spec,

@@ -16,10 +16,18 @@ function widthOf({fontSize = 11, fontWeight, limit}, text) {
   return Math.min((fontWeight >= 600 ? 1.1 : 1) * width * fontSize, limit || Infinity);
 }
 
+/** The points of a line over time without those in the middle of a level stretch. */
+const corners = (values) =>
+  values.filter(({series, value}, i) =>
+    [values[i - 1], values[i + 1]].some((next) => next?.series !== series || next.value !== value),
+  );
+
 /** Without tooltips and ARIA labels of single marks: a picture shows neither, and both are dear. */
 function still({encoding, layer, vconcat, ...spec}) {
+  const plainLine = spec.mark?.type === 'line' && !spec.mark.point && encoding.x.field === 'time';
   return {
     ...spec,
+    ...(plainLine && {data: {values: corners(spec.data.values)}}),
     ...(encoding && {
       encoding: Object.fromEntries(Object.entries(encoding).filter(([key]) => key !== 'tooltip')),
     }),
@@ -49,7 +57,10 @@ function compact(svg, {name, spec}) {
             .replace(/( id="|url\(#)/g, `$1${prefix}-`),
     )
     .replace(/<g\/>|<g><\/g>/g, '')
-    .replace(/^<svg([^>]*)>/, (_, rest) => `<svg${rest}${font} role="img" aria-label="${escape(title)}">`);
+    .replace(
+      /^<svg([^>]*)>/,
+      (_, rest) => `<svg${rest}${font} role="img" aria-label="${escape(title)}">`,
+    );
 }
 
 /** The SVG of a chart ({name, spec}); what Vega warns of is an error. */

@@ -64,7 +64,11 @@ export function readFindings(directory) {
     throw new BadInput(`${path}: /${name}: not a list of ${name} (run the scenario again)`);
   };
   check('findings', findings, (each) => typeof each?.text === 'string');
-  check('settings', settings, (each) => typeof each?.setting === 'string' && Array.isArray(each.values));
+  check(
+    'settings',
+    settings,
+    (each) => typeof each?.setting === 'string' && Array.isArray(each.values),
+  );
   return {findings, settings};
 }
 

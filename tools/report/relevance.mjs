@@ -9,9 +9,10 @@ const blocks = 12;
 /**
  * Whether every series of a chart over time keeps its level, noise and start-up aside.
  * @param {Json} spec
- * @param {string[]} [ignored] series that do not count
+ * @param {{ignored?: string[], noise?: number}} options series that do not count, and a share by
+ *   which block means may differ in addition
  */
-export function isFlat(spec, ignored = []) {
+export function isFlat(spec, {ignored = [], noise = 0} = {}) {
   /** @type {Json[]} */
   const points = (spec.vconcat ?? [spec]).flatMap(
     (/** @type {Json} */ panel) => panel.layer.at(-1).data.values,
@@ -30,7 +31,7 @@ export function isFlat(spec, ignored = []) {
       .slice(1)
       .filter((block) => block.length > 0)
       .map((block) => block.reduce((a, b) => a + b) / block.length);
-    return Math.max(...means) - Math.min(...means) <= flatWithin * Math.max(0, ...means);
+    return Math.max(...means) - Math.min(...means) <= (flatWithin + noise) * Math.max(0, ...means);
   });
 }
 
@@ -57,6 +58,9 @@ export const hasPartition = (result) =>
 export const hasFailures = (result, workload) =>
   (result.workloads[workload]?.phases.all.availability ?? 1) < 1;
 
+/** @param {Json} result @param {string} workload @returns {boolean} if it only warms up */
+export const isIdle = (result, workload) => result.workloads[workload]?.phases.all.operations === 0;
+
 /** @param {Json} result @param {string} service */
 const hasViolations = (result, service) =>
   result.consistency[service].levels.some((/** @type {Json} */ {verdict}) => verdict === 'invalid');
@@ -69,15 +73,22 @@ const always = () => true;
 /** @type {Rule} */
 const flat = ({spec}) => isFlat(spec);
 /** @type {Rule} */
-const noFailures = ({of}, {result}) => !hasFailures(result, of);
-/** @type {Rule} */
 const singleRun = (_, {trials}) => !trials;
 
 /** @type {Record<string, Rule>} when a kind of chart is folded; kinds not listed are open */
 const foldedInRun = {
-  availability: noFailures,
-  throughput: (chart, run) => noFailures(chart, run) && flat(chart, run),
-  latency: ({spec}) => isFlat(spec, ['max']),
+  availability: ({of}, {result}) => {
+    // With one region it repeats a line of the chart of all workloads.
+    const regions = Object.keys(result.workloads[of].phases.all.regions ?? {}).length;
+    const repeated = regions === 1 && Object.keys(result.workloads).length > 1;
+    return repeated || !hasFailures(result, of);
+  },
+  throughput: ({of, spec}, {result}) => {
+    // Three standard deviations of a block's count of Poisson arrivals.
+    const noise = 3 / Math.sqrt(result.workloads[of].phases.all.operations / blocks);
+    return !hasFailures(result, of) && isFlat(spec, {noise: Math.min(noise, 0.5)});
+  },
+  latency: ({spec}) => isFlat(spec, {ignored: ['max']}),
   'latency-by-hop': ({of}, {result}) => {
     const {p50, p99} = result.workloads[of].latency_by_hop.all;
     return p99.hops.length < 2 && p99.total < 1.5 * p50.total;
@@ -100,10 +111,29 @@ const foldedInRun = {
   expectations: always,
 };
 
-/** @param {Drawn & {kind: string}} chart @param {Json} run */
-export const isFoldedInRun = (chart, run) => foldedInRun[chart.kind]?.(chart, run) ?? false;
+/** Kinds of charts that each workload has. */
+const ofWorkloads = /^(availability|throughput|latency|staleness)/;
 
-/** @param {Drawn & {kind: string}} chart @param {Json[]} results @param {boolean} cap CP against AP */
+/**
+ * Of three or more workloads, those that no finding is about have their own charts folded.
+ * @param {Drawn & {kind: string}} chart
+ * @param {Json} run
+ */
+export function isFoldedInRun(chart, run) {
+  const {result, findings = []} = run;
+  if (ofWorkloads.test(chart.kind)) {
+    const crowded = findings.length > 0 && Object.keys(result.workloads).length >= 3;
+    const named = findings.some((/** @type {Json} */ {of}) => of === chart.of);
+    if (isIdle(result, chart.of) || (crowded && !named)) return true;
+  }
+  return foldedInRun[chart.kind]?.(chart, run) ?? false;
+}
+
+/**
+ * @param {Drawn & {kind: string}} chart
+ * @param {Json[]} results
+ * @param {boolean} cap whether it is CP against AP, whose own chart repeats two others
+ */
 export function isFoldedInComparison({kind, of, spec}, results, cap) {
   const failures = results.some((result) => hasFailures(result, of));
   const stale = results.some((result) => result.workloads[of]?.phases.all.stale_reads > 0);

@@ -104,12 +104,16 @@ export const inLines = (names) => ({
 
 /** Colour and dash by series, in the order of `names`; one alone needs no legend. */
 export function bySeries(names) {
-  const scale = (range) => ({domain: names, range: names.map((_, i) => range[i % range.length])});
+  // When the colours repeat, they do so with other dashes.
+  const scale = (range, shift = 0) => ({
+    domain: names,
+    range: names.map((_, i) => range[(i + shift * Math.floor(i / range.length)) % range.length]),
+  });
   // The symbol is a line, also where points lie on it, and long enough for its dashes.
   const legend =
     names.length > 1 ? {...inLines(names), symbolType: 'stroke', symbolSize: 300} : null;
   return {
     color: {field: 'series', type: 'nominal', scale: scale(palette), sort: null, legend},
-    strokeDash: {field: 'series', type: 'nominal', scale: scale(dashes), sort: null, legend},
+    strokeDash: {field: 'series', type: 'nominal', scale: scale(dashes, 1), sort: null, legend},
   };
 }

@@ -12,6 +12,10 @@ export function percent(share) {
   return `${value.toFixed(1)}${space}%`;
 }
 
+/** A share of which the last digits do not matter: whole per cent from 10 % on. */
+export const roughPercent = (share) =>
+  share >= 0.1 ? `${Math.round(100 * share)}${space}%` : percent(share);
+
 export function span(seconds) {
   if (seconds === null || seconds === undefined) return '–';
   const ms = seconds * 1e3;
@@ -128,6 +132,9 @@ export function shareOfTrials({value, low, high, trials}) {
         : `${(low * 100).toFixed(0)} to ${(high * 100).toFixed(0)}${space}%`,
   };
 }
+
+/** A sentence in which numbers stay on one line with their units. */
+export const unbroken = (text) => text.replace(/(?<=\d) (?=(%|[mµ]?s)(\W|$))/g, space);
 
 /** A name of somebody's choice, which may have any words in it, inside a sentence. */
 export const quoted = (name) => `"${name}"`;

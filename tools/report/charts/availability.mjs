@@ -10,6 +10,7 @@ const regionsIn = (phase) =>
 
 function title(workload, {phases, workloads}) {
   const figures = workloads[workload].phases;
+  if (figures.all.availability === null) return `No operations of ${workload} after the warm-up`;
   const leastIn = (phase) => {
     const shares = regionsIn(figures[phase]).map(([, region]) => region.availability);
     return shares.length > 0 ? -Math.min(...shares) : null;

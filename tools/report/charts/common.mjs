@@ -12,7 +12,14 @@ export function faultLayers(faults, end) {
   const layers = [
     {
       data,
-      mark: {type: 'rect', color: faultShade, opacity: 0.18},
+      // The outline keeps a very short fault visible.
+      mark: {
+        type: 'rect',
+        fill: faultShade,
+        fillOpacity: 0.18,
+        stroke: faultShade,
+        strokeWidth: 0.5,
+      },
       encoding: {
         x: {field: 'from', type: 'quantitative'},
         x2: {field: 'to'},
@@ -149,9 +156,13 @@ export function stacked(charts, {title, width = 720, height = 120, legend = fals
     ...(title && {title}),
     usermeta: {overTime: true},
     spacing: 20,
-    resolve: {scale: {x: 'shared', ...(!legend && {color: 'independent', strokeDash: 'independent'})}},
+    resolve: {
+      scale: {x: 'shared', ...(!legend && {color: 'independent', strokeDash: 'independent'})},
+    },
     vconcat: charts.map((chart) => ({
-      ...(!title && {title: {text: wrapped(chart.title.text.join(' '), width / 10), frame: 'group'}}),
+      ...(!title && {
+        title: {text: wrapped(chart.title.text.join(' '), width / 10), frame: 'group'},
+      }),
       width,
       height,
       layer: chart.layer,
@@ -164,11 +175,7 @@ export function withGaps(values, interval) {
   const result = [];
   let last = null;
   for (const value of values) {
-    if (
-      last !== null &&
-      last.series === value.series &&
-      value.time - last.time > 1.5 * interval
-    ) {
+    if (last !== null && last.series === value.series && value.time - last.time > 1.5 * interval) {
       result.push(unmeasured({...value, time: last.time + interval}));
     }
     result.push(value);

@@ -74,15 +74,21 @@ const rankedBy = (runs, find) =>
  */
 function extremes(runs, workload, {name, text, when, measured, whole}) {
   const partitioned = runs.every(({result}) => hasPartition(result));
-  const byClass = partitioned ? rankedBy(runs, (each) => classBehind(each, workload)?.[measured]) : [];
+  const byClass = partitioned
+    ? rankedBy(runs, (each) => classBehind(each, workload)?.[measured])
+    : [];
   const entries =
     byClass.length > 0
       ? byClass
-      : rankedBy(runs, ({workloads}) => workloads[workload] && whole(workloads[workload].phases.all));
+      : rankedBy(
+          runs,
+          ({workloads}) => workloads[workload] && whole(workloads[workload].phases.all),
+        );
   if (entries.length === 0) return name;
   const subject = byClass.length > 0 ? `${name} ${when}` : name;
   const [most, least] = [entries[0], entries.at(-1)];
-  if (text(most.value) === text(least.value)) return `${subject}: ${text(most.value)} in every scenario`;
+  if (text(most.value) === text(least.value))
+    return `${subject}: ${text(most.value)} in every scenario`;
   return `${subject}: ${most.name} ${text(most.value)}, ${least.name} ${text(least.value)}`;
 }
 
@@ -127,7 +133,10 @@ export function compareTailLatency(runs, workload) {
   const understated = runs
     .filter(({result}) => hidesFailures(result.workloads[workload]?.phases.all, 'latency.p99'))
     .map(({result}) => quoted(result.scenario));
-  const caveat = understated.length > 0 ? `; † understated for ${listed(understated)}, where over 1\u00a0% failed` : '';
+  const caveat =
+    understated.length > 0
+      ? `; † understated for ${listed(understated)}, where over 1\u00a0% failed`
+      : '';
   return overlaid(runs, values, {
     title: extremes(runs, workload, {
       name: `p99 latency${caveat && failuresMark}`,
@@ -295,13 +304,10 @@ function titleByClass(runs, when, question, letter, words) {
 
 export function pacelcPartition(runs) {
   return map(runs, {
-    title: titleByClass(
-      runs,
-      'During a partition',
-      'available, or consistent?',
-      'partition',
-      {A: ['stays available', 'stay available'], C: ['stays consistent', 'stay consistent']},
-    ),
+    title: titleByClass(runs, 'During a partition', 'available, or consistent?', 'partition', {
+      A: ['stays available', 'stay available'],
+      C: ['stays consistent', 'stay consistent'],
+    }),
     subtitle:
       'up: the worst region stays available (A); right: no read is stale (C). The CAP theorem rules out the upper right corner',
     x: {

@@ -41,19 +41,25 @@ export function stalenessOverTime(run, workload) {
     .sort((a, b) => order.indexOf(a.series) - order.indexOf(b.series) || a.time - b.time);
   if (values.length === 0) return null;
   const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
+  const drawn = withGaps(values, intervalOf(run));
+  // A value between two gaps has no line; only a point shows it.
+  const isolated = drawn.some(({series, value}, i) =>
+    [drawn[i - 1], drawn[i + 1]].every(
+      (next) => value !== null && (next?.series !== series || next.value === null),
+    ),
+  );
   return overTime({
     title: `Staleness peaks at ${span(most)}${inTheMean(values)}, at ${worst.time.toFixed(1)} s`,
     subtitle: `how long the value of a stale read had been out of date${run.trials ? '; trials without a stale read at that time are left out' : ''}`,
     result: run.result,
-    values: withGaps(values, intervalOf(run)),
+    values: drawn,
     names: order,
     y: {
       title: `staleness (${unit})`,
       scale: {domainMin: 0},
-      axis: {format: '~g', tickCount: 6},
+      axis: {tickCount: 6},
     },
-    // A value between two gaps has no line, so sparse series get points.
-    mark: values.length < 60 ? {point: {size: 14, filled: true}} : {strokeCap: 'round'},
+    mark: isolated ? {point: {size: 14, filled: true}} : {},
   });
 }
 

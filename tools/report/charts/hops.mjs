@@ -1,6 +1,6 @@
 // Latency by hop: the critical path of a request as a waterfall, at the median and at p99.
 import {config, palette, schema, titled} from '../theme.mjs';
-import {percent, span} from '../words.mjs';
+import {roughPercent, span} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{hop: string, part: string, seconds: number}} Segment */
@@ -21,7 +21,7 @@ function largestPart(path) {
   const {hop, part, seconds} = segmentsOf(path).reduce((a, b) => (b.seconds > a.seconds ? b : a));
   const places = {network: `the network to ${hop}`, queue: `queueing at ${hop}`};
   const place = {...places, work: `work at ${hop}`}[part] ?? 'client timeouts and backoff';
-  return {place, share: percent(seconds / path.total)};
+  return {place, share: roughPercent(seconds / path.total)};
 }
 
 /** @param {Json} paths */
@@ -61,7 +61,9 @@ export function latencyByHop(run, workload) {
     bars: barsOf(name, paths[name]),
   }));
   const values = panels.flatMap(({bars}) => bars);
-  const rows = [...new Set(panels.flatMap(({heading, bars}) => [heading, ...bars.map(({row}) => row)]))];
+  const rows = [
+    ...new Set(panels.flatMap(({heading, bars}) => [heading, ...bars.map(({row}) => row)])),
+  ];
   const parts = Object.entries(colours).filter(([name]) => values.some(({part}) => part === name));
   const y = {
     field: 'row',

@@ -46,6 +46,7 @@ import {sweepMap} from './sweep_map.mjs';
 import {throughput} from './throughput.mjs';
 import {tornado} from './tornado.mjs';
 import {calls, dependencies} from './witness.mjs';
+import {availabilityOfWorkloads, latencyOfWorkloads} from './workloads.mjs';
 
 /** A name that can be a file's: services and workloads may be called anything. */
 const fileName = (text) =>
@@ -93,7 +94,13 @@ function naming(subject, spec) {
 /** A chart of each subject; if there are several, each chart says of which it is. */
 function entries(name, absent, subjects, chart) {
   if (subjects.length < 2) {
-    return subjects.map((subject) => ({name, kind: name, of: subject, absent, spec: chart(subject)}));
+    return subjects.map((subject) => ({
+      name,
+      kind: name,
+      of: subject,
+      absent,
+      spec: chart(subject),
+    }));
   }
   const files = fileNames(subjects);
   return subjects.map((subject, i) => ({
@@ -141,16 +148,17 @@ function chartsOfTrials(all, result) {
       stalenessInTime(trials.workloads[w].phases, overTrials(trials)),
     ),
     {name: 'promises', absent: 'nothing was checked', spec: promisesHeld(trials)},
-    ...byPhase(
-      'phases-latency',
-      'no operation succeeded',
-      workloads,
-      (w) => percentilesByPhase(trials, w),
+    ...byPhase('phases-latency', 'no operation succeeded', workloads, (w) =>
+      percentilesByPhase(trials, w),
     ),
     ...byPhase('phases-throughput', 'no operations', workloads, (w) =>
       throughputByPhase(trials, w),
     ),
-    {name: 'expectations', absent: 'the scenario has no expectations', spec: expectationsMet(trials)},
+    {
+      name: 'expectations',
+      absent: 'the scenario has no expectations',
+      spec: expectationsMet(trials),
+    },
   ];
 }
 
@@ -213,20 +221,19 @@ function chartsOverTime(run) {
   const inFirst = (...charts) => ofFirst(entries(...charts), run.trials);
   const workloads = Object.keys(run.result.workloads);
   const services = Object.keys(run.result.services);
+  const overlaid = [
+    {name: 'workloads-availability', absent: null, spec: availabilityOfWorkloads(all)},
+    {name: 'workloads-latency', absent: null, spec: latencyOfWorkloads(all)},
+  ];
   return [
-    ...inAll('availability', 'no operations', workloads, (w) =>
-      availability(all, w),
-    ),
+    ...ofAll(overlaid, run.trials),
+    ...inAll('availability', 'no operations', workloads, (w) => availability(all, w)),
     ...inAll('staleness', 'no read was stale', workloads, (w) => staleReads(all, w)),
-    ...inFirst('consistency', 'no consistency check applies', services, (s) =>
-      hierarchy(run, s),
-    ),
+    ...inFirst('consistency', 'no consistency check applies', services, (s) => hierarchy(run, s)),
     ...inAll('diverged-keys', 'replicas never differed when sampled', services, (s) =>
       divergedKeys(all, s),
     ),
-    ...inAll('staleness-in-time', 'no read was stale', workloads, (w) =>
-      stalenessOverTime(all, w),
-    ),
+    ...inAll('staleness-in-time', 'no read was stale', workloads, (w) => stalenessOverTime(all, w)),
     ...(run.trials
       ? [] // that of all trials is there
       : ofFirstTimes(
@@ -238,25 +245,13 @@ function chartsOverTime(run) {
           ),
           run.result,
         )),
-    ...inAll('throughput', 'no operations', workloads, (w) =>
-      throughput(all, w),
-    ),
+    ...inAll('throughput', 'no operations', workloads, (w) => throughput(all, w)),
     ...inFirst('latency-by-hop', null, workloads, (w) => latencyByHop(run, w)),
-    ...inAll('latency', 'no operation succeeded', workloads, (w) =>
-      latencyOverTime(all, w),
+    ...inAll('latency', 'no operation succeeded', workloads, (w) => latencyOverTime(all, w)),
+    ...inAll('latency-distribution', 'no operation succeeded', workloads, (w) =>
+      latencyDistribution(all, w),
     ),
-    ...inAll(
-      'latency-distribution',
-      'no operation succeeded',
-      workloads,
-      (w) => latencyDistribution(all, w),
-    ),
-    ...inAll(
-      'replication-lag',
-      'no followers',
-      services,
-      (s) => replicationLag(all, s),
-    ),
+    ...inAll('replication-lag', 'no followers', services, (s) => replicationLag(all, s)),
     ...inFirst('leaders', 'one leader throughout, or a model without leaders', services, (s) =>
       leaders(run, s),
     ),
@@ -356,9 +351,7 @@ function chartsOfRuns(all, comparison = null) {
       compareTailLatency(runs, w),
     ),
     ...entries('compare-staleness', 'no reads', workloads, (w) => compareStaleness(runs, w)),
-    ...entries('compare-throughput', 'no operations', workloads, (w) =>
-      compareThroughput(runs, w),
-    ),
+    ...entries('compare-throughput', 'no operations', workloads, (w) => compareThroughput(runs, w)),
   ];
   return [...ofPoints(pacelc, comparison), ...ofAll(overTime, comparison)];
 }
@@ -376,12 +369,7 @@ const alike = 'no significant difference between points';
 export function chartsOfSweep(sweep) {
   const workloads = Object.entries(workloadsIn(sweep));
   const named = (kind, {workload, path = '', phase}) => {
-    const parts = [
-      kind,
-      path,
-      phase === 'all' ? '' : phase,
-      workloads.length > 1 ? workload : '',
-    ];
+    const parts = [kind, path, phase === 'all' ? '' : phase, workloads.length > 1 ? workload : ''];
     return fileName(parts.join(' '));
   };
   /** Of several workloads, each chart says of which it is. */

@@ -1,9 +1,9 @@
 // Latency over time (what changes when) and as a distribution (how bad the tail is).
-import {estimated, hidesFailures, metricOf, scaled} from '../metrics.mjs';
+import {estimated, metricOf, percentile, scaled} from '../metrics.mjs';
 import {phaseOfMost} from '../phases.mjs';
 import {rows} from '../read.mjs';
 import {bySeries, configOf, schema, titled} from '../theme.mjs';
-import {failuresMark, inPhase, kindName, plusMinus, span} from '../words.mjs';
+import {failuresMark, inPhase, kindName, plusMinus} from '../words.mjs';
 import {
   axisOfLatencies,
   bands,
@@ -26,15 +26,15 @@ export function latencyOverTime(run, workload) {
   const {phases} = run.result.workloads[workload];
   const [{name: first}, ...later] = run.result.phases;
   const worst = phaseOfMost(later, (phase) => phases[phase]?.latency.p99);
-  const p99 = (phase) =>
-    span(phases[phase]?.latency.p99) +
-    (hidesFailures(phases[phase], 'latency.p99') ? failuresMark : '') +
-    inPhase(phase);
+  const p99 = (phase) => percentile(phases[phase], 'p99') + inPhase(phase);
   const tail = [first, worst].filter((phase) => phase !== null).map(p99).join(', ');
   const understated = tail.includes(failuresMark) ? '; † understated, since many requests failed' : '';
   const {axis, about} = axisOfLatencies(values);
   return overTime({
-    title: `Median latency is ${span(phases.all.latency.p50)}; p99 is ${tail}`,
+    title:
+      phases.all.latency.p50 === null
+        ? 'No operation succeeded after the warm-up'
+        : `Median latency is ${percentile(phases.all, 'p50')}; p99 is ${tail}`,
     subtitle: `latency of successful operations, from their intended start${about}${understated}`,
     result: run.result,
     values: withGaps(values, intervalOf(run)),
@@ -59,12 +59,12 @@ const nines = (quantile) => -Math.log10(1 - quantile);
 const beyond = (quantile) => nines(quantile) + 0.3;
 
 /** Of several kinds of operations, the p99 of each. */
-function titleOf({latency, kinds}) {
-  const each = Object.entries(kinds ?? {}).filter(([, kind]) => kind.latency?.p99 > 0);
+function titleOf(all) {
+  const each = Object.entries(all.kinds ?? {}).filter(([, kind]) => kind.latency?.p99 > 0);
   if (each.length < 2 || each.length > 4) {
-    return `Tail latency: p99 is ${span(latency.p99)}, p99.9 is ${span(latency.p999)}`;
+    return `Tail latency: p99 is ${percentile(all, 'p99')}, p99.9 is ${percentile(all, 'p999')}`;
   }
-  const said = each.map(([name, kind]) => `${kindName(name)} ${span(kind.latency.p99)}`);
+  const said = each.map(([name, kind]) => `${kindName(name)} ${percentile(kind, 'p99')}`);
   return `Tail latency at p99: ${said.join(', ')}`;
 }
 

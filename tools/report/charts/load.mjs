@@ -2,7 +2,7 @@
 import {rows} from '../read.mjs';
 import {loadPhase} from '../relevance.mjs';
 import {bad, config, palette, schema, titled} from '../theme.mjs';
-import {amount, counted, inPhase, percent} from '../words.mjs';
+import {amount, counted, inPhase, roughPercent} from '../words.mjs';
 import {intervalOf, overTime, placed, pointOf} from './common.mjs';
 
 /** @typedef {Record<string, any>} Json */
@@ -29,7 +29,7 @@ export function bottleneckOf(result) {
   const [first, ...others] = result.bottlenecks?.[phase] ?? [];
   if (first === undefined) return null;
   const named = (/** @type {Json} */ {of, resource, utilisation}) =>
-    `${of} (${resource === 'cpu' ? 'CPU' : resource} at ${percent(utilisation)})`;
+    `${of} (${resource === 'cpu' ? 'CPU' : resource} at ${roughPercent(utilisation)})`;
   if (first.saturated) {
     const also = others.length > 0 ? `; also saturated: ${others.map(named).join(', ')}` : '';
     return `The bottleneck${inPhase(phase)} is ${named(first)}${also}`;
@@ -68,14 +68,17 @@ function bars(values, x) {
 
 const frame = {$schema: schema, config: {...config, axisY: {labelLimit: 190}}, width: 620};
 
-/** @param {Json} run @returns {Json | null} the busiest resource of each service; null if all idle */
+/**
+ * @param {Json} run
+ * @returns {Json | null} the busiest resource of each service; null if all idle
+ */
 export function utilisation({result}) {
   const phase = loadPhase(result);
   const values = Object.entries(result.services).map(([name, {phases}]) => {
     const [[resource, value]] = Object.entries(resources)
       .map(([metric, label]) => [label, phases[phase]?.[metric] ?? 0])
       .sort((a, b) => b[1] - a[1]);
-    return {row: `${name}: ${resource}`, value, text: percent(value), marked: value >= 0.95};
+    return {row: `${name}: ${resource}`, value, text: roughPercent(value), marked: value >= 0.95};
   });
   const highest = Math.max(...values.map(({value}) => value));
   if (values.length < 2 || highest < idle) return null;
@@ -142,7 +145,13 @@ function ranking(sorted, mean, unit) {
       {
         data: {values: steps},
         // The outline keeps one hot shard among a thousand visible.
-        mark: {type: 'area', interpolate: 'step-after', color: palette[0], stroke: palette[0], strokeWidth: 2},
+        mark: {
+          type: 'area',
+          interpolate: 'step-after',
+          color: palette[0],
+          stroke: palette[0],
+          strokeWidth: 2,
+        },
         encoding: {
           x: {
             field: 'rank',
@@ -209,7 +218,8 @@ export function queueLength(run) {
   });
   return overTime({
     title: `The queue at ${longest[0].name} reaches ${amount(longest[0].value)} requests`,
-    subtitle: 'queue length: requests waiting for a thread, a core or a disk, on average in each interval',
+    subtitle:
+      'queue length: requests waiting for a thread, a core or a disk, on average in each interval',
     result: run.result,
     values: placed(values, run, 0.5),
     names,

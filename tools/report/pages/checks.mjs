@@ -21,16 +21,24 @@ export function pacelcText({partition, else: otherwise}) {
   const without = {L: 'low latency', C: 'consistent'}[otherwise ?? ''];
   const halves = [
     ...(during ? [[`P${partition}`, `${during} during a partition`]] : []),
-    ...(without ? [[`E${otherwise}`, `${without} ${during ? 'otherwise' : 'without a partition'}`]] : []),
+    ...(without
+      ? [[`E${otherwise}`, `${without} ${during ? 'otherwise' : 'without a partition'}`]]
+      : []),
   ];
   if (halves.length === 0) return 'unknown';
   return `${halves.map(([letters]) => letters).join('/')} (${halves.map(([, words]) => words).join(', ')})`;
 }
 
-/** @param {Json} measured of trials @returns {string} each class, and in how many trials it was found */
+/**
+ * @param {Json} measured of trials
+ * @returns {string} each class, and in how many trials it was found
+ */
 export const classesFound = ({classes}) =>
   Object.entries(classes)
-    .map(([word, times]) => `${pacelcText({partition: word[1], else: word.at(-1)})} in ${counted(times, 'trial')}`)
+    .map(
+      ([word, times]) =>
+        `${pacelcText({partition: word[1], else: word.at(-1)})} in ${counted(times, 'trial')}`,
+    )
     .join(', ');
 
 /** @param {Json} run @returns {string} measured and claimed classes; folded without a partition */
@@ -46,7 +54,9 @@ export function pacelc({result, trials}) {
     );
     return `<p><strong>PACELC of ${escape(name)}:</strong> ${escape(found + claim)}. <span class="dim">${escape(whys.join(' '))}</span></p>`;
   });
-  return hasPartition(result) ? html.join('\n') : folded('PACELC: no network partition in this run', html.join('\n'));
+  return hasPartition(result)
+    ? html.join('\n')
+    : folded('PACELC: no network partition in this run', html.join('\n'));
 }
 
 /** @param {Json} result @returns {string} the verdicts, folded behind their summary */
@@ -64,7 +74,10 @@ export function checksTable({checks}) {
   const columns = all.some(([, {reason}]) => reason) ? 5 : 4;
   return folded(
     `Guarantees checked: ${tally.join(', ').replace(/^1 hold/, '1 holds')}`,
-    table(headings.slice(0, columns), rows.map(({cells}) => ({cells: cells.slice(0, columns)}))),
+    table(
+      headings.slice(0, columns),
+      rows.map(({cells}) => ({cells: cells.slice(0, columns)})),
+    ),
   );
 }
 
@@ -81,29 +94,50 @@ function operationsTable(all) {
   const operations = [...all].sort((a, b) => a.invoked - b.invoked).slice(-maxOperations);
   const endOf = (/** @type {Json} */ {completed, outcome}) =>
     outcome === 'unknown' ? Infinity : (completed ?? Infinity);
-  const instants = [...new Set(operations.flatMap((each) => [each.invoked, endOf(each)]))].sort((a, b) => a - b);
-  const place = (/** @type {number} */ time) => instants.indexOf(time) / Math.max(1, instants.length - 1);
+  const instants = [...new Set(operations.flatMap((each) => [each.invoked, endOf(each)]))].sort(
+    (a, b) => a - b,
+  );
+  const place = (/** @type {number} */ time) =>
+    instants.indexOf(time) / Math.max(1, instants.length - 1);
   const keyed = (/** @type {Json} */ {kind}) => kind !== 'transaction';
   const rows = operations.map((each) => ({
     cells: [
       `session ${each.session}`,
       each.region,
-      operationText(/** @type {any} */ (each)) + (each.outcome === 'ok' ? '' : ` (${outcomeName(each.outcome)})`),
+      (keyed(each) ? operationText(/** @type {any} */ (each)) : `transaction T${each.id}`) +
+        (each.outcome === 'ok' ? '' : ` (${outcomeName(each.outcome)})`),
       keyed(each) ? String(each.key) : '–',
       each.invoked.toFixed(6),
       each.completed?.toFixed(6) ?? '–',
-      {text: '', bar: {from: place(each.invoked), to: place(endOf(each)), read: each.kind === 'get'}},
+      {
+        text: '',
+        bar: {from: place(each.invoked), to: place(endOf(each)), read: each.kind === 'get'},
+      },
     ],
   }));
-  const cut = all.length > operations.length ? `<p class="dim">The last ${maxOperations} of ${count(all.length)} operations; result.json has them all.</p>` : '';
-  return table(['client', 'region', 'operation', 'key', 'start (s)', 'end (s)', 'order in time'], rows) + cut;
+  const cut =
+    all.length > operations.length
+      ? `<p class="dim">The last ${maxOperations} of ${count(all.length)} operations; result.json has them all.</p>`
+      : '';
+  return (
+    table(
+      ['client', 'region', 'operation', 'key', 'start (s)', 'end (s)', 'order in time'],
+      rows,
+      'witness',
+    ) + cut
+  );
 }
 
-/** @param {Json} witness @returns {string} its claim, its operations, and the steps of a long proof */
+/**
+ * @param {Json} witness
+ * @returns {string} its claim, its operations, and the steps of a long proof
+ */
 function witnessHtml({explanation, operations = []}) {
   // The table has the times.
   /** @type {string[]} */
-  const steps = (operations.length > 0 ? explanation.replace(/ \[[\d.]+ s,[^\]]*\]/g, '') : explanation)
+  const steps = (
+    operations.length > 0 ? explanation.replace(/ \[[\d.]+ s,[^\]]*\]/g, '') : explanation
+  )
     .split(/(?<=\.) (?=\S)/)
     .map((/** @type {string} */ step) => step.charAt(0).toUpperCase() + step.slice(1));
   if (steps.length <= 2) return `<p>${escape(steps.join(' '))}</p>${operationsTable(operations)}`;
@@ -112,7 +146,10 @@ function witnessHtml({explanation, operations = []}) {
   return `<p>${escape(claim)}.</p>${operationsTable(operations)}${folded(`The proof, in ${steps.length} steps`, `<ol>${items}</ol>`)}`;
 }
 
-/** @param {Json} result @returns {string} each distinct witness once; all but the first are folded */
+/**
+ * @param {Json} result
+ * @returns {string} each distinct witness once; all but the first are folded
+ */
 export function witnesses({checks}) {
   /** @type {Map<string, {witness: Json, names: string[]}>} */
   const distinct = new Map();
@@ -123,7 +160,8 @@ export function witnesses({checks}) {
   }
   return [...distinct.values()]
     .map(({witness, names}, i) => {
-      const heading = `Witness: ${listed(names)} ${names.length > 1 ? 'are' : 'is'} violated`;
+      const some = names.length > 2 ? [names[0], `${names.length - 1} more`] : names;
+      const heading = `Witness: ${listed(some)} ${names.length > 1 ? 'are' : 'is'} violated`;
       return folded(heading, witnessHtml(witness), i === 0);
     })
     .join('\n');

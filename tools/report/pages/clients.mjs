@@ -1,36 +1,31 @@
 // What clients saw in a single run: metrics by phase, outages, and latency by kind of operation.
 import {withFootnote} from '../caveats.mjs';
 import {aboutRepeats, escape, folded, table} from '../html.mjs';
-import {estimateIn, hidesFailures, metricOf, withoutInterval} from '../metrics.mjs';
+import {estimateIn, metricOf, percentile, withoutInterval} from '../metrics.mjs';
 import {faultPhases, rowsOf, textOfRow} from '../phases.mjs';
-import {count, counted, failuresMark, kindName, listed, percent, plusMinus, range, span} from '../words.mjs';
+import {isIdle} from '../relevance.mjs';
+import {count, counted, kindName, listed, percent, plusMinus, range, span} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /**
  * A heading, and its text from the metrics and the intervals of a phase. An `optional` column is
  * left out where it has only zeros.
- * @typedef {{heading: string, text: (phase: Json, intervals: Json) => string, optional?: boolean}} Column
+ * @typedef {{heading: string, text: (phase: Json, intervals: Json) => string,
+ *   optional?: boolean}} Column
  */
 
 /** An interval narrower than this share of its value is not worth its digits. */
 const negligible = 0.002;
 
-/** @param {Json} intervals @param {string} path @param {string} plain the text without an interval */
+/**
+ * @param {Json} intervals
+ * @param {string} path
+ * @param {string} plain the text without an interval
+ */
 function withInterval(intervals, path, plain) {
   const estimate = estimateIn(intervals, path);
   if (estimate === null || estimate.high - estimate.low < negligible * estimate.value) return plain;
   return plusMinus(estimate, metricOf(path));
-}
-
-/**
- * A percentile of latency, marked if failures make it understated.
- * @param {Json | undefined} metrics of a phase, or of a kind of operation in it
- * @param {string} name
- */
-export function percentile(metrics, name) {
-  const value = metrics?.latency?.[name] ?? null;
-  const marked = value !== null && hidesFailures(metrics ?? {}, `latency.${name}`);
-  return span(value) + (marked ? failuresMark : '');
 }
 
 /** @param {Json} phase @returns {number | null} the longest outage of any region or kind */
@@ -57,7 +52,10 @@ export function phasesWithLostWrites({workloads, services}, name) {
   const lost = (/** @type {string} */ phase) =>
     [...reached].reduce((sum, each) => sum + (services[each]?.phases[phase]?.lost_writes ?? 0), 0);
   return Object.fromEntries(
-    Object.entries(phases).map(([phase, metrics]) => [phase, {...metrics, lost_writes: lost(phase)}]),
+    Object.entries(phases).map(([phase, metrics]) => [
+      phase,
+      {...metrics, lost_writes: lost(phase)},
+    ]),
   );
 }
 
@@ -66,7 +64,10 @@ export const isNothing = (text) => /^(–|0(\u00a0\S+)?)$/.test(text);
 
 /** @type {Column[]} */
 const columns = [
-  {heading: 'availability', text: (p, i) => withInterval(i, 'availability', percent(p.availability))},
+  {
+    heading: 'availability',
+    text: (p, i) => withInterval(i, 'availability', percent(p.availability)),
+  },
   {heading: 'degraded', text: (p) => percent(p.degraded_fraction), optional: true},
   {heading: 'longest outage', text: (p) => span(longestOutage(p)), optional: true},
   {heading: 'stale reads', text: (p) => percent(p.stale_fraction), optional: true},
@@ -101,7 +102,11 @@ function byPhase(result, workloads, wanted) {
   const rows = workloads.flatMap((workload) => {
     const phases = phasesWithLostWrites(result, workload);
     const own = (steady ? names : [...names, 'all']).filter((name) => phases[name]);
-    return rowsOf(own, result.faults).map((/** @type {Json} */ row) => ({...row, workload, phases}));
+    return rowsOf(own, result.faults).map((/** @type {Json} */ row) => ({
+      ...row,
+      workload,
+      phases,
+    }));
   });
   const shown = wanted
     .map(({heading, text, optional}) => ({
@@ -121,7 +126,7 @@ function byPhase(result, workloads, wanted) {
     if (steady) return [{cells: [label, ...cells]}];
     const first = several && row.workload !== rows[i - 1]?.workload;
     return [
-      ...(first ? [{head: true, cells: [label, ...cells.map(() => '')]}] : []),
+      ...(first ? [{head: true, cells: [label]}] : []),
       {fault: hasFault(result, row.names[0]), cells: [row.text, ...cells]},
     ];
   });
@@ -163,13 +168,17 @@ function aboutIntervals(result) {
 
 /** @param {Json} result @returns {string} the main metrics of all workloads */
 export function workloadTables(result) {
-  const names = Object.keys(result.workloads);
-  if (names.length === 0) return '';
+  const all = Object.keys(result.workloads);
+  if (all.length === 0) return '';
+  const names = all.filter((name) => !isIdle(result, name));
+  const idle = all.filter((name) => isIdle(result, name));
+  const note =
+    idle.length > 0 ? `<p>No operations after the warm-up: ${escape(listed(idle))}.</p>` : '';
   const connections = names.map((name) => {
     const facts = connectionFacts(result.workloads[name].phases.all).join('; ');
     return facts && `<p>${escape(whose(result, name) + facts)}.</p>`;
   });
-  return `<h2>What clients saw</h2>\n${byPhase(result, names, columns)}${connections.join('')}${aboutIntervals(result)}`;
+  return `<h2>What clients saw</h2>\n${names.length > 0 ? byPhase(result, names, columns) : ''}${note}${connections.join('')}${aboutIntervals(result)}`;
 }
 
 /** @param {Json} result @returns {string} p50 and p99 of each kind, where a workload has several */
@@ -187,7 +196,10 @@ export function latencyByKind(result) {
   return `<h3>Latency by kind of operation</h3>\n${byPhase(result, mixed, wanted)}`;
 }
 
-/** @param {Json[]} outages @returns {string[]} without those that an outage of a wider group covers */
+/**
+ * @param {Json[]} outages
+ * @returns {string[]} without those that an outage of a wider group covers
+ */
 function outageFacts(outages) {
   const covers = (/** @type {Json} */ wide, /** @type {Json} */ narrow) =>
     wide !== narrow &&
@@ -196,16 +208,22 @@ function outageFacts(outages) {
   return outages
     .filter((outage) => !outages.some((other) => covers(other, outage)))
     .map(({kind, region, count: times, longest, total, longest_from: from, ongoing}) => {
-      const group = (kind ? ` of ${kindName(kind)} operations` : '') + (region ? ` in ${region}` : '');
+      const group =
+        (kind ? ` of ${kindName(kind)} operations` : '') + (region ? ` in ${region}` : '');
       const more = times > 1 ? ` (the longest of ${times}, ${span(total)} in total)` : '';
       return `outage${group}: ${span(longest)} from ${from.toFixed(1)}\u00a0s${more}${ongoing ? ', not over at the end' : ''}`;
     });
 }
 
-/** @param {Json[]} recoveries @returns {string[]} one for each fault that clients had to recover from */
+/**
+ * @param {Json[]} recoveries
+ * @returns {string[]} one for each fault that clients had to recover from
+ */
 const recoveryFacts = (recoveries) =>
   [...new Set(recoveries.map(({fault}) => fault))].flatMap((fault) => {
-    const times = recoveries.filter((each) => each.fault === fault).map((each) => each.recovered_after);
+    const times = recoveries
+      .filter((each) => each.fault === fault)
+      .map((each) => each.recovered_after);
     if (times.includes(null)) return `no recovery from ${fault} before the next fault or the end`;
     const [least, most] = [Math.min(...times), Math.max(...times)];
     return most === 0 ? [] : `time to recover from ${fault}: ${range(span(least), span(most))}`;
@@ -216,8 +234,11 @@ const maxOutages = 8;
 
 /** @param {Json} result @returns {string} outages and times to recover */
 export function outagesList(result) {
-  const facts = Object.entries(result.workloads).flatMap(([name, {outages = [], recoveries = []}]) =>
-    [...outageFacts(outages), ...recoveryFacts(recoveries)].map((fact) => whose(result, name) + fact),
+  const facts = Object.entries(result.workloads).flatMap(
+    ([name, {outages = [], recoveries = []}]) =>
+      [...outageFacts(outages), ...recoveryFacts(isIdle(result, name) ? [] : recoveries)].map(
+        (fact) => whose(result, name) + fact,
+      ),
   );
   if (facts.length === 0) return '';
   const list = `<ul>${facts.map((fact) => `<li>${escape(fact)}</li>`).join('\n')}</ul>`;

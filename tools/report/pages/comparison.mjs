@@ -4,12 +4,21 @@ import {cutShortInTrials, cutShortNote, withFootnote} from '../caveats.mjs';
 import {namesIn, unitOf} from '../charts/differences.mjs';
 import {spoken} from '../charts/promises.mjs';
 import {aboutRepeats, escape, faults, figures, folded, notDrawn, page, table} from '../html.mjs';
-import {estimateIn, metricOf, phasesCompared} from '../metrics.mjs';
+import {estimateIn, metricOf, percentile, phasesCompared} from '../metrics.mjs';
 import {comparisonOfFirstTimes, repeats, rowsOf, textOfRow} from '../phases.mjs';
 import {hasPartition} from '../relevance.mjs';
-import {count, intervalName, kindName, listed, percent, plusMinus, shareOfTrials, span} from '../words.mjs';
+import {
+  count,
+  intervalName,
+  kindName,
+  listed,
+  percent,
+  plusMinus,
+  shareOfTrials,
+  span,
+} from '../words.mjs';
 import {classesFound, pacelcText, verdictCell} from './checks.mjs';
-import {hasFault, isNothing, longestOutage, percentile, phasesWithLostWrites} from './clients.mjs';
+import {hasFault, isNothing, longestOutage, phasesWithLostWrites} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
 import {findingsList, topicSections} from './sections.mjs';
 
@@ -62,7 +71,11 @@ function singleFigures(runs) {
               : title === 'availability' || !cells.every(isNothing),
           );
       const bodyRows = rows.flatMap((row) => [
-        {head: true, fault: hasFault(result, row.names[0]), cells: [row.text, ...names.map(() => '')]},
+        {
+          head: true,
+          fault: hasFault(result, row.names[0]),
+          cells: [row.text],
+        },
         ...linesOf(row).map((cells) => ({cells})),
       ]);
       return `<h2>Results: ${escape(workload)}</h2>\n${table(['', ...names], bodyRows)}${aboutRepeats(rows)}`;
@@ -76,7 +89,8 @@ function checksTable(heading, names, rows) {
   const differing = rows.filter(
     ({cells: [, ...cells]}) => new Set(cells.map((cell) => cell.text ?? cell)).size > 1,
   ).length;
-  const summary = differing === 0 ? 'the same in every scenario' : `${differing} of ${rows.length} differ`;
+  const summary =
+    differing === 0 ? 'the same in every scenario' : `${differing} of ${rows.length} differ`;
   return folded(`${heading}: ${summary}`, table(['guarantee', ...names], rows), differing > 0);
 }
 
@@ -85,7 +99,11 @@ function singleChecks(runs) {
   const rows = [...known].map((name) => ({
     cells: [spoken(name), ...runs.map(({result}) => verdictCell(result.checks[name]?.verdict))],
   }));
-  return checksTable('Guarantees', runs.map((run) => run.result.scenario), rows);
+  return checksTable(
+    'Guarantees',
+    runs.map((run) => run.result.scenario),
+    rows,
+  );
 }
 
 /** The first scenario's figures, and by how much those of the others differ. */
@@ -114,14 +132,19 @@ function differences(all, {result}) {
     .map(([workload, figuresOf]) => {
       const same = comparison.scenarios.map(({workloads}) => workloads[workload]);
       const bodyRows = phasesCompared(same).flatMap((phase) => [
-        {head: true, cells: [phase, ...names.map(() => '')]},
-        ...paths.map((path) => ({
-          cells: [
-            metricOf(path).name,
-            plusMinus(estimateIn(figuresOf.phases[phase], path), metricOf(path)),
-            ...names.slice(1).map((_, i) => cell(i + 1, workload, phase, path)),
-          ],
-        })).filter(({cells: [, own, ...others]}) => !/^(–|0\b[^.]*)$/.test(own) || others.some((text) => !['same', '–'].includes(text))),
+        {head: true, cells: [phase]},
+        ...paths
+          .map((path) => ({
+            cells: [
+              metricOf(path).name,
+              plusMinus(estimateIn(figuresOf.phases[phase], path), metricOf(path)),
+              ...names.slice(1).map((_, i) => cell(i + 1, workload, phase, path)),
+            ],
+          }))
+          .filter(
+            ({cells: [, own, ...others]}) =>
+              !/^(–|0\b[^.]*)$/.test(own) || others.some((text) => !['same', '–'].includes(text)),
+          ),
       ]);
       return `<h2>${escape(workload)}: differences from ${escape(names[0])}</h2>\n${table(['', ...names], bodyRows)}${note}`;
     })
@@ -202,7 +225,9 @@ function measuredOf({result, trials}) {
 function classes(runs) {
   if (runs.every(({result}) => Object.keys(result.measured).length === 0)) return '';
   const claimed = ({services, measured}) =>
-    Object.keys(measured).map((name) => pacelcText(services[name].claims)).join('; ');
+    Object.keys(measured)
+      .map((name) => pacelcText(services[name].claims))
+      .join('; ');
   const rows = runs.map((run) => {
     const [measured, claim] = [measuredOf(run), claimed(run.result)];
     return {cells: [run.result.scenario, measured, claim === measured ? 'the same' : claim]};
@@ -231,7 +256,9 @@ function settingsTable(settings, names) {
   const tableOf = (some) =>
     table(
       ['setting', ...names],
-      some.map(({setting, values}) => ({cells: [setting, ...values.map((value) => String(value ?? '–'))]})),
+      some.map(({setting, values}) => ({
+        cells: [setting, ...values.map((value) => String(value ?? '–'))],
+      })),
       'settings',
     );
   if (settings.length <= maxSettings) return tableOf(settings);
@@ -246,7 +273,8 @@ function settingsTable(settings, names) {
 const diagramsOf = (diagrams) =>
   diagrams
     .map(({name, svg, scenarios}) => {
-      const caption = diagrams.length > 1 ? `<figcaption>${escape(listed(scenarios))}</figcaption>` : '';
+      const caption =
+        diagrams.length > 1 ? `<figcaption>${escape(listed(scenarios))}</figcaption>` : '';
       return `<figure id="${name}" class="diagram">${caption}${svg}</figure>`;
     })
     .join('\n');
@@ -259,7 +287,9 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const {findings = [], settings = [], diagrams = []} = opening;
   const names = runs.map((run) => run.result.scenario);
   const title = names.join(' vs ');
-  const reports = names.map((name, i) => `<a href="${escape(encodeURI(links[i]))}">${escape(name)}</a>`);
+  const reports = names.map(
+    (name, i) => `<a href="${escape(encodeURI(links[i]))}">${escape(name)}</a>`,
+  );
   const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}

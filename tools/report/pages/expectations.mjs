@@ -7,7 +7,10 @@ import {amount, counted, failuresMark, percent, span, verdictNames} from '../wor
 /** @type {[RegExp, string][]} units of the metrics that declare none */
 const unitsByName = [
   [/(availability|_fraction|_ratio|_utilisation|_share)$/, 'fraction'],
-  [/(^|\.)(latency|outage)\.|_time$|(^|\.)time_|^(replication_lag|divergence|detection)_/, 'duration'],
+  [
+    /(^|\.)(latency|outage)\.|_time$|(^|\.)time_|^(replication_lag|divergence|detection)_/,
+    'duration',
+  ],
   [/(goodput|throughput|^request_rate(_max)?)$/, 'rate'],
   [/^bytes/, 'size'],
 ];
@@ -71,5 +74,7 @@ export function expectationsList(result) {
       `<li><span class="${each.met ? 'good' : 'bad'}">${each.met ? 'met' : 'not met'}</span> ${escape(expectationText(each, result))}</li>`,
   );
   const list = `<ul>${items.join('\n')}</ul>`;
-  return all.every(({met}) => met) ? folded(`${counted(all.length, 'expectation')}, all met`, list) : list;
+  return all.every(({met}) => met)
+    ? folded(`${counted(all.length, 'expectation')}, all met`, list)
+    : list;
 }

@@ -3,10 +3,31 @@ import {cutShortInTrials, cutShortNote} from '../caveats.mjs';
 import {bottleneckOf, resources} from '../charts/load.mjs';
 import {escape, faults, folded, notDrawn, page, table} from '../html.mjs';
 import {loadPhase} from '../relevance.mjs';
-import {amount, count, counted, inPhase, percent, range, shareOfTrials, span} from '../words.mjs';
+import {
+  amount,
+  count,
+  counted,
+  inPhase,
+  range,
+  roughPercent,
+  shareOfTrials,
+  span,
+} from '../words.mjs';
 import {checksTable, pacelc, witnesses} from './checks.mjs';
-import {connectionFacts, isNothing, latencyByKind, outagesList, workloadTables} from './clients.mjs';
-import {expectationText, expectationsList, unmetList, withUnit, withVerdictName} from './expectations.mjs';
+import {
+  connectionFacts,
+  isNothing,
+  latencyByKind,
+  outagesList,
+  workloadTables,
+} from './clients.mjs';
+import {
+  expectationText,
+  expectationsList,
+  unmetList,
+  withUnit,
+  withVerdictName,
+} from './expectations.mjs';
 import {findingsList, topicSections} from './sections.mjs';
 import {expectationsTable, promisesTable, seedsOf, tablesOfTrials} from './trials.mjs';
 
@@ -17,8 +38,8 @@ const loadColumns = [
   ['on the busiest node', 'request_rate_max', rate],
   ['queue time', 'queue_time', span],
   ['service time', 'service_time', span],
-  ['share of latency', 'latency_share', percent],
-  ...Object.entries(resources).map(([metric, name]) => [name, metric, percent]),
+  ['share of latency', 'latency_share', roughPercent],
+  ...Object.entries(resources).map(([metric, name]) => [name, metric, roughPercent]),
 ];
 
 /** The load of each service; folded behind the bottleneck, unless a resource is saturated. */
@@ -126,7 +147,8 @@ function foundWarmup(result) {
 /** How a run was made: how long, with which seed, how often. */
 function origin(result, trials) {
   const how = trials ? seedsOf(trials) : `seed ${result.seed}, one trial`;
-  const warmup = result.warmup > 0 ? `; the first ${result.warmup} s are warm-up and not counted` : '';
+  const warmup =
+    result.warmup > 0 ? `; the first ${result.warmup} s are warm-up and not counted` : '';
   return `faultline ${escape(result.faultline)}, ${escape(how)}; ${result.duration} s simulated${warmup}${foundWarmup(result)}.`;
 }
 
@@ -170,11 +192,11 @@ function textsOf(run, charts) {
 export function runPage(run, charts, runtime, diagram = null) {
   const {result, trials, findings = []} = run;
   const rest = `${warnings(run)}
-${diagram?.html ?? ''}
-${faults(result)}
+${diagram?.html ?? faults(result)}
 ${trials ? tablesOfTrials(trials, result) : workloadTables(result)}
 ${topicSections(charts, findings, textsOf(run, charts))}
 <footer>
+${diagram ? faults(result) : ''}
 <p class="dim">${origin(result, trials)}</p>
 ${notDrawn(charts)}
 </footer>`;

@@ -1,5 +1,6 @@
 // The opening of a page, and its sections by topic. Findings link to charts and order the sections.
 import {escape, figures, folded} from '../html.mjs';
+import {unbroken} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{text: string, tone?: string, chart?: string, of?: string | null}} Finding */
@@ -13,7 +14,11 @@ const sections = {
   availability: {
     heading: 'Availability and throughput',
     topics: {
-      availability: [/^(compare-)?availability$/, /-(availability|outage-longest|degraded-fraction)$/],
+      availability: [
+        /^workloads-availability$/,
+        /^(compare-)?availability$/,
+        /-(availability|outage-longest|degraded-fraction)$/,
+      ],
       throughput: [/^(compare-)?throughput$/, /-(throughput|goodput)$/],
       leaders: [/^leaders$/],
     },
@@ -22,7 +27,13 @@ const sections = {
     heading: 'Latency',
     topics: {
       'latency-by-hop': [/^latency-by-hop$/],
-      latency: [/^(compare-)?latency$/, /^compare-latency/, /^latency-distribution$/, /-latency/],
+      latency: [
+        /^workloads-latency$/,
+        /^(compare-)?latency$/,
+        /^compare-latency/,
+        /^latency-distribution$/,
+        /-latency/,
+      ],
     },
   },
   load: {heading: 'Load', topics: {load: [/^utilisation$/, /^load$/, /^queue-length$/]}},
@@ -77,7 +88,7 @@ export function findingsList(findings, charts, rest) {
   if (findings.length === 0) return '';
   const items = findings.map((finding) => {
     const anchor = anchorOf(finding, charts, rest);
-    const text = escape(finding.text);
+    const text = escape(unbroken(finding.text));
     const link = anchor ? `<a href="#${escape(anchor)}">${text}</a>` : text;
     return `<li data-tone="${escape(finding.tone ?? 'plain')}">${link}</li>`;
   });
@@ -110,7 +121,10 @@ export function topicSections(charts, findings, texts) {
     own.forEach((each) => placed.add(each));
     const {above = '', below = ''} = texts[name] ?? {};
     const minor = own.filter((each) => each.folded);
-    const more = minor.length > maxFolded ? folded(`${minor.length} more charts`, figures(minor)) : figures(minor);
+    const more =
+      minor.length > maxFolded
+        ? folded(`${minor.length} more charts`, figures(minor))
+        : figures(minor);
     const content = above + figures(own.filter((each) => !each.folded)) + below + more;
     return content && `<h2 id="section-${name}">${heading}</h2>\n${content}`;
   });
