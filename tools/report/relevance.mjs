@@ -107,6 +107,7 @@ const foldedInRun = {
   'queue-length': flat,
   metric: ({spec}) => !spec.vconcat && isFlat(spec),
   load: ({spec}) => spec.usermeta.imbalance < 1.2,
+  size: ({of}, {result}) => Boolean(result.services[of].metrics?.fleet_size),
   promises: always,
   expectations: always,
 };

@@ -41,6 +41,10 @@ function extent(points, unit, {warmup}) {
   return range(text(values[0]), text(values[values.length - 1]));
 }
 
+/** @param {Json} result */
+const aboutExtent = ({warmup}) =>
+  warmup > 0 ? `; the title's range leaves out the warm-up of ${warmup}\u00a0s` : '';
+
 /**
  * A cache's hit ratio above the load that its misses put on the backend.
  * @param {Json} run
@@ -64,7 +68,7 @@ function withBackendLoad(run, cache, hitRatio) {
   });
   const title = titled(
     `${hitRatio.title.text.join(' ')}; ${backend} gets ${extent(values, 'requests/s', run.result)}`,
-    `hit ratio of ${cache}, and requests per second at its backend ${backend}, in each interval`,
+    `hit ratio of ${cache}, and requests per second at its backend ${backend}, in each interval${aboutExtent(run.result)}`,
   );
   return stacked([hitRatio, load], {title});
 }
@@ -87,7 +91,7 @@ export function declaredChart(run, service, metric) {
   const points = found.map((/** @type {object} */ row) => pointOf(row, service, factor));
   const spec = overTime({
     title: `${chart}: ${extent(points, suffix.replaceAll(' ', '\u00a0'), run.result)}`,
-    subtitle: `${name} of ${service}, ${meanings[type]}`,
+    subtitle: `${name} of ${service}, ${meanings[type]}${aboutExtent(run.result)}`,
     result: run.result,
     values: withGaps(points, intervalOf(run)),
     names: [service],
