@@ -79,7 +79,8 @@ Distribution Distribution::mixture(std::vector<std::pair<double, Distribution>> 
   double total = 0;
   for (const auto& [weight, part] : mixed) {
     if (!(weight >= 0)) {
-      throw BadValue(fmt::format("{} is not a weight of a mixture (zero or above)", weight));
+      throw BadValue(
+          fmt::format("{} is not a valid mixture weight (must be zero or more)", weight));
     }
     parts->cumulative.push_back(total += weight);
   }

@@ -105,15 +105,16 @@ void check_brackets(std::string_view text) {
     if (text[i] != ')') continue;
     if (open.empty()) {
       throw BadValue(
-          fmt::format("\"{}\" closes a bracket that was not opened (remove the last \")\")",
+          fmt::format("\"{}\" has an unmatched closing parenthesis (remove the last \")\")",
                       text.substr(0, i + 1)),
           i);
     }
     open.pop_back();
   }
   if (open.empty()) return;
-  throw BadValue(fmt::format("\"{}\" lacks its closing bracket (add \")\")", text.substr(open[0])),
-                 open[0]);
+  throw BadValue(
+      fmt::format("\"{}\" is missing a closing parenthesis (add \")\")", text.substr(open[0])),
+      open[0]);
 }
 
 /// A column of a CSV file, by its heading; the first column of a file without headings if `column`
@@ -140,7 +141,7 @@ std::vector<double> read_column(const std::string& path, std::string_view column
     }
     if (line.empty()) continue;
     try {
-      if (*place >= cells.size()) throw BadValue("the line ends before the column");
+      if (*place >= cells.size()) throw BadValue("the line has too few columns");
       values.push_back(read(cells[*place]));
     } catch (const BadValue& error) {
       throw BadValue(fmt::format("{}:{}: {}", path, number, error.what()));
@@ -149,7 +150,8 @@ std::vector<double> read_column(const std::string& path, std::string_view column
       throw BadValue(fmt::format("{} has more than {} values", path, most_values));
     }
   }
-  if (values.empty()) throw BadValue(fmt::format("{} has no values (at least one)", path));
+  if (values.empty())
+    throw BadValue(fmt::format("{} has no values (at least one is needed)", path));
   return values;
 }
 
@@ -188,8 +190,10 @@ class Parser {
         if (part.is_constant()) {
           offset += part.mean();
         } else if (variable) {
-          throw BadValue(fmt::format(
-              "\"{}\" adds two random parts (one and constants; use a mixture or a gamma)", text));
+          throw BadValue(
+              fmt::format("\"{}\" adds two random terms (only constants can be added; use a "
+                          "mixture or a gamma)",
+                          text));
         } else {
           variable = part;
         }
@@ -206,8 +210,7 @@ class Parser {
     const std::size_t close = closing(text, open);
     if (close + 1 != text.size()) {
       throw BadValue(
-          fmt::format("\"{}\" goes on after its closing bracket (with \" + \" if \"{}\" "
-                      "is to be added)",
+          fmt::format("\"{}\" has text after its closing parenthesis (write \" + \" to add \"{}\")",
                       text.substr(0, close + 1), trimmed(text.substr(close + 1))));
     }
     const auto arguments = split_outside(text.substr(open + 1, close - open - 1), ',');
@@ -217,7 +220,7 @@ class Parser {
       if (family.name == name) return make(family, arguments);
     }
     throw BadValue(
-        fmt::format("there is no distribution \"{}\" ({})", name, suggestion(name, names())));
+        fmt::format("unknown distribution \"{}\" ({})", name, suggestion(name, names())));
   }
 
   Distribution make(const Family& family, const std::vector<std::string_view>& arguments) const {
@@ -233,8 +236,9 @@ class Parser {
       values[i] = at(arguments[i], [&] { return read(family, i, arguments[i]); });
     }
     if (family.name == "uniform" && values[0] > values[1]) {
-      throw BadValue(fmt::format("uniform has its low {} above its high {} (uniform(low, high))",
-                                 arguments[0], arguments[1]));
+      throw BadValue(fmt::format(
+          "the lower bound {} of uniform is above its upper bound {} (write uniform(low, high))",
+          arguments[0], arguments[1]));
     }
     return family.make(values[0], values[1]);
   }
@@ -245,11 +249,11 @@ class Parser {
     const double value = parse_quantity(text, plain ? Unit::none : unit_);
     if (argument.bound == Argument::Bound::positive && !(value > 0)) {
       throw BadValue(
-          fmt::format("the {} of {} is {} (above zero)", argument.name, family.name, text));
+          fmt::format("the {} of {} is {} (must be above zero)", argument.name, family.name, text));
     }
     if (argument.bound == Argument::Bound::not_negative && !(value >= 0)) {
-      throw BadValue(
-          fmt::format("the {} of {} is {} (zero or above)", argument.name, family.name, text));
+      throw BadValue(fmt::format("the {} of {} is {} (must be zero or more)", argument.name,
+                                 family.name, text));
     }
     return value;
   }
@@ -261,11 +265,12 @@ class Parser {
         const std::size_t colon = argument.find(':');
         if (colon == std::string_view::npos) {
           throw BadValue(
-              fmt::format("\"{}\" lacks its weight (mixture(0.9: 1ms, 0.1: 20ms))", argument));
+              fmt::format("\"{}\" has no weight (as in mixture(0.9: 1ms, 0.1: 20ms))", argument));
         }
         const double weight = parse_quantity(argument.substr(0, colon), Unit::fraction);
         if (weight < 0) {
-          throw BadValue(fmt::format("{} is not a weight of a mixture (zero or above)", weight));
+          throw BadValue(
+              fmt::format("{} is not a valid mixture weight (must be zero or more)", weight));
         }
         parts.emplace_back(weight, sum(trimmed(argument.substr(colon + 1)), depth + 1));
       });
@@ -277,8 +282,8 @@ class Parser {
   Distribution empirical(const std::vector<std::string_view>& arguments) const {
     if (arguments.size() > 2 || arguments.back().empty()) {
       throw BadValue(
-          "empirical takes a file and, if it has headings, a column "
-          "(empirical(file.csv, column))");
+          "empirical takes a file and, if the file has a header, a column (as in "
+          "empirical(file.csv, column))");
     }
     std::string source(arguments[0]);
     const std::string path = source.starts_with('/') ? source : folder_ + "/" + source;
@@ -308,9 +313,10 @@ class Parser {
     if (plain && unit_ == Unit::none) return value;
     if (plain && unit.empty() && unit_ != Unit::fraction) {
       const auto names = unit_names(unit_);
-      throw BadValue(fmt::format(
-          "\"{0}\" has no unit (write it, as in {0}{1}, or end the heading with it, as in x_{1})",
-          text, names[names.size() / 2]));
+      throw BadValue(
+          fmt::format("\"{0}\" has no unit (add one, as in {0}{1}, or end the column's name with "
+                      "it, as in x_{1})",
+                      text, names[names.size() / 2]));
     }
     return parse_quantity(plain ? fmt::format("{}{}", text, unit) : std::string(text), unit_);
   }

@@ -9,9 +9,23 @@
 
 namespace faultline {
 
+ParameterInfo with_standard_names(ParameterInfo info) {
+  for (auto& choice : info.choices) {
+    choice.name = std::string(standard_choice(info.name, choice.name));
+  }
+  if (auto* chosen = std::get_if<std::string>(&info.default_value)) {
+    *chosen = std::string(standard_choice(info.name, *chosen));
+  }
+  info.name = std::string(standard_key(info.name));
+  return info;
+}
+
 const ParameterInfo* ParameterList::find(std::string_view name) const {
   for (const ParameterInfo& info : info_) {
     if (info.name == name) return &info;
+  }
+  for (const ParameterInfo& info : info_) {
+    if (standard_key(info.name) == name) return &info;
   }
   return nullptr;
 }
@@ -85,7 +99,7 @@ std::string to_keyword(const ParameterInfo& info, const std::string& written) {
     if (lower_case(keyword.name) == lower_case(written)) return keyword.name;
     names.push_back(keyword.name);
   }
-  wrong_type(written, fmt::format("a whole number or one of {}", fmt::join(names, ", ")));
+  wrong_type(written, fmt::format("an integer or one of {}", fmt::join(names, ", ")));
 }
 
 }  // namespace
@@ -97,10 +111,10 @@ std::int64_t to_integer(const ParameterInfo& info, const ParameterValue& value) 
   } else if (const auto* real = std::get_if<double>(&value);
              real != nullptr && *real == std::round(*real)) {
     check_range(info, *real, value);  // before it has to fit
-    if (!(std::abs(*real) < 0x1p63)) wrong_type(value, "a whole number of at most 63 bits");
+    if (!(std::abs(*real) < 0x1p63)) wrong_type(value, "a 64-bit integer");
     result = static_cast<std::int64_t>(*real);
   } else {
-    wrong_type(value, "a whole number");
+    wrong_type(value, "an integer");
   }
   check_range(info, static_cast<double>(result), value);
   return result;
@@ -136,7 +150,7 @@ double to_number(const ParameterInfo& info, const ParameterValue& value) {
   double result = 0;
   const bool bare_allowed = info.unit == Unit::none || info.unit == Unit::fraction;
   if (const auto* written = std::get_if<std::string>(&value)) {
-    if (info.unit == Unit::none) wrong_type(value, "a number (without quotation marks)");
+    if (info.unit == Unit::none) wrong_type(value, "a number (remove the quotes)");
     result = parse_quantity(*written, info.unit);
   } else if (const auto* whole = std::get_if<std::int64_t>(&value); whole != nullptr) {
     if (!bare_allowed) wrong_type(value, example_of(info.unit));
@@ -160,7 +174,7 @@ Duration to_duration(const ParameterInfo& info, const ParameterValue& value) {
   const Duration result = parse_duration(*written);
   // So that an instant and a span always have a sum.
   if (std::chrono::abs(result) > longest_span) {
-    throw BadValue(fmt::format("{} is longer than a run can be (at most 100 years)", shown(value)));
+    throw BadValue(fmt::format("{} is too long (at most 100 years)", shown(value)));
   }
   check_range(info, seconds(result), value);
   return result;
@@ -173,16 +187,18 @@ bool to_boolean(const ParameterValue& value) {
 
 std::string to_text(const ParameterValue& value) {
   if (const auto* written = std::get_if<std::string>(&value)) return *written;
-  wrong_type(value, "a text in quotation marks");
+  wrong_type(value, "a string");
 }
 
 std::size_t to_choice(const ParameterInfo& info, const ParameterValue& value) {
   std::vector<std::string> names;
-  for (const auto& candidate : info.choices) names.push_back(candidate.name);
+  for (const auto& candidate : info.choices) {
+    names.emplace_back(standard_choice(info.name, candidate.name));
+  }
   const auto* written = std::get_if<std::string>(&value);
   if (written == nullptr) wrong_type(value, fmt::format("one of {}", fmt::join(names, ", ")));
   for (std::size_t i = 0; i < names.size(); ++i) {
-    if (names[i] == *written) return i;
+    if (names[i] == *written || info.choices[i].name == *written) return i;
   }
   throw BadValue(
       fmt::format("\"{}\" is not one of {}{}", *written, fmt::join(names, ", "),
@@ -205,16 +221,16 @@ Distribution to_distribution(const ParameterInfo& info, const ParameterValue& va
     if (const auto* real = std::get_if<double>(&value); real != nullptr && bare_allowed) {
       return Distribution::constant(*real);
     }
-    wrong_type(value, fmt::format("{}, or a distribution of it such as \"exponential(...)\"",
+    wrong_type(value, fmt::format("{}, or a distribution such as \"exponential(...)\"",
                                   example_of(info.unit)));
   }();
   if (result.is_constant()) {
     check_range(info, result.mean(), value);
   } else if (info.minimum && std::isfinite(result.lowest()) && result.lowest() < *info.minimum) {
-    throw BadValue(fmt::format("{} can be as low as {} (at least {})", shown(value),
+    throw BadValue(fmt::format("{} can be as low as {} (must be at least {})", shown(value),
                                bound(info, result.lowest()), bound(info, *info.minimum)));
   } else if (info.minimum && result.mean() < *info.minimum) {
-    throw BadValue(fmt::format("{} is {} in the mean (at least {})", shown(value),
+    throw BadValue(fmt::format("{} has a mean of {} (must be at least {})", shown(value),
                                bound(info, result.mean()), bound(info, *info.minimum)));
   }
   return result;
@@ -288,10 +304,10 @@ ParameterValue AnyTable::read(const void* settings, std::string_view name) const
 }
 
 const AnyParameter& AnyTable::line(std::string_view name) const {
-  for (const AnyParameter& parameter : lines_) {
-    if (parameter.info.name == name) return parameter;
+  if (const ParameterInfo* found = find(name)) {
+    return lines_[static_cast<std::size_t>(found - info_.data())];
   }
-  throw BadValue("there is no parameter \"" + std::string(name) + "\"");
+  throw BadValue("unknown parameter \"" + std::string(name) + "\"");
 }
 
 }  // namespace detail

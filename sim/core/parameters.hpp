@@ -29,6 +29,7 @@
 #include <vector>
 
 #include "sim/core/distribution.hpp"
+#include "sim/core/standard_names.hpp"
 #include "sim/core/units.hpp"
 
 namespace faultline {
@@ -72,11 +73,15 @@ struct ParameterInfo {
   bool by_region = false;       ///< an integer that may be given for each region
 };
 
+/// The parameter as users see it: its name, choices and default have their standard names.
+ParameterInfo with_standard_names(ParameterInfo info);
+
 /// A table seen without its struct: what readers and writers work with.
 class ParameterList {
  public:
   virtual ~ParameterList() = default;
   std::span<const ParameterInfo> info() const { return info_; }
+  /// By the declared name, or else by the standard name.
   const ParameterInfo* find(std::string_view name) const;
   std::vector<std::string> names() const;
 

@@ -93,7 +93,7 @@ Quantity split(std::string_view text, Unit unit) {
                                example_of(unit)));
   }
   throw BadValue(fmt::format("\"{}\" has the unknown unit \"{}\" ({}{})", text, suffix,
-                             known.empty() ? "no unit belongs here" : "one of ",
+                             known.empty() ? "this value takes no unit" : "one of ",
                              fmt::join(known, ", ")));
 }
 
@@ -132,9 +132,9 @@ std::string_view example_of(Unit unit) {
     case Unit::none:
       return "a number";
     case Unit::duration:
-      return "a span of time such as \"200ms\"";
+      return "a duration such as \"200ms\"";
     case Unit::size:
-      return "an amount of data such as \"4KiB\"";
+      return "a size such as \"4KiB\"";
     case Unit::bandwidth:
       return "a bandwidth such as \"10Gbps\"";
     case Unit::rate:
@@ -164,7 +164,7 @@ Duration parse_duration(std::string_view text) {
   if (const auto whole = whole_duration(read.digits, std::llround(unit))) return *whole;
   const double nanoseconds = read.number * unit;
   if (!(std::abs(nanoseconds) < 0x1p63)) {
-    throw BadValue(fmt::format("\"{}\" is longer than a run can be (at most 292 years)", text));
+    throw BadValue(fmt::format("\"{}\" is too long (at most 292 years)", text));
   }
   return Duration{std::llround(nanoseconds)};
 }

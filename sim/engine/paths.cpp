@@ -27,7 +27,7 @@ Paths::Paths(const Topology& topology) : zones_(topology.zones.size()) {
       if (!std::isfinite(path->latency.mean())) {
         throw std::invalid_argument("the latency between " + topology.zones[a].name + " and " +
                                     topology.zones[b].name +
-                                    " has no finite mean (a Pareto's shape must be above 1)");
+                                    " has no finite mean (the Pareto shape must be above 1)");
       }
       by_zones_[a * zones_ + b] = path;
     }

@@ -68,14 +68,14 @@ std::vector<PlatformHost> hosts_of_platform_file(const std::string& path) {
     answer_platform(ends[1], path);
   }
   ::close(ends[1]);
-  std::string text = child < 0 ? "no process for it" : read_all(ends[0]);
+  std::string text = child < 0 ? "cannot start a process" : read_all(ends[0]);
   ::close(ends[0]);
   int status = -1;
   while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
   const std::size_t begin = text.find(hosts_follow);
   if (begin == std::string::npos || status != 0) {
-    if (text.empty()) text = "it takes too long";
+    if (text.empty()) text = "timed out";
     throw BadValue("SimGrid cannot read the platform file " + path + ": " + first_line(text));
   }
   auto hosts = hosts_in(std::string_view(text).substr(begin + hosts_follow.size()));

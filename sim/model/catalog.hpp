@@ -143,7 +143,8 @@ class ModelOf final : public Model {
   static constexpr bool keeps = requires { &N::replica_nodes; };
   static_assert(
       keeps == requires { &N::claims; } && keeps == requires { typename N::Durable; },
-      "a model that keeps data has claims, replica_nodes and Durable, others none");
+      "a model that stores data must have claims, replica_nodes and Durable; other models must "
+      "have none of them");
 
  public:
   std::string_view name() const override { return N::name; }

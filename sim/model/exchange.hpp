@@ -190,7 +190,7 @@ Receiver& as(AnyNode& node) {
     auto* const receiver = dynamic_cast<Receiver*>(&node);
     if (receiver != nullptr) return *receiver;
     throw std::logic_error("a message for a " + std::string(Receiver::interface_name) +
-                           " was sent to a node that is none (declare it in Needs)");
+                           " was sent to a node that does not implement it (declare it in Needs)");
   }
 }
 
@@ -359,7 +359,8 @@ Replies<typename Message::Reply> ask(Endpoint& asker, std::span<const EndpointId
 template <class Receiver, class Message>
 void tell(Endpoint& sender, EndpointId receiver, const Message& message, Transport* by = nullptr) {
   static_assert(survives_await<Message>, "see core/task.hpp");
-  static_assert(std::is_void_v<typename Message::Reply>, "a message with a reply is asked");
+  static_assert(std::is_void_v<typename Message::Reply>,
+                "use ask() for a message that has a reply");
   auto* packet =
       new detail::AskPacket<Receiver, Message>(message, detail::NoExchange{}, sender.world());
   sender.send(*packet, receiver, detail::bytes_of(message), Message::name, detail::key_of(message),

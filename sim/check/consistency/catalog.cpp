@@ -13,40 +13,48 @@ namespace faultline {
 namespace {
 
 constexpr std::string_view counts_sessions =
-    "Each violation is a session with at least one wrong read.";
+    "Each violation is one session with at least one anomalous read.";
 constexpr std::string_view by_order =
     "The count is a lower bound: the search for an order stops at the first contradiction.";
 
 constexpr std::array checks = {
-    HistoryCheck{
-        "linearizable",
-        "Every operation seems to take effect at one instant between call and answer.",
-        check_linearizable, "operation",
-        "The count is a lower bound: every stale or impossible read of a register with unique "
-        "values, otherwise one for each key that is not linearizable."},
+    HistoryCheck{"linearizable",
+                 "Every operation appears to take effect atomically between its invocation and its "
+                 "response.",
+                 check_linearizable, "operation",
+                 "The count is a lower bound: one for each stale or impossible read of a register "
+                 "with unique values, otherwise one for each key that is not linearizable."},
     HistoryCheck{"sequential",
-                 "One order of all operations, which respects sessions, explains all.",
+                 "All operations fit one total order that preserves the order of each session.",
                  check_sequential, "read", by_order},
     HistoryCheck{"causal_memory",
-                 "For every session, one order of all that it may know of explains its reads.",
+                 "For each session, one order of its causal past explains all its reads.",
                  check_causal_memory, "session", counts_sessions},
-    HistoryCheck{"causal_plus", "Causes come first, and one order of the writes decides for all.",
+    HistoryCheck{"causal_plus",
+                 "Causal consistency, and all sessions agree on the order of conflicting writes.",
                  check_causal_plus, "read", by_order},
-    HistoryCheck{"causal", "Who sees a write sees what had led to it.", check_causal},
-    HistoryCheck{"pram", "Everybody sees the writes of each session in the order it made them.",
-                 check_pram, "session", counts_sessions},
+    HistoryCheck{"causal",
+                 "A session that sees a write also sees the writes that it causally depends on.",
+                 check_causal},
+    HistoryCheck{
+        "pram",
+        "Every session sees the writes of each other session in the order they were issued.",
+        check_pram, "session", counts_sessions},
     HistoryCheck{"read_your_writes", "A session never reads a value older than one it has written.",
                  check_read_your_writes},
     HistoryCheck{"monotonic_reads",
                  "A session never reads a value older than one it has already read.",
                  check_monotonic_reads},
     HistoryCheck{"monotonic_writes",
-                 "Who has read a write never reads what is older than the writer's earlier writes.",
+                 "A session that has read a write never reads a value older than the writer's "
+                 "earlier writes.",
                  check_monotonic_writes},
-    HistoryCheck{"writes_follow_reads",
-                 "Who has read a write never reads what is older than what its writer had read.",
-                 check_writes_follow_reads},
-    HistoryCheck{"bounded_staleness", "No read misses more versions, or for longer, than a bound.",
+    HistoryCheck{
+        "writes_follow_reads",
+        "A session that has read a write never reads a value older than what the writer had read.",
+        check_writes_follow_reads},
+    HistoryCheck{"bounded_staleness",
+                 "No read is staler than a given number of versions or a given time.",
                  check_bounded_staleness},
 };
 

@@ -128,16 +128,16 @@ class CausalJudge {
     witness.key = traces_.operation(offence.read).key;
     witness.operations = {traces_[offence.read].id};
     if (offence.returned == no_step) {
-      witness.explanation = fmt::format("{} found nothing, though it came after {}.",
+      witness.explanation = fmt::format("{} found no value, although it causally follows {}.",
                                         words(offence.read), words(offence.known));
     } else {
-      witness.explanation = fmt::format("{} returned what {} had replaced.", words(offence.read),
-                                        words(offence.known));
+      witness.explanation = fmt::format("{} returned a value that {} had overwritten.",
+                                        words(offence.read), words(offence.known));
       precedence.explain_way(offence.returned, offence.known,
-                             " The writer knew of the old value:", witness);
+                             " The overwrite follows the old value:", witness);
     }
     precedence.explain_way(offence.known, offence.read,
-                           " The reader came after the new one:", witness);
+                           " The read follows the overwrite:", witness);
     return witness;
   }
 

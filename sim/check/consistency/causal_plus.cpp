@@ -98,10 +98,10 @@ class Arbitration {
     const auto words = [&](StepId step) {
       return in_words_with_key(traces_.history(), traces_.operation(step));
     };
-    Witness witness{
-        fmt::format("{} found nothing, though it came after {}.", words(read), words(known)),
-        traces_.operation(read).key,
-        {traces_[known].id, traces_[read].id}};
+    Witness witness{fmt::format("{} found no value, although it causally follows {}.", words(read),
+                                words(known)),
+                    traces_.operation(read).key,
+                    {traces_[known].id, traces_[read].id}};
     Precedence::of_causes(traces_).explain_way(known, read, "", witness);
     add_violation(result_, options_, std::move(witness));
   }

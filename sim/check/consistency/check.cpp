@@ -25,11 +25,12 @@ void leave_unknown(CheckResult& result, std::string reason) {
 }
 
 std::string out_of_effort(const CheckOptions& options) {
-  return fmt::format("no verdict within {} steps (the effort of the check)", options.effort);
+  return fmt::format("no verdict within the check's limit of {} steps", options.effort);
 }
 
 std::string out_of_clocks(const CheckOptions& options) {
-  return fmt::format("no verdict within {} numbers of vector clocks", options.clocks);
+  return fmt::format("no verdict within the check's limit of {} vector clock entries",
+                     options.clocks);
 }
 
 }  // namespace faultline

@@ -16,15 +16,16 @@ CheckResult begin_result(std::string_view check, const Traces& traces,
   for (const StepId read : traces.thin_air()) {
     const Operation& operation = traces.operation(read);
     add_violation(result, options,
-                  {fmt::format("{} returned a value that nobody had written{}.",
+                  {fmt::format("{} returned a value that was never written{}.",
                                in_words_with_key(traces.history(), operation),
                                operation.more_count > 0 ? ", among others" : ""),
                    operation.key,
                    {traces[read].id}});
   }
   if (!traces.complete()) {
-    leave_unknown(result,
-                  "values written twice, or sessions whose operations overlap, were not judged");
+    leave_unknown(
+        result,
+        "duplicate written values and sessions with overlapping operations were not checked");
   }
   return result;
 }
@@ -34,8 +35,8 @@ void reject_siblings(CheckResult& result, const Traces& traces, const CheckOptio
     if (traces.sources(step).size() < 2) continue;
     const Operation& read = traces.operation(step);
     add_violation(result, options,
-                  {fmt::format("{} returned several values, of which no order of the writes makes "
-                               "each the last.",
+                  {fmt::format("{} returned several values, and no order of the writes makes each "
+                               "of them the latest.",
                                in_words_with_key(traces.history(), read)),
                    read.key,
                    {traces[step].id}});
@@ -63,7 +64,7 @@ Witness explain_causal_circle(const Traces& traces) {
   StepId step = 0;
   while (causes.append(precedence, step)) ++step;
   Witness witness = precedence.explain_circle(causes.circle());
-  witness.explanation = "Causes run in a circle:" + witness.explanation;
+  witness.explanation = "The causal order has a cycle:" + witness.explanation;
   return witness;
 }
 

@@ -58,7 +58,7 @@ bool has_answer(const Operation& operation) { return operation.outcome == Outcom
 /// For objects of which one value is read at a time.
 Value only_value(const Operation& operation) {
   if (operation.more_count > 0) {
-    throw HistoryFormatError("a read returns several values of an object that holds one");
+    throw HistoryFormatError("a read returns several values, but the object holds only one");
   }
   return operation.observed;
 }
@@ -163,7 +163,7 @@ class Text final : public SequentialObject {
 
  private:
   static constexpr ObjectState unread = 0;
-  static constexpr const char* unread_words = "what nobody read";
+  static constexpr const char* unread_words = "a value that was never read";
 
   struct Call {
     OperationKind kind;
@@ -392,7 +392,7 @@ class Counter final : public SequentialObject {
     std::int64_t sum = sums_[state];
     if (each.kind == OperationKind::add) {
       if (__builtin_add_overflow(sum, each.added, &sum)) {
-        throw HistoryFormatError("a counter grows beyond 64 bits");
+        throw HistoryFormatError("a counter overflows 64 bits");
       }
       return sums_.number_of(sum);
     }
@@ -415,7 +415,7 @@ class Counter final : public SequentialObject {
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     if (error != std::errc{} || end != text.data() + text.size()) {
       throw HistoryFormatError(
-          fmt::format("{} is not a whole number of 64 bits, which is what a counter holds", text));
+          fmt::format("{} is not a 64-bit integer, as a counter requires", text));
     }
     return number;
   }
@@ -469,42 +469,42 @@ constexpr std::array of_mutex = {acquire, release};
 
 constexpr std::array kinds = {
     ObjectKind{.name = "register",
-               .summary = "A cell that is read and written.",
+               .summary = "A register with read and write.",
                .operations = of_register,
                .make = make<Register>,
                .is_register = true},
     ObjectKind{.name = "cas-register",
-               .summary = "A cell that is read, written, and compared and set.",
+               .summary = "A register with read, write and compare-and-set.",
                .operations = of_cas_register,
                .make = make<Register>,
                .is_register = true},
     ObjectKind{.name = "kv",
-               .summary = "Texts under keys that are read, written and appended to.",
+               .summary = "A key-value store of strings with get, put and append.",
                .operations = of_text,
                .make = make<Text>},
     ObjectKind{.name = "append",
-               .summary = "Lists that are appended to and read whole.",
+               .summary = "Lists with append and read.",
                .operations = of_list,
                .make = make<List>,
                .keeps_all = true,
                .begins_empty = true},
     ObjectKind{.name = "set",
-               .summary = "A set that elements are added to and that is read whole.",
+               .summary = "A set with add and read.",
                .operations = of_set_or_counter,
                .make = make<Set>,
                .keeps_all = true,
                .begins_empty = true},
     ObjectKind{.name = "counter",
-               .summary = "A number that is added to and read.",
+               .summary = "A counter with add and read.",
                .operations = of_set_or_counter,
                .make = make<Counter>},
     ObjectKind{.name = "queue",
-               .summary = "A queue, first in, first out.",
+               .summary = "A FIFO queue.",
                .operations = of_queue,
                .make = make<Queue>,
                .begins_empty = true},
     ObjectKind{.name = "mutex",
-               .summary = "A lock that one holder has at a time.",
+               .summary = "A mutual exclusion lock.",
                .operations = of_mutex,
                .make = make<Mutex>,
                .begins_empty = true},

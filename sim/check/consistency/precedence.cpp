@@ -44,10 +44,10 @@ std::string Precedence::reason(StepId before, StepId after, const Edge* edge) co
     return fmt::format(" {} returned {}.", second, first);
   }
   if (edge != nullptr) {
-    return fmt::format(" {} came before {}, for {} returned the latter though it came after both.",
-                       first, second, in_words_with_key(history, traces_.operation(edge->reader)));
+    return fmt::format(" {} precedes {}, because {} follows both and returned the second.", first,
+                       second, in_words_with_key(history, traces_.operation(edge->reader)));
   }
-  return fmt::format(" {} came before {} in their session.", first, second);
+  return fmt::format(" {} precedes {} in their session.", first, second);
 }
 
 Witness Precedence::explain_circle(std::span<const StepId> circle) const {

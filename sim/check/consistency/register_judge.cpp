@@ -151,22 +151,19 @@ Witness RegisterJudge::explain_misread(OperationId id) const {
   const Operation& read = operation(id);
   if (read.more_count > 0) {
     return witness_of(
-        fmt::format("{} is no read of a register, which holds one value at any instant.",
-                    words(id)),
-        {id});
+        fmt::format("{} returned several values, but a register holds only one.", words(id)), {id});
   }
   const Version* version = versions_.find(read.observed);
   if (version == nullptr) {
-    return witness_of(fmt::format("{} returned a value that nobody wrote.", words(id)), {id});
+    return witness_of(fmt::format("{} returned a value that was never written.", words(id)), {id});
   }
   const OperationId write = version->write;
   if (operation(write).outcome == Outcome::failed) {
-    return witness_of(fmt::format("{} returned a value although its writer was told that the write "
-                                  "failed: {}.",
-                                  words(id), words(write)),
-                      {id, write});
+    return witness_of(
+        fmt::format("{} returned the value of a failed write: {}.", words(id), words(write)),
+        {id, write});
   }
-  return witness_of(fmt::format("{} was over before {} began.", words(id), words(write)),
+  return witness_of(fmt::format("{} completed before {} began.", words(id), words(write)),
                     {id, write});
 }
 
@@ -206,17 +203,16 @@ std::optional<Witness> RegisterJudge::explain_return(std::size_t outer, std::siz
       return precedes(operation(newer), operation(id));
     });
     if (from_nil) {
-      return witness_of(fmt::format("{} found the key unwritten, but {} was over before that read "
-                                    "began.",
-                                    words(*after), words(newer)),
-                        {newer, *after});
+      return witness_of(
+          fmt::format("{} found no value, although {} had completed before the read began.",
+                      words(*after), words(newer)),
+          {newer, *after});
     }
     return witness_of(
-        fmt::format(
-            "{} returned the old value {}: {} was over before that read began, and {} is the "
-            "newer value, for {} was over before that in turn began.",
-            words(*after), value_in_words(versions_.all()[outer].value), words(newer),
-            value_in_words(versions_.all()[inner].value), words(before)),
+        fmt::format("{} returned the stale value {}: {} had completed before the read began. {} is "
+                    "newer, because {} had completed earlier still.",
+                    words(*after), value_in_words(versions_.all()[outer].value), words(newer),
+                    value_in_words(versions_.all()[inner].value), words(before)),
         {before, newer, *after});
   }
   return std::nullopt;
@@ -230,9 +226,8 @@ Witness RegisterJudge::explain_cycle(std::size_t first, std::size_t second, Mome
   const std::string a_value = value_in_words(versions_.all()[first].value);
   const std::string b_value = value_in_words(versions_.all()[second].value);
   return witness_of(
-      fmt::format("{} was over before {} began, so the register held {} before {}. But {} was over "
-                  "before {} began, so it held {} before {}. Each was written once, so no order of "
-                  "the writes explains both.",
+      fmt::format("{} completed before {} began, so {} precedes {}. But {} completed before {} "
+                  "began, so {} precedes {}. Each value was written once, so no order fits both.",
                   words(a_before), words(b_after), a_value, b_value, words(b_before),
                   words(a_after), b_value, a_value),
       {a_before, b_after, b_before, a_after});

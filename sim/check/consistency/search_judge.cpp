@@ -193,9 +193,9 @@ Witness SearchJudge::witness() const {
     states += fmt::format("{}{}", place == 0 ? "" : (last ? " or " : ", "),
                           object->words(found.states_before[place]));
   }
-  witness.explanation =
-      fmt::format("No order of {} calls explains {}: all that was over before leaves {}.",
-                  witness.operations.size(), in_words(history_, blocked), states);
+  witness.explanation = fmt::format(
+      "No order of {} operations explains {}: the operations that completed before it leave {}.",
+      witness.operations.size(), in_words(history_, blocked), states);
   return witness;
 }
 

@@ -314,8 +314,8 @@ void search_sequential(const Traces& traces, const CheckOptions& options, CheckR
   }
   Witness witness;
   witness.explanation = fmt::format(
-      "No order of all operations explains every read: at best {} of {} find a place. There the "
-      "next ones of the sessions cannot follow:",
+      "No total order explains every read: at most {} of {} operations can be ordered. None of "
+      "these can come next:",
       search.most_taken(), traces.size());
   constexpr std::size_t most = 6;
   for (const StepId step : search.stuck_at()) {

@@ -113,7 +113,7 @@ class SessionOrder {
 
   void explain_nothing(StepId read, StepId write, const Precedence& precedence) {
     const Operation& operation = traces_.operation(read);
-    witness_ = {heading(read) + fmt::format(" {} found nothing, though a write came before it.",
+    witness_ = {heading(read) + fmt::format(" {} found no value, although a write precedes it.",
                                             in_words_with_key(traces_.history(), operation)),
                 operation.key,
                 {traces_[read].id}};

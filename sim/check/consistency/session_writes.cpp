@@ -230,11 +230,11 @@ class WriteOrderJudge {
     witness.operations = {offence.read, offence.before, offence.sight.write, offence.sight.read};
     std::sort(witness.operations.begin(), witness.operations.end());
     witness.explanation = fmt::format(
-        "{} returned something older than {}, which {} came after; {} had shown that write before.",
+        "{} returned a value older than {}, which precedes {}; {} had already observed that write.",
         words(offence.read),
         guarantee_ == WriteGuarantee::monotonic_writes
             ? words(offence.before)
-            : "what " + words(offence.before) + " had shown",
+            : "what " + words(offence.before) + " returned",
         words(offence.sight.write), words(offence.sight.read));
     return witness;
   }

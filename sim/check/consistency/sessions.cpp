@@ -167,7 +167,7 @@ std::string prove_older(const History& history, const KeyVersions& versions, con
         precedes(write, history.operations[newer.write]) ? version.write : version.evidence;
     proof.push_back(evidence);
     text +=
-        fmt::format(" {} is older than {}: {} was over before {} began.", value_in_words(value),
+        fmt::format(" {} is older than {}: {} completed before {} began.", value_in_words(value),
                     value_in_words(newer.value), in_words(history, history.operations[evidence]),
                     in_words(history, history.operations[newer.write]));
   });
@@ -197,14 +197,14 @@ Witness explain(const History& history, const KeyIndex& index, const Offence& of
   if (offence.between != nobody) {
     witness.operations.push_back(offence.between);
     witness.explanation = fmt::format(
-        "{} brought back what {} had found replaced, after {} had shown it before.", read_words,
-        in_words(history, history.operations[offence.between]), earlier_words);
+        "{} returned a value that {} had found overwritten, after {} had first observed it.",
+        read_words, in_words(history, history.operations[offence.between]), earlier_words);
   } else {
     const KeyVersions versions(history, index.operations(*index.find(read.key)));
     const Version& newer = newest_of(history, versions, earlier);
-    witness.explanation =
-        fmt::format("{} stepped back behind {} of the same session.", read_words, earlier_words) +
-        prove_older(history, versions, read, newer, witness.operations);
+    witness.explanation = fmt::format("{} returned an older value than {} in the same session.",
+                                      read_words, earlier_words) +
+                          prove_older(history, versions, read, newer, witness.operations);
     if (witness.operations.size() > 2) witness.operations.push_back(newer.write);
   }
   std::sort(witness.operations.begin(), witness.operations.end());

@@ -153,7 +153,7 @@ CheckResult judge_bounded_staleness(const History& history, std::span<const Read
     if (result.witnesses.size() == options.witnesses) continue;
     const Operation& operation = history.operations[read.read];
     result.witnesses.push_back(
-        {fmt::format("{} missed {} newer version{}; the first had been there for {:.6f} s.",
+        {fmt::format("{} missed {} newer version{} and was stale by {:.6f} s.",
                      in_words(history, operation), read.versions, read.versions == 1 ? "" : "s",
                      seconds(read.behind)),
          operation.key,

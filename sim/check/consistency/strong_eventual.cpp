@@ -40,7 +40,7 @@ struct Bounds {
     if (value >= least && value <= most) return {};
     return fmt::format("holds {}, but the updates add up to {}", value,
                        least == most ? fmt::format("{}", least)
-                                     : fmt::format("something from {} to {}", least, most));
+                                     : fmt::format("a value from {} to {}", least, most));
   }
 };
 
@@ -67,10 +67,10 @@ std::string complaint(const std::map<Value, Presence>& elements, Value held) {
     const bool there = ((held >> element) & 1U) != 0;
     const auto known = elements.find(element);
     if (there && (known == elements.end() || !known->second.tried)) {
-      return fmt::format("holds {}, which nobody has added", element);
+      return fmt::format("holds {}, which was never added", element);
     }
     if (!there && known != elements.end() && known->second.certain()) {
-      return fmt::format("does not hold {}, which was added after all removes of it", element);
+      return fmt::format("is missing {}, which was added after its last remove", element);
     }
   }
   return {};
@@ -118,9 +118,10 @@ CheckResult check_strong_eventual(const History& history, const ReplicaStates& s
                    [](const Witness& a, const Witness& b) { return a.key < b.key; });
   result.verdict = result.violations == 0 ? Verdict::valid : Verdict::invalid;
   if (too_large) {
-    leave_unknown(result, fmt::format("the updates of key {} add up to more than 64 bits hold "
-                                      "(smaller amounts)",
-                                      *too_large));
+    leave_unknown(
+        result,
+        fmt::format("the sum of the updates of key {} overflows 64 bits (use smaller operands)",
+                    *too_large));
   }
   return result;
 }

@@ -76,7 +76,7 @@ std::string in_words(const History& history, const Operation& operation, std::st
 }
 
 std::string in_words_with_key(const History& history, const Operation& operation) {
-  return in_words(history, operation, fmt::format(" under key {}", operation.key));
+  return in_words(history, operation, fmt::format(" on key {}", operation.key));
 }
 
 }  // namespace faultline

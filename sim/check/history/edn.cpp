@@ -138,7 +138,7 @@ std::optional<Term> Reader::next() {
       ++place_;
       closing_ = '\0';
       skip_blanks();
-      if (place_ < text_.size()) complain("something follows after the end of the history");
+      if (place_ < text_.size()) complain("unexpected text after the end of the history");
       return std::nullopt;
     }
   }
@@ -154,9 +154,9 @@ void Reader::enter_sequence() {
 }
 
 Term Reader::read_term(std::size_t depth) {
-  if (depth > deepest) complain(fmt::format("nested more than {} deep", deepest));
+  if (depth > deepest) complain(fmt::format("nested more than {} levels deep", deepest));
   skip_blanks();
-  if (place_ == text_.size()) complain("the file ends in the middle of something");
+  if (place_ == text_.size()) complain("unexpected end of file");
   switch (text_[place_]) {
     case '(':
     case '[':
@@ -168,7 +168,7 @@ Term Reader::read_term(std::size_t depth) {
     case ')':
     case ']':
     case '}':
-      complain(fmt::format("{} closes nothing", text_[place_]));
+      complain(fmt::format("unmatched {}", text_[place_]));
     default:
       return read_token();
   }
@@ -179,7 +179,8 @@ Term Reader::read_collection(std::size_t depth) {
   term.line = line_;
   if (text_[place_] == '#') {
     ++place_;
-    if (place_ < text_.size() && text_[place_] == '_') complain("cannot read what #_ takes out");
+    if (place_ < text_.size() && text_[place_] == '_')
+      complain("cannot read the element that #_ discards");
     if (place_ < text_.size() && text_[place_] == '{') {
       ++place_;
       term.kind = Term::Kind::set;
@@ -214,7 +215,8 @@ std::vector<Term> Reader::read_until(char end, std::size_t depth) {
   for (;;) {
     skip_blanks();
     if (place_ == text_.size()) {
-      complain(fmt::format("the file ends before the {} of what begins in line {}", end, begun));
+      complain(fmt::format("the file ends before the {} that closes the element opened in line {}",
+                           end, begun));
     }
     if (text_[place_] == end) break;
     terms.push_back(read_term(depth + 1));
@@ -229,7 +231,7 @@ Term Reader::read_string() {
   term.line = line_;
   for (++place_;; ++place_) {
     if (place_ >= text_.size()) {
-      complain(fmt::format("the file ends within a text that begins in line {}", term.line));
+      complain(fmt::format("the file ends inside a string that begins in line {}", term.line));
     }
     char c = text_[place_];
     if (c == '"') break;

@@ -20,7 +20,7 @@ std::uint32_t process_number(const Event& event) {
   std::uint32_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc{} || end != text.data() + text.size()) {
-    complain_of_line(event.line, fmt::format("the process is {} (a whole number)", text));
+    complain_of_line(event.line, fmt::format("the process is {} (expected an integer)", text));
   }
   return number;
 }
@@ -34,7 +34,8 @@ EventType type_of(const Term& term, std::size_t line) {
   if (term.text == "ok") return EventType::ok;
   if (term.text == "fail") return EventType::fail;
   if (term.text == "info") return EventType::info;
-  complain_of_line(line, fmt::format("the type is :{} (invoke, ok, fail or info)", term.text));
+  complain_of_line(line,
+                   fmt::format("the type is :{} (expected invoke, ok, fail or info)", term.text));
 }
 
 /// Maps.
@@ -48,7 +49,7 @@ class EdnSource final : public EventSource {
     event.line = term->line;
     if (term->kind != Term::Kind::map) {
       complain_of_line(event.line,
-                       fmt::format("\"{}\" is not an event (a map)", edn::to_text(*term)));
+                       fmt::format("\"{}\" is not an event (expected a map)", edn::to_text(*term)));
     }
     const Term* process = term->get("process");
     const Term* type = term->get("type");
@@ -76,13 +77,14 @@ class EdnSource final : public EventSource {
     std::int64_t number = 0;
     const char* end = index->text.data() + index->text.size();
     if (std::from_chars(index->text.data(), end, number).ptr != end) {
-      complain_of_line(line, fmt::format("the :index is {} (a whole number)", index->text));
+      complain_of_line(line, fmt::format("the :index is {} (expected an integer)", index->text));
     }
     if (last_index_ && number <= *last_index_) {
-      complain_of_line(line,
-                       fmt::format(":index {} comes after :index {}: events are out of order, or "
-                                   "stand twice (sort them)",
-                                   number, *last_index_));
+      complain_of_line(
+          line,
+          fmt::format(
+              ":index {} comes after :index {}: events are out of order or duplicated (sort them)",
+              number, *last_index_));
     }
     last_index_ = number;
   }
@@ -122,7 +124,7 @@ class LogSource final : public EventSource {
     const auto next = [&] {
       std::optional<Term> field = fields.next();
       if (!field) {
-        complain_of_line(number_, "not an event (process, :type, :function and value in a row)");
+        complain_of_line(number_, "not an event (expected process, :type, :function and value)");
       }
       return *std::move(field);
     };
@@ -131,7 +133,7 @@ class LogSource final : public EventSource {
     event.type = type_of(next(), number_);
     event.function = next().text;
     event.value = next();
-    if (fields.next()) complain_of_line(number_, "an event has one value, and here is more");
+    if (fields.next()) complain_of_line(number_, "unexpected text after the value of the event");
     event.mismatch =
         event.type == EventType::fail && event.function == "cas" && event.value.collection();
     return true;

@@ -66,8 +66,9 @@ class OpenCalls {
     const std::uint32_t process = process_number(event);
     const auto [place, fresh] = open_.try_emplace(process);
     if (!fresh) {
-      complain_of_line(event.line, "process " + event.process + " calls while its call of line " +
-                                       std::to_string(place->second.line) + " is open");
+      complain_of_line(event.line, "process " + event.process +
+                                       " invokes an operation while the one of line " +
+                                       std::to_string(place->second.line) + " is still open");
     }
     place->second = {process, event.line, event.function, {}};
     return place->second;
@@ -76,8 +77,8 @@ class OpenCalls {
   Open end(const Event& event) {
     const auto place = open_.find(process_number(event));
     if (place == open_.end()) {
-      complain_of_line(event.line,
-                       "process " + event.process + " completes a call that it has not made");
+      complain_of_line(event.line, "process " + event.process +
+                                       " completes an operation that it has not invoked");
     }
     Open open = std::move(place->second);
     open_.erase(place);

@@ -44,7 +44,7 @@ class Pairing {
   explicit Pairing(const EventOptions& options) {
     edn::Reader reader(options.initial);
     const std::optional<Term> initial = reader.next();
-    if (!initial || reader.next()) complain_of_line(1, "the initial value must be one value");
+    if (!initial || reader.next()) complain_of_line(1, "the initial value must be a single value");
     values_.number_of(edn::to_text(*initial));
     nil_is_possible_ = initial->nothing();
     history_.workloads = {"recorded"};
@@ -92,8 +92,8 @@ class Pairing {
         complain_of_line(event.line, "cas takes [expected new]");
       }
       if (event.value.children[1].collection()) {
-        complain_of_line(event.line,
-                         "cas takes [expected new]; keys of independent objects stand under :key");
+        complain_of_line(
+            event.line, "cas takes [expected new]; put the keys of independent objects under :key");
       }
       operation.observed = value_of(event.value.children[0]);
       operation.written = value_of(event.value.children[1]);
@@ -112,21 +112,21 @@ class Pairing {
     const auto open = open_.end(event);
     Operation& operation = history_.operations[open.kept.operation];
     if (event.function != open.function) {
-      complain_of_line(event.line, fmt::format("completes {}, but line {} called {}",
+      complain_of_line(event.line, fmt::format("completes {}, but line {} invoked {}",
                                                event.function, open.line, open.function));
     }
     const bool repeats = event.type != EventType::info && has_argument(operation.kind) &&
                          (event.type == EventType::ok || event.value.kind == Term::Kind::number);
     if (repeats && edn::to_text(event.value) != open.kept.argument) {
-      complain_of_line(event.line, fmt::format("completes {} {}, but line {} called {} {}",
+      complain_of_line(event.line, fmt::format("completes {} {}, but line {} invoked {} {}",
                                                event.function, edn::to_text(event.value), open.line,
                                                open.function, open.kept.argument));
     }
     if (!event.key.nothing() && edn::to_text(event.key) != open.kept.key) {
-      complain_of_line(event.line,
-                       fmt::format("completes a call on key {}, but that of line {} was "
-                                   "on {}",
-                                   edn::to_text(event.key), open.line, open.kept.key));
+      complain_of_line(
+          event.line,
+          fmt::format("completes an operation on key {}, but line {} invoked it on key {}",
+                      edn::to_text(event.key), open.line, open.kept.key));
     }
     operation.completed = Time{Duration{event.position}};
     if (event.type == EventType::ok) {
@@ -181,7 +181,7 @@ class Pairing {
       known += fmt::format("{}{}", known.empty() ? "" : ", ", each.name);
     }
     complain_of_line(event.line,
-                     fmt::format("there is no operation \"{}\" here ({})", event.function, known));
+                     fmt::format("unknown operation \"{}\" ({})", event.function, known));
   }
 
   History history_;

@@ -182,9 +182,10 @@ void write_porcupine(const History& history, std::ostream& out) {
     const Operation& each = history.operations[event.operation];
     const bool appends = each.kind == OperationKind::append;
     if (!each.reads() && !each.writes() && !appends) {
-      throw HistoryFormatError(fmt::format(
-          "operation {} is \"{}\", which Porcupine's logs do not have (get, put, append)",
-          event.operation, name_of(each.kind)));
+      throw HistoryFormatError(
+          fmt::format("operation {} is \"{}\", which Porcupine's log format does not support (only "
+                      "get, put, append)",
+                      event.operation, name_of(each.kind)));
     }
     if (each.outcome == Outcome::failed) continue;
     if (each.reads() && each.outcome == Outcome::unknown) continue;

@@ -150,7 +150,7 @@ class Line {
       const auto number = value.get<std::int64_t>();
       if (std::in_range<Integer>(number)) return static_cast<Integer>(number);
     }
-    complain(fmt::format("\"{}\" must be a whole number from {} to {}", name,
+    complain(fmt::format("\"{}\" must be an integer from {} to {}", name,
                          std::numeric_limits<Integer>::min(), std::numeric_limits<Integer>::max()));
   }
 
@@ -247,12 +247,12 @@ void read_observed(const Line& line, History& history, Operation& operation) {
 /// Errors that go with an outcome; anything else would be judged as what it is not.
 void check_error(const Line& line, const Operation& operation) {
   if (operation.outcome == Outcome::ok && operation.error != Error::none) {
-    line.complain("an operation that is ok has no \"error\"");
+    line.complain("an operation that is ok cannot have an \"error\"");
   }
   const bool mismatch = operation.error == Error::mismatch;
   if (mismatch && (operation.kind != OperationKind::compare_and_set ||
                    operation.outcome != Outcome::failed || operation.completed == never)) {
-    line.complain("only a compare_and_set that failed, and has completed, finds a mismatch");
+    line.complain("only a completed, failed compare_and_set can have the error mismatch");
   }
 }
 
@@ -291,7 +291,7 @@ void read_operation(const Line& line, History& history) {
   read_times(line, operation);
   check_error(line, operation);
   if (id > 0 && operation.invoked < history.operations.back().invoked) {
-    line.complain("\"invoked\" is before that of the operation above (sort the operations)");
+    line.complain("\"invoked\" is earlier than in the previous operation (sort the operations)");
   }
   read_observed(line, history, operation);
   history.operations.push_back(operation);
@@ -307,10 +307,10 @@ void check_parts(const History& history) {
     const bool enough = parts <= operations.size() - id - 1;
     if (!enough || !std::all_of(first, first + static_cast<std::ptrdiff_t>(parts),
                                 [](const Operation& part) { return part.part; })) {
-      throw HistoryFormatError(fmt::format(
-          "operation {}: a transaction of {} parts, which do not all stand behind it (\"key\" is "
-          "their number)",
-          id, parts));
+      throw HistoryFormatError(
+          fmt::format("operation {}: the transaction has {} parts, but fewer follow it (\"key\" is "
+                      "the number of parts)",
+                      id, parts));
     }
   }
 }

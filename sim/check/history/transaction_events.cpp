@@ -86,7 +86,8 @@ class TransactionPairing {
              (before[0].text == "r" || edn::to_text(before[2]) == edn::to_text(after[2]));
     }
     if (!same) {
-      complain_of_line(line, fmt::format("completes other steps than line {} asked for", asked_in));
+      complain_of_line(line,
+                       fmt::format("completes different steps than line {} invoked", asked_in));
     }
   }
 

@@ -106,8 +106,8 @@ class FractureFinder {
                                     ? std::string("in its initial state")
                                     : fmt::format("at {}", value(other.version));
       return fmt::format(
-          "{} put {} into {} and {} into {}. {} saw the former, but {}found {} {}, "
-          "which is older than the latter.",
+          "{} wrote {} to {} and {} to {}. {} saw the first write, but {}read {} {}, which is "
+          "older than the second.",
           name_of(history_, writer), value(seen.version), key(seen.version), value(missed),
           key(missed), name_of(history_, reader), other.step > seen.step ? "then " : "",
           key(other.version), older);

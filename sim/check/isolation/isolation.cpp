@@ -63,11 +63,11 @@ std::string obstacle_to(IsolationLevel level, const Cyclic& cyclic, AnomalySet p
   if (cyclic.fracture_bound_reached) undecided.insert(Anomaly::fractured_read);
   if (cyclic.fracture_bound_reached) undecided.insert(Anomaly::vanishing_transaction);
   if (!breaking(level, undecided).empty()) {
-    return "The search reached its bound (search_bound) before it had looked everywhere.";
+    return "The search reached its limit (search_bound) before it was complete.";
   }
   if (!breaking(level, possible).empty()) {
-    return "Reads leave the order of some versions open, and under the order that was tried the "
-           "level is broken.";
+    return "The reads leave the order of some versions open, and the order that was tried violates "
+           "the level.";
   }
   return {};
 }
@@ -150,7 +150,7 @@ IsolationResult check_isolation(const TransactionHistory& history,
     for (std::size_t position = 0; position < isolation_level_count; ++position) {
       IsolationVerdict& verdict = result.levels.emplace_back();
       verdict.level = static_cast<IsolationLevel>(position);
-      verdict.reason = "The history cannot be judged.";
+      verdict.reason = "The history cannot be checked.";
     }
     return result;
   }

@@ -25,7 +25,7 @@ class CycleWording {
         return fmt::format("process {} ran {} after {}", history_.transactions[hop.to].process,
                            name(hop.to), name(hop.from));
       case EdgeKind::realtime:
-        return fmt::format("{} had ended before {} began", name(hop.from), name(hop.to));
+        return fmt::format("{} completed before {} began", name(hop.from), name(hop.to));
       case EdgeKind::pass:
         break;
     }
@@ -139,8 +139,8 @@ class CycleWording {
         return fmt::format("{}'s read {} shows", by,
                            read_by(each.shown_by, index_.key(each.later)));
       case Shown::by_absence:
-        if (each.shown_by == no_transaction) return "nobody read the list";
-        return fmt::format("the longest read ({}'s {}) does not hold it yet", by,
+        if (each.shown_by == no_transaction) return "no transaction read the list";
+        return fmt::format("the longest read ({}'s {}) does not contain it yet", by,
                            read_by(each.shown_by, index_.key(each.later)));
       case Shown::by_being_initial:
         return "every write replaces the initial state";
@@ -150,14 +150,14 @@ class CycleWording {
         return fmt::format("{} read {} before it wrote {}", by, value(each.earlier),
                            value(each.later));
       case Shown::by_process_order:
-        return fmt::format("process {} met them in this order, the latter in {}",
+        return fmt::format("process {} observed them in this order, the second in {}",
                            history_.transactions[each.shown_by].process, by);
       case Shown::by_real_time:
-        return fmt::format("{} began after the former had been met", by);
+        return fmt::format("{} began after the first had been observed", by);
       case Shown::by_supposition:
         break;
     }
-    return "is supposed";
+    return "is assumed";
   }
 
   const TransactionHistory& history_;
@@ -181,7 +181,7 @@ AnomalyWitness witness_of(const TransactionHistory& history, const Observations&
     witness.explanation += fmt::format(" {} before {}: {}.", name_of(history, edge.from),
                                        name_of(history, edge.to), edge.reason);
   }
-  witness.explanation += " This order is circular.";
+  witness.explanation += " This is a cycle.";
   return witness;
 }
 

@@ -120,7 +120,7 @@ class ListObserver {
   void report_duplicates(TransactionId reader, const Step& read, std::size_t key,
                          std::uint32_t place) {
     findings_.add(Anomaly::duplicate_elements, {reader}, [&] {
-      return fmt::format("{}'s read of {} returned {}, which holds {} more than once.",
+      return fmt::format("{}'s read of {} returned {}, which contains {} more than once.",
                          name(reader), key_name(key), words(read),
                          value_in_words(history_, history_.list_of(read)[place]));
     });
@@ -142,8 +142,8 @@ class ListObserver {
       list.disagreeing_reader = id;
       findings_.add(Anomaly::incompatible_order, {id, list.longest_reader}, [&] {
         return fmt::format(
-            "{}'s read of {} returned {}, and {}'s returned {}: neither list is the "
-            "beginning of the other.",
+            "{}'s read of {} returned {}, and {}'s returned {}: neither list is a prefix of the "
+            "other.",
             name(id), key_name(key), words(read), name(list.longest_reader), words(*list.longest));
       });
     });
@@ -281,7 +281,7 @@ class ListObserver {
     }
     if (garbage != nowhere && !options_.excerpt) {
       findings_.add(Anomaly::garbage_read, {id}, [&] {
-        return fmt::format("{}'s read of {} returned {}, but nobody appended {}.", name(id),
+        return fmt::format("{}'s read of {} returned {}, but {} was never appended.", name(id),
                            key_name(key), words(read), words(version_at(list, read, garbage)));
       });
     }
@@ -303,9 +303,8 @@ class ListObserver {
     const TransactionId writer = index_.writer(version);
     findings_.add(Anomaly::intermediate_read, {writer, id}, [&] {
       return fmt::format(
-          "{}'s read of {} returned {}: it ends with {}, but {} went on to append "
-          "more.",
-          name(id), key_in_words(history_, read.key), words(read), words(version), name(writer));
+          "{}'s read of {} returned {}: it ends with {}, but {} later appended more.", name(id),
+          key_in_words(history_, read.key), words(read), words(version), name(writer));
     });
   }
 

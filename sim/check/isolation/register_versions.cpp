@@ -142,7 +142,7 @@ class RegisterObserver {
       });
     } else if (!observations_.is_final(version)) {
       findings_.add(Anomaly::intermediate_read, {writer, id}, [&] {
-        return fmt::format("{}'s read of {} returned {}, which {} went on to replace itself.",
+        return fmt::format("{}'s read of {} returned {}, which {} itself later overwrote.",
                            name(id), key_name(step.key), words(step.value), name(writer));
       });
     }
@@ -150,7 +150,7 @@ class RegisterObserver {
 
   void report_garbage(TransactionId id, const Step& step) {
     findings_.add(Anomaly::garbage_read, {id}, [&] {
-      return fmt::format("{}'s read of {} returned {}, which nobody wrote.", name(id),
+      return fmt::format("{}'s read of {} returned {}, which was never written.", name(id),
                          key_name(step.key), words(step.value));
     });
   }
@@ -206,9 +206,10 @@ class RegisterObserver {
       std::vector<TransactionId> transactions;
       if (each->shown_by != no_transaction) transactions.push_back(each->shown_by);
       findings_.add(Anomaly::cyclic_versions, transactions, [&] {
-        return fmt::format("{} shows that {} came before {} in {}, and others the contrary.",
-                           name(each->shown_by), words(index_.value(each->earlier)),
-                           words(index_.value(each->later)), key_name(index_.key(each->later)));
+        return fmt::format(
+            "{} shows that {} came before {} in {}, but other transactions show the opposite.",
+            name(each->shown_by), words(index_.value(each->earlier)),
+            words(index_.value(each->later)), key_name(index_.key(each->later)));
       });
     }
   }

@@ -119,7 +119,7 @@ void report_dirty_updates(const TransactionHistory& history, const Observations&
     if (each.how != Shown::by_list && each.how != Shown::by_read_then_write) continue;
     const TransactionId built = observations.index.writer(each.later);
     findings.add(Anomaly::dirty_update, {aborted, built}, [&] {
-      return fmt::format("{} put {} into {} on top of {}, which is of {}, which failed.",
+      return fmt::format("{} wrote {} to {} on top of {}, written by {}, which failed.",
                          name_of(history, built),
                          value_in_words(history, observations.index.value(each.later)),
                          key_in_words(history, observations.index.key(each.later)),
@@ -144,7 +144,7 @@ void report_lost_updates(const TransactionHistory& history, const Observations& 
     if (updaters.size() < 2) continue;
     const VersionId version = reads[begin].version;
     findings.add(Anomaly::lost_update, updaters, [&] {
-      return fmt::format("{} and {}{} read {} of {}, and each went on to write {}.",
+      return fmt::format("{} and {}{} read {} of {}, and each then wrote {}.",
                          name_of(history, updaters[0]), name_of(history, updaters[1]),
                          updaters.size() > 2 ? " and others" : "",
                          observations.index.is_initial(version)

@@ -38,10 +38,19 @@ void note_change(Changes& changes, const Json::json_pointer& at, const Json* sto
   changes.metrics.insert(changed_metric(at));
 }
 
+/// Whether the value at `at` is a sentence for people, or one of a list of them.
+bool is_explanation(Json::json_pointer at) {
+  if (!at.empty() && list_position(at.back())) at.pop_back();
+  const std::set<std::string> keys{"explanation", "reason", "why"};
+  return !at.empty() && keys.contains(at.back());
+}
+
 void collect_changes(Changes& changes, const Json::json_pointer& at, const Json& stored,
                      const Json& now) {
   if (stored == now) return;
-  if (stored.is_object() && now.is_object()) {
+  if (stored.is_string() && now.is_string() && is_explanation(at)) {
+    changes.reworded = true;
+  } else if (stored.is_object() && now.is_object()) {
     for (const auto& [key, value] : stored.items()) {
       if (now.contains(key)) {
         collect_changes(changes, at / key, value, now[key]);

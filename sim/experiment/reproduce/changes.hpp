@@ -1,5 +1,5 @@
 // What has changed between a stored result and the same run made now. Later versions add keys,
-// columns and series; what is only new is no change.
+// columns and series; what is only new, or only worded differently, is no change.
 #pragma once
 
 #include <set>
@@ -14,6 +14,7 @@ struct Changes {
   std::vector<std::string> lines;  ///< "/workloads/w/phases/all/ok: 17, now 19"
   std::set<std::string> metrics;   ///< the names of all that changed: "ok", "latency.p99"
   std::vector<std::string> added;  ///< places that the stored result does not have
+  bool reworded = false;           ///< an explanation reads differently
 };
 
 Changes changes_in_json(const Json& stored, const Json& now);

@@ -76,12 +76,12 @@ Json figures_of_trials(Json trials) {
   return trials;
 }
 
-/// Of a result or of trials. If this version writes more than is stored, digests and the engine's
-/// own counters have changed with that, and are left out.
+/// Of a result or of trials. If this version writes more than is stored, or in other words, digests
+/// and the engine's own counters have changed with that, and are left out.
 Changes changes_in_figures(Json stored, Json now, bool new_defaults) {
   Changes all = changes_in_json(stored, now);
   const bool same_version = stored["faultline"] == now["faultline"];
-  if (same_version && !new_defaults && all.added.empty()) return all;
+  if (same_version && !new_defaults && all.added.empty() && !all.reworded) return all;
   for (const char* member : {"faultline", "digests", "engine"}) {
     stored.erase(member);
     now.erase(member);

@@ -13,6 +13,7 @@
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
 namespace {
@@ -99,7 +100,7 @@ std::size_t end_of_term(const std::string& sum, const SweepPlan& plan) {
   for (std::size_t plus = sum.find('+'); plus != std::string::npos;
        plus = sum.find('+', plus + 1)) {
     const std::string pointer = weight_and_pointer(sum.substr(0, plus)).second;
-    const auto is_it = [&](const Axis& axis) { return axis.pointer() == pointer; };
+    const auto is_it = [&](const Axis& axis) { return same_pointer(axis.pointer(), pointer); };
     if (std::any_of(axes.begin(), axes.end(), is_it)) return plus;
   }
   const std::size_t spaced = sum.find(" + ");
@@ -112,7 +113,7 @@ FrontierCost::Term read_term(const std::string& text, const SweepPlan& plan) {
   if (!weight.empty()) term.weight = parse_quantity(weight, Unit::none);
   std::vector<std::string> known;
   for (const Axis& axis : plan.settings().axes) {
-    if (axis.pointer() == pointer) return term;
+    if (same_pointer(axis.pointer(), pointer)) return term;
     known.push_back(axis.pointer());
     ++term.axis;
   }

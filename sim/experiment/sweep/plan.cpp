@@ -13,6 +13,7 @@
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
 namespace {
@@ -45,6 +46,16 @@ Document without_sweep(const Document& document) {
   return Document::parse(root.dump(), document.name());
 }
 
+/// The value at `pointer` in the scenario as run, or null. A choice has its standard name, unless
+/// the sweep's `values` list it under the old one.
+Json base_value(const Json& as_run, const std::string& pointer, const Json& values) {
+  const Json::json_pointer at(spelled_as_in(as_run, pointer));
+  if (!as_run.contains(at)) return nullptr;
+  const Json& value = as_run.at(at);
+  const bool listed = std::find(values.begin(), values.end(), value) != values.end();
+  return listed ? value : standard_value(at.back(), value);
+}
+
 }  // namespace
 
 SweepPlan::SweepPlan(const Document& document, const Registry& registry, const std::string& folder)
@@ -61,8 +72,8 @@ SweepPlan::SweepPlan(const Document& document, const Registry& registry, const s
   if (!document_.root().contains("name")) document_.set("/name", Json(base_.name).dump());
   bare_ = without_sweep(document_);
   for (const Axis& axis : settings().axes) {
-    const Json::json_pointer at(axis.pointer());
-    base_values_.push_back(base_.as_run.contains(at) ? base_.as_run.at(at) : Json(nullptr));
+    const Json& written = document_.root()["sweep"]["vary"][axis.pointer()];
+    base_values_.push_back(base_value(base_.as_run, axis.pointer(), written));
   }
   name_axes();
   count_points();

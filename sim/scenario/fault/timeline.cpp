@@ -27,7 +27,7 @@ class Spans {
   void add(Time from, Time to) {
     if (++count_ > most_spans_per_fault) {
       throw std::length_error(
-          fmt::format("fault '{}' strikes more than {} times before the run ends", settings_.label,
+          fmt::format("fault '{}' occurs more than {} times before the run ends", settings_.label,
                       most_spans_per_fault));
     }
     all_.push_back({fault_, from, to});

@@ -54,7 +54,7 @@ double unit_in(const std::string& unit, const std::string& other) {
     return parse_quantity("1" + unit, dimension) / parse_quantity("1" + other, dimension);
   }
   throw BadValue(
-      fmt::format("\"{}\" and \"{}\" are not units of the same (write one of them)", unit, other));
+      fmt::format("\"{}\" and \"{}\" are incompatible units (use one of them)", unit, other));
 }
 
 bool looks_like_range(std::string_view text) {
@@ -92,17 +92,17 @@ Axis::Axis(std::string pointer, const Value& written) : pointer_(std::move(point
     read_range(written.get_ref<const std::string&>());
   } else {
     throw BadValue(
-        "neither a list of values nor a range (such as [1, 2, 5], \"1..3\" or \"10ms..100ms "
-        "step 10ms\")");
+        "expected a list of values or a range (such as [1, 2, 5], \"1..3\" or \"10ms..100ms step "
+        "10ms\")");
   }
 }
 
 void Axis::read_list(const Value& list) {
-  if (list.empty()) throw BadValue("an empty list has no values to try (name one or more)");
+  if (list.empty()) throw BadValue("the list is empty (give at least one value)");
   for (std::size_t i = 0; i < list.size(); ++i) {
     if (std::find(list.begin(), list.begin() + static_cast<std::ptrdiff_t>(i), list[i]) !=
         list.begin() + static_cast<std::ptrdiff_t>(i)) {
-      throw BadValue(fmt::format("the value {} stands twice (keep one of them)", list[i].dump()));
+      throw BadValue(fmt::format("duplicate value {} (remove one)", list[i].dump()));
     }
     list_.push_back(list[i]);
   }
@@ -112,7 +112,7 @@ void Axis::read_list(const Value& list) {
 void Axis::read_range(std::string_view text) {
   if (parts_of(text).size() > 1) {
     throw BadValue(fmt::format(
-        "\"{}\" is a range and other values (write all of them out, as in [1, 2, 5])", text));
+        "\"{}\" mixes a range with other values (list them all, as in [1, 2, 5])", text));
   }
   const std::size_t dots = text.find("..");
   std::string_view upper = text.substr(dots + 2);
@@ -133,13 +133,13 @@ void Axis::read_range(std::string_view text) {
   to_ = to.number * unit_in(to.unit, unit_);
   step_ = step.number;
   if (from_ > to_) {
-    throw BadValue(fmt::format("the range \"{}\" is empty (the smaller end comes first)", text));
+    throw BadValue(fmt::format("the range \"{}\" is empty (write the lower bound first)", text));
   }
   if (continuous_) return;
-  if (!(step_ > 0)) throw BadValue(fmt::format("a step of {} leads nowhere", step_));
+  if (!(step_ > 0)) throw BadValue(fmt::format("the step is {} (must be above zero)", step_));
   constexpr double rounding = 1e-9;  // so that 0..1 step 0.1 reaches its end
   const double steps = std::floor((to_ - from_) / step_ + rounding);
-  if (!(steps < most_values)) throw BadValue("more values than can be counted (a larger step)");
+  if (!(steps < most_values)) throw BadValue("the range has too many values (use a larger step)");
   count_ = static_cast<std::uint64_t>(steps) + 1;
 }
 
@@ -169,7 +169,7 @@ Axis::Value axis_values(std::string_view text) {
   if (looks_like_range(all)) return std::string(all);
   Axis::Value list = Axis::Value::array();
   for (const std::string_view part : parts_of(all)) {
-    if (trimmed(part).empty()) throw BadValue("nothing stands between two commas");
+    if (trimmed(part).empty()) throw BadValue("empty value between two commas");
     list.push_back(json_or_text(trimmed(part)));
   }
   return list;

@@ -36,7 +36,7 @@ std::optional<std::uint32_t> site_named(Reading& reading, WorkloadSettings& sett
     known.push_back(zones[zone].name);
   }
   if (!reading.hosts_in_doubt(name)) {
-    reading.problem(pointer, fmt::format("there is no region or zone \"{}\" ({})", name,
+    reading.problem(pointer, fmt::format("unknown region or zone \"{}\" ({})", name,
                                          reading.hint(name, known)));
   }
   return std::nullopt;
@@ -50,11 +50,11 @@ void add_share(Reading& reading, WorkloadSettings& settings, const std::string& 
   if (std::none_of(settings.from.begin(), settings.from.end(), is_there)) {
     settings.from.emplace_back(*site, share);
   } else if (settings.zones.contains(*site)) {
-    reading.problem(pointer, fmt::format("\"{}\" is named twice (a region's clients are in its "
-                                         "first zone)",
-                                         name));
+    reading.problem(
+        pointer,
+        fmt::format("\"{}\" is listed twice (a region's clients are in its first zone)", name));
   } else {
-    reading.problem(pointer, fmt::format("\"{}\" is named twice", name));
+    reading.problem(pointer, fmt::format("\"{}\" is listed twice", name));
   }
 }
 

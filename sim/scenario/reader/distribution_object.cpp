@@ -20,14 +20,14 @@ std::string plain(const Json& value, const std::string& of) {
     const auto& text = value.get_ref<const std::string&>();
     if (text.find_first_of("(),:") == std::string::npos) return text;
   }
-  throw BadValue(fmt::format("the {} is neither a number nor a quantity", of));
+  throw BadValue(fmt::format("the {} must be a number or a quantity", of));
 }
 
 std::string any(const Json& value) {
   if (value.is_object()) return distribution_text(value);
   if (value.is_number()) return value.dump();
   if (value.is_string()) return value.get<std::string>();
-  throw BadValue("a part of a distribution is a text or an object");
+  throw BadValue("a part of a distribution must be a string or an object");
 }
 
 /// The members `names` of `object`, which has no others; "column" may be left out.
@@ -38,7 +38,8 @@ std::vector<std::string> members(const Json& object, const std::string& family,
   }
   for (const auto& [key, value] : object.items()) {
     if (std::find(names.begin(), names.end(), key) == names.end()) {
-      throw BadValue(fmt::format("{} has no \"{}\" ({})", family, key, suggestion(key, names)));
+      throw BadValue(
+          fmt::format("{} has no argument \"{}\" ({})", family, key, suggestion(key, names)));
     }
   }
   std::vector<std::string> found;
@@ -48,7 +49,7 @@ std::vector<std::string> members(const Json& object, const std::string& family,
       found.push_back(plain(*value, fmt::format("{} of {}", name, family)));
     } else if (name != "column") {
       throw BadValue(
-          fmt::format("{} has no \"{}\" (it takes {})", family, name, fmt::join(names, ", ")));
+          fmt::format("{} is missing \"{}\" (it takes {})", family, name, fmt::join(names, ", ")));
     }
   }
   return found;
@@ -57,12 +58,12 @@ std::vector<std::string> members(const Json& object, const std::string& family,
 std::string mixture(const Json& parts) {
   std::vector<std::string> texts;
   if (!parts.is_array() || parts.empty()) {
-    throw BadValue("mixture takes a list of objects with weight and of");
+    throw BadValue("mixture takes a list of objects with \"weight\" and \"of\"");
   }
   for (const Json& part : parts) {
     const bool sound =
         part.is_object() && part.size() == 2 && part.contains("weight") && part.contains("of");
-    if (!sound) throw BadValue("a part of a mixture has \"weight\" and \"of\"");
+    if (!sound) throw BadValue("each part of a mixture needs \"weight\" and \"of\"");
     texts.push_back(plain(part["weight"], "weight of a part") + ": " + any(part["of"]));
   }
   return fmt::format("mixture({})", fmt::join(texts, ", "));
@@ -81,7 +82,7 @@ std::string distribution_text(const Json& object) {
   std::vector<std::string> known{"empirical", "mixture", "sum"};
   for (const DistributionFamily& family : distribution_families()) known.push_back(family.name);
   if (object.size() != 1) {
-    throw BadValue(fmt::format("a distribution is an object with one key (one of {})",
+    throw BadValue(fmt::format("a distribution object must have exactly one key (one of {})",
                                fmt::join(known, ", ")));
   }
   const std::string& name = object.begin().key();
@@ -95,8 +96,7 @@ std::string distribution_text(const Json& object) {
     if (family.name != name) continue;
     return fmt::format("{}({})", name, fmt::join(members(value, name, family.arguments), ", "));
   }
-  throw BadValue(
-      fmt::format("there is no distribution \"{}\" ({})", name, suggestion(name, known)));
+  throw BadValue(fmt::format("unknown distribution \"{}\" ({})", name, suggestion(name, known)));
 }
 
 }  // namespace faultline

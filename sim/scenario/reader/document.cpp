@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
 namespace {
@@ -62,7 +63,7 @@ std::string read_bytes(std::ifstream& in, const std::string& path) {
       throw cannot_read(path, fmt::format("is larger than {} MiB", most_json_bytes >> 20U));
     }
   }
-  if (in.bad()) throw cannot_read(path, "cannot be read to its end");
+  if (in.bad()) throw cannot_read(path, "cannot be read completely");
   return text;
 }
 
@@ -120,7 +121,7 @@ Document Document::read(const std::string& path) {
   if (fs::is_directory(path, error)) {
     throw cannot_read(path, "is a directory (name a scenario file in it)");
   }
-  if (!fs::exists(path, error)) throw cannot_read(path, "there is no such file");
+  if (!fs::exists(path, error)) throw cannot_read(path, "no such file");
   std::ifstream in(path, std::ios::binary);
   if (!in) throw cannot_read(path, "cannot be opened (check its permissions)");
   return parse(read_bytes(in, path), path);
@@ -243,7 +244,7 @@ Json& step_into(Json& from, const std::string& step, const std::string& pointer)
   const auto position = step == "-" ? std::optional(from.size()) : list_position(step);
   if (!position || *position > from.size()) {
     throw BadValue(
-        fmt::format("{} is a list with the positions 0 to {} (\"-\" adds one)", here, from.size()));
+        fmt::format("{} is a list: the index must be 0 to {} (\"-\" appends)", here, from.size()));
   }
   if (*position == from.size()) from.push_back(nullptr);
   return from[*position];
@@ -265,6 +266,8 @@ void Document::set(const std::string& pointer, const std::string& text) {
     Json* at = &changed;
     std::string reached;
     for (const std::string& step : *steps) {
+      // Names of services and workloads, on the second level, have only one spelling.
+      if (steps->size() > 2 && &step == &steps->back()) respell(*at, step);
       Json* const next = &step_into(*at, step, reached);
       reached = at->is_array() ? pointer_to(reached, static_cast<std::size_t>(next - &(*at)[0]))
                                : pointer_to(reached, step);
@@ -273,7 +276,8 @@ void Document::set(const std::string& pointer, const std::string& text) {
     *at = std::move(value);
     root_ = std::move(changed);
     std::erase_if(overrides_, [&](const auto& entry) {  // what this one replaces
-      return (entry.first + "/").starts_with(reached + "/");
+      return (entry.first + "/").starts_with(reached + "/") ||
+             (steps->size() > 2 && same_pointer(entry.first, reached));
     });
     overrides_.emplace_back(reached, text);
   } catch (const BadValue& error) {

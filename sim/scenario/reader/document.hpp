@@ -69,7 +69,8 @@ class Document {
 
   /// Puts `text` (a JSON value, or else a string) at a JSON pointer, for `--set /pointer=value`.
   /// Objects on the way are created; list positions must exist or be the next ("-" is the next,
-  /// too). Throws BadInput; the document is then unchanged.
+  /// too). It replaces a value under the key's other spelling. Throws BadInput; the document is
+  /// then unchanged.
   void set(const std::string& pointer, const std::string& text);
 
   /// A problem at what stands at `pointer`, or at the nearest thing above it that stands in the

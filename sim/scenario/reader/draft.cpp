@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/scenario/reader/spelling.hpp"
+
 namespace faultline {
 namespace {
 
@@ -39,8 +41,9 @@ std::string pointer_of(const ServiceSettings& service) {
 }  // namespace
 
 bool ReadingDraft::is_given(const ServiceSettings& service, std::string_view key) const {
-  return reading_.document.root().contains(
-      Json::json_pointer(pointer_to(pointer_of(service), key)));
+  const Json& root = reading_.document.root();
+  return root.contains(
+      Json::json_pointer(spelled_as_in(root, pointer_to(pointer_of(service), key))));
 }
 
 bool ReadingDraft::has_problem(const ServiceSettings& service) const {

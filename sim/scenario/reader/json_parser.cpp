@@ -82,7 +82,7 @@ class Parser {
     parsed_.root = value(place);
     parsed_.places.push_back(place);
     skip_space();
-    if (at_ < text_.size()) give_up(at_, "something follows the end of the JSON value (remove it)");
+    if (at_ < text_.size()) give_up(at_, "unexpected text after the JSON value (remove it)");
   }
 
   /// Reading goes on behind the problem.
@@ -109,7 +109,7 @@ class Parser {
       const std::string_view rest = text_.substr(at_);
       const bool several_lines = rest.starts_with("/*");
       if (!several_lines && !rest.starts_with("//") && !rest.starts_with('#')) return;
-      note(at_, "JSON has no comments (remove it)");
+      note(at_, "JSON does not allow comments (remove it)");
       const std::size_t length = several_lines ? rest.find("*/", 2) : rest.find('\n');
       at_ += length == rest.npos ? rest.size() : length + (several_lines ? 2 : 0);
     }
@@ -123,8 +123,8 @@ class Parser {
   /// Ends the reading if the text does: says what is still open.
   void expect_more() {
     if (at_ < text_.size()) return;
-    if (open_.empty()) give_up(at_, "the text ends where a value should be");
-    give_up(at_, fmt::format("the text ends before the {} opened at {} is closed (add {})",
+    if (open_.empty()) give_up(at_, "unexpected end of file: expected a value");
+    give_up(at_, fmt::format("the file ends before the {} opened at {} is closed (add {})",
                              open_.back().what, place_of(open_.back().offset), open_.back().close));
   }
 
@@ -186,11 +186,11 @@ class Parser {
       const std::size_t comma = at_++;
       skip_space();
       expect_more();
-      if (is_one_of(peek(), "]}")) note(comma, "a comma before a closing bracket (remove it)");
+      if (is_one_of(peek(), "]}")) note(comma, "trailing comma (remove it)");
     } else if (!first && !is_one_of(peek(), "]}")) {
       const Open& in = open_.back();
-      std::string message = fmt::format(
-          "a comma or the closing {} of the {} is missing before this", in.close, in.what);
+      std::string message =
+          fmt::format("expected a comma or the closing {} of the {}", in.close, in.what);
       if (!is_one_of(peek(), "\"[{")) give_up(at_, std::move(message));
       note(at_, std::move(message));
     }
@@ -231,7 +231,7 @@ class Parser {
       if (position < members.size()) {
         number = ++repeats[position];
         parsed_.most_repeats = std::max(parsed_.most_repeats, number);
-        note(place.key, "the key stands twice in this object (keep one of them)");
+        note(place.key, "duplicate key (remove one)");
       } else if (position == most_json_members) {
         give_up(place.key, fmt::format("more than {} keys in one object", most_json_members));
       } else {
@@ -252,8 +252,8 @@ class Parser {
     const auto name = is_quoted ? string() : std::optional(std::string(words_here()));
     if (!name) throw Lost{};
     if (!is_quoted) {
-      if (name->empty()) give_up(at_, "a key in double quotation marks is missing before this");
-      note(begin, fmt::format("a key stands in double quotation marks (\"{}\")", shown(*name)));
+      if (name->empty()) give_up(at_, "expected a key in double quotes");
+      note(begin, fmt::format("keys need double quotes (\"{}\")", shown(*name)));
       at_ += name->size();
     }
     open_.back().step = *name;
@@ -261,7 +261,7 @@ class Parser {
     expect_more();
     if (peek() != ':') {
       if (!is_quoted) throw Lost{};  // then it is perhaps no key
-      give_up(at_, fmt::format("a colon is missing between the key \"{}\" and this", shown(*name)));
+      give_up(at_, fmt::format("expected a colon after the key \"{}\"", shown(*name)));
     }
     ++at_;
     return *name;
@@ -272,7 +272,7 @@ class Parser {
     const std::size_t begin = at_++;
     for (;; ++at_) {
       if (at_ == text_.size() || text_[at_] == '\n') {
-        give_up(begin, "the closing quotation mark is missing on this line");
+        give_up(begin, "unterminated string (add the closing quote on this line)");
       }
       if (text_[at_] == '"') break;
       if (text_[at_] == '\\' && at_ + 1 < text_.size() && text_[at_ + 1] != '\n') ++at_;
@@ -289,7 +289,7 @@ class Parser {
     for (std::size_t i = 0; i < token.size(); ++i) {
       const auto c = static_cast<unsigned char>(token[i]);
       if (c < 0x20) {
-        note(begin + i, "a control character in a text (write \\t for a tab)");
+        note(begin + i, "control character in a string (write \\t for a tab)");
         return std::nullopt;
       }
       if (c == '\\' || c >= 0x7F) plain = false;
@@ -300,9 +300,9 @@ class Parser {
     } catch (const Json::parse_error& error) {
       const std::string_view why = error.what();
       note(begin + std::max<std::size_t>(error.byte, 1) - 1,
-           why.find("UTF-8") != why.npos ? "a byte that is not UTF-8 (save the file as UTF-8)"
-                                         : "an escape that JSON does not have (such as \\n, \\\" "
-                                           "or \\u00e4)");
+           why.find("UTF-8") != why.npos
+               ? "invalid UTF-8 (save the file as UTF-8)"
+               : "invalid escape sequence (valid ones include \\n, \\\" and \\u00e4)");
       return std::nullopt;
     }
   }
@@ -332,11 +332,11 @@ class Parser {
     if (is_number(word)) return number(word, begin);
     if (!word.empty()) return strange_word(word, begin);
     if (peek() == '\'') {
-      give_up(begin, "a text stands in double quotation marks");
+      give_up(begin, "strings need double quotes");
     } else if (!open_.empty() && is_one_of(peek(), ",]}")) {
-      note(begin, "a value is missing before this");
+      note(begin, "expected a value");
     } else {
-      give_up(begin, "a value is missing before this");
+      give_up(begin, "expected a value");
     }
     return unread();
   }
@@ -347,19 +347,18 @@ class Parser {
     for (const char c : word) lower += static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
     for (const std::string_view name : {"nan", "inf", "infinity", "-nan", "-inf", "-infinity"}) {
       if (lower != name) continue;
-      note(begin, fmt::format("{} is not a JSON number (numbers are finite)", word));
+      note(begin, fmt::format("{} is not a JSON number (numbers must be finite)", word));
       return unread();
     }
     if (lower == "true" || lower == "false" || lower == "null") {
-      note(begin, fmt::format("{} is written in small letters ({})", word, lower));
+      note(begin, fmt::format("{} must be lower case ({})", word, lower));
       return Json::parse(lower);
     }
     const std::size_t first = std::min(word.find_first_not_of("+-."), word.size() - 1);
     if (is_letter(word[first])) {
-      note(begin, fmt::format("a text stands in double quotation marks (\"{}\")", shown(word)));
+      note(begin, fmt::format("strings need double quotes (\"{}\")", shown(word)));
     } else if (is_letter(word.back()) || word.back() == '%') {
-      note(begin,
-           fmt::format("a number with a unit stands in quotation marks (\"{}\")", shown(word)));
+      note(begin, fmt::format("a number with a unit needs quotes (\"{}\")", shown(word)));
     } else {
       note(begin, fmt::format("{} is not a JSON number (such as 0.5, -3 or 2e6)", shown(word)));
       return unread();

@@ -183,12 +183,12 @@ double parse_bound(std::string_view text, const std::string& metric, Unit unit) 
   try {
     value = parse_quantity(text, unit);
   } catch (const BadValue&) {
-    throw BadValue(fmt::format("{} is no bound on {}, which is {}", text, metric,
+    throw BadValue(fmt::format("{} is not a valid bound for {} (expected {})", text, metric,
                                unit == Unit::none ? "a plain number" : example_of(unit)));
   }
-  if (value < 0) throw BadValue(fmt::format("{} is below zero, and {} never is", text, metric));
+  if (value < 0) throw BadValue(fmt::format("{} is negative, and {} never is", text, metric));
   if (unit == Unit::fraction && value > 1) {
-    throw BadValue(fmt::format("{} is more than all (99 % is 0.99 or \"99%\")", text));
+    throw BadValue(fmt::format("{} is above 100 % (write 99 % as 0.99 or \"99%\")", text));
   }
   return value;
 }

@@ -53,8 +53,8 @@ bool Reading::hosts_in_doubt(const std::string& place) const {
 std::optional<std::uint32_t> Reading::region(const std::string& name, const std::string& pointer) {
   if (const auto found = regions_.find(name); found != regions_.end()) return found->second;
   if (hosts_in_doubt(name)) return std::nullopt;
-  problem(pointer, fmt::format("there is no region \"{}\" ({})", name,
-                               hint(name, scenario.topology.regions)));
+  problem(pointer,
+          fmt::format("unknown region \"{}\" ({})", name, hint(name, scenario.topology.regions)));
   return std::nullopt;
 }
 
@@ -97,7 +97,7 @@ std::optional<NodeRef> Reading::node(const std::string& name, const std::string&
     }
     if (nodes > 0) {  // otherwise others are at fault, which has been said
       problem(pointer,
-              fmt::format("there is no node \"{}\" ({} has {} to {})", name, service.name,
+              fmt::format("unknown node \"{}\" ({} has {} to {})", name, service.name,
                           service.node_name(0), service.node_name(service.copies * nodes - 1)));
     }
     return NodeRef{i, 0};
@@ -110,12 +110,12 @@ std::vector<HostId> Reading::hosts(const std::string& place, const std::string& 
   if (auto found = find_hosts(place, with_clients)) {
     named_hosts_ += found->size();
     if (named_hosts_ > most_named_hosts) {
-      problem(pointer,
-              fmt::format("services and faults name more than {} hosts in all", most_named_hosts));
+      problem(pointer, fmt::format("services and faults name more than {} hosts in total",
+                                   most_named_hosts));
       return {};
     }
     if (found->empty() && !hosts_in_doubt(place)) {
-      problem(pointer, fmt::format("\"{}\" has no hosts (give it some in the topology)", place));
+      problem(pointer, fmt::format("\"{}\" has no hosts (add some in the topology)", place));
     }
     return *found;
   }
@@ -138,7 +138,7 @@ std::vector<HostId> Reading::hosts(const std::string& place, const std::string& 
     }
   }
   const auto near = full() ? std::nullopt : nearest(place, known);
-  problem(pointer, fmt::format("there is no region, zone, host or node \"{}\" ({})", place,
+  problem(pointer, fmt::format("unknown region, zone, host or node \"{}\" ({})", place,
                                near ? "did you mean \"" + *near + "\"?"
                                     : fmt::format("regions: {}",
                                                   fmt::join(scenario.topology.regions, ", "))));

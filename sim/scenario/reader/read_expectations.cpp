@@ -35,8 +35,8 @@ std::optional<double> bound(Reading& reading, const Located& at, const Expectati
 bool check_known(Reading& reading, const char* what, const std::string& name,
                  const std::vector<std::string>& known, const std::string& pointer) {
   if (std::find(known.begin(), known.end(), name) != known.end()) return true;
-  reading.problem(pointer, fmt::format("there is no {} {} ({})", what, describe(name),
-                                       reading.hint(name, known)));
+  reading.problem(
+      pointer, fmt::format("unknown {} {} ({})", what, describe(name), reading.hint(name, known)));
   return false;
 }
 
@@ -67,7 +67,7 @@ class ExpectationReader {
     take_text(object, "check", expectation.check);
     read_subject(object, expectation);
     if (object.has("metric") == object.has("check")) {
-      reading_.problem(at.pointer, "an expectation is about either a \"metric\" or a \"check\"");
+      reading_.problem(at.pointer, "an expectation needs either \"metric\" or \"check\"");
       for (const char* key : {"phase", "above", "below", "verdict", "versions", "within"}) {
         object.take(key);
       }
@@ -98,8 +98,7 @@ class ExpectationReader {
       expectation.of = workloads.front().name;
       reading_.fill(object.at("of"), expectation.of);
     } else {
-      reading_.problem(object.pointer(),
-                       "say whom the expectation is \"of\" (a workload or a service)");
+      reading_.problem(object.pointer(), "the expectation needs \"of\" (a workload or a service)");
     }
   }
 
@@ -134,8 +133,8 @@ class ExpectationReader {
     const auto checked = checked_services(reading_.scenario, expectation.of, expectation.check);
     if (checked.empty()) {
       reading_.problem(object.at("check"),
-                       fmt::format("nobody keeps data behind \"{}\", so nothing is promised (a "
-                                   "\"metric\" can be expected)",
+                       fmt::format("no service behind \"{}\" stores data, so there is nothing to "
+                                   "check (use a \"metric\" instead)",
                                    expectation.of));
       return;
     }
@@ -143,8 +142,8 @@ class ExpectationReader {
     const auto known = checks_of(service);
     if (std::find(known.begin(), known.end(), expectation.check) != known.end()) return;
     reading_.problem(object.at("check"),
-                     fmt::format("what {} keeps is not judged by {} (by {})", service.model->name(),
-                                 expectation.check, fmt::join(known, ", ")));
+                     fmt::format("{} does not support the check {} (it supports {})",
+                                 service.model->name(), expectation.check, fmt::join(known, ", ")));
   }
 
   void read_staleness(ObjectReader& object, Expectation& expectation) const {
@@ -162,9 +161,8 @@ class ExpectationReader {
       expectation.text += ", within " + (text.is_string() ? text.get<std::string>() : text.dump());
     }
     if (!object.has("versions") && !object.has("within")) {
-      reading_.problem(
-          object.pointer(),
-          "say how stale reads may be: how many \"versions\", or \"within\" what time");
+      reading_.problem(object.pointer(),
+                       "bounded_staleness needs a bound (set \"versions\" or \"within\")");
     }
   }
 
@@ -214,11 +212,11 @@ class ExpectationReader {
     read_bound("below", expectation.below);
     read_bound("above", expectation.above);
     if (!object.has("below") && !object.has("above")) {
-      reading_.problem(object.pointer(),
-                       "a metric is expected to be \"below\" or \"above\" a bound");
+      reading_.problem(object.pointer(), "a metric needs a bound (set \"below\" or \"above\")");
     }
     if (expectation.below && expectation.above && *expectation.below <= *expectation.above) {
-      reading_.problem(object.at("below"), "nothing is both below this and above the other bound");
+      reading_.problem(object.at("below"),
+                       "no value can meet both bounds (\"below\" must be greater than \"above\")");
     }
   }
 

@@ -38,7 +38,7 @@ class FaultReader {
       if (!fault_.kind.empty()) {
         reading_.problem_at_key(
             object.pointer(), kind,
-            fmt::format("the fault has a \"{}\" already (make it two faults)", fault_.kind));
+            fmt::format("the fault already has a \"{}\" (split it into two faults)", fault_.kind));
         continue;
       }
       fault_.kind = kind;
@@ -65,9 +65,10 @@ class FaultReader {
     fault_.until = until.value_or(never);
     const Scenario& scenario = reading_.scenario;
     if (fault_.at >= Time{scenario.duration + scenario.settle}) {
-      wrong(object, "at", "the fault begins when the run is over");
+      wrong(object, "at", "the fault starts after the run ends");
     }
-    if (until && *until <= fault_.at) wrong(object, "until", "ends before the fault begins");
+    if (until && *until <= fault_.at)
+      wrong(object, "until", "must be after the start of the fault");
     if (object.has("mtbf") || object.has("mttr")) {
       check_random(object);
     } else {
@@ -80,11 +81,12 @@ class FaultReader {
   }
 
   void check_random(ObjectReader& object) {
-    if (!object.has("mtbf")) wrong(object, "mttr", "a random fault needs \"mtbf\", too");
-    if (!object.has("mttr")) wrong(object, "mtbf", "a random fault needs \"mttr\", too");
+    if (!object.has("mtbf")) wrong(object, "mttr", "a random fault also needs \"mtbf\"");
+    if (!object.has("mttr")) wrong(object, "mtbf", "a random fault also needs \"mttr\"");
     for (const char* key : {"for", "every"}) {
       if (!object.has(key)) continue;
-      wrong(object, key, fmt::format("a random fault (mtbf, mttr) has no \"{}\" (remove it)", key));
+      wrong(object, key,
+            fmt::format("a random fault (mtbf, mttr) cannot have \"{}\" (remove it)", key));
     }
     if (!object.has("at")) reading_.fill(object.at("at"), "0s");
     // A plain span is a mean, as the names say.
@@ -94,15 +96,16 @@ class FaultReader {
   }
 
   void check_dated(ObjectReader& object) {
-    if (!object.has("at")) wrong(object, "at", "the fault has no \"at\" (such as \"20s\")");
+    if (!object.has("at")) wrong(object, "at", "the fault needs \"at\" (such as \"20s\")");
     if (object.has("every") && !object.has("for")) {
-      wrong(object, "every", "a fault that comes back needs its length (\"for\")");
+      wrong(object, "every", "a recurring fault needs a duration (set \"for\")");
     }
     if (fault_.every && fault_.length && *fault_.every < *fault_.length) {
-      wrong(object, "every", "the fault comes back before it has ended");
+      wrong(object, "every",
+            "the fault recurs before it ends (\"every\" must be at least \"for\")");
     }
     if (object.has("until") && !object.has("every")) {
-      wrong(object, "until", "only a fault that comes back has an \"until\" (say \"for\")");
+      wrong(object, "until", "\"until\" applies only to a recurring fault (use \"for\")");
     }
   }
 
@@ -152,10 +155,11 @@ class FaultReader {
   void check_notice(const CrashFault& crash, const std::string& pointer) {
     if (crash.notice == Duration::zero()) return;
     if (fault_.between_failures) {
-      reading_.problem(pointer_to(pointer, "notice"), "a crash at random comes without notice");
+      reading_.problem(pointer_to(pointer, "notice"),
+                       "a random crash cannot have a notice (remove it)");
     } else if (fault_.length && *fault_.length <= crash.notice) {
       reading_.problem(pointer_to(pointer, "notice"),
-                       "the fault is over before the notice is (it is the first part of \"for\")");
+                       "the fault ends before the notice does (the notice counts towards \"for\")");
     }
   }
 
@@ -169,7 +173,7 @@ class FaultReader {
       const auto target = object.take("target");
       details(object);
       if (!target) {
-        reading_.problem(at.pointer, "no \"target\" (nodes or hosts, as in \"store/1\")");
+        reading_.problem(at.pointer, "missing \"target\" (nodes or hosts, as in \"store/1\")");
         return;
       }
       targets = *target;
@@ -189,13 +193,14 @@ class FaultReader {
   template <class F>
   F on_hosts(const Located& at, const ParameterTable<F>& table) {
     F fault;
-    if (!reading_.is_object(at, "an object with its \"target\"")) return fault;
+    if (!reading_.is_object(at, "an object with a \"target\"")) return fault;
     ObjectReader object(reading_, at);
     object.table(table, &fault);
     if constexpr (!std::is_same_v<F, SlowFault>) expect_change(object, table);
     const auto target = object.take("target");
     if (!target) {
-      reading_.problem(at.pointer, "no \"target\" (hosts, regions or nodes, as in \"store/1\")");
+      reading_.problem(at.pointer,
+                       "missing \"target\" (hosts, regions or nodes, as in \"store/1\")");
       return fault;
     }
     for (const auto& [name, pointer] : reading_.texts(*target, "a place")) {
@@ -214,7 +219,7 @@ class FaultReader {
     if (std::any_of(names.begin(), names.end(), [&](const auto& name) { return object.has(name); }))
       return;
     reading_.problem(object.pointer(),
-                     fmt::format("the fault changes nothing (say {})", fmt::join(names, ", or ")));
+                     fmt::format("the fault has no effect (set {})", fmt::join(names, ", or ")));
   }
 
   PartitionFault read_partition(const Located& at, ObjectReader& object) {
@@ -275,7 +280,7 @@ class FaultReader {
         return reading_.problem(
             pointer,
             before->second == name
-                ? fmt::format("\"{}\" is named twice in the partition", name)
+                ? fmt::format("\"{}\" is listed twice in the partition", name)
                 : fmt::format("\"{}\" and \"{}\" have hosts in common", name, before->second));
       }
       members.push_back(host);
@@ -312,7 +317,7 @@ class FaultReader {
                  std::optional<std::size_t>& rest) {
     const auto& regions = reading_.scenario.topology.regions;
     if (name != "rest" || std::count(regions.begin(), regions.end(), name) > 0) return false;
-    if (rest) reading_.problem(pointer, "\"rest\" is named twice (name the hosts of one side)");
+    if (rest) reading_.problem(pointer, "\"rest\" is listed twice (name the hosts of one side)");
     rest = side;
     return true;
   }
@@ -337,7 +342,7 @@ class FaultReader {
     if (!between || !between->value->is_array() || between->value->size() != 2) {
       reading_.problem(
           between ? between->pointer : at.pointer,
-          "a link fault lies \"between\" two places (as in [\"us-east\", \"eu-west\"])");
+          "a link fault needs \"between\" with two places (as in [\"us-east\", \"eu-west\"])");
       return link;
     }
     std::optional<std::size_t> rest;
@@ -443,9 +448,10 @@ std::optional<std::size_t> repetitions(Reading& reading, const FaultSettings& fa
   try {
     return unfold({&fault, 1}, Time{scenario.duration + scenario.settle}, scenario.seed).size();
   } catch (const std::length_error&) {
-    reading.problem(pointer, fmt::format("the fault strikes more than {} times (make it rarer, or "
-                                         "the run shorter)",
-                                         most_spans_per_fault));
+    reading.problem(
+        pointer,
+        fmt::format("the fault occurs more than {} times (make it rarer or the run shorter)",
+                    most_spans_per_fault));
     return std::nullopt;
   }
 }
@@ -475,9 +481,11 @@ bool read_list(Reading& reading, const Located& at) {
     reading.scenario.faults.push_back(std::move(fault));
   }
   if (total <= most_spans) return all_known;
-  reading.problem(at.pointer, fmt::format("the faults strike more than {} times in all (make them "
-                                          "rarer, or the run shorter)",
-                                          most_spans));
+  reading.problem(
+      at.pointer,
+      fmt::format(
+          "the faults occur more than {} times in total (make them rarer or the run shorter)",
+          most_spans));
   return false;
 }
 

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/reader/spelling.hpp"
+
 namespace faultline {
 namespace {
 
@@ -15,7 +17,9 @@ Json current_value(const ServiceSettings& service, const std::string& key) {
 bool conditions_hold(const PresetDefault& entry, const ServiceSettings& service) {
   const auto conditions = entry.when.items();
   return std::all_of(conditions.begin(), conditions.end(), [&](const auto& condition) {
-    return current_value(service, condition.key()) == condition.value();
+    const std::string& key = condition.key();
+    return standard_value(key, current_value(service, key)) ==
+           standard_value(key, condition.value());
   });
 }
 
@@ -47,7 +51,7 @@ double seconds_in(const Json& duration) {
 Json scaled_default(const Preset& preset, const PresetDefault& entry,
                     const ServiceSettings& service, const Json& given) {
   for (const std::string& timer : entry.scales_with) {
-    if (!given.contains(timer)) continue;
+    if (!has_key(given, timer)) continue;
     for (const PresetDefault& other : preset.defaults) {
       if (other.parameter != timer) continue;
       const double factor = seconds_in(current_value(service, timer)) / seconds_in(other.value);
@@ -68,7 +72,7 @@ const Preset* read_preset(Reading& reading, const Located& at) {
     const bool is_model = std::any_of(reading.catalog.begin(), reading.catalog.end(),
                                       [&](const Model* model) { return model->name() == *name; });
     reading.problem(pointer,
-                    fmt::format("there is no preset \"{}\" ({})", *name,
+                    fmt::format("unknown preset \"{}\" ({})", *name,
                                 is_model ? fmt::format("it is a model: \"model\": \"{}\"", *name)
                                          : reading.hint(*name, preset_names())));
     return nullptr;
@@ -90,7 +94,7 @@ void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& servi
   service.notes.push_back(
       fmt::format("preset {0}: `faultline models {0}` lists what is not modelled", preset.name));
   for (const PresetDefault& entry : preset.defaults) {
-    if (at.value->contains(entry.parameter) || !conditions_hold(entry, service)) continue;
+    if (has_key(*at.value, entry.parameter) || !conditions_hold(entry, service)) continue;
     const ParameterInfo& info = *list.find(entry.parameter);
     Json value = scaled_default(preset, entry, service, *at.value);
     if (value.contains("per_region")) {

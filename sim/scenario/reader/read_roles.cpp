@@ -109,7 +109,7 @@ void read_role(Reading& reading, const std::string& name, const std::string& poi
   const std::string word = name.substr(deployment.size() + 1);
   const RoleWord* known = role_word(word);
   if (known == nullptr) {
-    return reading.problem(pointer, fmt::format("there is no role \"{}\" (write leader, leaders, "
+    return reading.problem(pointer, fmt::format("unknown role \"{}\" (write leader, leaders, "
                                                 "follower, followers, random, rest, or a number)",
                                                 word));
   }
@@ -121,8 +121,9 @@ void read_role(Reading& reading, const std::string& name, const std::string& poi
   if (deployment != service.name) {
     const std::size_t copy = *service.copy_named(deployment);
     if (copy >= service.copies) {
-      return reading.problem(pointer, fmt::format("there is no \"{0}\" ({1} has {1}.0 to {1}.{2})",
-                                                  deployment, service.name, service.copies - 1));
+      return reading.problem(pointer,
+                             fmt::format("unknown replica group \"{0}\" ({1} has {1}.0 to {1}.{2})",
+                                         deployment, service.name, service.copies - 1));
     }
     target.copy = static_cast<std::uint32_t>(copy);
   }

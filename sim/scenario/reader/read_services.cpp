@@ -7,6 +7,7 @@
 #include "sim/scenario/reader/draft.hpp"
 #include "sim/scenario/reader/read_preset.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
 namespace {
@@ -22,8 +23,8 @@ const Model* find_model(Reading& reading, const Located& at) {
   std::string hint = find_preset(*name) != nullptr
                          ? fmt::format(R"(it is a preset: "preset": "{}")", *name)
                          : reading.hint(*name, names);
-  if (hint.starts_with("known")) hint = "if it is a plug-in's, give --plugin; " + hint;
-  reading.problem(at.pointer, fmt::format("there is no model \"{}\" ({})", *name, hint));
+  if (hint.starts_with("known")) hint = "for a plug-in's model, pass --plugin; " + hint;
+  reading.problem(at.pointer, fmt::format("unknown model \"{}\" ({})", *name, hint));
   return nullptr;
 }
 
@@ -43,7 +44,7 @@ class Placement {
     const auto nodes = object.take("nodes");
     const auto copies = object.take("copies");
     if (known && most == 0) {
-      reading_.problem(object.pointer(), "there is no host for the service (give its region some)");
+      reading_.problem(object.pointer(), "the service has no hosts (add hosts to its region)");
     }
     const bool counted = known && most > 0;
     std::optional<std::size_t> copy_count = 1;
@@ -53,11 +54,10 @@ class Placement {
     if (!counted || !copy_count || !each) return;
     const std::size_t total = *copy_count * *each;
     if (total > most) {
-      reading_.problem(
-          copies->pointer,
-          fmt::format("{} copies of {} nodes need {} hosts, and there are {} (give the "
-                      "topology more, or at most {} copies)",
-                      *copy_count, *each, total, most, most / *each));
+      reading_.problem(copies->pointer,
+                       fmt::format("{} copies of {} nodes need {} hosts, but there are {} (add "
+                                   "hosts, or use at most {} copies)",
+                                   *copy_count, *each, total, most, most / *each));
       return;
     }
     service.hosts = take_in_turn(total);
@@ -99,9 +99,9 @@ class Placement {
         if (round >= hosts.size() || chosen.size() == most) continue;
         const std::size_t host = index_of(hosts[round]);
         if (taken[host]) {
-          reading_.problem(pointer_, fmt::format("{} is named twice (a service has one node on a "
-                                                 "host)",
-                                                 reading_.scenario.topology.hosts[host].name));
+          reading_.problem(
+              pointer_, fmt::format("{} is listed twice (a service has at most one node per host)",
+                                    reading_.scenario.topology.hosts[host].name));
           return chosen;
         }
         taken[host] = true;
@@ -168,8 +168,9 @@ bool is_doubtful(const Reading& reading, const ServiceSettings& service, const s
   if (problem.parameter == "upstream") return false;
   const auto names = service.model->parameters().names();
   return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
-    return problem.message.find(name) != std::string::npos &&
-           reading.is_at_fault(pointer_to(pointer, name));
+    const bool mentioned = problem.message.find(name) != std::string::npos ||
+                           problem.message.find(standard_key(name)) != std::string::npos;
+    return mentioned && reading.is_at_fault(pointer_to(pointer, name));
   });
 }
 
@@ -207,8 +208,8 @@ void read_parameters(Reading& reading, ServiceSettings& service, ObjectReader& o
     if (!value || !reading.assign(list, service.parameters.get(), info, *value)) continue;
     const Duration end = reading.scenario.duration + reading.scenario.settle;
     if (info.dates && reading.span(*value).value_or(Duration::zero()) >= end) {
-      reading.problem(value->pointer,
-                      fmt::format("the run is over by then (it ends at {})", print_duration(end)));
+      reading.problem(value->pointer, fmt::format("is after the end of the run (it ends at {})",
+                                                  print_duration(end)));
     }
   }
 }
@@ -218,16 +219,16 @@ void read_parameters(Reading& reading, ServiceSettings& service, ObjectReader& o
 void read_misspelt(Reading& reading, ServiceSettings& service, const Located& at) {
   const ParameterList& list = service.model->parameters();
   std::vector<std::string> names{"model", "preset", "upstream", "on", "nodes", "copies"};
-  for (const ParameterInfo& info : list.info()) names.push_back(info.name);
+  for (const ParameterInfo& info : list.info()) names.emplace_back(standard_key(info.name));
   const auto is_known = [&](const std::string& key) {
     return std::find(names.begin(), names.end(), key) != names.end();
   };
   for (const auto& [key, value] : at.value->items()) {
-    if (is_known(key)) continue;
+    if (is_known(key) || list.find(key) != nullptr) continue;
     const auto meant = nearest(key, names);
-    if (!meant || at.value->contains(*meant)) continue;
+    if (!meant || has_key(*at.value, *meant)) continue;
     for (const ParameterInfo& info : list.info()) {
-      if (info.name != *meant) continue;
+      if (standard_key(info.name) != *meant) continue;
       reading.assign(list, service.parameters.get(), info, {&value, pointer_to(at.pointer, key)});
     }
   }
@@ -243,8 +244,8 @@ std::string without_model(const Reading& reading, const std::string& service) {
     if (name != service) others.push_back(name);
   }
   const auto meant = nearest(service, others);  // by --set, which adds what is not there
-  return fmt::format("the service has no \"model\" ({}one of {}) and no \"preset\" (one of {})",
-                     meant ? fmt::format("did you mean \"{}\"? else ", *meant) : "",
+  return fmt::format("the service needs a \"model\" ({}one of {}) or a \"preset\" (one of {})",
+                     meant ? fmt::format("did you mean \"{}\"? otherwise ", *meant) : "",
                      fmt::join(models, ", "), fmt::join(preset_names(), ", "));
 }
 
@@ -284,10 +285,10 @@ void refuse_names_of_copies(Reading& reading, const ServiceSettings& service, co
   const auto refuse = [&](const std::string& other, const char* what) {
     const auto copy = service.copy_named(other);
     if (!copy || *copy >= service.copies) return;
-    reading.problem_at_key(at.pointer, service.name,
-                           fmt::format("one of its copies is called {}, and so is a {} (give "
-                                       "either another name)",
-                                       other, what));
+    reading.problem_at_key(
+        at.pointer, service.name,
+        fmt::format("one of its copies is named {}, and so is a {} (rename one of them)", other,
+                    what));
   };
   for (const ServiceSettings& other : reading.scenario.services) refuse(other.name, "service");
   for (const std::string& region : reading.scenario.topology.regions) refuse(region, "region");
@@ -318,7 +319,7 @@ void read_upstreams(Reading& reading, ServiceSettings& service, const Located& a
     if (!position) continue;
     auto& known = service.upstreams;
     if (std::find(known.begin(), known.end(), *position) != known.end()) {
-      reading.problem(pointer, fmt::format("\"{}\" is named twice", name));
+      reading.problem(pointer, fmt::format("\"{}\" is listed twice", name));
     } else if (service.model != nullptr && !service.model->finds_copies() &&
                reading.scenario.services[*position].copies > 1) {
       reading.problem(pointer, reading.needs_a_map(reading.scenario.services[*position]));
@@ -326,17 +327,17 @@ void read_upstreams(Reading& reading, ServiceSettings& service, const Located& a
                model != nullptr && !model->answers()) {
       reading.problem(pointer, reading.answers_nobody(reading.scenario.services[*position]));
     } else if (const ServiceSettings* other = looked_after_by(reading, service, *position)) {
-      reading.problem(
-          pointer, fmt::format("\"{}\" looks after \"{}\" already (one can)", other->name, name));
+      reading.problem(pointer, fmt::format("\"{}\" already manages \"{}\" (only one service can)",
+                                           other->name, name));
     } else {
       known.push_back(*position);
     }
   }
   if (service.model != nullptr && service.model->keeps_data() && !service.upstreams.empty()) {
-    reading.problem(here.pointer,
-                    fmt::format("{} keeps its data itself and asks nobody behind it (leave "
-                                "\"upstream\" out)",
-                                service.model->name()));
+    reading.problem(
+        here.pointer,
+        fmt::format("{} stores its own data and calls no other service (remove \"upstream\")",
+                    service.model->name()));
   }
 }
 
@@ -361,8 +362,8 @@ void refuse_unheeded_windows(Reading& reading, const std::string& pointer) {
     if (!services[i].model->window(services[i].parameters.get())) continue;
     if (is_asked_by_nodes(services, i)) continue;
     reading.problem(pointer_to(pointer, services[i].name),
-                    "only clients ask it, and they do not wait for its window (put a service in "
-                    "front of it, or leave the window out)");
+                    "the window has no effect: only clients call this service, and they ignore it "
+                    "(put a service in front of it, or remove the window)");
   }
 }
 
@@ -390,8 +391,7 @@ class Settling {
     const std::string upstream = pointer_to(pointer, "upstream");
     if (state_[position] == State::done) return reading_.settled[position];
     if (state_[position] == State::under_way) {
-      reading_.problem(upstream,
-                       "the service stands upstream of itself (requests would go in a circle)");
+      reading_.problem(upstream, "the service is its own upstream (remove the cycle)");
       return false;
     }
     state_[position] = State::under_way;
@@ -542,8 +542,8 @@ void read_services(Reading& reading, ObjectReader& root) {
     reading.check_name("service", name, at->pointer);
     if (std::find(regions.begin(), regions.end(), name) != regions.end()) {
       reading.problem_at_key(at->pointer, name,
-                             fmt::format("a region is called \"{}\", too (so {}/0 could be a node "
-                                         "or a host)",
+                             fmt::format("a region is also named \"{}\", so {}/0 could be a node "
+                                         "or a host (rename one of them)",
                                          name, name));
     }
     services.emplace_back().name = name;

@@ -7,6 +7,7 @@
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 #include "sim/scenario/reader/tables.hpp"
 
 namespace faultline {
@@ -46,13 +47,17 @@ std::string wrong_with(const Reading& reading, const std::string& pointer,
   }
   if (steps->front() == "sweep") return "a sweep cannot vary itself";
   for (const Axis& other : others) {
+    if (same_pointer(pointer, other.pointer())) {
+      return fmt::format("is the same key as {}, which is also varied (remove one)",
+                         other.pointer());
+    }
     if (!pointer.starts_with(other.pointer() + "/") && !other.pointer().starts_with(pointer + "/"))
       continue;
-    return fmt::format("lies on the way of {}, which is varied too", other.pointer());
+    return fmt::format("overlaps {}, which is also varied (remove one)", other.pointer());
   }
   if (can_stand(pointer, known)) return "";
   return fmt::format(
-      "there is nothing at {} in the scenario ({})", pointer,
+      "{} does not exist in the scenario ({})", pointer,
       reading.hint(pointer, nearest(pointer, known) ? known : beside(pointer, known)));
 }
 
@@ -87,7 +92,7 @@ std::optional<std::string> unknown_key(const Reading& reading, const Axis& axis,
 
 void read_axes(Reading& reading, const Located& at, SweepSettings& sweep) {
   if (!reading.is_object(at, "an object of JSON pointers and their values")) return;
-  if (at.value->empty()) reading.problem(at.pointer, "nothing is varied (name a pointer)");
+  if (at.value->empty()) reading.problem(at.pointer, "nothing is varied (add a JSON pointer)");
   const std::vector<std::string> known = reading.known_pointers();
   for (const auto& [pointer, values] : at.value->items()) {
     const std::string here = pointer_to(at.pointer, pointer);
@@ -99,8 +104,8 @@ void read_axes(Reading& reading, const Located& at, SweepSettings& sweep) {
       Axis axis(pointer, values);
       if (axis.continuous() && sweep.plan != SweepPlanKind::latin_hypercube) {
         throw BadValue(
-            "has no values of its own (say a step, as in \"10ms..100ms step 10ms\", or choose the "
-            "plan latin_hypercube)");
+            "the range needs a step (as in \"10ms..100ms step 10ms\", or use the plan "
+            "latin_hypercube)");
       }
       const bool stands = std::find(known.begin(), known.end(), pointer) != known.end();
       const auto unknown = stands ? std::nullopt : unknown_key(reading, axis, *at.value);
@@ -123,7 +128,8 @@ void read_sweep(Reading& reading, ObjectReader& root) {
     if (const auto axes = object.take("vary")) {
       read_axes(reading, *axes, sweep);
     } else {
-      reading.problem(at->pointer, "says not what to vary (as in \"vary\": {\"/duration\": ...})");
+      reading.problem(at->pointer,
+                      "the sweep needs \"vary\" (as in \"vary\": {\"/duration\": ...})");
     }
   }
   reading.scenario.sweep = std::move(sweep);

@@ -75,16 +75,16 @@ class TopologyReader {
     reading_.problem(
         pointer_to(pointer, "latency"),
         std::isfinite(mean)
-            ? fmt::format("{} in the mean is out of range (at most {})",
+            ? fmt::format("a mean of {} is out of range (at most {})",
                           print_quantity(mean, Unit::duration), print_duration(longest_latency))
-            : "the latency has no finite mean (a Pareto's shape must be above 1)");
+            : "the latency has no finite mean (the Pareto shape must be above 1)");
   }
 
   void read_by_hand(ObjectReader& object) {
     const auto regions = object.take("regions");
     if (!regions) {
       reading_.problem(object.pointer(),
-                       "the topology has no \"regions\" (as in {\"here\": {\"hosts\": 3}})");
+                       "the topology needs \"regions\" (as in {\"here\": {\"hosts\": 3}})");
     } else if (reading_.is_object(*regions,
                                   "an object of regions (as in {\"here\": {\"hosts\": 3}})")) {
       return read_regions(*regions);
@@ -95,8 +95,9 @@ class TopologyReader {
   void read_platform(const Located& at, ObjectReader& object) {
     for (const char* key : {"regions", "links"}) {
       if (const auto other = object.take(key)) {
-        reading_.problem_at_key(object.pointer(), key,
-                                fmt::format("a platform file brings its own {}", key));
+        reading_.problem_at_key(
+            object.pointer(), key,
+            fmt::format("a platform file defines its own {} (remove this key)", key));
       }
     }
     const auto name = reading_.text(at);
@@ -129,7 +130,7 @@ class TopologyReader {
 
   void read_regions(const Located& regions) {
     if (regions.value->empty()) {
-      reading_.problem(regions.pointer, "there is no region (at least one is needed)");
+      reading_.problem(regions.pointer, "the topology needs at least one region");
       reading_.doubt_hosts();
     }
     for (const auto& [name, value] : regions.value->items()) {
@@ -161,14 +162,14 @@ class TopologyReader {
     const auto hosts = object.take("hosts");
     if (zones && hosts) {
       reading_.problem_at_key(object.pointer(), "hosts",
-                              "give hosts to the zones or to the region, not to both");
+                              "set \"hosts\" on the zones or on the region, not on both");
     } else if (zones) {
       read_zones(*zones, name, region, settings);
     } else if (hosts) {
       topology_.zones.push_back({name, region});
       add_hosts(*hosts, name, region, settings);
     } else {
-      reading_.problem(at.pointer, "the region has no \"hosts\" (a number) and no \"zones\"");
+      reading_.problem(at.pointer, "the region needs \"hosts\" (a number) or \"zones\"");
     }
     if (!zones == !hosts) reading_.doubt_hosts(name);
   }
@@ -179,7 +180,7 @@ class TopologyReader {
       return reading_.doubt_hosts(region_name);
     }
     if (zones.value->empty()) {
-      reading_.problem(zones.pointer, "there is no zone (as in {\"a\": 2, \"b\": 2})");
+      reading_.problem(zones.pointer, "at least one zone is needed (as in {\"a\": 2, \"b\": 2})");
       reading_.doubt_hosts(region_name);
     }
     for (const auto& [zone, count] : zones.value->items()) {
@@ -202,7 +203,7 @@ class TopologyReader {
       add_hosts(*hosts, prefix, region, settings);
     } else {
       reading_.doubt_hosts(prefix);
-      reading_.problem(at.pointer, "the zone has no \"hosts\" (a number)");
+      reading_.problem(at.pointer, "the zone needs \"hosts\" (a number)");
     }
   }
 
@@ -211,7 +212,7 @@ class TopologyReader {
     const auto hosts = reading_.whole_number(count, 0, most_hosts);
     if (!hosts) return reading_.doubt_hosts(prefix);
     if (topology_.hosts.size() + *hosts > most_hosts) {
-      reading_.problem(count.pointer, fmt::format("more than {} hosts in all", most_hosts));
+      reading_.problem(count.pointer, fmt::format("more than {} hosts in total", most_hosts));
       return reading_.doubt_hosts(prefix);
     }
     const auto zone = static_cast<std::uint32_t>(topology_.zones.size() - 1);
@@ -242,7 +243,7 @@ class TopologyReader {
       object.table(tables::path(), &link.path);
       expect_mean(link.path, at.pointer);
       if (!object.has("latency")) {
-        reading_.problem(at.pointer, "the link has no \"latency\" (such as \"40ms\")");
+        reading_.problem(at.pointer, "the link needs \"latency\" (such as \"40ms\")");
       }
       if (read_ends(object, link)) topology_.links.push_back(link);
     }
@@ -251,8 +252,9 @@ class TopologyReader {
   bool read_ends(ObjectReader& object, RegionLink& link) {
     const auto between = object.take("between");
     if (!between || !between->value->is_array() || between->value->size() != 2) {
-      reading_.problem(between ? between->pointer : object.pointer(),
-                       "a link is \"between\" two regions (as in [\"us-east\", \"eu-west\"])");
+      reading_.problem(
+          between ? between->pointer : object.pointer(),
+          "a link needs \"between\" with two regions (as in [\"us-east\", \"eu-west\"])");
       return false;
     }
     const auto ends = reading_.texts(*between, "a region");
@@ -262,7 +264,8 @@ class TopologyReader {
     if (!from || !to) return false;
     if (*from == *to) {
       reading_.problem(between->pointer,
-                       "a link joins two different regions (see \"within\" for one)");
+                       "a link must join two different regions (use \"within\" or "
+                       "\"between_zones\" inside a region)");
       return false;
     }
     if (linked(*from, *to)) {
@@ -310,7 +313,7 @@ class TopologyReader {
     for (const auto& [name, other] : {std::pair(a, b), std::pair(b, a)}) {
       if (measured_round_trip(name, name)) continue;
       const auto meant = nearest(name, regions_measured_from(other));
-      if (meant && *meant != other) return fmt::format("did you mean \"{}\"? else ", *meant);
+      if (meant && *meant != other) return fmt::format("did you mean \"{}\"? otherwise ", *meant);
     }
     return "";
   }
@@ -341,7 +344,7 @@ void read_topology(Reading& reading, ObjectReader& root) {
   root.child("network", tables::network(), &reading.scenario.topology.network);
   const auto at = root.take("topology");
   if (!at) {
-    reading.problem("", "the scenario has no \"topology\" (an object with \"regions\")");
+    reading.problem("", "the scenario needs \"topology\" (an object with \"regions\")");
   }
   if (!at || !reading.is_object(*at, "an object with \"regions\"")) {
     reading.doubt_hosts();

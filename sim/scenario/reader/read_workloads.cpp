@@ -78,11 +78,10 @@ class WorkloadReader {
 
   void refuse_unused_arrivals(const ObjectReader& object, const WorkloadType& type) {
     if (std::holds_alternative<ClosedLoop>(settings_.arrivals) && !type.traits.closed_loop) {
-      reading_.problem(
-          object.at("arrivals"),
-          fmt::format(
-              "a {} workload has no closed loop (give a rate, such as {{\"poisson\": \"100/s\"}})",
-              type.name));
+      reading_.problem(object.at("arrivals"),
+                       fmt::format("a {} workload cannot be closed-loop (give a rate, such as "
+                                   "{{\"poisson\": \"100/s\"}})",
+                                   type.name));
     }
     const auto* trace = std::get_if<TraceArrivals>(&settings_.arrivals);
     const auto says_more = [](const auto& entry) { return entry.has_kind || entry.has_key; };
@@ -112,9 +111,9 @@ class WorkloadReader {
     for (const OperationKind kind : type.traits.kinds) {
       if (!reading_.is_settled(settings_.target)) break;
       if (const auto& asked = who_answers(services, *target, kind); !serves(asked, kind)) {
-        reading_.problem(
-            at_target, fmt::format("\"{}\" does not serve {} (choose another target{})", asked.name,
-                                   name_of(kind), who_serves(kind)));
+        reading_.problem(at_target,
+                         fmt::format("\"{}\" does not support {} (choose another target{})",
+                                     asked.name, name_of(kind), who_serves(kind)));
       }
       refuse_to_pass_on(*target, kind, name_of(kind), at_target);
       apply_rules(*target, kind, at_target);
@@ -132,7 +131,7 @@ class WorkloadReader {
                     const ParameterList& parameters) {
     object.child(name, parameters, &settings_.retry);
     if (settings_.retry.cap < settings_.retry.base) {
-      reading_.problem(object.at(name), "the cap of the backoff is below its base");
+      reading_.problem(object.at(name), "the backoff's \"cap\" is below its \"base\"");
     }
   }
 
@@ -152,7 +151,7 @@ class WorkloadReader {
     if (!name) return;
     if (name->starts_with("ycsb-") && apply_ycsb(name->substr(5), settings_)) return;
     reading_.problem(at->pointer,
-                     fmt::format("there is no preset {} (ycsb-a to ycsb-f)", describe(*at->value)));
+                     fmt::format("unknown preset {} (ycsb-a to ycsb-f)", describe(*at->value)));
   }
 
   void read_target(ObjectReader& object) {
@@ -168,7 +167,7 @@ class WorkloadReader {
       reading_.fill(object.at("target"), settings_.target);
       refuse_target(services.front(), object.pointer());
     } else if (!services.empty()) {
-      reading_.problem(object.pointer(), "the workload has no \"target\" (a service)");
+      reading_.problem(object.pointer(), "the workload needs \"target\" (a service)");
     }
   }
 
@@ -204,9 +203,10 @@ class WorkloadReader {
     kind("trace", &WorkloadReader::read_trace);
     kind("closed", &WorkloadReader::read_closed);
     if (kinds != 1) {
-      reading_.problem(at->pointer, fmt::format("{} are given (one of poisson, constant, bursts, "
-                                                "diurnal, trace, closed)",
-                                                kinds == 0 ? "no arrivals" : "several arrivals"));
+      reading_.problem(
+          at->pointer,
+          fmt::format("{} (choose one of poisson, constant, bursts, diurnal, trace, closed)",
+                      kinds == 0 ? "no arrival process" : "several arrival processes"));
     }
   }
 
@@ -222,7 +222,7 @@ class WorkloadReader {
       ObjectReader(reading_, at).table(tables::bursts(), &bursts);
     }
     if (bursts.burst_length > bursts.period) {
-      reading_.problem(at.pointer, "a burst lasts longer than its period");
+      reading_.problem(at.pointer, "\"burst_length\" is longer than \"period\"");
     }
     settings_.arrivals = bursts;
   }
@@ -232,7 +232,7 @@ class WorkloadReader {
     if (reading_.is_object(at, "an object (such as {\"low\": \"100/s\"})")) {
       ObjectReader(reading_, at).table(tables::diurnal(), &diurnal);
     }
-    if (diurnal.low > diurnal.high) reading_.problem(at.pointer, "the low is above the high");
+    if (diurnal.low > diurnal.high) reading_.problem(at.pointer, "\"low\" is above \"high\"");
     settings_.arrivals = diurnal;
   }
 
@@ -300,8 +300,9 @@ class WorkloadReader {
     given("latest", KeySettings::Kind::latest);
     given("hotspot", KeySettings::Kind::hotspot);
     if (kinds > 1) {
-      reading_.problem(at->pointer,
-                       "several kinds of keys (one of uniform, zipfian, latest, hotspot)");
+      reading_.problem(
+          at->pointer,
+          "several key distributions (choose one of uniform, zipfian, latest, hotspot)");
     } else if (kinds == 0) {
       const Json kind = kind_of_keys();
       reading_.fill(object.at(kind.begin().key()), kind.front());
@@ -367,7 +368,7 @@ class WorkloadReader {
     weight(OperationKind::query) = mix.query;
     const double total = std::accumulate(settings_.mix.begin(), settings_.mix.end(), 0.0);
     if (before == reading_.count() && total <= 0) {
-      reading_.problem(at->pointer, "no kind of operation has a weight above zero");
+      reading_.problem(at->pointer, "no operation has a weight above zero");
     }
     refuse_kinds(at->pointer);
   }
@@ -380,17 +381,20 @@ class WorkloadReader {
     if (!any && !object.has("transaction")) return;
     object.child("transaction", tables::transaction(), &transaction);
     if (!any) {
-      reading_.problem(pointer,
-                       "the workload has no transactions (as in \"mix\": {\"transaction\": 1})");
+      reading_.problem(
+          pointer,
+          "the workload has no transactions (add them, as in \"mix\": {\"transaction\": 1})");
     }
     if (transaction.writes > transaction.keys) {
-      reading_.problem(pointer, fmt::format("it writes {} of {} keys (it writes what it has read)",
+      reading_.problem(pointer, fmt::format("the transaction writes {} keys but reads only {} "
+                                            "(\"writes\" must be at most \"keys\")",
                                             transaction.writes, transaction.keys));
     }
     if (transaction.keys > settings_.keys.count) {
-      reading_.problem(
-          pointer, fmt::format("it reads {} different keys, and there {} only {}", transaction.keys,
-                               settings_.keys.count == 1 ? "is" : "are", settings_.keys.count));
+      reading_.problem(pointer,
+                       fmt::format("the transaction reads {} distinct keys, but there {} only {}",
+                                   transaction.keys, settings_.keys.count == 1 ? "is" : "are",
+                                   settings_.keys.count));
     }
   }
 
@@ -401,7 +405,7 @@ class WorkloadReader {
     object.child("query", tables::query(), &settings_.query);
     if (any) return;
     reading_.problem(object.at("query"),
-                     "the workload has no queries (as in \"mix\": {\"query\": 1})");
+                     "the workload has no queries (add them, as in \"mix\": {\"query\": 1})");
   }
 
   /// Services read no more at once, whatever they are asked for.
@@ -409,8 +413,7 @@ class WorkloadReader {
     const double length = settings_.scan_length.quantile(0.99);
     if (!asks_for(OperationKind::scan) || length < longest_scan + 0.5) return;
     reading_.problem(object.at("scan_length"),
-                     fmt::format("a scan of {} keys is too long (at most {}; more are several "
-                                 "pages)",
+                     fmt::format("a scan of {} keys is too long (at most {}; use several pages)",
                                  std::round(length), longest_scan));
   }
 
@@ -421,13 +424,14 @@ class WorkloadReader {
     PageSettings& page = settings_.page;
     object.child("page", tables::page(), &page);
     if (!asks_for(OperationKind::scan)) {
-      reading_.problem(pointer, "the workload has no scans (as in \"mix\": {\"scan\": 1})");
+      reading_.problem(pointer,
+                       "the workload has no scans (add them, as in \"mix\": {\"scan\": 1})");
     }
     // The last pages count, not the mean one: who asks for more than a scan reads, gets nothing.
     const double read = page.number.quantile(0.99) * settings_.scan_length.mean();
     if (page.by == PageSettings::By::offset && read > longest_scan) {
-      reading_.problem(pointer, fmt::format("to count up to there is to read {} keys, and a "
-                                            "scan reads at most {} (an earlier page, or by cursor)",
+      reading_.problem(pointer, fmt::format("offset pagination would read {} keys, but a scan "
+                                            "reads at most {} (use an earlier page, or a cursor)",
                                             std::round(read), longest_scan));
     }
   }
@@ -470,7 +474,7 @@ class WorkloadReader {
       const auto each = static_cast<OperationKind>(kind);
       if (does(each) || !asks_for(each)) continue;
       reading_.problem(in_mix(each) ? pointer : trace_pointer_,
-                       fmt::format("\"{}\" does not serve {} ({}{})", target->name, name_of(each),
+                       fmt::format("\"{}\" does not support {} ({}{})", target->name, name_of(each),
                                    served, who_serves(each)));
     }
     refuse_to_pass_on(*target, OperationKind::scan, "scans", pointer);
@@ -491,9 +495,8 @@ class WorkloadReader {
     }
     if (models.empty()) return "";
     const bool needs_all = kind == OperationKind::transaction;
-    return fmt::format(
-        "; {} {}{}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do",
-        needs_all ? ", and divide keys among their own nodes: ask one directly" : "");
+    return fmt::format("; {} {}{}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do",
+                       needs_all ? ", and shard keys internally: target one directly" : "");
   }
 
   /// Who stands in between and does not know them sees one request, with one key.
@@ -503,10 +506,11 @@ class WorkloadReader {
     if (!asks_for(kind) || !asked.model->keeps_data() || !serves(asked, kind)) return;
     for (const ServiceSettings* front : in_front_of_data(target, kind)) {
       if (serves(*front, kind)) continue;
-      const std::string instead = asked.copies == 1 ? fmt::format("ask \"{}\" itself", asked.name)
-                                                    : reading_.way_to_copies(asked);
+      const std::string instead = asked.copies == 1
+                                      ? fmt::format("target \"{}\" directly", asked.name)
+                                      : reading_.way_to_copies(asked);
       reading_.problem(pointer,
-                       fmt::format("\"{}\" cannot pass on {} ({})", front->name, many, instead));
+                       fmt::format("\"{}\" cannot forward {} ({})", front->name, many, instead));
     }
   }
 
@@ -536,7 +540,7 @@ class WorkloadReader {
     }
     const Time end{reading_.scenario.duration};
     if (settings_.start >= end) {
-      reading_.problem(object.at("start"), "the workload starts when the run is over");
+      reading_.problem(object.at("start"), "the workload starts after the run ends");
     }
   }
 

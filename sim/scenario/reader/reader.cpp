@@ -51,9 +51,10 @@ void read_length(Reading& reading) {
     scenario.interval = usual_interval(scenario);
     reading.fill("/interval", print_duration(scenario.interval));
   } else if ((scenario.duration + scenario.settle) / scenario.interval > most_points) {
-    reading.problem("/interval", fmt::format("gives time series more than {} points (make it "
-                                             "longer)",
-                                             most_points));
+    reading.problem(
+        "/interval",
+        fmt::format("the time series would have more than {} points (use a longer interval)",
+                    most_points));
   }
 }
 
@@ -69,7 +70,7 @@ void read_warmup(Reading& reading, ObjectReader& root) {
     return;
   }
   reading.phases_in_doubt = true;
-  if (span) reading.problem("/warmup", "the warm-up is as long as the run (make it shorter)");
+  if (span) reading.problem("/warmup", "the warm-up must be shorter than the run");
 }
 
 /// What never settles has no warm-up that could be found.
@@ -78,8 +79,8 @@ void check_detection(Reading& reading) {
   if (reading.scenario.detect_warmup &&
       std::any_of(workloads.begin(), workloads.end(), is_diurnal)) {
     reading.problem("/warmup",
-                    "a load that swings with the time of day never settles, so no "
-                    "warm-up can be found (give it as a span, such as \"10s\")");
+                    "a diurnal load has no steady state, so the warm-up cannot be detected (give a "
+                    "duration, such as \"10s\")");
   }
 }
 
@@ -109,7 +110,7 @@ void read_all(Reading& reading, const Located& whole) {
 
 void read_whole(Reading& reading) {
   const Located whole{&reading.document.root(), ""};
-  if (reading.is_object(whole, "a scenario (an object in curly brackets)")) {
+  if (reading.is_object(whole, "a scenario (a JSON object)")) {
     read_all(reading, whole);
   }
 }

@@ -11,6 +11,7 @@
 
 #include "sim/core/trimmed.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
 namespace {
@@ -23,7 +24,7 @@ const std::string& without_control(const std::string& text) {
     const auto c = static_cast<unsigned char>(text[i]);
     const bool is_c1 = c == 0xC2 && static_cast<unsigned char>(text[i + 1]) < 0xA0;  // in UTF-8
     if ((c >= 0x20 && c != 0x7F && !is_c1) || c == '\n' || c == '\t') continue;
-    throw BadValue("a control character in a text (only \\n and \\t may be there)");
+    throw BadValue("control character in a string (only \\n and \\t are allowed)");
   }
   return text;
 }
@@ -43,12 +44,12 @@ ParameterValue to_parameter_value(const Json& json) {
 std::string_view wanted(const ParameterInfo& info) {
   switch (info.kind) {
     case ParameterKind::integer:
-      return "a whole number";
+      return "an integer";
     case ParameterKind::boolean:
       return "true or false";
     case ParameterKind::text:
     case ParameterKind::choice:
-      return "a text in quotation marks";
+      return "a string";
     case ParameterKind::number:
     case ParameterKind::duration:
     case ParameterKind::distribution:
@@ -107,8 +108,9 @@ Reading::Reading(const Document& d, const Registry& r, std::string f, Scenario& 
 void Reading::problem(const std::string& pointer, std::string message,
                       std::optional<std::size_t> offset) {
   list([&]() -> std::optional<Problem> {
-    if (document.unread(pointer)) return std::nullopt;  // why was said when the file was read
-    return document.problem(pointer, std::move(message), offset);
+    const std::string place = spelled_as_in(document.root(), pointer);
+    if (document.unread(place)) return std::nullopt;  // why was said when the file was read
+    return document.problem(place, std::move(message), offset);
   });
 }
 
@@ -131,8 +133,9 @@ void Reading::list(Make make) {
 }
 
 bool Reading::is_at_fault(const std::string& pointer) const {
+  const std::string place = spelled_as_in(document.root(), pointer);
   return full() || std::any_of(problems_.begin(), problems_.end(), [&](const Problem& problem) {
-           return (problem.pointer + "/").starts_with(pointer + "/");
+           return (problem.pointer + "/").starts_with(place + "/");
          });
 }
 
@@ -164,7 +167,7 @@ std::vector<Problem> Reading::take_problems() {
   });
   if (unlisted_ > 0) {
     problems_.push_back({document.name(), 0, 0, "",
-                         fmt::format("and {} more {} at least (mend these first)", unlisted_,
+                         fmt::format("and at least {} more {} (fix these first)", unlisted_,
                                      unlisted_ == 1 ? "problem" : "problems")});
   }
   return std::move(problems_);
@@ -194,7 +197,7 @@ std::vector<std::string> Reading::known_pointers() const {
   for (const auto& [key, value] : document.root().items()) {
     if (key != "sweep") add(pointer_to("", key), value);
   }
-  for (const auto& [pointer, value] : fills_) add(pointer, value);
+  for (const auto& [pointer, value] : fills_) add(spelled_as_in(document.root(), pointer), value);
   return known;
 }
 
@@ -206,6 +209,9 @@ void Reading::finish() {
     scenario.as_run["folder"] = error ? folder : whole.string();
   } else {
     scenario.as_run = document.root();
+  }
+  for (const auto& [pointer, key] : declared_keys_) {
+    respell(scenario.as_run[Json::json_pointer(pointer)], key);
   }
   // Values of one object mostly come one after the other, so the object is looked up once.
   Json* object = &scenario.as_run;
@@ -291,7 +297,7 @@ std::optional<std::string> Reading::text(const Located& at) {
   std::optional<std::string> result;
   attempt(at.pointer, [&] {
     if (!at.value->is_string()) {
-      throw BadValue(describe(*at.value) + " is not a text in quotation marks");
+      throw BadValue(describe(*at.value) + " is not a string");
     }
     result = without_control(at.value->get_ref<const std::string&>());
   });
@@ -379,9 +385,10 @@ void Reading::check_name(const char* whose, const std::string& name, const std::
            static_cast<unsigned char>(c) < 0x20 || c == 0x7F;
   });
   if (sound && !name.empty() && name.size() <= longest_name) return;
-  problem_at_key(object, name,
-                 fmt::format("the name of a {} has 1 to {} characters, and none of / @ , \" \\",
-                             whose, longest_name));
+  problem_at_key(
+      object, name,
+      fmt::format("the name of a {} must have 1 to {} characters, and none of / @ , \" \\", whose,
+                  longest_name));
 }
 
 namespace {
@@ -429,21 +436,20 @@ std::string Reading::way_to_copies(const ServiceSettings& service) const {
   }
   if (finders.empty() && missing) {
     return fmt::format(
-        "leave \"copies\" out and ask it itself: no service knows which of them to ask for \"{}\"",
+        "remove \"copies\" and target it directly: no model can route \"{}\" to the right one",
         name_of(*missing));
   }
-  return fmt::format("let a service in front of it be asked: {}", fmt::join(finders, ", "));
+  return fmt::format("put a router in front of it: {}", fmt::join(finders, ", "));
 }
 
 std::string Reading::needs_a_map(const ServiceSettings& service) const {
   return fmt::format(
-      "each of the {} copies of \"{}\" has other keys, and who asks it here does not "
-      "know which ({})",
+      "the {} copies of \"{}\" hold different keys, and this caller has no shard map ({})",
       service.copies, service.name, way_to_copies(service));
 }
 
 std::string Reading::answers_nobody(const ServiceSettings& service) const {
-  return fmt::format("\"{}\" takes no requests: it looks after the service behind it (ask that)",
+  return fmt::format("\"{}\" takes no requests: it only manages its upstream (target that service)",
                      service.name);
 }
 
@@ -455,8 +461,9 @@ void Reading::require_interfaces(InterfaceNames needed, const ServiceSettings& s
     for (const Model* model : catalog) {
       if (implements(*model, name)) models.push_back(model->name());
     }
-    problem(pointer, fmt::format("\"{}\" is no {} (choose a service with one of these models: {})",
-                                 service.name, name, fmt::join(models, ", ")));
+    problem(pointer,
+            fmt::format("\"{}\" is not a {} (choose a service with one of these models: {})",
+                        service.name, name, fmt::join(models, ", ")));
   }
 }
 
@@ -467,7 +474,7 @@ std::optional<std::uint32_t> Reading::service(const std::string& name, const std
   }
   std::vector<std::string> names;
   for (const ServiceSettings& known : services) names.push_back(known.name);
-  problem(pointer, fmt::format("there is no service \"{}\" ({})", name, hint(name, names)));
+  problem(pointer, fmt::format("unknown service \"{}\" ({})", name, hint(name, names)));
   return std::nullopt;
 }
 
@@ -475,7 +482,8 @@ ObjectReader::ObjectReader(Reading& reading, Located at)
     : reading_(reading), at_(std::move(at)), object_(*at_.value) {}
 
 ObjectReader::~ObjectReader() {
-  const std::vector<std::string> names(known_.begin(), known_.end());
+  std::vector<std::string> names(known_.begin(), known_.end());
+  std::erase_if(names, [](const std::string& name) { return standard_key(name) != name; });
   for (const auto& [key, value] : object_.items()) {
     if (known_.count(key) > 0) continue;
     reading_.problem_at_key(
@@ -484,11 +492,25 @@ ObjectReader::~ObjectReader() {
   }
 }
 
+bool ObjectReader::has(const std::string& key) {
+  const std::string standard(standard_key(key));
+  known_.insert({key, standard});
+  return object_.contains(key) || object_.contains(standard);
+}
+
 std::optional<Located> ObjectReader::take(const std::string& key) {
-  known_.insert(key);
-  const auto found = object_.find(key);
-  if (found == object_.end()) return std::nullopt;
-  return Located{&*found, at(key)};
+  if (!has(key)) return std::nullopt;
+  const std::string standard(standard_key(key));
+  if (!object_.contains(standard)) return Located{&object_[key], at(key)};
+  if (!object_.contains(key)) {
+    reading_.restore_key(at_.pointer, key);
+  } else if (key != standard) {
+    reading_.problem_at_key(
+        at_.pointer, key,
+        fmt::format(R"("{}" is the old name of "{}", which is also set (remove one))", key,
+                    standard));
+  }
+  return Located{&object_[standard], at(standard)};
 }
 
 void ObjectReader::table(const ParameterList& list, void* settings) {
@@ -504,7 +526,7 @@ void ObjectReader::table(const ParameterList& list, void* settings) {
 
 void ObjectReader::child(const std::string& key, const ParameterList& list, void* settings) {
   if (const auto value = take(key)) {
-    if (reading_.is_object(*value, "an object (in curly brackets)")) {
+    if (reading_.is_object(*value, "an object")) {
       ObjectReader(reading_, *value).table(list, settings);
     }
   } else {

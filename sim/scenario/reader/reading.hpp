@@ -63,6 +63,11 @@ class Reading {
   void fill(std::string pointer, Json value) {
     fills_.emplace_back(std::move(pointer), std::move(value));
   }
+  /// Notes that the file gives `key` of this object its standard name; the scenario as run has the
+  /// declared one.
+  void restore_key(std::string object, std::string key) {
+    declared_keys_.emplace_back(std::move(object), std::move(key));
+  }
   /// The path of a file that the scenario reads, as seen from here. Notes that it does.
   std::string path_of(const std::string& name);
   /// The pointers of all that stands in the file or has been filled in so far.
@@ -145,6 +150,7 @@ class Reading {
   std::size_t count_;
   std::size_t unlisted_ = 0;
   std::vector<std::pair<std::string, Json>> fills_;
+  std::vector<std::pair<std::string, std::string>> declared_keys_;
   std::size_t named_hosts_ = 0;
   std::vector<std::string> places_in_doubt_;
   // The index of places; hosts without those of clients.
@@ -166,12 +172,9 @@ class ObjectReader {
 
   /// Reads all parameters of `list` that are there into `settings`, and fills in the others.
   void table(const ParameterList& list, void* settings);
-  /// The value of `key`, or nothing.
+  /// The value of `key`, which may have its standard name in the file, or nothing.
   std::optional<Located> take(const std::string& key);
-  bool has(const std::string& key) {
-    known_.insert(key);
-    return object_.contains(key);
-  }
+  bool has(const std::string& key);
   const std::string& pointer() const { return at_.pointer; }
   /// The pointer of a member.
   std::string at(std::string_view key) const { return pointer_to(at_.pointer, key); }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/reader/presets.hpp"
+#include "sim/scenario/reader/spelling.hpp"
 #include "sim/scenario/reader/tables.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
@@ -115,9 +116,29 @@ Json schema_of_parameter(const ParameterInfo& info) {
   return schema;
 }
 
+/// Lets the schema of a choice accept the old names of its values, marked as deprecated.
+void add_old_choices(Json& schema, const ParameterInfo& info) {
+  Json old_names = Json::array();
+  for (const auto& choice : info.choices) {
+    if (standard_choice(info.name, choice.name) != choice.name) old_names.push_back(choice.name);
+  }
+  if (old_names.empty()) return;
+  schema["anyOf"] = {{{"enum", schema["enum"]}}, {{"enum", old_names}, {"deprecated", true}}};
+  schema.erase("enum");
+}
+
 Json properties_of(const ParameterList& list) {
   Json properties = Json::object();
-  for (const ParameterInfo& info : list.info()) properties[info.name] = schema_of_parameter(info);
+  for (const ParameterInfo& info : list.info()) {
+    const ParameterInfo shown = with_standard_names(info);
+    Json schema = schema_of_parameter(shown);
+    add_old_choices(schema, info);
+    properties[shown.name] = schema;
+    if (shown.name == info.name) continue;
+    schema.erase("default");
+    schema["deprecated"] = true;
+    properties[info.name] = described(std::move(schema), "old name of " + shown.name);
+  }
   return properties;
 }
 
@@ -198,20 +219,22 @@ Json host_schema() {
 
 Json topology_schema() {
   const Json count = {{"type", "integer"}, {"minimum", 0}};
-  const Json host = described(host_schema(), "what the hosts are like");
+  const Json host = described(host_schema(), "CPU, disk, clock and uplink of each host");
   const Json zone = {
       {"type", "object"},
-      {"properties", {{"hosts", described(count, "how many hosts the zone has")}, {"host", host}}},
+      {"properties",
+       {{"hosts", described(count, "number of hosts in the availability zone")}, {"host", host}}},
       {"required", {"hosts"}},
       {"additionalProperties", false}};
-  const Json region = {{"type", "object"},
-                       {"properties",
-                        {{"hosts", described(count, "how many hosts the region has")},
-                         {"zones", by_name({{"anyOf", {count, zone}}},
-                                           "how many hosts each zone of the region has")},
-                         {"host", host}}},
-                       {"additionalProperties", false},
-                       {"oneOf", {{{"required", {"hosts"}}}, {{"required", {"zones"}}}}}};
+  const Json region = {
+      {"type", "object"},
+      {"properties",
+       {{"hosts", described(count, "number of hosts in the region")},
+        {"zones", by_name({{"anyOf", {count, zone}}},
+                          "availability zones by name, each a number of hosts or an object")},
+        {"host", host}}},
+      {"additionalProperties", false},
+      {"oneOf", {{{"required", {"hosts"}}}, {{"required", {"zones"}}}}}};
   const Json two_names = {
       {"type", "array"}, {"minItems", 2}, {"maxItems", 2}, {"items", {{"type", "string"}}}};
   const Json link = object_of(tables::path(), {{"between", two_names}}, {"between", "latency"});
@@ -222,19 +245,22 @@ Json topology_schema() {
                            .minimum = 0,
                            .maximum = 1,
                            .choices = {}});
-  return {{"description", "where hosts stand and what lies between them"},
+  return {{"description", "regions, availability zones, hosts and the network between them"},
           {"type", "object"},
           {"properties",
            {{"regions", by_name({{"anyOf", {count, region}}},
                                 "regions by name, each a number of hosts or an object")},
             {"links",
-             {{"description", "between regions; those of public clouds need none"},
+             {{"description", "links between regions; AWS and GCP regions have measured defaults"},
               {"type", "array"},
               {"items", link}}},
             {"host", host},
-            {"within", described(object_of(tables::path()), "between hosts of one zone")},
-            {"between_zones", described(object_of(tables::path()), "between zones of one region")},
-            {"jitter", described(jitter, "sigma of the lognormal that measured latencies vary by")},
+            {"within", described(object_of(tables::path()),
+                                 "network between hosts in one availability zone")},
+            {"between_zones", described(object_of(tables::path()),
+                                        "network between availability zones of one region")},
+            {"jitter",
+             described(jitter, "jitter of measured latencies: sigma of a lognormal distribution")},
             {"platform",
              {{"type", "string"},
               {"description", "a SimGrid platform file, instead of regions and links"}}}}},
@@ -247,9 +273,10 @@ Json topology_schema() {
 Json preset_case(const Preset& preset, const Model& model) {
   Json properties = properties_of(model.parameters());
   for (const PresetDefault& entry : preset.defaults) {
-    Json& property = properties[entry.parameter];
+    Json& property = properties[std::string(standard_key(entry.parameter))];
     property.erase("default");
-    if (entry.when.empty() && !entry.value.is_object()) property["default"] = entry.value;
+    if (!entry.when.empty() || entry.value.is_object()) continue;
+    property["default"] = standard_value(entry.parameter, entry.value);
   }
   properties["model"] = {{"const", preset.model}};
   const Json is_this = {{"properties", {{"preset", {{"const", preset.name}}}}},
@@ -261,7 +288,7 @@ Json preset_case(const Preset& preset, const Model& model) {
 Json service_schema(const Catalog& catalog) {
   Json models = Json::array();
   Json cases = Json::array();
-  std::string sentences = "how the service behaves";
+  std::string sentences = "the model that the service runs";
   for (const Model* model : catalog) {
     models.push_back(model->name());
     sentences += fmt::format("\n{}: {}", model->name(), model->summary());
@@ -270,7 +297,7 @@ Json service_schema(const Catalog& catalog) {
     cases.push_back(
         {{"if", is_this}, {"then", {{"properties", properties_of(model->parameters())}}}});
   }
-  std::string systems = "a real system: a model with that system's defaults";
+  std::string systems = "a real system: a model with that system's default settings";
   for (const Preset& preset : presets()) {
     systems += fmt::format("\n{}: {}", preset.name, preset.summary);
     for (const Model* model : catalog) {
@@ -284,18 +311,19 @@ Json service_schema(const Catalog& catalog) {
        {{"model", {{"enum", models}, {"description", sentences}}},
         {"preset", {{"enum", preset_names()}, {"description", systems}}},
         {"on", described(reference("names"),
-                         "the regions, zones and hosts that the service is on; "
-                         "all regions, if it does not say")},
+                         "regions, zones or hosts that the service runs on; default: all regions")},
         {"nodes",
-         {{"type", "integer"}, {"minimum", 1}, {"description", "at most so many of these hosts"}}},
+         {{"type", "integer"},
+          {"minimum", 1},
+          {"description", "number of nodes in each copy; default: one on each available host"}}},
         {"copies",
          {{"type", "integer"},
           {"minimum", 1},
           {"description",
-           "how many times it is deployed, side by side, each with its own nodes and data"}}},
+           "number of independent deployments (replica groups), each with its own nodes and "
+           "data"}}},
         {"upstream", described(reference("names"),
-                               "the services that this one stands in front of, that with the "
-                               "data first")}}}};
+                               "services that this one calls; list the backing store first")}}}};
   if (!cases.empty()) schema["allOf"] = cases;
   schema["unevaluatedProperties"] = false;
   return schema;
@@ -303,11 +331,11 @@ Json service_schema(const Catalog& catalog) {
 
 Json arrivals_schema() {
   const Json rate = quantity(Unit::rate);
-  return {{"description", "when clients ask"},
+  return {{"description", "arrival process of the requests"},
           {"type", "object"},
           {"properties",
-           {{"poisson", described(rate, "independent arrivals at this rate")},
-            {"constant", described(rate, "one arrival after the other, evenly")},
+           {{"poisson", described(rate, "open loop: Poisson arrivals at this rate")},
+            {"constant", described(rate, "open loop: evenly spaced arrivals at this rate")},
             {"bursts", object_of(tables::bursts())},
             {"diurnal", object_of(tables::diurnal())},
             {"trace", {{"type", "string"}, {"description", "a CSV file of recorded arrivals"}}},
@@ -320,36 +348,42 @@ Json arrivals_schema() {
 Json keys_schema() {
   const Json exponent = {
       {"anyOf", {{{"type", "number"}, {"minimum", 0}, {"maximum", 10}}, {{"const", true}}}}};
-  return object_of(tables::key_count(),
-                   {{"uniform", {{"const", true}}},
-                    {"zipfian", described(exponent, "few keys are asked for often")},
-                    {"latest", described(exponent, "the newest keys are asked for most")},
-                    {"hotspot", object_of(tables::hotspot())}});
+  return object_of(
+      tables::key_count(),
+      {{"uniform", {{"const", true}}},
+       {"zipfian",
+        described(exponent, "Zipfian key popularity with this exponent: a few hot keys")},
+       {"latest", described(exponent, "like zipfian, with the newest keys the most popular")},
+       {"hotspot", object_of(tables::hotspot())}});
 }
 
 Json workload_schema(const Registry& registry) {
   Json shares =
       by_name({{"anyOf", {{{"type", "number"}, {"minimum", 0}}, quantity(Unit::fraction)}}},
-              "shares of the clients by region");
+              "share of the clients in each region or zone");
   const Json presets = {"ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d", "ycsb-e", "ycsb-f",
                         "ycsb-A", "ycsb-B", "ycsb-C", "ycsb-D", "ycsb-E", "ycsb-F"};
   Json schema = object_of(
       tables::workload(),
-      {{"preset", {{"enum", presets}, {"description", "mix, keys and sizes of a YCSB workload"}}},
+      {{"preset",
+        {{"enum", presets},
+         {"description", "operation mix, key distribution and sizes of a YCSB workload"}}},
        {"from",
-        {{"description", "where the clients are: all regions, if it does not say"},
+        {{"description", "regions or zones of the clients; default: all regions"},
          {"anyOf", {reference("names"), shares}}}},
        {"arrivals", arrivals_schema()},
-       {"keys", described(keys_schema(), "which keys are asked for")},
-       {"mix", described(object_of(tables::mix()), "weights of the kinds of operations")},
-       {"transaction", described(object_of(tables::transaction()), "what a transaction does")},
-       {"query", described(object_of(tables::query()), "what a query asks for")},
-       {"page", described(object_of(tables::page()), "which page of a list a scan reads")},
-       {"retry", described(object_of(retry_parameters()), "what clients do when it fails")},
-       {"connection",
-        described(object_of(connection_parameters()), "how each session talks to the service")},
-       {"start", described(reference("duration"), "when the clients begin")},
-       {"stop", described(reference("duration"), "when they end; by default with the run")}});
+       {"keys", described(keys_schema(), "key space and key distribution")},
+       {"mix", described(object_of(tables::mix()), "relative weights of the operation types")},
+       {"transaction",
+        described(object_of(tables::transaction()), "keys that each transaction reads and writes")},
+       {"query", described(object_of(tables::query()), "attribute values that queries look up")},
+       {"page", described(object_of(tables::page()), "pagination of scans")},
+       {"retry", described(object_of(retry_parameters()), "retry policy of the clients")},
+       {"connection", described(object_of(connection_parameters()),
+                                "protocol and connection settings of each session")},
+       {"start", described(reference("duration"), "time at which the clients start")},
+       {"stop", described(reference("duration"),
+                          "time at which the clients stop; default: the end of the run")}});
   Json& properties = schema["properties"];
   for (const WorkloadType* type : registry.workloads()) {
     properties[std::string(type->name)] =
@@ -373,22 +407,24 @@ Json fault_schema() {
   const Json groups = {{"anyOf", {names, {{"type", "array"}, {"minItems", 1}, {"items", names}}}}};
   const Json between = {{"type", "array"}, {"minItems", 2}, {"maxItems", 2}, {"items", names}};
   const Json kinds = {
-      {"crash", described(strike(tables::crash(), true), "processes or hosts die")},
-      {"pause", described(strike(no_parameters, true), "processes stand still, then go on")},
-      {"slow", described(strike(tables::slow(), false), "hosts compute more slowly")},
-      {"partition", described(groups, "groups of places that cannot reach each other")},
-      {"region_outage", described(names, "all hosts of regions die")},
+      {"crash", described(strike(tables::crash(), true), "crash processes or hosts")},
+      {"pause", described(strike(no_parameters, true),
+                          "pause processes, as a long garbage collection does")},
+      {"slow", described(strike(tables::slow(), false), "slow down the CPU of hosts")},
+      {"partition",
+       described(groups, "network partition: groups of places that cannot reach each other")},
+      {"region_outage", described(names, "crash all hosts of these regions")},
       {"link", described(object_of(tables::link(), {{"between", between}}, {"between"}),
-                         "paths between two places get worse")},
-      {"clock", described(strike(tables::clock_fault(), false), "clocks jump or drift")},
-      {"disk", described(strike(tables::disk_fault(), false), "disks get slow or lie")}};
-  Json more = {{"at", described(reference("duration"), "when it begins")},
-               {"until", described(reference("duration"), "when it stops coming back")},
-               {"one_way",
-                {{"type", "boolean"},
-                 {"description",
-                  "of a partition: the first group hears, but cannot "
-                  "send"}}}};
+                         "degrade the network between two places")},
+      {"clock", described(strike(tables::clock_fault(), false), "make clocks jump or drift")},
+      {"disk", described(strike(tables::disk_fault(), false),
+                         "slow down disks, or make them lose synced writes")}};
+  Json more = {
+      {"at", described(reference("duration"), "time at which the fault starts")},
+      {"until", described(reference("duration"), "time after which a recurring fault stops")},
+      {"one_way",
+       {{"type", "boolean"},
+        {"description", "asymmetric partition: the first group can receive but not send"}}}};
   more.update(kinds);
   Json schema = object_of(tables::fault(), more);
   schema["oneOf"] = Json::array();
@@ -401,20 +437,22 @@ Json fault_schema() {
 Json expectation_schema() {
   const Json text = {{"type", "string"}};
   const Json bound = {{"type", {"number", "string"}}};
-  return {{"type", "object"},
-          {"properties",
-           {{"metric", described(text, "a path into result.json, such as latency.p99")},
-            {"check", described(text, "a check of the history, such as linearizable")},
-            {"of", described(text, "the workload or service")},
-            {"phase", described(text, "the phase of the run; all, if it does not say")},
-            {"below", described(bound, "what the metric must stay below")},
-            {"above", described(bound, "what the metric must exceed")},
-            {"versions", described({{"type", "integer"}, {"minimum", 0}},
-                                   "of bounded_staleness: how many versions a read may miss")},
-            {"within", described(text, "of bounded_staleness: for how long it may miss one")},
-            {"verdict", {{"enum", {"valid", "invalid", "unknown"}}, {"default", "valid"}}}}},
-          {"additionalProperties", false},
-          {"oneOf", {{{"required", {"metric"}}}, {{"required", {"check"}}}}}};
+  return {
+      {"type", "object"},
+      {"properties",
+       {{"metric", described(text, "a path into result.json, such as latency.p99")},
+        {"check", described(text, "a consistency check, such as linearizable")},
+        {"of", described(text, "the workload or service to measure")},
+        {"phase", described(text, "phase of the run; default: all")},
+        {"below", described(bound, "upper bound of the metric (exclusive)")},
+        {"above", described(bound, "lower bound of the metric (exclusive)")},
+        {"versions",
+         described({{"type", "integer"}, {"minimum", 0}},
+                   "bounded_staleness: maximum number of versions that a read may miss")},
+        {"within", described(text, "bounded_staleness: maximum time by which a read may be stale")},
+        {"verdict", {{"enum", {"valid", "invalid", "unknown"}}, {"default", "valid"}}}}},
+      {"additionalProperties", false},
+      {"oneOf", {{{"required", {"metric"}}}, {{"required", {"check"}}}}}};
 }
 
 Json sweep_schema() {
@@ -430,11 +468,11 @@ Json sweep_schema() {
       object_of(tables::sweep(),
                 {{"vary", described(axes, "the values of each parameter, by JSON pointer")}},
                 {"vary"}),
-      "what `faultline sweep` varies; one run heeds it not");
+      "parameters that `faultline sweep` varies; ignored by a single run");
 }
 
 Json warmup_schema() {
-  return {{"description", "metrics begin only after this span; \"detect\" finds it (MSER-5)"},
+  return {{"description", "initial period excluded from metrics; \"detect\" estimates it (MSER-5)"},
           {"anyOf", {reference("duration"), {{"const", "detect"}}}},
           {"default", "0s"}};
 }
@@ -451,16 +489,17 @@ Json schema_of(const Registry& registry) {
                  {"title", "faultline scenario"}};
   schema.update(object_of(
       tables::scenario(),
-      {{"$schema", described(text, "where editors find this schema")},
-       {"folder", described(text, "what paths in this file are relative to, if not to its folder")},
+      {{"$schema", described(text, "location of this schema, for editors")},
+       {"folder",
+        described(text, "base folder of relative paths; default: the folder of this file")},
        {"warmup", warmup_schema()},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",
         by_name(service_schema(registry.models()), "models deployed on hosts, by name")},
-       {"workloads", by_name(workload_schema(registry), "populations of clients, by name")},
-       {"faults", list_of(fault_schema(), "dated changes for the worse")},
-       {"expect", list_of(expectation_schema(), "what a run must show")},
+       {"workloads", by_name(workload_schema(registry), "client workloads, by name")},
+       {"faults", list_of(fault_schema(), "faults to inject")},
+       {"expect", list_of(expectation_schema(), "expectations that the run must meet")},
        {"sweep", sweep_schema()}},
       {"topology", "services", "workloads"}));
   schema["$defs"] = definitions();

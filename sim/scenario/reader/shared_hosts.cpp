@@ -30,11 +30,10 @@ std::vector<std::pair<std::size_t, std::string>> find_shared_hosts(const Scenari
       const std::size_t first = *first_service[index_of(id)];
       if (first == service || idle[host.zone] == 0) continue;
       found.emplace_back(
-          service,
-          fmt::format("{} and {} share the cores of {}, while {} of that zone's hosts {} idle "
-                      "(\"on\" keeps services apart)",
-                      scenario.services[first].name, scenario.services[service].name, host.name,
-                      idle[host.zone], idle[host.zone] == 1 ? "is" : "are"));
+          service, fmt::format("{} and {} share the cores of {}, while {} of that zone's hosts {} "
+                               "idle (use \"on\" to separate them)",
+                               scenario.services[first].name, scenario.services[service].name,
+                               host.name, idle[host.zone], idle[host.zone] == 1 ? "is" : "are"));
       break;
     }
   }

@@ -12,27 +12,28 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Scenario>& scenario() {
   static const ParameterTable<Scenario> table{
-      text("name", &Scenario::name, "what the scenario is called in tables and charts"),
-      text("description", &Scenario::description, "what it shows, in a sentence or two"),
-      integer("seed", &Scenario::seed, "the seed of every random stream of the run"),
-      duration("duration", &Scenario::duration, "how long the workloads ask").between(1ms, 8760h),
+      text("name", &Scenario::name, "name of the scenario in tables and charts"),
+      text("description", &Scenario::description, "what the scenario shows, in a sentence or two"),
+      integer("seed", &Scenario::seed, "seed of all random streams of the run"),
+      duration("duration", &Scenario::duration, "how long the workloads send requests")
+          .between(1ms, 8760h),
       duration("settle", &Scenario::settle,
-               "how long the run goes on after the workloads, for replicas to converge")
+               "drain period after the workloads end, in which replicas can converge")
           .between(0s, 8760h),
       duration("interval", &Scenario::interval,
-               "of the time series; 0s chooses a 120th of the duration"),
+               "resolution of the time series; 0s: about 1/120 of the duration"),
   };
   return table;
 }
 
 const ParameterTable<HostSettings>& host() {
   static const ParameterTable<HostSettings> table{
-      integer("cores", &HostSettings::cores, "servers of the host's queue of work")
-          .between(1, 1024),
+      integer("cores", &HostSettings::cores, "number of CPU cores").between(1, 1024),
       number("speed", &HostSettings::speed, Unit::none,
-             "relative speed of a core: work of d takes d / speed")
+             "relative speed of a core: CPU time is divided by it")
           .between(0.001, 1000),
-      number("uplink", &HostSettings::uplink, Unit::bandwidth, "how fast the host sends")
+      number("uplink", &HostSettings::uplink, Unit::bandwidth,
+             "outgoing network bandwidth of the host")
           .between(1.0, 1e13),
   };
   return table;
@@ -41,27 +42,22 @@ const ParameterTable<HostSettings>& host() {
 const ParameterTable<DiskSettings>& disk() {
   static const ParameterTable<DiskSettings> table{
       distribution("write", &DiskSettings::write, Unit::duration,
-                   "a write into the disk's cache, apart from its bytes"),
-      distribution("fsync", &DiskSettings::fsync, Unit::duration,
-                   "until everything written is durable"),
-      number("bandwidth", &DiskSettings::bandwidth, Unit::bandwidth,
-             "bytes read or written per second")
+                   "latency of a write to the disk cache, excluding transfer time"),
+      distribution("fsync", &DiskSettings::fsync, Unit::duration, "latency of an fsync"),
+      number("bandwidth", &DiskSettings::bandwidth, Unit::bandwidth, "read and write throughput")
           .between(1.0, 1e12),
-      distribution(
-          "access", &DiskSettings::access, Unit::duration,
-          "to get to a page anywhere on the disk, as storage engines do; 100us if it is not "
-          "given"),
+      distribution("access", &DiskSettings::access, Unit::duration,
+                   "latency of a random page access by a storage engine; default: 100us"),
   };
   return table;
 }
 
 const ParameterTable<ClockSettings>& clock() {
   static const ParameterTable<ClockSettings> table{
-      duration("skew", &ClockSettings::skew,
-               "how far the clock is ahead at the start (may be negative)")
+      duration("skew", &ClockSettings::skew, "initial clock offset (may be negative)")
           .between(-8760h, 8760h),
       number("drift", &ClockSettings::drift, Unit::none,
-             "seconds gained per second; 20e-6 is an ordinary quartz")
+             "clock drift in seconds per second; 20e-6 is typical of a quartz clock")
           .between(-0.5, 0.5),
   };
   return table;
@@ -69,14 +65,16 @@ const ParameterTable<ClockSettings>& clock() {
 
 const ParameterTable<PathSettings>& path() {
   static const ParameterTable<PathSettings> table{
-      distribution("latency", &PathSettings::latency, Unit::duration, "one way, host to host"),
-      number("bandwidth", &PathSettings::bandwidth, Unit::bandwidth, "shared by transfers")
+      distribution("latency", &PathSettings::latency, Unit::duration,
+                   "one-way latency from host to host"),
+      number("bandwidth", &PathSettings::bandwidth, Unit::bandwidth,
+             "bandwidth shared by bulk transfers")
           .between(1.0, 1e13),
-      number("loss", &PathSettings::loss, Unit::fraction, "share of messages that are lost"),
+      number("loss", &PathSettings::loss, Unit::fraction, "fraction of messages that are lost"),
       number("duplication", &PathSettings::duplication, Unit::fraction,
-             "share of messages that arrive twice"),
+             "fraction of messages that are duplicated"),
       number("reordering", &PathSettings::reordering, Unit::fraction,
-             "share of messages that are held back by one more latency"),
+             "fraction of messages that are delayed by one extra latency"),
   };
   return table;
 }
@@ -86,12 +84,13 @@ const ParameterTable<NetworkSettings>& network() {
   static const ParameterTable<NetworkSettings> table{
       choice("fidelity", &NetworkSettings::fidelity, "how messages are simulated",
              {{"message", Fidelity::message,
-               "small messages as events, bulk data and what meets it as SimGrid communications"},
-              {"flow", Fidelity::flow, "everything as SimGrid communications"}}),
+               "small messages are events; bulk data and traffic that competes with it are SimGrid "
+               "flows"},
+              {"flow", Fidelity::flow, "every message is a SimGrid flow"}}),
       number("bulk_threshold", &NetworkSettings::bulk_threshold, Unit::size,
-             "messages above this size share bandwidth as transfers"),
+             "messages above this size are bulk transfers that share bandwidth"),
       number("overhead", &NetworkSettings::overhead, Unit::size,
-             "bytes that every message carries beside its content"),
+             "header bytes added to every message"),
   };
   return table;
 }
@@ -99,40 +98,43 @@ const ParameterTable<NetworkSettings>& network() {
 const ParameterTable<WorkloadSettings>& workload() {
   using Rule = WorkloadSettings::ContactRule;
   static const ParameterTable<WorkloadSettings> table{
-      text("target", &WorkloadSettings::target, "the service that is asked"),
+      text("target", &WorkloadSettings::target, "service that receives the requests"),
       integer("sessions", &WorkloadSettings::sessions,
-              "logical processes; open-loop arrivals are dealt to them in turn")
+              "number of client sessions; open-loop arrivals are assigned to them round robin")
           .between(1, 10'000'000),
       integer("operands", &WorkloadSettings::operands,
-              "adds and removes are of a number from 1 to this: an element, or an amount")
+              "add and remove use an element or amount from 1 to this number")
           .between(1, static_cast<double>(Response::most_values)),
       integer("most_sessions", &WorkloadSettings::most_sessions,
-              "open loop: further sessions step in for those that wait, up to so many in all")
+              "open loop: maximum number of sessions, including those added while others are busy")
           .between(1, 10'000'000),
-      distribution("value_size", &WorkloadSettings::value_size, Unit::size, "of written values")
+      distribution("value_size", &WorkloadSettings::value_size, Unit::size,
+                   "size of written values")
           .at_least(0.0),
       distribution("scan_length", &WorkloadSettings::scan_length, Unit::none,
-                   "keys in a scan, rounded; 1000 at most")
+                   "keys per scan, rounded; at most 1000")
           .at_least(0.5),
       choice("criticality", &WorkloadSettings::criticality,
-             "how much its requests matter, to services that serve by it (queue_discipline)",
-             {{"critical_plus", Criticality::critical_plus, "the last to be shed"},
-              {"critical", Criticality::critical, "users notice if it fails"},
+             "request priority for load shedding (see queue_discipline)",
+             {{"critical_plus", Criticality::critical_plus, "shed last"},
+              {"critical", Criticality::critical, "failures are visible to users"},
               {"sheddable_plus", Criticality::sheddable_plus,
-               "may fail now and then: batch jobs, which try again"},
-              {"sheddable", Criticality::sheddable, "may fail often"}}),
-      period("timeout", &WorkloadSettings::timeout, "of one attempt"),
+               "occasional failures are acceptable, as for batch jobs that retry"},
+              {"sheddable", Criticality::sheddable, "frequent failures are acceptable"}}),
+      period("timeout", &WorkloadSettings::timeout, "timeout of one attempt"),
       client_parameter(&WorkloadSettings::client),
       duration("hedge_after", &WorkloadSettings::hedge_after,
-               "sends an unanswered read again, to another node; 0s: never"),
-      choice("contact", &WorkloadSettings::contact, "which node a session asks",
-             {{"model", Rule::model, "as the service's model advises; the leader, if it has one"},
-              {"nearest", Rule::nearest, "the one with the least latency; on a retry the next"},
-              {"random", Rule::random, "any"},
-              {"round_robin", Rule::round_robin, "one after the other"},
-              {"by_key", Rule::by_key, "the one that a hash of the key prefers"}}),
+               "delay after which an unanswered read is also sent to another node; 0s: no hedging"),
+      choice("contact", &WorkloadSettings::contact, "how a session chooses a node",
+             {{"model", Rule::model,
+               "the default of the service's model; the leader, if there is one"},
+              {"nearest", Rule::nearest,
+               "the node with the lowest latency; the next nearest on a retry"},
+              {"random", Rule::random, "a random node"},
+              {"round_robin", Rule::round_robin, "each node in rotation"},
+              {"by_key", Rule::by_key, "the node chosen by a hash of the key"}}),
       integer("most_operations", &WorkloadSettings::most_operations,
-              "the workload ends after this many")
+              "the workload stops after this many operations")
           .between(1, 100'000'000),
   };
   return table;
@@ -159,17 +161,16 @@ const ParameterTable<Mix>& mix() {
     return number(std::move(name), member, Unit::none, std::move(sentence)).between(0.0, 1e9);
   };
   static const ParameterTable<Mix> table{
-      weight("get", &Mix::get, "weight of reads of one key"),
-      weight("put", &Mix::put, "weight of writes of an existing key"),
-      weight("insert", &Mix::insert, "weight of writes of new keys"),
-      weight("scan", &Mix::scan, "weight of reads of a range of keys"),
+      weight("get", &Mix::get, "weight of single-key reads"),
+      weight("put", &Mix::put, "weight of updates of existing keys"),
+      weight("insert", &Mix::insert, "weight of inserts of new keys"),
+      weight("scan", &Mix::scan, "weight of range scans"),
       weight("read_modify_write", &Mix::read_modify_write, "weight of a get followed by a put"),
-      weight("add", &Mix::add, "weight of adds to a set or a counter, where a model has such"),
-      weight("remove", &Mix::remove, "weight of removes from one"),
+      weight("add", &Mix::add, "weight of adds to a set or counter, if the model has them"),
+      weight("remove", &Mix::remove, "weight of removes from a set or counter"),
       weight("transaction", &Mix::transaction,
-             "weight of several reads and writes that take effect at once, where a model has such"),
-      weight("query", &Mix::query,
-             "weight of reads of all rows that have some attribute, where a model finds them"),
+             "weight of multi-key transactions, if the model supports them"),
+      weight("query", &Mix::query, "weight of queries by attribute, if the model supports them"),
   };
   return table;
 }
@@ -177,8 +178,10 @@ const ParameterTable<Mix>& mix() {
 const ParameterTable<TransactionSettings>& transaction() {
   constexpr auto most = static_cast<double>(Statements::most_keys);
   static const ParameterTable<TransactionSettings> table{
-      integer("keys", &TransactionSettings::keys, "that it reads, all different").between(1, most),
-      integer("writes", &TransactionSettings::writes, "of them that it then writes")
+      integer("keys", &TransactionSettings::keys,
+              "number of distinct keys that a transaction reads")
+          .between(1, most),
+      integer("writes", &TransactionSettings::writes, "number of those keys that it then writes")
           .between(0, most),
   };
   return table;
@@ -187,8 +190,8 @@ const ParameterTable<TransactionSettings>& transaction() {
 const ParameterTable<QuerySettings>& query() {
   static const ParameterTable<QuerySettings> table{
       integer("values", &QuerySettings::values,
-              "how many different values the attribute has; a query asks for one of them, a write "
-              "gives its row any")
+              "number of distinct attribute values; a query looks up one, and a write assigns one "
+              "at random")
           .between(1, 1e9),
   };
   return table;
@@ -198,33 +201,33 @@ const ParameterTable<PageSettings>& page() {
   using By = PageSettings::By;
   static const ParameterTable<PageSettings> table{
       distribution("number", &PageSettings::number, Unit::none,
-                   "which one, rounded: the first is 1, and each has scan_length keys")
+                   "page number, rounded, from 1; each page has scan_length keys")
           .at_least(0.5),
-      choice(
-          "by", &PageSettings::by, "how the service finds it",
-          {{"cursor", By::cursor, "by the last key of the page before, which the client has kept"},
-           {"offset", By::offset,
-            "by counting: it reads all pages before this one, too, and throws them away"}}),
+      choice("by", &PageSettings::by, "pagination method",
+             {{"cursor", By::cursor,
+               "keyset pagination: continue after the last key of the previous page"},
+              {"offset", By::offset, "offset pagination: read and discard all earlier pages"}}),
   };
   return table;
 }
 
 const ParameterTable<BurstArrivals>& bursts() {
   static const ParameterTable<BurstArrivals> table{
-      number("rate", &BurstArrivals::rate, Unit::rate, "between bursts").between(0.0, 1e9),
-      number("burst_rate", &BurstArrivals::burst_rate, Unit::rate, "during a burst")
+      number("rate", &BurstArrivals::rate, Unit::rate, "request rate between bursts")
+          .between(0.0, 1e9),
+      number("burst_rate", &BurstArrivals::burst_rate, Unit::rate, "request rate during a burst")
           .between(1e-9, 1e9),
-      period("period", &BurstArrivals::period, "from one burst to the next"),
-      duration("burst_length", &BurstArrivals::burst_length, "how long a burst lasts").above(0ns),
+      period("period", &BurstArrivals::period, "time from the start of one burst to the next"),
+      duration("burst_length", &BurstArrivals::burst_length, "duration of a burst").above(0ns),
   };
   return table;
 }
 
 const ParameterTable<DiurnalArrivals>& diurnal() {
   static const ParameterTable<DiurnalArrivals> table{
-      number("low", &DiurnalArrivals::low, Unit::rate, "the quietest rate").between(0.0, 1e9),
-      number("high", &DiurnalArrivals::high, Unit::rate, "the busiest rate").between(1e-9, 1e9),
-      duration("period", &DiurnalArrivals::period, "of a day").above(0ns),
+      number("low", &DiurnalArrivals::low, Unit::rate, "lowest request rate").between(0.0, 1e9),
+      number("high", &DiurnalArrivals::high, Unit::rate, "peak request rate").between(1e-9, 1e9),
+      duration("period", &DiurnalArrivals::period, "length of one daily cycle").above(0ns),
   };
   return table;
 }
@@ -232,17 +235,16 @@ const ParameterTable<DiurnalArrivals>& diurnal() {
 const ParameterTable<ClosedLoop>& closed_loop() {
   static const ParameterTable<ClosedLoop> table{
       distribution("think", &ClosedLoop::think, Unit::duration,
-                   "between an answer and the next question"),
+                   "think time between a response and the next request"),
   };
   return table;
 }
 
 const ParameterTable<KeySettings>& key_count() {
   static const ParameterTable<KeySettings> table{
-      integer("count", &KeySettings::count, "how many keys there are").between(1, 1e9),
+      integer("count", &KeySettings::count, "number of keys").between(1, 1e9),
       integer("first", &KeySettings::first,
-              "the number of the first of them: who begins behind another's keys has keys of his "
-              "own")
+              "first key; use disjoint ranges to give workloads separate keys")
           .between(0, 1e9),
   };
   return table;
@@ -250,24 +252,25 @@ const ParameterTable<KeySettings>& key_count() {
 
 const ParameterTable<KeySettings>& hotspot() {
   static const ParameterTable<KeySettings> table{
-      number("keys", &KeySettings::hot_keys, Unit::fraction, "share of the keys that are hot"),
+      number("keys", &KeySettings::hot_keys, Unit::fraction, "fraction of the keys that are hot"),
       number("operations", &KeySettings::hot_operations, Unit::fraction,
-             "share of the operations that go to them"),
+             "fraction of the operations that go to hot keys"),
   };
   return table;
 }
 
 const ParameterTable<FaultSettings>& fault() {
   static const ParameterTable<FaultSettings> table{
-      text("label", &FaultSettings::label, "its name in phases and charts"),
-      duration("for", &FaultSettings::length, "how long it lasts; without it, to the end")
+      text("label", &FaultSettings::label, "name of the fault in phases and charts"),
+      duration("for", &FaultSettings::length,
+               "duration of the fault; default: until the end of the run")
           .above(0ns),
-      duration("every", &FaultSettings::every, "comes back after this span").above(0ns),
+      duration("every", &FaultSettings::every, "period at which the fault recurs").above(0ns),
       distribution("mtbf", &FaultSettings::between_failures, Unit::duration,
-                   "from a repair to the next failure, at random; a plain span is the mean")
+                   "random time from a repair to the next failure; a plain duration is the mean")
           .above(0ns),
       distribution("mttr", &FaultSettings::to_repair, Unit::duration,
-                   "from a failure to its repair, at random; a plain span is the mean")
+                   "random time from a failure to its repair; a plain duration is the mean")
           .above(0ns),
   };
   return table;
@@ -275,13 +278,13 @@ const ParameterTable<FaultSettings>& fault() {
 
 const ParameterTable<CrashFault>& crash() {
   static const ParameterTable<CrashFault> table{
-      choice("disk", &CrashFault::disk, "what the crash leaves of the disk",
-             {{"kept", DiskFate::kept, "a process crash: everything written"},
-              {"unsynced_lost", DiskFate::unsynced_lost, "a power loss: what was synced"},
-              {"lost", DiskFate::lost, "nothing"}}),
+      choice("disk", &CrashFault::disk, "what the disk retains after the crash",
+             {{"kept", DiskFate::kept, "process crash: all written data survives"},
+              {"unsynced_lost", DiskFate::unsynced_lost, "power loss: only synced data survives"},
+              {"lost", DiskFate::lost, "disk loss: no data survives"}}),
       duration("notice", &CrashFault::notice,
-               "how long before it they know, and tell health checks that they want no more "
-               "requests; it is the first part of the fault"),
+               "graceful shutdown: how long nodes fail health checks before they stop; counts "
+               "towards \"for\""),
       boolean("host", &CrashFault::whole_host,
               "crash the whole host of each named node, so that clients see timeouts instead of "
               "refused connections"),
@@ -291,23 +294,26 @@ const ParameterTable<CrashFault>& crash() {
 
 const ParameterTable<SlowFault>& slow() {
   static const ParameterTable<SlowFault> table{
-      number("factor", &SlowFault::factor, Unit::none, "of the cores' speed").between(0.0001, 1000),
+      number("factor", &SlowFault::factor, Unit::none, "multiplies the CPU speed")
+          .between(0.0001, 1000),
   };
   return table;
 }
 
 const ParameterTable<LinkFault>& link() {
   static const ParameterTable<LinkFault> table{
-      boolean("one_way", &LinkFault::one_way, "only from the first to the second"),
+      boolean("one_way", &LinkFault::one_way,
+              "affect only messages from the first place to the second"),
       number("latency_factor", &LinkFault::latency_factor, Unit::none, "multiplies the latency")
           .between(0.0, 1e6),
-      duration("extra_latency", &LinkFault::extra_latency, "is added to the latency"),
-      number("loss", &LinkFault::loss, Unit::fraction, "share of messages that are lost"),
+      duration("extra_latency", &LinkFault::extra_latency, "added to the latency"),
+      number("loss", &LinkFault::loss, Unit::fraction, "fraction of messages that are lost"),
       number("duplication", &LinkFault::duplication, Unit::fraction,
-             "share of messages that arrive twice"),
+             "fraction of messages that are duplicated"),
       number("reordering", &LinkFault::reordering, Unit::fraction,
-             "share of messages that are held back"),
-      number("bandwidth_factor", &LinkFault::bandwidth_factor, Unit::none, "of the bandwidth")
+             "fraction of messages that are delayed and so reordered"),
+      number("bandwidth_factor", &LinkFault::bandwidth_factor, Unit::none,
+             "multiplies the bandwidth")
           .between(0.000001, 1000),
   };
   return table;
@@ -315,9 +321,9 @@ const ParameterTable<LinkFault>& link() {
 
 const ParameterTable<ClockFault>& clock_fault() {
   static const ParameterTable<ClockFault> table{
-      duration("step", &ClockFault::step, "how far the clock jumps ahead (may be negative)")
+      duration("step", &ClockFault::step, "size of the clock jump (may be negative)")
           .between(-8760h, 8760h),
-      number("drift", &ClockFault::drift, Unit::none, "seconds gained per second")
+      number("drift", &ClockFault::drift, Unit::none, "clock drift in seconds per second")
           .between(-0.5, 0.5),
   };
   return table;
@@ -325,24 +331,25 @@ const ParameterTable<ClockFault>& clock_fault() {
 
 const ParameterTable<DiskFault>& disk_fault() {
   static const ParameterTable<DiskFault> table{
-      number("factor", &DiskFault::factor, Unit::none, "of the disk's speed").between(0.0001, 1000),
-      boolean("lose_syncs", &DiskFault::lose_syncs, "report syncs that did not happen"),
+      number("factor", &DiskFault::factor, Unit::none, "multiplies the disk speed")
+          .between(0.0001, 1000),
+      boolean("lose_syncs", &DiskFault::lose_syncs,
+              "acknowledge fsync without making the data durable"),
   };
   return table;
 }
 
 const ParameterTable<SweepSettings>& sweep() {
   static const ParameterTable<SweepSettings> table{
-      choice("plan", &SweepSettings::plan, "which values come together",
-             {{"grid", SweepPlanKind::grid, "every value of each with every value of the others"},
+      choice("plan", &SweepSettings::plan, "how parameter values are combined",
+             {{"grid", SweepPlanKind::grid, "every combination of values"},
               {"latin_hypercube", SweepPlanKind::latin_hypercube,
-               "so many points at random that each parameter's range is covered evenly"},
+               "random points that cover the range of each parameter evenly"},
               {"one_at_a_time", SweepPlanKind::one_at_a_time,
-               "the scenario itself, then each value alone in it"}}),
-      integer("points", &SweepSettings::points, "of a Latin hypercube: how many")
+               "the base scenario, then one changed value at a time"}}),
+      integer("points", &SweepSettings::points, "number of points of a Latin hypercube")
           .between(1, 1'000'000),
-      integer("trials", &SweepSettings::trials,
-              "how often each point is run, with seeds of its own")
+      integer("trials", &SweepSettings::trials, "runs of each point, each with a different seed")
           .between(1, 100'000),
   };
   return table;

@@ -108,14 +108,14 @@ class TraceReader {
     }
     if (listed_ == before &&
         std::find(columns_.begin(), columns_.end(), "time") == columns_.end()) {
-      problem(1, "there is no column \"time\" (the first line names the columns: time,kind,key)");
+      problem(1, "missing column \"time\" (the first line names the columns: time,kind,key)");
     }
     return listed_ == before;
   }
 
   void read_entry(const std::vector<Field>& fields) {
     if (fields.size() != columns_.size()) {
-      problem(1, fmt::format("{} values where the first line names {} columns", fields.size(),
+      problem(1, fmt::format("{} values, but the first line names {} columns", fields.size(),
                              columns_.size()));
       return;
     }
@@ -140,14 +140,15 @@ class TraceReader {
     constexpr double longest = 9e9;  // what fits into nanoseconds
     const auto value = number_in<double>(field.text);
     if (!value || !(*value >= 0) || *value > longest) {
-      problem(field.column,
-              fmt::format("\"{}\" is no time (seconds since the start, such as 12.5)", field.text));
+      problem(
+          field.column,
+          fmt::format("\"{}\" is not a time (seconds since the start, such as 12.5)", field.text));
       return false;
     }
     entry.at = Time{from_seconds(*value)};
     if (entry.at < latest_) {
       problem(field.column,
-              fmt::format("{} is earlier than the entry before (times must ascend)", field.text));
+              fmt::format("{} is earlier than the previous entry (sort by time)", field.text));
       return false;
     }
     latest_ = entry.at;
@@ -173,7 +174,7 @@ class TraceReader {
     if (field.text.empty()) return true;
     const auto key = number_in<Key>(field.text);
     if (!key) {
-      problem(field.column, fmt::format("\"{}\" is no key (a whole number from 0)", field.text));
+      problem(field.column, fmt::format("\"{}\" is not a key (an integer from 0)", field.text));
       return false;
     }
     entry.key = *key;
@@ -193,7 +194,7 @@ class TraceReader {
       if (!read_key(word, another)) return false;
       const Key key = another.key;
       if (entry.has_key && (key == entry.key || contains(more, key))) {
-        problem(word.column, fmt::format("key {} stands here twice (once is enough)", key));
+        problem(word.column, fmt::format("duplicate key {} (remove one)", key));
         return false;
       }
       if (more.size() + 1 == Statements::most_keys) {
@@ -224,10 +225,10 @@ class TraceReader {
       return true;
     }
     problem(field.column,
-            keys > 0 ? fmt::format("\"{}\" is not how many of {} keys are written (0 to {})",
-                                   field.text, keys, keys)
-                     : "only a transaction that names its keys says how many it writes (leave this "
-                       "empty)");
+            keys > 0
+                ? fmt::format("\"{}\" is not a valid number of writes for {} keys (0 to {})",
+                              field.text, keys, keys)
+                : "\"writes\" applies only to a transaction that lists its keys (leave it empty)");
     return false;
   }
 

@@ -100,38 +100,40 @@ TEST_CASE("a mistake is named with what would be right, and where it stands") {
     REQUIRE(fault.offset.has_value());
     CHECK(*fault.offset == offset);
   };
-  check("40", "\"40\" has no unit (one of ns, us, ms, s, min, h; a span of time such as \"200ms\")",
-        0);
-  check("", "\"\" is not a span of time such as \"200ms\"", 0);
-  check("1ms + ", "\"\" is not a span of time such as \"200ms\"", 5);
-  check("lognorml(1ms, 2)", "there is no distribution \"lognorml\" (did you mean \"lognormal\"?)",
-        0);
+  check("40", "\"40\" has no unit (one of ns, us, ms, s, min, h; a duration such as \"200ms\")", 0);
+  check("", "\"\" is not a duration such as \"200ms\"", 0);
+  check("1ms + ", "\"\" is not a duration such as \"200ms\"", 5);
+  check("lognorml(1ms, 2)", "unknown distribution \"lognorml\" (did you mean \"lognormal\"?)", 0);
   check("zipf(1ms)",
-        "there is no distribution \"zipf\" (known: constant, uniform, exponential, normal, "
-        "lognormal, pareto, weibull, gamma, empirical, mixture)",
+        "unknown distribution \"zipf\" (known: constant, uniform, exponential, normal, lognormal, "
+        "pareto, weibull, gamma, empirical, mixture)",
         0);
-  check("exponential(nan)", "\"nan\" is not a span of time such as \"200ms\"", 12);
-  check("exponential(-1ms)", "the mean of exponential is -1ms (above zero)", 12);
-  check("normal(1ms, -2ms)", "the deviation of normal is -2ms (zero or above)", 12);
-  check("pareto(3ms, 0)", "the shape of pareto is 0 (above zero)", 12);
-  check("lognormal(1ms, 2ms)", "\"2ms\" has the unknown unit \"ms\" (no unit belongs here)", 15);
-  check("uniform(5ms, 1ms)", "uniform has its low 5ms above its high 1ms (uniform(low, high))", 0);
+  check("exponential(nan)", "\"nan\" is not a duration such as \"200ms\"", 12);
+  check("exponential(-1ms)", "the mean of exponential is -1ms (must be above zero)", 12);
+  check("normal(1ms, -2ms)", "the deviation of normal is -2ms (must be zero or more)", 12);
+  check("pareto(3ms, 0)", "the shape of pareto is 0 (must be above zero)", 12);
+  check("lognormal(1ms, 2ms)", "\"2ms\" has the unknown unit \"ms\" (this value takes no unit)",
+        15);
+  check("uniform(5ms, 1ms)",
+        "the lower bound 5ms of uniform is above its upper bound 1ms (write uniform(low, high))",
+        0);
   check("normal(1ms)", "normal takes two values (normal(mean, deviation))", 0);
   check("1ms + exponential()", "exponential takes one value (exponential(mean))", 6);
   check("exponential(1ms))",
-        "\"exponential(1ms))\" closes a bracket that was not opened (remove the last \")\")", 16);
-  check("exponential(1ms", "\"(1ms\" lacks its closing bracket (add \")\")", 11);
-  check("exponential(1ms) 2ms",
-        "\"exponential(1ms)\" goes on after its closing bracket (with \" + \" if \"2ms\" is to be "
-        "added)",
-        0);
+        "\"exponential(1ms))\" has an unmatched closing parenthesis (remove the last \")\")", 16);
+  check("exponential(1ms", "\"(1ms\" is missing a closing parenthesis (add \")\")", 11);
+  check(
+      "exponential(1ms) 2ms",
+      "\"exponential(1ms)\" has text after its closing parenthesis (write \" + \" to add \"2ms\")",
+      0);
   check("gamma(2, 1ms) + exponential(1ms)",
-        "\"gamma(2, 1ms) + exponential(1ms)\" adds two random parts (one and constants; use a "
-        "mixture or a gamma)",
+        "\"gamma(2, 1ms) + exponential(1ms)\" adds two random terms (only constants can be added; "
+        "use a mixture or a gamma)",
         16);
-  check("mixture(1: 1ms, 2ms)", "\"2ms\" lacks its weight (mixture(0.9: 1ms, 0.1: 20ms))", 16);
-  check("mixture(1: 1ms, -2: 2ms)", "-2 is not a weight of a mixture (zero or above)", 16);
-  check("mixture(1: 1ms, 1: pareto(0ms, 2))", "the scale of pareto is 0ms (above zero)", 26);
+  check("mixture(1: 1ms, 2ms)", "\"2ms\" has no weight (as in mixture(0.9: 1ms, 0.1: 20ms))", 16);
+  check("mixture(1: 1ms, -2: 2ms)", "-2 is not a valid mixture weight (must be zero or more)", 16);
+  check("mixture(1: 1ms, 1: pareto(0ms, 2))", "the scale of pareto is 0ms (must be above zero)",
+        26);
   check("mixture(0: 1ms)", "a mixture needs a weight above zero", 0);
   check("mixture(1e308: 1ms, 1e308: 2ms)", "the weights of a mixture add up to infinity", 0);
   check("1e308s + 1e308s", "\"1e308s + 1e308s\" adds up to infinity", 0);
@@ -161,11 +163,12 @@ TEST_CASE("an empirical distribution is a column of a file, found by its heading
   CHECK(folder.fault("empirical(times.csv, rt)") ==
         "times.csv has no column \"rt\" (it has region, rtt, count)");
   CHECK(folder.fault("empirical(times.csv, region)") ==
-        "times.csv:2: \"a\" is not a span of time such as \"200ms\"");
+        "times.csv:2: \"a\" is not a duration such as \"200ms\"");
   CHECK(folder.fault("empirical(other.csv)") ==
         "cannot open other.csv (paths are relative to the scenario)");
   CHECK(folder.fault("empirical()") ==
-        "empirical takes a file and, if it has headings, a column (empirical(file.csv, column))");
+        "empirical takes a file and, if the file has a header, a column (as in empirical(file.csv, "
+        "column))");
 }
 
 TEST_CASE("plain numbers in a file are in the unit that the heading ends with") {
@@ -174,8 +177,8 @@ TEST_CASE("plain numbers in a file are in the unit that the heading ends with") 
   CHECK(folder.read("empirical(times.csv, rtt_us)").mean() == close_to(1.25e-3));
   CHECK(folder.read("empirical(times.csv, time (s))").mean() == close_to(0.5));
   CHECK(folder.fault("empirical(times.csv, count)") ==
-        "times.csv:2: \"1\" has no unit (write it, as in 1s, or end the heading with it, as in "
-        "x_s)");
+        "times.csv:2: \"1\" has no unit (add one, as in 1s, or end the column's name with it, as "
+        "in x_s)");
 }
 
 TEST_CASE("a file without headings gives its first column") {
@@ -185,7 +188,8 @@ TEST_CASE("a file without headings gives its first column") {
 
 TEST_CASE("a file with too little in it is refused") {
   const Folder folder("a,b\n1ms\n");
-  CHECK(folder.fault("empirical(times.csv, b)") == "times.csv:2: the line ends before the column");
+  CHECK(folder.fault("empirical(times.csv, b)") == "times.csv:2: the line has too few columns");
   const Folder empty("a,b\n");
-  CHECK(empty.fault("empirical(times.csv, b)") == "times.csv has no values (at least one)");
+  CHECK(empty.fault("empirical(times.csv, b)") ==
+        "times.csv has no values (at least one is needed)");
 }

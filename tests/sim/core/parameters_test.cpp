@@ -146,11 +146,11 @@ TEST_CASE("a value of the wrong type, unit or range is refused, and nothing is c
   const std::pair<ParameterValue, const char*> replicas[] = {
       {whole(0), "0 is out of range (from 1 to 64)"},
       {whole(65), "65 is out of range (from 1 to 64)"},
-      {2.5, "2.5 is not a whole number"},
-      {"3"_t, "\"3\" is not a whole number"},
-      {true, "true is not a whole number"},
-      {ParameterValue{}, "null is not a whole number"},
-      {std::numeric_limits<double>::quiet_NaN(), "nan is not a whole number"},
+      {2.5, "2.5 is not an integer"},
+      {"3"_t, "\"3\" is not an integer"},
+      {true, "true is not an integer"},
+      {ParameterValue{}, "null is not an integer"},
+      {std::numeric_limits<double>::quiet_NaN(), "nan is not an integer"},
       {1e300, "1e+300 is out of range (from 1 to 64)"}};
   for (const auto& [value, message] : replicas) CHECK(refusal_of("replicas", value) == message);
 
@@ -159,15 +159,15 @@ TEST_CASE("a value of the wrong type, unit or range is refused, and nothing is c
   CHECK(refusal_of("load", std::numeric_limits<double>::quiet_NaN()) ==
         "nan is not a finite number");
   CHECK(refusal_of("growth", 1.0) == "1 is out of range (above 1)");
-  CHECK(refusal_of("growth", "2"_t) == "\"2\" is not a number (without quotation marks)");
+  CHECK(refusal_of("growth", "2"_t) == "\"2\" is not a number (remove the quotes)");
   CHECK(refusal_of("bandwidth", whole(1000)) == "1000 is not a bandwidth such as \"10Gbps\"");
-  CHECK(refusal_of("timeout", whole(40)) == "40 is not a span of time such as \"200ms\"");
+  CHECK(refusal_of("timeout", whole(40)) == "40 is not a duration such as \"200ms\"");
   CHECK(refusal_of("timeout", "40"_t) ==
-        "\"40\" has no unit (one of ns, us, ms, s, min, h; a span of time such as \"200ms\")");
+        "\"40\" has no unit (one of ns, us, ms, s, min, h; a duration such as \"200ms\")");
   CHECK(refusal_of("timeout", "11s"_t) == "\"11s\" is out of range (from 1ms to 10s)");
   CHECK(refusal_of("lease", "-1s"_t) == "\"-1s\" is out of range (at least 0s)");
   CHECK(refusal_of("hints", "yes"_t) == "\"yes\" is not true or false");
-  CHECK(refusal_of("upstream", whole(1)) == "1 is not a text in quotation marks");
+  CHECK(refusal_of("upstream", whole(1)) == "1 is not a string");
 }
 
 TEST_CASE("an unknown choice is answered with its neighbour") {
@@ -181,18 +181,17 @@ TEST_CASE("an unknown choice is answered with its neighbour") {
 TEST_CASE("a distribution of times must not reach below zero, save a normal") {
   CHECK(refusal_of("service_time", "-1ms"_t) == "\"-1ms\" is out of range (at least 0s)");
   CHECK(refusal_of("service_time", "-1ms + exponential(5ms)"_t) ==
-        "\"-1ms + exponential(5ms)\" can be as low as -1ms (at least 0s)");
+        "\"-1ms + exponential(5ms)\" can be as low as -1ms (must be at least 0s)");
   CHECK(refusal_of("service_time", "normal(-5ms, 1ms)"_t) ==
-        "\"normal(-5ms, 1ms)\" is -5ms in the mean (at least 0s)");
+        "\"normal(-5ms, 1ms)\" has a mean of -5ms (must be at least 0s)");
   CHECK(refusal_of("service_time", whole(2)) ==
-        "2 is not a span of time such as \"200ms\", or a distribution of it such as "
-        "\"exponential(...)\"");
+        "2 is not a duration such as \"200ms\", or a distribution such as \"exponential(...)\"");
   CHECK(refusal_of("service_time", "exponentail(1ms)"_t) ==
-        "there is no distribution \"exponentail\" (did you mean \"exponential\"?)");
+        "unknown distribution \"exponentail\" (did you mean \"exponential\"?)");
 }
 
 TEST_CASE("a parameter that is not in the table cannot be assigned") {
   Settings settings;
   CHECK_THROWS_WITH_AS(table().assign(&settings, "nothing", whole(1)),
-                       "there is no parameter \"nothing\"", BadValue);
+                       "unknown parameter \"nothing\"", BadValue);
 }

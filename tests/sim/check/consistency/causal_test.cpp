@@ -111,15 +111,14 @@ TEST_CASE("litmus: message passing that fails breaks everything") {
   CHECK(result.checked == 2);
   CHECK(result.witnesses[0].key == x);
   CHECK(result.witnesses[0].operations == std::vector<OperationId>{0, 1, 2, 3});
-  CHECK(
-      result.witnesses[0].explanation ==
-      "session 2's read of nothing under key 1 [0.000000 s, 0.000000 s] found nothing, though it "
-      "came after session 1's write of 1 under key 1 [0.000000 s, 0.000000 s]. The reader came "
-      "after the new one: session 1's write of 1 under key 1 [0.000000 s, 0.000000 s] came before "
-      "session 1's write of 2 under key 2 [0.000000 s, 0.000000 s] in their session. session 2's "
-      "read of 2 under key 2 [0.000000 s, 0.000000 s] returned session 1's write of 2 under key 2 "
-      "[0.000000 s, 0.000000 s]. session 2's read of 2 under key 2 [0.000000 s, 0.000000 s] came "
-      "before session 2's read of nothing under key 1 [0.000000 s, 0.000000 s] in their session.");
+  CHECK(result.witnesses[0].explanation ==
+        "session 2's read of nothing on key 1 [0.000000 s, 0.000000 s] found no value, although it "
+        "causally follows session 1's write of 1 on key 1 [0.000000 s, 0.000000 s]. The read "
+        "follows the overwrite: session 1's write of 1 on key 1 [0.000000 s, 0.000000 s] precedes "
+        "session 1's write of 2 on key 2 [0.000000 s, 0.000000 s] in their session. session 2's "
+        "read of 2 on key 2 [0.000000 s, 0.000000 s] returned session 1's write of 2 on key 2 "
+        "[0.000000 s, 0.000000 s]. session 2's read of 2 on key 2 [0.000000 s, 0.000000 s] "
+        "precedes session 2's read of nothing on key 1 [0.000000 s, 0.000000 s] in their session.");
 }
 
 TEST_CASE("litmus: independent reads of independent writes") {
@@ -232,7 +231,7 @@ TEST_CASE("what cannot be judged is unknown, unless it is wrong anyway") {
       CAPTURE(name);
       const CheckResult result = judge(litmus.history(), {.effort = 0});
       CHECK(result.verdict == Verdict::unknown);
-      CHECK(result.reason == "no verdict within 0 steps (the effort of the check)");
+      CHECK(result.reason == "no verdict within the check's limit of 0 steps");
     }
     CHECK(check_causal(litmus.history(), {.clocks = 1}).verdict == Verdict::unknown);
     CHECK(check_causal_plus(litmus.history(), {.clocks = 1}).verdict == Verdict::unknown);

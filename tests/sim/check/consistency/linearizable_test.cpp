@@ -136,10 +136,9 @@ TEST_CASE("reads during a write may return either value, but not new before old"
     CHECK(result.witnesses[0].operations == Ids{0, newer, older});
     CHECK(
         result.witnesses[0].explanation ==
-        "session 3's read of 10 [0.000000 s, 0.000000 s] returned the old value 10: session 2's "
-        "read of 20 [0.000000 s, 0.000000 s] was over before that read began, and 20 is the newer "
-        "value, for session 1's write of 10 [0.000000 s, 0.000000 s] was over before that in turn "
-        "began.");
+        "session 3's read of 10 [0.000000 s, 0.000000 s] returned the stale value 10: session 2's "
+        "read of 20 [0.000000 s, 0.000000 s] had completed before the read began. 20 is newer, "
+        "because session 1's write of 10 [0.000000 s, 0.000000 s] had completed earlier still.");
   }
 }
 
@@ -155,12 +154,10 @@ TEST_CASE("a stale read is told by three operations, the first stale read among 
   CHECK(result.violations == 2);
   CHECK(result.witnesses[0].key == 1);
   CHECK(result.witnesses[0].operations == Ids{first, second, stale});
-  CHECK(
-      result.witnesses[0].explanation ==
-      "session 17's read of 5 [2.000000 s, 2.030000 s] returned the old value 5: session 3's write "
-      "of 9 [1.200000 s, 1.250000 s] was over before that read began, and 9 is the newer value, "
-      "for "
-      "session 1's write of 5 [1.000000 s, 1.100000 s] was over before that in turn began.");
+  CHECK(result.witnesses[0].explanation ==
+        "session 17's read of 5 [2.000000 s, 2.030000 s] returned the stale value 5: session 3's "
+        "write of 9 [1.200000 s, 1.250000 s] had completed before the read began. 9 is newer, "
+        "because session 1's write of 5 [1.000000 s, 1.100000 s] had completed earlier still.");
 }
 
 TEST_CASE("a key found unwritten after a write") {
@@ -227,8 +224,9 @@ TEST_CASE("reads that are wrong by themselves") {
     const CheckResult result = judge(history);
     REQUIRE(result.witnesses.size() == 1);
     CHECK(result.witnesses[0].operations == Ids{1});
-    CHECK(result.witnesses[0].explanation ==
-          "session 2's read of 11 [0.000000 s, 0.000000 s] returned a value that nobody wrote.");
+    CHECK(
+        result.witnesses[0].explanation ==
+        "session 2's read of 11 [0.000000 s, 0.000000 s] returned a value that was never written.");
   }
   SUBCASE("of a write that failed") {
     history.write(3, 12, 20, 30, Outcome::failed);

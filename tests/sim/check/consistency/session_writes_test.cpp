@@ -84,10 +84,10 @@ TEST_CASE("monotonic writes") {
     CHECK(result.witnesses[0].key == 1);
     CHECK(result.witnesses[0].operations == Ids{first, second, sight, read});
     CHECK(result.witnesses[0].explanation ==
-          "session 2's read of nothing [0.000000 s, 0.000000 s] returned something older than "
-          "session 1's write of 10 [0.000000 s, 0.000000 s], which session 1's write of 20 "
-          "[0.000000 s, 0.000000 s] came after; session 2's read of 20 [0.000000 s, 0.000000 s] "
-          "had shown that write before.");
+          "session 2's read of nothing [0.000000 s, 0.000000 s] returned a value older than "
+          "session 1's write of 10 [0.000000 s, 0.000000 s], which precedes session 1's write of "
+          "20 [0.000000 s, 0.000000 s]; session 2's read of 20 [0.000000 s, 0.000000 s] had "
+          "already observed that write.");
     CHECK(check_writes_follow_reads(history.history()).verdict == Verdict::valid);
   }
   SUBCASE("a session that has not seen the later one may miss the earlier") {

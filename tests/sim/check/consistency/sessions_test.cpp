@@ -42,8 +42,8 @@ TEST_CASE("read your writes") {
     REQUIRE(result.witnesses.size() == 1);
     CHECK(result.witnesses[0].operations == Ids{0, read});
     CHECK(result.witnesses[0].explanation ==
-          "session 1's read of nothing [0.000000 s, 0.000000 s] stepped back behind session 1's "
-          "write of 10 [0.000000 s, 0.000000 s] of the same session.");
+          "session 1's read of nothing [0.000000 s, 0.000000 s] returned an older value than "
+          "session 1's write of 10 [0.000000 s, 0.000000 s] in the same session.");
   }
   SUBCASE("others may find nothing") {
     history.read(2, nil, 20, 30);
@@ -115,10 +115,10 @@ TEST_CASE("monotonic reads") {
     REQUIRE(result.witnesses.size() == 1);
     CHECK(result.witnesses[0].operations == Ids{first, second, newer, older});
     CHECK(result.witnesses[0].explanation ==
-          "session 2's read of 10 [0.000000 s, 0.000000 s] stepped back behind session 2's read of "
-          "20 [0.000000 s, 0.000000 s] of the same session. 10 is older than 20: session 1's write "
-          "of 10 [0.000000 s, 0.000000 s] was over before session 1's write of 20 [0.000000 s, "
-          "0.000000 s] began.");
+          "session 2's read of 10 [0.000000 s, 0.000000 s] returned an older value than session "
+          "2's read of 20 [0.000000 s, 0.000000 s] in the same session. 10 is older than 20: "
+          "session 1's write of 10 [0.000000 s, 0.000000 s] completed before session 1's write of "
+          "20 [0.000000 s, 0.000000 s] began.");
   }
   SUBCASE("new, then nothing") {
     const OperationId newer = history.read(2, 10, 40, 50);

@@ -155,8 +155,8 @@ TEST_CASE("bounded staleness holds up to its bounds") {
   REQUIRE(result.witnesses.size() == 1);
   CHECK(result.witnesses[0].operations == std::vector<OperationId>{2});
   CHECK(result.witnesses[0].explanation ==
-        "session 2's read of nothing [0.000000 s, 0.000000 s] missed 2 newer versions; the first "
-        "had been there for 0.000000 s.");
+        "session 2's read of nothing [0.000000 s, 0.000000 s] missed 2 newer versions and was "
+        "stale by 0.000000 s.");
   const StalenessBound bound = smallest_bound(measure_staleness(history.history()));
   CHECK(bound.versions == 2U);
   CHECK(bound.within == Duration{35});

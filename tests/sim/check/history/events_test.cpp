@@ -106,27 +106,28 @@ TEST_CASE("what cannot be is refused with its line") {
   const std::string call = "{:process 0 :type :invoke :f :write :value 1}\n";
   const std::string answer = "{:process 0 :type :ok :f :write :value 1}\n";
   CHECK(complaint_about(answer + call) ==
-        "line 1: process 0 completes a call that it has not made");
+        "line 1: process 0 completes an operation that it has not invoked");
   CHECK(complaint_about(call + answer + answer) ==
-        "line 3: process 0 completes a call that it has not made");
-  CHECK(complaint_about(call + call) == "line 2: process 0 calls while its call of line 1 is open");
+        "line 3: process 0 completes an operation that it has not invoked");
+  CHECK(complaint_about(call + call) ==
+        "line 2: process 0 invokes an operation while the one of line 1 is still open");
   CHECK(complaint_about(call + "{:process 0 :type :ok :f :write :value 2}") ==
-        "line 2: completes write 2, but line 1 called write 1");
+        "line 2: completes write 2, but line 1 invoked write 1");
   CHECK(complaint_about(call + "{:process 0 :type :ok :f :read :value 1}") ==
-        "line 2: completes read, but line 1 called write");
+        "line 2: completes read, but line 1 invoked write");
   CHECK(complaint_about(call + "{:process 0 :type :ok :f :wri") ==
-        "line 2: the file ends before the } of what begins in line 2");
+        "line 2: the file ends before the } that closes the element opened in line 2");
   CHECK(complaint_about("[" + call) == "line 2: the file ends before its closing ]");
   CHECK(complaint_about("[" + call + "] 5") ==
-        "line 2: something follows after the end of the history");
+        "line 2: unexpected text after the end of the history");
   CHECK(complaint_about("{:process 0 :type :done :f :write :value 1}") ==
-        "line 1: the type is :done (invoke, ok, fail or info)");
+        "line 1: the type is :done (expected invoke, ok, fail or info)");
   CHECK(complaint_about("{:process 0 :f :write}") == "line 1: the event has no :type");
   CHECK(complaint_about("{:type :ok :f :write}") == "line 1: the event has no :process");
   CHECK(complaint_about("{:process 0 :type :ok}") == "line 1: the event has no :f");
-  CHECK(complaint_about("{:process \"x\" :type :invoke :f :read}").find("a whole number") !=
+  CHECK(complaint_about("{:process \"x\" :type :invoke :f :read}").find("an integer") !=
         std::string::npos);
-  CHECK(complaint_about("{:process 0 :type :invoke :f :increment}").find("there is no operation") !=
+  CHECK(complaint_about("{:process 0 :type :invoke :f :increment}").find("unknown operation") !=
         std::string::npos);
   CHECK(complaint_about("{:process 0 :type :invoke :f :cas :value 3}") ==
         "line 1: cas takes [expected new]");
@@ -135,20 +136,19 @@ TEST_CASE("what cannot be is refused with its line") {
             .find("out of order") != std::string::npos);
   CHECK(complaint_about("{:process 0 :type :invoke :f :write :value 1 :key :a}\n"
                         "{:process 0 :type :ok :f :write :value 1 :key :b}") ==
-        "line 2: completes a call on key :b, but that of line 1 was on :a");
+        "line 2: completes an operation on key :b, but line 1 invoked it on key :a");
   CHECK(complaint_about(call + "{:process 0 :type :fail :f :write :value 2}") ==
-        "line 2: completes write 2, but line 1 called write 1");
+        "line 2: completes write 2, but line 1 invoked write 1");
   CHECK(complaint_about("{:process 0 :process 1 :type :invoke :f :read}") ==
         "line 1: a map has the key :process twice");
-  CHECK(
-      complaint_about("{:index 1e999 :process 0 :type :invoke :f :read}").find("a whole number") !=
-      std::string::npos);
+  CHECK(complaint_about("{:index 1e999 :process 0 :type :invoke :f :read}").find("an integer") !=
+        std::string::npos);
   CHECK(complaint_about("{:process 0 :type :invoke :f :write :value 1-2-3}") ==
         "line 1: \"1-2-3\" is not a number");
   CHECK(complaint_about("{:process 0 :type :invoke :f :cas :value [7 [1 2]]}").find(":key") !=
         std::string::npos);
   CHECK(complaint_about("INFO  jepsen.util - 0\t:invoke\t:rea") ==
-        "line 1: not an event (process, :type, :function and value in a row)");
+        "line 1: not an event (expected process, :type, :function and value)");
   CHECK(complaint_about("INFO  jeps") ==
         "line 1: not a line of a Jepsen log (LEVEL  logger - message)");
   CHECK(complaint_about(std::string(100'000, '[')).find("nested") != std::string::npos);
@@ -204,7 +204,7 @@ TEST_CASE("transactions that contradict themselves are refused") {
   };
   CHECK(refused("{:process 0 :type :invoke :f :txn :value [[:append :x 1]]}\n"
                 "{:process 0 :type :ok :f :txn :value [[:append :x 2]]}") ==
-        "line 2: completes other steps than line 1 asked for");
+        "line 2: completes different steps than line 1 invoked");
   CHECK(refused("{:process 0 :type :invoke :f :txn :value [[:increment :x 1]]}")
             .find("is not a step") != std::string::npos);
   CHECK(refused("{:process 0 :type :invoke :f :read :value nil}") ==

@@ -183,17 +183,18 @@ TEST_CASE("what is wrong is refused") {
   CHECK(complaint_about(with("outcome", "1")) ==
         "line 1: \"outcome\" must be one of ok, failed, unknown");
   CHECK(complaint_about(with("session", "4294967296")) ==
-        "line 1: \"session\" must be a whole number from 0 to 4294967295");
+        "line 1: \"session\" must be an integer from 0 to 4294967295");
   CHECK(complaint_about(with("key", "-1")) ==
-        "line 1: \"key\" must be a whole number from 0 to 18446744073709551615");
-  CHECK(complaint_about(with("invoked", "1.5")).starts_with("line 1: \"invoked\" must be a whole"));
+        "line 1: \"key\" must be an integer from 0 to 18446744073709551615");
+  CHECK(complaint_about(with("invoked", "1.5"))
+            .starts_with("line 1: \"invoked\" must be an integer"));
   CHECK(complaint_about(with("completed", "9")) == "line 1: \"completed\" is before \"invoked\"");
   CHECK(complaint_about(with("completed", "null")) ==
         "line 1: an operation that is ok must have completed");
   CHECK(complaint_about("{" + good + R"(,"observed":7})") ==
         "line 1: \"observed\" must be an array");
   CHECK(complaint_about("{" + good + R"(,"observed":["x"]})")
-            .starts_with("line 1: \"observed\" must be a whole number"));
+            .starts_with("line 1: \"observed\" must be an integer"));
   CHECK(complaint_about("{" + good + R"(,"part":1})") == "line 1: \"part\" must be true or false");
   CHECK(complaint_about("{" + good + R"(,"region":1})") == "line 1: \"region\" must be a string");
 }
@@ -204,8 +205,8 @@ TEST_CASE("a transaction without its parts is refused, as in a file that is cut 
   const std::string part = "{" + times + R"(,"kind":"get","key":1,"part":true})";
   CHECK(complaint_about(whole + "\n" + part + "\n" + part) == "");
   const std::string complaint =
-      "operation 0: a transaction of 2 parts, which do not all stand behind it (\"key\" is their "
-      "number)";
+      "operation 0: the transaction has 2 parts, but fewer follow it (\"key\" is the number of "
+      "parts)";
   CHECK(complaint_about(whole + "\n" + part) == complaint);
   CHECK(complaint_about(whole + "\n" + part + "\n{" + times + R"(,"kind":"get","key":1})") ==
         complaint);

@@ -148,8 +148,8 @@ TEST_CASE("a witness of a skew says what was seen and what was missed") {
   CHECK(found->witnesses[0].cycle[1].reason ==
         "T2's read of y returned nil and missed that T1 wrote 1 to y");
   CHECK(only_explanation(result, Anomaly::vanishing_transaction) ==
-        "T1 put 1 into x and 1 into y. T2 saw the former, but then found y in its initial state, "
-        "which is older than the latter.");
+        "T1 wrote 1 to x and 1 to y. T2 saw the first write, but then read y in its initial state, "
+        "which is older than the second.");
 }
 
 TEST_CASE("an order of reads that saves the reader from seeing a transaction vanish") {
@@ -259,7 +259,7 @@ TEST_CASE("a search that reaches its bound leaves consistent view open, but noth
   const IsolationResult result = check_isolation(concurrently(lines), options);
   CHECK(result[IsolationLevel::consistent_view].verdict == Verdict::unknown);
   CHECK(result[IsolationLevel::consistent_view].reason ==
-        "The search reached its bound (search_bound) before it had looked everywhere.");
+        "The search reached its limit (search_bound) before it was complete.");
   CHECK(result[IsolationLevel::snapshot_isolation].verdict == Verdict::invalid);
   CHECK(result[IsolationLevel::read_committed].verdict == Verdict::valid);
   REQUIRE(result.find(Anomaly::nonadjacent_skew) != nullptr);
@@ -287,7 +287,7 @@ TEST_CASE("histories that cannot be judged are refused with the reason") {
     return result.refused.empty() ? std::string() : result.refused[0];
   };
   CHECK(refusal(concurrently({"append x 1", "failed: append x 1"})) ==
-        "T1 and T2 both write 1 to x: a value must name its write");
+        "T1 and T2 both write 1 to x: written values must be unique");
   CHECK(refusal(concurrently({"append x 1", "write x 2"})) ==
         "x is used both as a list and as a register");
   CHECK(refusal(concurrently({"write x nil"})) == "T1 writes nil to x");

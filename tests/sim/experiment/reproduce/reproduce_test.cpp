@@ -60,6 +60,22 @@ TEST_CASE_FIXTURE(StoredRun, "a changed metric is named, and a new one is no cha
   CHECK(changes.added == std::vector<std::string>{"/workloads/clients/phases/all/goodput"});
 }
 
+TEST_CASE("an explanation in other words is no change, but its absence or another verdict is") {
+  const Json stored = Json::parse(R"({"why": ["a"], "checks": {"causal": {"verdict": "invalid",
+      "reason": "b", "witness": [{"explanation": "c", "key": 1}]}}})");
+  Json now = stored;
+  now["why"][0] = "x";
+  Json& check = now["checks"]["causal"];
+  check["reason"] = "y";
+  check["witness"][0]["explanation"] = "z";
+  CHECK(changes_in_json(stored, now).lines.empty());
+  CHECK(changes_in_json(stored, now).reworded);
+  check["verdict"] = "valid";
+  check["witness"][0]["key"] = 2;
+  check.erase("reason");
+  CHECK(changes_in_json(stored, now).lines.size() == 3);
+}
+
 TEST_CASE_FIXTURE(StoredRun, "a result whose scenario was edited is refused") {
   edit("scenario.json", [](Json& scenario) { scenario["seed"] = 5; });
   CHECK(contains(bad_input_of([&] { runs_at(stored.path(), registry()); }), "was changed since"));

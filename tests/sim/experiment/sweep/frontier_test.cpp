@@ -54,10 +54,10 @@ TEST_CASE("what is no bound is refused with what would be one") {
         std::string::npos);
   CHECK(refusal_of_bound("latency.p99 of client < 1ms").find("\"clients\"") != std::string::npos);
   CHECK(refusal_of_bound("latency.p99, stedy < 1ms").find("\"steady\"") != std::string::npos);
-  CHECK(refusal_of_bound("latency.p99 < fast").find("no bound on latency.p99") !=
+  CHECK(refusal_of_bound("latency.p99 < fast").find("not a valid bound for latency.p99") !=
         std::string::npos);
   CHECK(refusal_of_bound("latency.p99 < 50") ==
-        "50 is no bound on latency.p99, which is a span of time such as \"200ms\"");
+        "50 is not a valid bound for latency.p99 (expected )a duration such as \"200ms\"");
   CHECK(refusal_of_bound("latency.p99 < 50 ms").empty());
 }
 

@@ -189,13 +189,13 @@ TEST_CASE("what cannot be swept is refused with its place") {
   // Which keys there are depends on the model: the points tell.
   CHECK(refusal(R"({"vary": {"/services/store/work": ["1ms"], "/services/store/model": ["raft"],
             "/services/store/election_timeout": ["1s"]}})") == "");
-  CHECK(refusal(R"({"vary": {"/services/store/timeout": "1ms..5ms"}})").find("say a step") !=
+  CHECK(refusal(R"({"vary": {"/services/store/timeout": "1ms..5ms"}})").find("needs a step") !=
         std::string::npos);
   CHECK(refusal(R"({"vary": {}})").find("nothing is varied") != std::string::npos);
-  CHECK(refusal(R"({})").find("what to vary") != std::string::npos);
+  CHECK(refusal(R"({})").find("needs \"vary\"") != std::string::npos);
   CHECK(refusal(R"({"vary": {"/sweep/trials": [1, 2]}})").find("itself") != std::string::npos);
   CHECK(refusal(R"({"vary": {"/services/store": [1], "/services/store/timeout": ["1s"]}})")
-            .find("lies on the way") != std::string::npos);
+            .find("which is also varied") != std::string::npos);
   CHECK(refusal(R"({"vary": {"/seed": "1..1000000000000000", "/services/store/read_quorum":
             "1..1000000000000000"}})")
             .find("cannot even be counted") != std::string::npos);

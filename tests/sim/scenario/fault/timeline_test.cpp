@@ -119,7 +119,7 @@ TEST_CASE("random faults: the same seed and label, the same instants, whatever e
 
 TEST_CASE("a fault that would strike without bound is refused by name") {
   CHECK_THROWS_WITH_AS(unfold(Faults{periodic("flap", 0s, 1ms, 2ms)}, Time{60s}, 1),
-                       "fault 'flap' strikes more than 10000 times before the run ends",
+                       "fault 'flap' occurs more than 10000 times before the run ends",
                        std::length_error);
   // A time between failures of zero does not loop for ever either.
   CHECK_THROWS_AS(unfold(Faults{random_fault("never up", 0, 0)}, Time{60s}, 1), std::length_error);

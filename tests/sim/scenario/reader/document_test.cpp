@@ -126,10 +126,8 @@ TEST_CASE("a key that stands twice is found wherever it is, and the last one cou
   const Document document =
       Document::parse("{\"a\": 1, \"b\": [{\"c\": 1, \"c\": 2}],\n \"a\": 3}", "x.json");
   REQUIRE(document.problems().size() == 2);
-  CHECK(document.problems()[0].text() ==
-        "x.json:1:25: /b/0/c: the key stands twice in this object (keep one of them)");
-  CHECK(document.problems()[1].text() ==
-        "x.json:2:2: /a: the key stands twice in this object (keep one of them)");
+  CHECK(document.problems()[0].text() == "x.json:1:25: /b/0/c: duplicate key (remove one)");
+  CHECK(document.problems()[1].text() == "x.json:2:2: /a: duplicate key (remove one)");
   CHECK(document.root()["a"] == 3);
   CHECK(place(document, "/a") == "2:7");
   CHECK(place(document, "/b/0/c") == "1:30");
@@ -139,38 +137,38 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
   const std::pair<const char*, const char*> cases[] = {
       {"", "1:1: the file is empty (a scenario is a JSON object)"},
       {" \n", "1:1: the file is empty (a scenario is a JSON object)"},
-      {"{\"a\": [1, 2", "1:12: /a: the text ends before the list opened at 1:7 is closed (add ])"},
-      {"{\"a\": 1,\n", "2:1: the text ends before the object opened at 1:1 is closed (add })"},
-      {"{\"a\":", "1:6: /a: the text ends before the object opened at 1:1 is closed (add })"},
+      {"{\"a\": [1, 2", "1:12: /a: the file ends before the list opened at 1:7 is closed (add ])"},
+      {"{\"a\": 1,\n", "2:1: the file ends before the object opened at 1:1 is closed (add })"},
+      {"{\"a\":", "1:6: /a: the file ends before the object opened at 1:1 is closed (add })"},
       {"{\"a\": 1]", "1:8: ] cannot close the object opened at 1:1 (close that with })"},
       {"[1}", "1:3: } cannot close the list opened at 1:1 (close that with ])"},
-      {"{\"a\": 1,}", "1:8: a comma before a closing bracket (remove it)"},
-      {"[1 2]", "1:4: a comma or the closing ] of the list is missing before this"},
-      {"[,1]", "1:2: /0: a value is missing before this"},
-      {"{\"a\" 1}", "1:6: /a: a colon is missing between the key \"a\" and this"},
-      {"{a: 1}", "1:2: a key stands in double quotation marks (\"a\")"},
-      {"{1: 1}", "1:2: a key stands in double quotation marks (\"1\")"},
-      {"{: 1}", "1:2: a key in double quotation marks is missing before this"},
-      {"{} {}", "1:4: something follows the end of the JSON value (remove it)"},
-      {"[\"abc]\n", "1:2: /0: the closing quotation mark is missing on this line"},
-      {"[\"abc", "1:2: /0: the closing quotation mark is missing on this line"},
-      {"[\"a\tb\"]", "1:4: /0: a control character in a text (write \\t for a tab)"},
-      {"[\"a\\x\"]", "1:5: /0: an escape that JSON does not have (such as \\n, \\\" or \\u00e4)"},
-      {"[\"\xff\"]", "1:3: /0: a byte that is not UTF-8 (save the file as UTF-8)"},
-      {"['a']", "1:2: /0: a text stands in double quotation marks"},
-      {"[abc]", "1:2: /0: a text stands in double quotation marks (\"abc\")"},
-      {"[10ms]", "1:2: /0: a number with a unit stands in quotation marks (\"10ms\")"},
+      {"{\"a\": 1,}", "1:8: trailing comma (remove it)"},
+      {"[1 2]", "1:4: expected a comma or the closing ] of the list"},
+      {"[,1]", "1:2: /0: expected a value"},
+      {"{\"a\" 1}", "1:6: /a: expected a colon after the key \"a\""},
+      {"{a: 1}", "1:2: keys need double quotes (\"a\")"},
+      {"{1: 1}", "1:2: keys need double quotes (\"1\")"},
+      {"{: 1}", "1:2: expected a key in double quotes"},
+      {"{} {}", "1:4: unexpected text after the JSON value (remove it)"},
+      {"[\"abc]\n", "1:2: /0: unterminated string (add the closing quote on this line)"},
+      {"[\"abc", "1:2: /0: unterminated string (add the closing quote on this line)"},
+      {"[\"a\tb\"]", "1:4: /0: control character in a string (write \\t for a tab)"},
+      {"[\"a\\x\"]", "1:5: /0: invalid escape sequence (valid ones include \\n, \\\" and \\u00e4)"},
+      {"[\"\xff\"]", "1:3: /0: invalid UTF-8 (save the file as UTF-8)"},
+      {"['a']", "1:2: /0: strings need double quotes"},
+      {"[abc]", "1:2: /0: strings need double quotes (\"abc\")"},
+      {"[10ms]", "1:2: /0: a number with a unit needs quotes (\"10ms\")"},
       {"[01]", "1:2: /0: 01 is not a JSON number (such as 0.5, -3 or 2e6)"},
       {"[+1]", "1:2: /0: +1 is not a JSON number (such as 0.5, -3 or 2e6)"},
       {"[1.]", "1:2: /0: 1. is not a JSON number (such as 0.5, -3 or 2e6)"},
       {"[-]", "1:2: /0: - is not a JSON number (such as 0.5, -3 or 2e6)"},
-      {"[NaN]", "1:2: /0: NaN is not a JSON number (numbers are finite)"},
-      {"[-Infinity]", "1:2: /0: -Infinity is not a JSON number (numbers are finite)"},
+      {"[NaN]", "1:2: /0: NaN is not a JSON number (numbers must be finite)"},
+      {"[-Infinity]", "1:2: /0: -Infinity is not a JSON number (numbers must be finite)"},
       {"[1e400]", "1:2: /0: 1e400 is too large for a number"},
-      {"[True]", "1:2: /0: True is written in small letters (true)"},
-      {"[1] // so", "1:5: JSON has no comments (remove it)"},
-      {"[ // so\n1]", "1:3: JSON has no comments (remove it)"},
-      {"\xff\xfe{", "1:1: a value is missing before this"},
+      {"[True]", "1:2: /0: True must be lower case (true)"},
+      {"[1] // so", "1:5: JSON does not allow comments (remove it)"},
+      {"[ // so\n1]", "1:3: JSON does not allow comments (remove it)"},
+      {"\xff\xfe{", "1:1: expected a value"},
   };
   for (const auto& [text, message] : cases) {
     CAPTURE(text);
@@ -179,26 +177,23 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
 }
 
 TEST_CASE("what is wrong with one value does not hide what is wrong with others") {
-  CHECK(fault_of("{\"a\": NaN, // so\n"
-                 " \"b\": [10ms, \"\\x\", , 60 s, 9/s, {\"c\": 5%,}],\n"
-                 " d: hello world\n"
-                 " \"e\": 1e999}") ==
-        "x.json:1:7: /a: NaN is not a JSON number (numbers are finite)\n"
-        "x.json:1:12: JSON has no comments (remove it)\n"
-        "x.json:2:8: /b/0: a number with a unit stands in quotation marks (\"10ms\")\n"
-        "x.json:2:16: /b/1: an escape that JSON does not have (such as \\n, \\\" or \\u00e4)\n"
-        "x.json:2:20: /b/2: a value is missing before this\n"
-        "x.json:2:22: /b/3: a number with a unit stands in quotation marks (\"60 s\")\n"
-        "x.json:2:28: /b/4: a number with a unit stands in quotation marks (\"9/s\")\n"
-        "x.json:2:39: /b/5/c: a number with a unit stands in quotation marks (\"5%\")\n"
-        "x.json:2:41: /b/5: a comma before a closing bracket (remove it)\n"
-        "x.json:3:2: a key stands in double quotation marks (\"d\")\n"
-        "x.json:3:5: /d: a text stands in double quotation marks (\"hello world\")\n"
-        "x.json:4:2: a comma or the closing } of the object is missing before this\n"
-        "x.json:4:7: /e: 1e999 is too large for a number");
+  CHECK(
+      fault_of("{\"a\": NaN, // so\n"
+               " \"b\": [10ms, \"\\x\", , 60 s, 9/s, {\"c\": 5%,}],\n"
+               " d: hello world\n"
+               " \"e\": 1e999}") ==
+      "x.json:1:7: /a: NaN is not a JSON number (numbers must be finite)\nx.json:1:12: JSON does "
+      "not allow comments (remove it)\nx.json:2:8: /b/0: a number with a unit needs quotes "
+      "(\"10ms\")\nx.json:2:16: /b/1: invalid escape sequence (valid ones include \\n, \\\" and "
+      "\\u00e4)\nx.json:2:20: /b/2: expected a value\nx.json:2:22: /b/3: a number with a unit "
+      "needs quotes (\"60 s\")\nx.json:2:28: /b/4: a number with a unit needs quotes "
+      "(\"9/s\")\nx.json:2:39: /b/5/c: a number with a unit needs quotes (\"5%\")\nx.json:2:41: "
+      "/b/5: trailing comma (remove it)\nx.json:3:2: keys need double quotes (\"d\")\nx.json:3:5: "
+      "/d: strings need double quotes (\"hello world\")\nx.json:4:2: expected a comma or the "
+      "closing } of the object\nx.json:4:7: /e: 1e999 is too large for a number");
   const std::string deep = std::string(70, '[') + "\"]\"" + std::string(70, ']');
   CHECK(fault_of("{\"a\": " + deep + ", \"b\": nan}")
-            .ends_with("x.json:1:157: /b: nan is not a JSON number (numbers are finite)"));
+            .ends_with("x.json:1:157: /b: nan is not a JSON number (numbers must be finite)"));
 }
 
 TEST_CASE("each value of a key that stands several times can count") {
@@ -230,7 +225,7 @@ TEST_CASE("depth, size and keys have limits, and within them time is short") {
   CHECK(fault_of(brackets(64) + std::string(64, ']')) == "fine");
   std::string first;
   for (int i = 0; i < 64; ++i) first += "/0";
-  const std::string too_deep = "x.json:1:65: " + first + ": nested more than 64 levels deep";
+  const std::string too_deep = "x.json:1:65: " + first + ": nested more than 64 levels levels deep";
   CHECK(fault_of(brackets(65) + std::string(65, ']')) == too_deep);
   CHECK(fault_of(brackets(10'000'000)) == too_deep);
   CHECK(fault_of(std::string(most_json_bytes + 1, ' ')) == "x.json: is larger than 16 MiB");
@@ -286,17 +281,16 @@ TEST_CASE("an override that cannot be is refused, and nothing is changed") {
       {"", "1", "not a JSON pointer (such as /services/store/replicas)"},
       {"a", "1", "not a JSON pointer (such as /services/store/replicas)"},
       {"/a~2", "1", "not a JSON pointer (such as /services/store/replicas)"},
-      {"/a/b/3", "1", "/a/b is a list with the positions 0 to 2 (\"-\" adds one)"},
-      {"/a/b/01", "1", "/a/b is a list with the positions 0 to 2 (\"-\" adds one)"},
-      {"/a/b/x", "1", "/a/b is a list with the positions 0 to 2 (\"-\" adds one)"},
+      {"/a/b/3", "1", "/a/b is a list: the index must be 0 to 2 (\"-\" appends)"},
+      {"/a/b/01", "1", "/a/b is a list: the index must be 0 to 2 (\"-\" appends)"},
+      {"/a/b/x", "1", "/a/b is a list: the index must be 0 to 2 (\"-\" appends)"},
       {"/a/b/99999999999999999999", "1",
-       "/a/b is a list with the positions 0 to 2 (\"-\" adds one)"},
+       "/a/b is a list: the index must be 0 to 2 (\"-\" appends)"},
       {"/a/b/0/c", "1", "/a/b/0 is neither an object nor a list"},
       {"/t/x/y", "1", "/t is neither an object nor a list"},
-      {"/a/c", "{\"x\": }", "/x: a value is missing before this"},
-      {"/a/c", "{\"x\": 1, \"x\": 2}",
-       "/x: the key stands twice in this object (keep one of them)"},
-      {"/a/c", "[1, 2", "the text ends before the list opened at 1:1 is closed (add ])"},
+      {"/a/c", "{\"x\": }", "/x: expected a value"},
+      {"/a/c", "{\"x\": 1, \"x\": 2}", "/x: duplicate key (remove one)"},
+      {"/a/c", "[1, 2", "the file ends before the list opened at 1:1 is closed (add ])"},
   };
   for (const auto& [pointer, text, message] : cases) {
     CAPTURE(pointer);
@@ -320,7 +314,7 @@ TEST_CASE("what cannot be read as a file is told") {
     }
   };
   CHECK(fault("/") == "/: is a directory (name a scenario file in it)");
-  CHECK(fault("/nowhere/x.json") == "/nowhere/x.json: there is no such file");
+  CHECK(fault("/nowhere/x.json") == "/nowhere/x.json: no such file");
   CHECK(fault("/dev/null") == "/dev/null:1:1: the file is empty (a scenario is a JSON object)");
   CHECK(fault("/dev/zero") == "/dev/zero: is larger than 16 MiB");
 }

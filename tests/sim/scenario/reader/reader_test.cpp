@@ -154,7 +154,7 @@ TEST_CASE("problems are in order of place, and their number is bounded") {
     CHECK(std::is_sorted(problems.begin(), problems.end() - 1, [](const auto& a, const auto& b) {
       return std::tie(a.line, a.column) < std::tie(b.line, b.column);
     }));
-    CHECK(problems.back().text() == "x.json: and 14902 more problems at least (mend these first)");
+    CHECK(problems.back().text() == "x.json: and at least 14902 more problems (fix these first)");
   }
 }
 
@@ -172,10 +172,10 @@ TEST_CASE("ten megabytes of problems are told in no time") {
   // Unknown keys, in as many objects as fit; unknown names; a list that is far too long.
   CHECK(problems_of(repeated(small("\"expect\": [").substr(0, small("\"expect\": [").size() - 1),
                              R"({"chekc": 1, "fo": "w", "phsae": "x"},)", 250'000, "{}]}"))
-            .ends_with(" more problems at least (mend these first)\n"));
+            .ends_with(" more problems (fix these first)\n"));
   CHECK(problems_of(repeated(small("\"faults\": [").substr(0, small("\"faults\": [").size() - 1),
                              R"({"at": "1s", "crash": "s/99"},)", 9'000, "{}]}"))
-            .ends_with(" more problems at least (mend these first)\n"));
+            .ends_with(" more problems (fix these first)\n"));
   CHECK(problems_of(small("\"faults\": [" + repeated("", "0,", 4'000'000, "0]")))
             .ends_with("/faults: more than 10000 faults\n"));
   CHECK(
@@ -183,7 +183,7 @@ TEST_CASE("ten megabytes of problems are told in no time") {
           .find("/topology/regions: more than 1000 regions and zones") != std::string::npos);
   CHECK(problems_of(repeated(R"({"topology": {"regions": {"a": 1}}, "services": {)",
                              "\"s#\": {\"modle\": 1},\n", 9'999, R"("z": 1}})"))
-            .ends_with(" more problems at least (mend these first)\n"));
+            .ends_with(" more problems (fix these first)\n"));
 }
 
 TEST_CASE("many hosts, places and nodes are within their limits or refused") {
@@ -198,8 +198,9 @@ TEST_CASE("many hosts, places and nodes are within their limits or refused") {
   CHECK(with("200000", R"("s0": {"model": "quorum"})") == "fine\n");
   CHECK(with("200001", R"("s0": {"model": "quorum"})") ==
         "x.json:1:32: /topology/regions/a: 200001 is out of range (from 0 to 200000)\n");
-  CHECK(with("200000", hundred).find("services and faults name more than 10000000 hosts in all") !=
-        std::string::npos);
+  CHECK(
+      with("200000", hundred).find("services and faults name more than 10000000 hosts in total") !=
+      std::string::npos);
 }
 
 TEST_CASE("values given on the command line are blamed themselves") {
@@ -207,9 +208,8 @@ TEST_CASE("values given on the command line are blamed themselves") {
         "--set /services/store/read_quorum=6: /services/store/read_quorum: a quorum of 6 out of 5 "
         "replicas (at most all of them)");
   CHECK(problems_with("/duration", "10") ==
-        "--set /duration=10: /duration: 10 is not a span of time such as \"200ms\"");
-  CHECK(problems_with("/seed", "1e400") ==
-        "--set /seed=1e400: /seed: \"1e400\" is not a whole number");
+        "--set /duration=10: /duration: 10 is not a duration such as \"200ms\"");
+  CHECK(problems_with("/seed", "1e400") == "--set /seed=1e400: /seed: \"1e400\" is not an integer");
   CHECK(problems_with("/seed", "18446744073709551616") ==
         "--set /seed=18446744073709551616: /seed: 1.8446744073709552e+19 is out of range (from 0 "
         "to 9007199254740992)");

@@ -184,13 +184,13 @@ TEST_CASE("all problems of a trace are listed, each at its place") {
   REQUIRE(problems.size() == 8);
   CHECK(problems[0].line == 3);
   CHECK(problems[0].column == 1);
-  CHECK(problems[0].message == "\"soon\" is no time (seconds since the start, such as 12.5)");
+  CHECK(problems[0].message == "\"soon\" is not a time (seconds since the start, such as 12.5)");
   CHECK(problems[1].column == 6);
   CHECK(problems[1].message.find("did you mean \"get\"?") != std::string::npos);
   CHECK(problems[2].column == 11);
   CHECK(problems[3].line == 4);
-  CHECK(problems[3].message == "0.5 is earlier than the entry before (times must ascend)");
-  CHECK(problems[4].message == "2 values where the first line names 3 columns");
+  CHECK(problems[3].message == "0.5 is earlier than the previous entry (sort by time)");
+  CHECK(problems[4].message == "2 values, but the first line names 3 columns");
 }
 
 TEST_CASE("a transaction of a trace names its keys, and how many it writes") {
@@ -230,18 +230,16 @@ TEST_CASE("what cannot be the keys of a transaction is refused at its place") {
            problem.message + "\n";
   }
   CHECK(all ==
-        "2:17: \"x\" is no key (a whole number from 0)\n"
-        "3:19: key 7 stands here twice (once is enough)\n"
-        "4:31: too many keys (a transaction has at most 8)\n"
-        "5:19: \"3\" is not how many of 2 keys are written (0 to 2)\n"
-        "6:16: only a transaction that names its keys says how many it writes (leave this empty)\n"
-        "7:9: only a transaction that names its keys says how many it writes (leave this empty)\n"
-        "8:7: \"7 3\" is no key (a whole number from 0)\n");
+        "2:17: \"x\" is not a key (an integer from 0)\n3:19: duplicate key 7 (remove one)\n4:31: "
+        "too many keys (a transaction has at most 8)\n5:19: \"3\" is not a valid number of writes "
+        "for 2 keys (0 to 2)\n6:16: \"writes\" applies only to a transaction that lists its keys "
+        "(leave it empty)\n7:9: \"writes\" applies only to a transaction that lists its keys "
+        "(leave it empty)\n8:7: \"7 3\" is not a key (an integer from 0)\n");
 }
 
 TEST_CASE("the first line of a trace names the columns") {
   CHECK(problems_of("")[0].message.find("the trace is empty") == 0);
-  CHECK(problems_of("kind\nget\n")[0].message.find("there is no column \"time\"") == 0);
+  CHECK(problems_of("kind\nget\n")[0].message.find("missing column \"time\"") == 0);
   CHECK(problems_of("time,time\n1,1\n")[0].message == "column \"time\" appears twice");
   CHECK(problems_of("tme\n1\n")[0].message.find("unknown column \"tme\"") == 0);
   CHECK(problems_of("time\n1\n2\n").empty());
