@@ -60,8 +60,8 @@ std::optional<std::string> compare_rows(const ScenarioDraft& draft,
   const bool as_many = *stored <= 2 * rows && rows <= 2 * *stored;  // shards come and go
   if (as_many && *size == *stored_size) return std::nullopt;
   return fmt::format(
-      "a shard has about {} rows of {}, but its engine pays for {} of {} (give {} these as "
-      "storage_rows and storage_row_size)",
+      "a shard has about {} rows of {}, but its storage engine is sized for {} of {} (set "
+      "storage_rows and storage_row_size of {} to match)",
       rows, print_quantity(*size, Unit::size), *stored, print_quantity(*stored_size, Unit::size),
       shard.name);
 }
@@ -85,8 +85,8 @@ void refuse_weak_map(ScenarioDraft& draft, const ServiceSettings& service) {
       continue;
     }
     draft.refuse(service, "upstream",
-                 fmt::format("\"{}\" keeps the map, and may tell an old one (choose a store that "
-                             "is always consistent, such as a raft of three nodes)",
+                 fmt::format("\"{}\" stores the shard map but may return a stale one (use a "
+                             "strongly consistent store, such as a raft of three nodes)",
                              map.name));
   }
 }
@@ -103,10 +103,10 @@ void ShardingRules::before_settle(const ScenarioDraft& draft, ServiceSettings& s
   if (asked == 0 || asked == known) return;
   if (!draft.is_given(service, "keys")) {
     list.assign(service.parameters.get(), "keys", asked, ".");
-    service.notes.push_back(fmt::format("keys: {}, as many as workloads ask for", asked));
+    service.notes.push_back(fmt::format("keys: {}, the number that the workloads use", asked));
   } else if (asked > known) {
     service.notes.push_back(
-        fmt::format("laid out for {} keys, and workloads ask for {}", known, asked));
+        fmt::format("partitioned for {} keys, but the workloads use {}", known, asked));
   }
 }
 
@@ -130,9 +130,8 @@ void ShardingRules::check_services(ScenarioDraft& draft) const {
       draft.refuse(
           service, "upstream",
           fmt::format(
-              "\"{0}\" stands before \"{1}\", too, and the two may look for a key in "
-              "different places (have the clients of both ask \"{0}\", or give both the same "
-              "parameters and no map that changes)",
+              "\"{0}\" also routes to \"{1}\", and the two may map a key to different shards (send "
+              "all clients to \"{0}\", or give both the same parameters and a fixed shard map)",
               other->name, services[*shared].name));
       break;
     }
@@ -149,9 +148,8 @@ std::optional<std::string> ShardingRules::refuse_requests(const ServiceSettings&
   const auto* data_model = std::get_if<std::string>(&value);
   if (shard.copies == 1 || data_model == nullptr || *data_model == "key_value") return std::nullopt;
   return fmt::format(
-      "a scan of \"{}\" is a join (storage_data_model: {}), and that "
-      "cannot cross its {} shards (get the rows by way of a microservice "
-      "with \"fan_out\", as in scenarios/sharded/joins.json)",
+      "a scan of \"{}\" is a join (storage_data_model: {}), which cannot span its {} shards (fetch "
+      "the rows through a microservice with \"fan_out\", as in scenarios/sharded/joins.json)",
       shard.name, *data_model, shard.copies);
 }
 

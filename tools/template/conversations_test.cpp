@@ -30,10 +30,10 @@ struct Scene {
 TEST_CASE("a write and a read") {
   Scene scene;
   auto& talk = scene.talk;
-  talk.note("A write through node 1 takes a round trip to node 0, which keeps it.");
+  talk.note("A write through node 1 takes a round trip to node 0, which stores it.");
   const OperationId put = talk.put(1, 7, 1);
   talk.run_for(20ms);
-  talk.note("Node 0 answers at once.");
+  talk.note("Node 0 responds at once.");
   const OperationId get = talk.get(0, 7);
   talk.run_for(20ms);
   CHECK(talk.operation(put).latency() == 2ms);
@@ -41,12 +41,12 @@ TEST_CASE("a write and a read") {
   CHECK(matches_golden(talk.transcript(), GOLDEN("write_and_read")));
 }
 
-TEST_CASE("node 0 is down, and keeps what it had") {
+TEST_CASE("node 0 crashes and keeps its data") {
   Scene scene;
   auto& talk = scene.talk;
   talk.put(0, 7, 1);
   talk.run_for(20ms);
-  talk.note("A read is refused, and of a write nobody knows.");
+  talk.note("A read fails, and the outcome of a write is unknown.");
   talk.crash(0);
   const OperationId get = talk.get(1, 7);
   const OperationId put = talk.put(2, 8, 2);

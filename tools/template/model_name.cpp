@@ -6,7 +6,8 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& ModelName::parameters() {
   static const ParameterTable<Parameters> table{
-      duration("timeout", &Parameters::timeout, "how long a node waits for the one with the data")
+      duration("timeout", &Parameters::timeout,
+               "how long a node waits for the node that stores the data")
           .above(0ms),
   };
   return table;

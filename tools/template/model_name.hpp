@@ -36,7 +36,8 @@ class ModelName : public ModelNode<ModelName> {
   using Parameters = model_name::Parameters;
   using Durable = model_name::Durable;
   static constexpr std::string_view name = "model_name";
-  static constexpr std::string_view summary = "One node keeps everything, the others ask it.";
+  static constexpr std::string_view summary =
+      "One node stores all data, and the others forward requests to it.";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters&, const ServiceView&, Settlement&) {}

@@ -143,9 +143,7 @@ class Cache : public ModelNode<Cache> {
   using Parameters = cache::Parameters;
   static constexpr std::string_view name = "cache";
   static constexpr std::string_view summary =
-      "A bounded part of what the service behind it has: ten ways to evict, three to write, and "
-      "what "
-      "is done about old entries, stampedes and keys that do not exist.";
+      "Cache with eviction, TTLs and write policies (Redis, Memcached, Caffeine).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -19,7 +19,10 @@ inline constexpr EventKind entry_borrowed{"entry borrowed", "borrowed"};
 inline constexpr EventKind asked_in_vain{"asked in vain", "asked_in_vain"};
 /// The service behind is asked for what is still here.
 inline constexpr EventKind entry_refreshed{"entry refreshed", "refreshes"};
-inline constexpr EventKind entry_evicted{"entry evicted", "evictions"};  ///< dropped to make room
+/// Dropped to make room.
+inline constexpr EventKind entry_evicted{.name = "entry evicted",
+                                         .figure = "evictions",
+                                         .style = MetricStyle{.chart = "Cache evictions"}};
 /// Dropped because another node took a write.
 inline constexpr EventKind entry_invalidated{"entry invalidated", "invalidations"};
 /// A write that was acknowledged before has reached the service behind.

@@ -12,87 +12,94 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& Cache::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("contact", &Parameters::contact, "which node clients ask",
+      choice("contact", &Parameters::contact, "how a client picks a cache node",
              {{"by_key", Contact::by_key,
-               "the one that a hash of the key prefers: each holds its own part"},
-              {"nearest", Contact::nearest, "the nearest: each holds what is read there"},
-              {"random", Contact::random, "any"},
-              {"round_robin", Contact::round_robin, "one after the other"}}),
-      choice("reads", &Parameters::reads, "who asks the store for what is not here",
-             {{"read_through", Reads::through, "the node, which is the clients' only way"},
+               "by a hash of the key, so each node caches its own share of the keys (Memcached "
+               "clients)"},
+              {"nearest", Contact::nearest,
+               "the nearest node, so each node caches what is read near it"},
+              {"random", Contact::random, "a random node"},
+              {"round_robin", Contact::round_robin, "each node in rotation"}}),
+      choice("reads", &Parameters::reads, "read policy: what loads a missing entry from the store",
+             {{"read_through", Reads::through,
+               "the cache node loads it; clients talk only to the cache"},
               {"cache_aside", Reads::aside,
-               "whoever wants to know, who leaves it here: a microservice with both upstream"}}),
-      choice("writes", &Parameters::writes, "what becomes of a write",
-             {{"write_around", Writes::around, "it goes to the store, and its entry is dropped"},
-              {"write_through", Writes::through, "it goes to the store, then it is the entry"},
+               "the application loads it and fills the cache: a microservice with the store and "
+               "the cache as upstreams"}}),
+      choice("writes", &Parameters::writes, "write policy",
+             {{"write_around", Writes::around, "write to the store and invalidate the entry"},
+              {"write_through", Writes::through, "write to the store, then update the entry"},
               {"write_back", Writes::back,
-               "it is acknowledged at once and flushed later; a crash loses it"}}),
+               "acknowledge at once and flush to the store later; a crash loses the write"}}),
       integer("entries", &Parameters::entries,
-              "how many entries a node holds; 10000 if `memory` is not given either")
+              "capacity of a node in entries; 10000 if `memory` is not set either")
           .between(1, 100'000'000),
       number("memory", &Parameters::memory, Unit::size,
-             "how many bytes a node holds, each answer with 32 bytes besides its value")
+             "capacity of a node in bytes; each entry takes its value plus 32 bytes (Redis: "
+             "maxmemory)")
           .between(1, 1e15),
-      choice("eviction", &Parameters::eviction, "what is dropped to make room", eviction_choices()),
-      duration("ttl", &Parameters::ttl, "how long an entry is good; for ever if it is not given")
+      choice("eviction", &Parameters::eviction, "eviction policy (Redis: maxmemory-policy)",
+             eviction_choices()),
+      duration("ttl", &Parameters::ttl, "time to live of an entry; by default entries never expire")
           .above(0ns),
       number("ttl_jitter", &Parameters::ttl_jitter, Unit::fraction,
-             "by what share of it `ttl` is shortened at most, for each entry at random"),
+             "each entry's `ttl` is shortened by a random fraction of up to this"),
       duration("negative_ttl", &Parameters::negative_ttl,
-               "how long it is good that there is no such key; 0s: not kept; `ttl` if not given"),
+               "time to live of a \"key not found\" response; 0s turns negative caching off; `ttl` "
+               "by default"),
       duration("stale_while_revalidate", &Parameters::stale_while_revalidate,
-               "for how long after it has expired an entry is still read, while it is asked for "
-               "anew")
+               "how long an expired entry is still served while it is refreshed in the background "
+               "(Cache-Control: stale-while-revalidate)")
           .above(0ns),
       duration("stale_if_error", &Parameters::stale_if_error,
-               "for how long after it has expired an entry is read if the store does not answer")
+               "how long an expired entry is still served when the store fails (Cache-Control: "
+               "stale-if-error)")
           .above(0ns),
       number("refresh_ahead", &Parameters::refresh_ahead, Unit::fraction,
-             "the share of its time after which an entry that is read is asked for anew"),
+             "fraction of its TTL after which a read refreshes an entry in the background"),
       number("early_expiry", &Parameters::early_expiry, Unit::none,
-             "XFetch's beta: how much before its time an entry expires, at random; 1 is the choice "
-             "of its authors")
+             "beta of probabilistic early expiration (XFetch): higher values refresh earlier; its "
+             "authors recommend 1")
           .above(0.0),
       boolean("warm", &Parameters::warm,
-              "whether it starts with what the workloads would have left in it, so that the hit "
-              "ratio is steady from the start; by default it starts empty"),
+              "start with the entries that the workloads would have left, so that the hit ratio is "
+              "steady from the start"),
       boolean("coalesce", &Parameters::coalesce,
-              "whether misses of a key wait for the answer to the first of them"),
+              "request coalescing: concurrent misses of a key share one request to the store "
+              "(nginx: proxy_cache_lock)"),
       boolean("invalidates", &Parameters::invalidates,
-              "whether a node that has taken a write tells the others to drop their entry"),
+              "a node that handles a write invalidates the entry on the other nodes"),
       boolean("keeps_sessions", &Parameters::keeps_sessions,
-              "whether an entry is a miss for a session that has seen more, as the store's tokens "
-              "tell"),
+              "keep session guarantees: an entry older than what the session has seen counts as a "
+              "miss"),
       duration("flush_after", &Parameters::flush_after,
-               "write_back: how long a write waits at most; 1s if it is not given")
+               "write_back: maximum time before a write is flushed; 1s by default")
           .above(0ns),
       integer("dirty_entries", &Parameters::dirty_entries,
-              "write_back: keys whose writes wait at most; then all are flushed, and further ones "
-              "written through; 1000 if it is not given")
+              "write_back: maximum number of dirty keys; at the limit all are flushed and further "
+              "writes are written through; 1000 by default")
           .between(1, 10'000'000),
       integer("filter_keys", &Parameters::filter_keys,
-              "for how many keys there is a Bloom filter, which stops reads of keys that were "
-              "never written; there is none if it is not given")
+              "number of keys that a Bloom filter is sized for; it answers reads of keys that were "
+              "never written; no filter by default")
           .between(1, 1'000'000'000),
       number("filter_false_positives", &Parameters::filter_false_positives, Unit::fraction,
-             "the share of such reads that pass the filter once it has so many keys")
+             "false-positive rate of the Bloom filter when it holds `filter_keys` keys")
           .between(1e-9, 0.5),
       integer("filter_hashes", &Parameters::filter_hashes,
-              "places that each key has in the filter; if it is not given, as many as make it the "
-              "smallest")
+              "hash functions of the Bloom filter; by default the number that makes it smallest")
           .between(1, 100),
       period("summaries", &Parameters::summaries,
-             "how often a node tells the others which entries it has; then who misses asks them "
-             "before the store. Never if it is not given"),
+             "how often a node sends the others a digest of its entries, so that a miss tries a "
+             "peer before the store (Squid: cache digests); never by default"),
       number("summary_bits", &Parameters::summary_bits, Unit::none,
-             "bits an entry of the Bloom filter by which it does")
+             "bits per entry in the digest, which is a Bloom filter")
           .between(1, 100),
-      integer(
-          "summary_hashes", &Parameters::summary_hashes,
-          "places that each entry has in it; if it is not given, as many as let the fewest keys "
-          "pass by mistake: ln 2 times the bits")
+      integer("summary_hashes", &Parameters::summary_hashes,
+              "hash functions of the digest; by default ln 2 x `summary_bits`, which minimises "
+              "false positives")
           .between(1, 100),
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a request"),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per request"),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -109,7 +116,7 @@ class Settler {
     check_place();
     check_lifetimes();
     if (parameters_.entries && parameters_.memory) {
-      problem("memory", "the node is bounded by `entries` already (give one of them)");
+      problem("memory", "`entries` already limits the capacity (set only one of the two)");
     }
     const bool bounded = parameters_.entries || parameters_.memory || parameters_.passes_on;
     if (!bounded) parameters_.entries = 10'000;
@@ -126,19 +133,23 @@ class Settler {
   void check_place() {
     if (parameters_.reads == Reads::through) {
       if (service_.upstreams.empty()) {
-        problem("upstream", "a cache needs a store behind it (name its service)");
+        problem("upstream",
+                "a read-through cache needs a backing store (set upstream to that service)");
       } else if (service_.upstreams.size() > 1) {
-        problem("upstream", "a cache has one store behind it (name one)");
+        problem("upstream", "a cache has only one backing store (name one service)");
       }
       return;
     }
     if (!service_.upstreams.empty()) {
       problem("upstream",
-              "a cache that stands aside asks nobody (let the service that uses it have both "
-              "upstream, first the store, then the cache)");
+              "a cache-aside cache has no upstream (give the service that uses it two upstreams: "
+              "first the store, then the cache)");
     }
     const auto needs_store = [&](const char* parameter, bool given) {
-      if (given) problem(parameter, "a cache that stands aside has no store (use read_through)");
+      if (given)
+        problem(parameter,
+                "has no effect with cache_aside, where the cache has no backing store (use "
+                "read_through)");
     };
     needs_store("writes", parameters_.writes == Writes::back);
     needs_store("coalesce", parameters_.coalesce);
@@ -154,7 +165,7 @@ class Settler {
   void check_lifetimes() {
     if (parameters_.ttl) return;
     const auto needs_ttl = [&](const char* parameter, bool given) {
-      if (given) problem(parameter, "entries never expire (give a ttl)");
+      if (given) problem(parameter, "has no effect when entries never expire (set ttl)");
     };
     needs_ttl("ttl_jitter", parameters_.ttl_jitter > 0);
     needs_ttl("refresh_ahead", parameters_.refresh_ahead.has_value());
@@ -170,7 +181,7 @@ class Settler {
       return;
     }
     const auto needs_back = [&](const char* parameter, bool given) {
-      if (given) problem(parameter, "no write waits here (use write_back)");
+      if (given) problem(parameter, "applies only to write-back caching (use writes: write_back)");
     };
     needs_back("flush_after", parameters_.flush_after.has_value());
     needs_back("dirty_entries", parameters_.dirty_entries.has_value());
@@ -179,33 +190,36 @@ class Settler {
   void check_summaries() {
     if (!parameters_.summaries) {
       if (parameters_.summary_hashes) {
-        problem("summary_hashes", "there are no summaries (say how often: \"summaries\")");
+        problem("summary_hashes", "has no effect without digests (set \"summary_interval\")");
       }
       return;
     }
     if (service_.nodes.size() == 1) {
-      problem("summaries", "there is no other node to tell (give it more \"nodes\")");
+      problem("summaries", "a single node has no peers to send digests to (raise \"nodes\")");
     } else if (parameters_.contact == Contact::by_key) {
-      problem("summaries", "no other node has what belongs to one (use contact: nearest)");
+      problem("summaries",
+              "with contact: by_key no peer has another node's keys (use contact: nearest)");
     } else if (!parameters_.entries) {
-      problem("summaries", "a filter is made for so many keys (give \"entries\", not \"memory\")");
+      problem("summaries",
+              "a digest is sized by the number of entries (set \"entries\" instead of \"memory\")");
     }
   }
 
   void settle_filter() {
     if (!parameters_.filter_keys) {
       if (parameters_.filter_hashes) {
-        problem("filter_hashes", "there is no filter (give \"filter_keys\")");
+        problem("filter_hashes", "has no effect without a Bloom filter (set \"filter_keys\")");
       }
       return;
     }
     if (service_.nodes.size() > 1) {
-      problem("filter_keys",
-              "each of several nodes would deny what others have written (use nodes: 1)");
+      problem(
+          "filter_keys",
+          "each node's Bloom filter would miss keys written through other nodes (use nodes: 1)");
       return;
     }
     const FilterShape shape = filter_shape(parameters_);
-    out_.notes.push_back(fmt::format("its filter takes {} bytes and has {} hashes",
+    out_.notes.push_back(fmt::format("the Bloom filter takes {} bytes and uses {} hash functions",
                                      (shape.places + 7) / 8, shape.hashes));
   }
 
@@ -230,7 +244,10 @@ const Figures& Cache::figures() {
   static const Figures all(
       {&cache_hit, &cache_miss, &stale_hit, &miss_coalesced, &miss_filtered, &entry_borrowed,
        &asked_in_vain, &entry_refreshed, &entry_evicted, &entry_invalidated, &write_flushed},
-      {{"hit_ratio", {&cache_hit}, {&cache_hit, &cache_miss}}});
+      {{"hit_ratio",
+        {&cache_hit},
+        {&cache_hit, &cache_miss},
+        MetricStyle{.unit = Unit::fraction, .chart = "Cache hit ratio"}}});
   return all;
 }
 

@@ -15,8 +15,7 @@ const ParameterTable<Parameters>& Cdn::parameters() {
   static const ParameterTable<Parameters> table{
       duration(
           "purge_takes", &Parameters::purge_takes,
-          "how long after a write the other edges are told to drop what they hold; 150ms if it "
-          "is not given"),
+          "time from a write until the other edges are told to purge the entry; 150ms by default"),
       included(&Parameters::cache, cache::Cache::parameters()),
   };
   return table;
@@ -24,16 +23,18 @@ const ParameterTable<Parameters>& Cdn::parameters() {
 
 void Cdn::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   if (parameters.cache.reads == cache::Reads::aside) {
-    out.problems.push_back({"reads", "clients know the edges alone (use read_through)"});
+    out.problems.push_back(
+        {"reads",
+         "CDN clients talk only to the edges, so cache_aside is not possible (use read_through)"});
     return;
   }
   Cache::settle(parameters.cache, service, out);
   const bool purges = parameters.cache.invalidates && service.nodes.size() > 1;
   if (purges && !parameters.purge_takes) parameters.purge_takes = std::chrono::milliseconds(150);
   if (!purges && parameters.purge_takes) {
-    out.problems.push_back({"purge_takes",
-                            "no edge tells another to drop anything (invalidates: true, and "
-                            "several nodes)"});
+    out.problems.push_back(
+        {"purge_takes",
+         "has no effect without purges (set invalidates: true and use several nodes)"});
   }
 }
 

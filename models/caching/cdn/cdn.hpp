@@ -51,9 +51,7 @@ class Cdn final : public cache::Cache {
   using Parameters = cdn::Parameters;
   static constexpr std::string_view name = "cdn";
   static constexpr std::string_view summary =
-      "Caches at the edge, each near its clients, perhaps with a shield behind them: purges, and "
-      "the "
-      "figures of each region.";
+      "Edge caches with purges and an optional origin shield (CloudFront, Fastly).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

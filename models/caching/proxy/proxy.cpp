@@ -22,11 +22,13 @@ const ParameterTable<Parameters>& Proxy::parameters() {
 void Proxy::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   cache::Parameters& cache = parameters.cache;
   if (cache.reads == cache::Reads::aside) {
-    out.problems.push_back({"reads", "clients know the proxy alone (use read_through)"});
+    out.problems.push_back(
+        {"reads",
+         "clients talk only to the proxy, so cache_aside is not possible (use read_through)"});
     return;
   }
   if (service.upstreams.size() != 1) {
-    out.problems.push_back({"upstream", "a proxy asks the servers of one service (name it)"});
+    out.problems.push_back({"upstream", "a proxy needs exactly one upstream (name one service)"});
     return;
   }
   cache.passes_on = !cache.entries && !cache.memory;
@@ -36,7 +38,7 @@ void Proxy::settle(Parameters& parameters, const ServiceView& service, Settlemen
                      "stale_while_revalidate", "stale_if_error", "refresh_ahead", "early_expiry",
                      "coalesce", "invalidates", "keeps_sessions", "flush_after", "dirty_entries",
                      "filter_keys", "filter_false_positives", "warm"},
-                    "it keeps no answers (give it entries, or memory)", out);
+                    "has no effect on a proxy that does not cache (set entries or memory)", out);
   }
   Cache::settle(cache, service, out);
 }

@@ -44,8 +44,7 @@ class Proxy final : public cache::Cache {
   using Parameters = proxy::Parameters;
   static constexpr std::string_view name = "proxy";
   static constexpr std::string_view summary =
-      "Asks servers for clients, and keeps open connections for all of them, and answers if it has "
-      "room for any: on the side of either.";
+      "Forward or reverse proxy: connection pool, TLS, caching (nginx, Squid).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

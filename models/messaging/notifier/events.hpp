@@ -7,7 +7,9 @@ namespace faultline::notifier {
 
 inline constexpr EventKind write_published{"write published", "published"};
 /// A subscriber is told of a write.
-inline constexpr EventKind news_sent{"news sent", "notifications"};
+inline constexpr EventKind news_sent{.name = "news sent",
+                                     .figure = "notifications",
+                                     .style = MetricStyle{.chart = "Notifications sent"}};
 inline constexpr EventKind client_connected{"client connected", "connects"};
 /// A poll is answered with nothing.
 inline constexpr EventKind poll_in_vain{"poll in vain", "empty_answers"};
@@ -15,8 +17,10 @@ inline constexpr EventKind poll_in_vain{"poll in vain", "empty_answers"};
 inline constexpr EventKind heartbeat_sent{"heartbeat sent", "heartbeats"};
 
 /// Streams, and polls that wait for news.
-inline constexpr EventKind connections_held{
-    .name = "connections held", .figure = "connections_held", .level = true};
+inline constexpr EventKind connections_held{.name = "connections held",
+                                            .figure = "connections_held",
+                                            .level = true,
+                                            .style = MetricStyle{.chart = "Open connections"}};
 /// What these take.
 inline constexpr EventKind memory_held{
     .name = "memory held", .figure = "connection_bytes", .level = true};

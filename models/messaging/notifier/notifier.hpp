@@ -92,8 +92,7 @@ class Notifier : public ModelNode<Notifier> {
   using Parameters = notifier::Parameters;
   static constexpr std::string_view name = "notifier";
   static constexpr std::string_view summary =
-      "Tells clients what others write: short polling, long polling, server-sent events, "
-      "WebSockets.";
+      "Push to clients: polling, server-sent events or WebSockets (Socket.IO, Pusher).";
   static constexpr bool tells_news = true;
 
   static const ParameterTable<Parameters>& parameters();

@@ -7,28 +7,28 @@ using namespace std::chrono_literals;
 const ParameterTable<Parameters>& Notifier::parameters() {
   static const ParameterTable<Parameters> table{
       duration("request_work", &Parameters::request_work,
-               "CPU time of a request: a write, a poll, a subscription"),
+               "CPU time per request: a write, a poll or a subscription"),
       duration("message_work", &Parameters::message_work,
-               "CPU time of a message that nobody has asked for: news for one subscriber, a "
-               "heartbeat, news from another node"),
+               "CPU time per pushed message: a notification to one subscriber, a heartbeat, or an "
+               "event from another node"),
       duration("connection_work", &Parameters::connection_work,
-               "CPU time of a new connection, beside the signature of TLS: who is it, may he do "
-               "what he wants"),
+               "CPU time per new connection for authentication and authorisation, on top of the "
+               "TLS signature"),
       number("connection_memory", &Parameters::connection_memory, Unit::size,
-             "what an open connection takes: buffers and stacks of a plain server in Go by default "
-             "(Kamardin 2017); the figure connection_bytes is made of it"),
+             "memory per open connection, reported as connection_bytes; the default is the buffers "
+             "and stacks of a plain Go server (Kamardin 2017)"),
       integer("connections", &Parameters::connections,
-              "that a node holds at most, others are refused; any number if it is not given")
+              "maximum open connections per node; further ones are refused; unlimited by default")
           .between(1, 100'000'000),
       integer("backlog", &Parameters::backlog,
-              "polls and subscriptions that wait for the processor at most; others are refused")
+              "maximum polls and subscriptions waiting for the CPU; further ones are refused")
           .between(1, 100'000'000),
       duration("heartbeat", &Parameters::heartbeat,
-               "for how long a connection is silent at most: then a poll is answered with nothing, "
-               "and a stream gets a sign of life")
+               "maximum idle time of a connection; then a long poll gets an empty response and a "
+               "stream gets a heartbeat")
           .at_least(100ms),
       duration("remembers", &Parameters::remembers,
-               "for how long a node keeps news for those who come back")
+               "how long a node retains events for subscribers that reconnect")
           .above(0ns),
       included(&Parameters::call, call_parameters()),
   };

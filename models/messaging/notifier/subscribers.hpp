@@ -59,7 +59,7 @@ class Subscribers final : public Workload {
   using Parameters = SubscriptionSettings;
   static constexpr std::string_view name = "subscribe";
   static constexpr std::string_view summary =
-      "they ask for nothing, but want to hear what others write";
+      "clients subscribe to a key and are notified of writes to it";
   static const ParameterTable<Parameters>& parameters();
   static WorkloadTraits traits();
   static void settle(const Parameters& subscription, const WorkloadDraft& draft, Settlement& out);

@@ -24,37 +24,36 @@ void check_target(const WorkloadDraft& draft, Settlement& out) {
   for (const Model* model : draft.models) {
     if (model->tells_news()) others.push_back(model->name());
   }
-  out.problems.push_back(
-      {"target", fmt::format("\"{}\" tells nobody what others write (subscribe to a "
-                             "service in front of it: {})",
-                             draft.settings.target, fmt::join(others, ", "))});
+  out.problems.push_back({"target", fmt::format("\"{}\" does not send notifications (subscribe to "
+                                                "a service in front of it, of model {})",
+                                                draft.settings.target, fmt::join(others, ", "))});
 }
 
 }  // namespace
 
 const ParameterTable<SubscriptionSettings>& Subscribers::parameters() {
   static const ParameterTable<SubscriptionSettings> table{
-      choice("by", &SubscriptionSettings::by, "how they hear of writes",
-             {{"short_polling", Delivery::short_polling, "they ask every so often"},
+      choice("by", &SubscriptionSettings::by, "how notifications are delivered",
+             {{"short_polling", Delivery::short_polling, "the client polls at a fixed interval"},
               {"long_polling", Delivery::long_polling,
-               "they ask, are answered when there is news, or after a while, and ask again"},
+               "the server holds each poll until there is an event or a heartbeat is due; then the "
+               "client polls again"},
               {"server_sent_events", Delivery::server_sent_events,
-               "they ask once, and the answer never ends"},
-              {"websocket", Delivery::websocket,
-               "over a connection on which both may say something at any time"}}),
+               "one request, whose response streams events"},
+              {"websocket", Delivery::websocket, "a persistent two-way connection"}}),
       duration("interval", &SubscriptionSettings::interval,
-               "short polling: from one question to the next; 10s if it is not given")
+               "short_polling: time between polls; 10s by default")
           .at_least(std::chrono::milliseconds(1)),
       boolean("resumes", &SubscriptionSettings::resumes,
-              "websocket: whether who comes back says what he had last, and gets what came after "
-              "it, as with the others; true if it is not given"),
+              "websocket: a client that reconnects sends its last event ID and gets what it "
+              "missed, as with the other methods; true by default"),
       period("timeout", &SubscriptionSettings::timeout,
-             "for how long an answer or a heartbeat may be overdue until they turn to another "
-             "node"),
+             "how long a response or heartbeat may be overdue before the client reconnects to "
+             "another node"),
       duration("ramp_up", &SubscriptionSettings::ramp_up,
-               "the span over which they come, evenly and at random"),
+               "period over which subscribers connect, at uniformly random times"),
       number("headers", &SubscriptionSettings::headers, Unit::size,
-             "of HTTP, on each question, and as much on its answer"),
+             "size of the HTTP headers on each request and on each response"),
   };
   return table;
 }
@@ -63,7 +62,7 @@ WorkloadTraits Subscribers::traits() {
   return {.passive = true,
           .keys = true,
           .backoff_key = "reconnect",
-          .backoff_summary = "for how long subscribers wait until they come back",
+          .backoff_summary = "backoff before a subscriber reconnects",
           .protocol = Protocol::http_1_1};
 }
 
@@ -76,18 +75,20 @@ void Subscribers::settle(const Parameters& subscription, const WorkloadDraft& dr
   };
   const bool polls = subscription.by == Delivery::short_polling;
   refuse(subscription.interval && !polls, "subscribe/interval",
-         "nobody asks at intervals but short_polling (leave it out)");
+         "applies only to short_polling (remove it)");
   refuse(subscription.resumes && subscription.by != Delivery::websocket, "subscribe/resumes",
-         "the others always say what they had last (leave it out, or use websocket)");
+         "applies only to websocket, since the other methods always resume (remove it, or use "
+         "websocket)");
   refuse(connection.protocol == Protocol::udp, "connection/protocol",
-         "news comes by connections (http/1.1, http/2 or http/3)");
+         "subscriptions need a connection (use http/1.1, http/2 or http/3)");
   refuse(connection.keep_alive && !polls, "connection/keep_alive",
-         "the connection is always in use (leave it out, or use short_polling)");
+         "has no effect on a connection that is never idle (remove it, or use short_polling)");
   for (const ParameterInfo& info : connection_parameters().info()) {
     const ParameterValue value = connection_parameters().read(&connection, info.name);
-    refuse(!std::holds_alternative<std::monostate>(value) && !counts_for_subscribers(info.name),
-           "connection/" + info.name,
-           "of subscribers' connections only the handshakes are simulated (leave it out)");
+    refuse(
+        !std::holds_alternative<std::monostate>(value) && !counts_for_subscribers(info.name),
+        "connection/" + info.name,
+        "has no effect: only the handshakes of subscribers' connections are simulated (remove it)");
   }
 }
 

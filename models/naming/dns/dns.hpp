@@ -64,8 +64,7 @@ class Dns : public ModelNode<Dns> {
   using Parameters = dns::Parameters;
   static constexpr std::string_view name = "dns";
   static constexpr std::string_view summary =
-      "A name for the services behind it: clients look up addresses, keep them for their time to "
-      "live, and go there by themselves.";
+      "DNS with TTLs, resolvers, and weighted, geo or failover records (Route 53).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

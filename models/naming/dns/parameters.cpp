@@ -10,32 +10,31 @@ namespace faultline::dns {
 
 const ParameterTable<Parameters>& Dns::parameters() {
   static const ParameterTable<Parameters> table{
-      boolean(
-          "recursive", &Parameters::recursive,
-          "whether it asks other name servers for its clients, and keeps what they say; else it "
-          "knows the addresses behind it"),
+      boolean("recursive", &Parameters::recursive,
+              "act as a recursive resolver, which queries other name servers and caches their "
+              "answers; otherwise it is authoritative for its upstreams"),
       choice("answers", &Parameters::answers,
-             "which addresses an answer has; those of a service in one region are a site",
-             {{"all", Rule::all, "all, beginning with another one each time"},
-              {"weighted", Rule::weighted, "those of one site, drawn by weight"},
+             "routing policy: which addresses an answer lists; a site is the nodes of one service "
+             "in one region",
+             {{"all", Rule::all, "all addresses, rotated for each answer (round-robin DNS)"},
+              {"weighted", Rule::weighted, "those of one site, picked at random by weight"},
               {"nearest", Rule::nearest,
-               "those of the site that is nearest to whoever asks, the resolver of many clients "
-               "perhaps"},
-              {"failover", Rule::failover, "those of the first site where anybody is alive"}}),
-      text(
-          "weights", &Parameters::weights,
-          "a number for each site, in the order of the upstream, as in \"9,1\"; all alike if it is "
-          "empty"),
-      duration("ttl", &Parameters::ttl, "how long others may keep an answer"),
+               "those of the site nearest to the sender of the query, which may be a shared "
+               "resolver (GeoDNS)"},
+              {"failover", Rule::failover, "those of the first site that has a healthy server"}}),
+      text("weights", &Parameters::weights,
+           "one weight per site, in upstream order, as in \"9,1\"; equal weights if empty"),
+      duration("ttl", &Parameters::ttl,
+               "time to live: how long resolvers and clients may cache an answer"),
       duration("negative_ttl", &Parameters::negative_ttl,
-               "the same, if the answer is that there is no address"),
+               "time to live of an answer without addresses"),
       included(&Parameters::check, health_parameters(), "check_"),
-      boolean("fails_open", &Parameters::fails_open,
-              "whether it names all if all are dead, since the fault may be in the checks; else it "
-              "says that there is no address"),
+      boolean(
+          "fails_open", &Parameters::fails_open,
+          "list all addresses when all fail their health checks; otherwise answer with no address"),
       included(&Parameters::resolver, resolver_parameters()),
       included(&Parameters::client, resolver_parameters(), "client_"),
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a lookup here"),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per lookup"),
   };
   return table;
 }
@@ -49,7 +48,7 @@ class Settler {
 
   void check() {
     if (behind_.empty()) {
-      return problem("upstream", "the name stands for nothing (name the service behind it)");
+      return problem("upstream", "a dns needs a service to resolve to (set upstream)");
     }
     const auto names = std::count_if(behind_.begin(), behind_.end(), is_name);
     if (parameters_.recursive) {
@@ -68,56 +67,62 @@ class Settler {
 
   void check_resolver(std::ptrdiff_t names) {
     if (names != 1 || behind_.size() != 1) {
-      problem("upstream", "a recursive one looks up one name (give a dns that is not recursive)");
+      problem("upstream",
+              "a recursive resolver needs exactly one upstream, a dns (name an authoritative dns)");
     }
     if (parameters_.check.every) {
-      problem("check_every", "it has no addresses of its own to check (let the dns behind it)");
+      problem("check_every",
+              "a recursive resolver has no addresses to check (set it on the authoritative dns)");
     }
     refuse_unheeded(Dns::parameters(), &parameters_,
                     {"answers", "weights", "ttl", "negative_ttl", "check_timeout", "check_fall",
                      "check_rise", "fails_open"},
-                    "it hands on what others say (say it of the dns behind it)", out_);
+                    "has no effect on a recursive resolver (set it on the authoritative dns)",
+                    out_);
   }
 
   void check_records(std::ptrdiff_t names) {
     if (names != 0 && names != std::ssize(behind_)) {
-      problem("upstream", "some of them are names and some are not (put a dns before these, too)");
+      problem(
+          "upstream",
+          "the upstreams mix name servers with other services (put a dns in front of those too)");
     }
     for (const Upstream& upstream : behind_) {
       if (upstream.keeper == behind_.front().keeper) continue;
-      problem("upstream", fmt::format("\"{}\" has other data than \"{}\" (clients would find now "
-                                      "these and now those)",
+      problem("upstream", fmt::format("\"{}\" and \"{}\" serve different data, so clients would "
+                                      "see either at random (put the same store behind both)",
                                       upstream.name, behind_.front().name));
     }
     if (!parameters_.weights.empty()) check_weights();
     if (!parameters_.check.every) {
       refuse_unheeded(Dns::parameters(), &parameters_,
                       {"check_timeout", "check_fall", "check_rise", "fails_open"},
-                      "nobody is ever taken for dead (give check_every)", out_);
+                      "has no effect without health checks (set check_every)", out_);
     } else if (parameters_.fails_open) {
-      refuse_unheeded(Dns::parameters(), &parameters_, {"negative_ttl"},
-                      "it never says that there is no address (with \"fails_open\": false it does)",
-                      out_);
+      refuse_unheeded(
+          Dns::parameters(), &parameters_, {"negative_ttl"},
+          "has no effect, because an answer always has addresses (set \"fails_open\": false)",
+          out_);
     }
     for (const char* name : {"timeout", "attempts", "least_ttl", "most_ttl", "serve_stale"}) {
       refuse_unheeded(Dns::parameters(), &parameters_, {name},
-                      fmt::format("it asks no others and keeps no answers (say it of a recursive "
-                                  "one, or of its clients: client_{})",
-                                  name),
+                      fmt::format("has no effect on an authoritative server (set it on a recursive "
+                                  "resolver, or set client_{} for the clients)",
+                                  standard_key(name)),
                       out_);
     }
   }
 
   void check_weights() {
     if (parameters_.answers != Rule::weighted) {
-      return problem("weights", "only weighted answers heed them (set answers)");
+      return problem("weights", "applies only to weighted answers (set answers: weighted)");
     }
     const std::vector<std::uint32_t> sites = sites_of(behind_);
     const std::size_t count = *std::max_element(sites.begin(), sites.end()) + std::size_t{1};
     try {
       const std::vector<double> weights = read_weights(parameters_.weights, count, "sites");
       if (std::count(weights.begin(), weights.end(), 0.0) == std::ssize(weights)) {
-        problem("weights", "no site would ever be named (give one a weight above 0)");
+        problem("weights", "all weights are 0 (give at least one site a weight above 0)");
       }
     } catch (const BadValue& error) {
       problem("weights", error.what());
@@ -136,9 +141,13 @@ void Dns::settle(Parameters& parameters, const ServiceView& service, Settlement&
 }
 
 const Figures& Dns::figures() {
-  static const Figures all({&lookup_hit, &lookup_miss, &stale_answer, &lookup_failed,
-                            &negative_answer, &address_withdrawn, &address_returned},
-                           {{"hit_ratio", {&lookup_hit}, {&lookup_hit, &lookup_miss}}});
+  static const Figures all(
+      {&lookup_hit, &lookup_miss, &stale_answer, &lookup_failed, &negative_answer,
+       &address_withdrawn, &address_returned},
+      {{"hit_ratio",
+        {&lookup_hit},
+        {&lookup_hit, &lookup_miss},
+        MetricStyle{.unit = Unit::fraction, .chart = "Resolver cache hit ratio"}}});
   return all;
 }
 

@@ -9,23 +9,27 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& ServiceDiscovery::parameters() {
   static const ParameterTable<Parameters> table{
-      period("heartbeat", &Parameters::heartbeat, "how often an instance says that it is there"),
+      period("heartbeat", &Parameters::heartbeat,
+             "how often an instance sends a heartbeat (Eureka: lease renewal interval)"),
       duration("lease", &Parameters::lease,
-               "how long it is believed to be after a heartbeat; at least two of them")
+               "how long a registration lasts after a heartbeat; at least two heartbeats (Eureka: "
+               "lease expiration duration)")
           .above(0ns),
       number("self_preservation", &Parameters::self_preservation, Unit::fraction,
-             "the share of instances that have to be heard, or nobody is struck off, since the "
-             "fault is probably not theirs (Eureka: 0.85); never, if it is not given"),
+             "leases stop expiring while less than this fraction of instances sends heartbeats "
+             "(Eureka: 0.85); off by default"),
       period("timeout", &Parameters::timeout,
-             "how long an instance waits for a registry before it tries the next, and a registry "
-             "for its store"),
-      duration("ttl", &Parameters::ttl, "how long clients may keep an answer"),
-      choice("contact", &Parameters::contact, "which of those that an answer names clients ask",
-             {{"round_robin", Contact::round_robin, "one after the other"},
-              {"random", Contact::random, "any"},
-              {"nearest", Contact::nearest, "the nearest; in turn if several are"}}),
+             "how long an instance waits for a registry node before it tries the next, and a "
+             "registry node for its store"),
+      duration("ttl", &Parameters::ttl, "how long clients may cache the list of instances"),
+      choice("contact", &Parameters::contact,
+             "client-side load balancing: how a client picks an instance",
+             {{"round_robin", Contact::round_robin, "each instance in rotation"},
+              {"random", Contact::random, "a random instance"},
+              {"nearest", Contact::nearest,
+               "the nearest instance; round robin among equally near ones"}}),
       included(&Parameters::client, resolver_parameters(), "client_"),
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a look-up"),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per lookup"),
   };
   return table;
 }
@@ -36,30 +40,34 @@ void ServiceDiscovery::settle(Parameters& parameters, const ServiceView& service
   };
   parameters.client.contact = parameters.contact;
   if (parameters.lease < 2 * parameters.heartbeat) {
-    problem("lease", fmt::format("one late heartbeat would end it (at least {})",
+    problem("lease", fmt::format("one late heartbeat would expire the lease (use at least {})",
                                  print_duration(2 * parameters.heartbeat)));
   }
   const std::vector<Upstream>& behind = service.upstreams;
   if (behind.empty()) {
-    return problem("upstream", "nobody registers (name the service whose instances do)");
+    return problem("upstream",
+                   "a registry needs a service whose instances register (set upstream)");
   }
   if (behind.size() > 2) {
     return problem("upstream",
-                   "it has the instances of one service, and perhaps a store to keep them in (a "
-                   "registry for each service)");
+                   "a registry takes one service and optionally a store for its leases (use one "
+                   "registry per service)");
   }
   if (behind.front().resolver != nullptr) {
-    problem("upstream", fmt::format("\"{}\" is a name itself (name the service behind it)",
+    problem("upstream", fmt::format("\"{}\" is itself a name service (name the service behind it)",
                                     behind.front().name));
   }
   if (behind.size() == 2 && behind[1].keeper != behind[1].name) {
-    problem("upstream", fmt::format("\"{}\" keeps no data, so no leases (a store, such as a raft)",
-                                    behind[1].name));
+    problem("upstream",
+            fmt::format(
+                "\"{}\" stores no data, so it cannot hold leases (name a store, such as a raft)",
+                behind[1].name));
   }
   const std::size_t instances = behind.front().nodes.size();
   if (instances > Addresses::most) {
-    out.notes.push_back(fmt::format("an answer names {} of up to {} instances, others each time",
-                                    Addresses::most, instances));
+    out.notes.push_back(
+        fmt::format("each lookup returns {} of up to {} instances, a different subset each time",
+                    Addresses::most, instances));
   }
 }
 

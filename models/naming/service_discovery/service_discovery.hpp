@@ -100,8 +100,7 @@ class ServiceDiscovery : public ModelNode<ServiceDiscovery> {
   using Parameters = service_discovery::Parameters;
   static constexpr std::string_view name = "service_discovery";
   static constexpr std::string_view summary =
-      "A registry of a service's instances, which renew their leases by heartbeats: clients look "
-      "up who is there, and go there in turn.";
+      "Service registry with heartbeats and leases (Eureka, Consul).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -16,26 +16,26 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& SecondaryIndex::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("index", &Parameters::index, "how the index is divided",
+      choice("index", &Parameters::index, "how the index is partitioned",
              {{"local", IndexScope::local,
-               "as the rows are: every shard has one of its own, and queries ask all"},
+               "by document: each shard indexes its own rows, and a query goes to all shards "
+               "(MongoDB, Elasticsearch)"},
               {"global", IndexScope::global,
-               "by the attribute: queries ask one shard of a second store, writes up to three"}}),
+               "by term: a query goes to one shard of a second store, and a write touches up to "
+               "three shards (DynamoDB GSI)"}}),
       choice("updates", &Parameters::updates,
-             "when a global index hears of a write; synchronous, if this is not given",
-             {{"synchronous", Updates::synchronous, "before the client is answered"},
-              {"asynchronous", Updates::asynchronous, "afterwards"}}),
+             "when a global index is updated; synchronous by default",
+             {{"synchronous", Updates::synchronous, "before the write is acknowledged"},
+              {"asynchronous", Updates::asynchronous, "after the write is acknowledged"}}),
       distribution("delay", &Parameters::delay, Unit::duration,
-                   "how long a change waits until the index is told of it (asynchronous); not at "
-                   "all if this is not given"),
+                   "asynchronous: delay before a change is sent to the index; none by default"),
       number("entry_size", &Parameters::entry_size, Unit::size,
-             "of an entry of a global index, which is all that a query returns of a row; entries "
-             "are whole rows if this is not given"),
+             "size of a global index entry, which is all that a query returns of a row (DynamoDB: "
+             "projection); the whole row by default"),
       period("check_every", &Parameters::check_every,
-             "how often rows and entries of a global index are compared, and entries mended; "
-             "never if this is not given"),
+             "how often a global index is compared with the rows and repaired; never by default"),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request on a node of this service"),
+                   "CPU time per request on a node of this service"),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -47,9 +47,8 @@ namespace {
 void refuse_without_entries(const Parameters& parameters, Settlement& out) {
   const auto refuse = [&out](bool given, const char* parameter) {
     if (!given) return;
-    out.problems.push_back({parameter,
-                            "a local index changes with its rows, and is always right (leave this "
-                            "out, or choose index: global)"});
+    out.problems.push_back(
+        {parameter, "applies only to a global index (remove it, or use index: global)"});
   };
   refuse(parameters.updates.has_value(), "updates");
   refuse(parameters.delay.has_value(), "delay");
@@ -68,19 +67,19 @@ void refuse_who_finds_nothing(const Parameters& parameters, const std::vector<Up
   const Upstream& rows = behind.front();
   if (!rows.finds_rows && !global) {
     out.problems.push_back(
-        {"upstream", fmt::format("{} does not find rows by an attribute (take {}; or index: "
-                                 "global, which needs that of its second service alone)",
+        {"upstream", fmt::format("{} cannot query rows by attribute (use {}; or use index: global, "
+                                 "which needs that only of the index store)",
                                  rows.name, finders)});
   }
   if (!rows.finds_rows && global && parameters.check_every) {
     out.problems.push_back(
-        {"check_every", fmt::format("{} cannot say which rows it has, to compare them with the "
-                                    "entries (leave this out, or take {})",
-                                    rows.name, finders)});
+        {"check_every",
+         fmt::format("{} cannot list its rows for comparison with the index (remove it, or use {})",
+                     rows.name, finders)});
   }
   if (global && !behind[1].finds_rows) {
     out.problems.push_back(
-        {"upstream", fmt::format("{} does not find entries by an attribute (take {})",
+        {"upstream", fmt::format("{} cannot query index entries by attribute (use {})",
                                  behind[1].name, finders)});
   }
 }
@@ -93,23 +92,21 @@ void SecondaryIndex::settle(Parameters& parameters, const ServiceView& service, 
   const auto& behind = service.upstreams;
   if (behind.size() != (global ? 2U : 1U)) {
     out.problems.push_back(
-        {"upstream", global ? "a global index takes two services (the rows, and a store for its "
-                              "entries)"
-                            : "a local index lies with the rows (name the one service that has "
-                              "them)"});
+        {"upstream",
+         global ? "a global index needs two upstreams (name the row store, then the index store)"
+                : "a local index needs exactly one upstream (name the row store)"});
     return;
   }
   refuse_who_finds_nothing(parameters, behind, out);
   if (behind.front().copies == 1 && behind.front().keeper == behind.front().name) {
-    out.notes.push_back(fmt::format("all rows are on one shard (give {} \"copies\" to divide them)",
-                                    behind.front().name));
+    out.notes.push_back(fmt::format(
+        "all rows are on one shard (set \"copies\" of {} to shard them)", behind.front().name));
   }
   if (!global) return refuse_without_entries(parameters, out);
   if (!parameters.updates) parameters.updates = Updates::synchronous;
   if (*parameters.updates == Updates::synchronous && parameters.delay) {
-    out.problems.push_back({"delay",
-                            "a synchronous index is told at once (leave this out, or choose "
-                            "updates: asynchronous)"});
+    out.problems.push_back(
+        {"delay", "a synchronous index has no delay (remove it, or use updates: asynchronous)"});
   }
 }
 

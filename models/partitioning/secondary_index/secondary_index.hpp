@@ -108,8 +108,7 @@ class SecondaryIndex : public ModelNode<SecondaryIndex> {
   using Parameters = secondary_index::Parameters;
   static constexpr std::string_view name = "secondary_index";
   static constexpr std::string_view summary =
-      "Finds rows of a divided store by an attribute: by an index on each shard, or by one that is "
-      "divided itself and hears of writes at once or later.";
+      "Local or global secondary index on a sharded store (MongoDB, DynamoDB GSI).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -7,8 +7,15 @@ namespace faultline::sharded {
 
 /// From one copy of the service behind to another; number = how many keys that have a row, and how
 /// many bytes.
-inline constexpr EventKind keys_moved{"keys moved", "keys_moved", false, true};
-inline constexpr EventKind data_moved{"data moved", "moved_bytes", false, true};
+inline constexpr EventKind keys_moved{.name = "keys moved",
+                                      .figure = "keys_moved",
+                                      .adds = true,
+                                      .style = MetricStyle{.chart = "Keys moved between shards"}};
+inline constexpr EventKind data_moved{
+    .name = "data moved",
+    .figure = "moved_bytes",
+    .adds = true,
+    .style = MetricStyle{.unit = Unit::size, .chart = "Rebalancing traffic"}};
 /// A router has answered by itself what many want; number = the key.
 inline constexpr EventKind hot_read{"hot read", "hot_reads"};
 /// A client has come to the wrong node by an old map, and asks again; number = the key.

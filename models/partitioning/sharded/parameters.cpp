@@ -22,56 +22,56 @@ using Problem = Settlement::Problem;
 const ParameterTable<Moving>& moving_parameters() {
   static const ParameterTable<Moving> table{
       duration("joins_at", &Moving::joins_at,
-               "when the last shard joins; it has no keys before. Always there if it is not given")
+               "when the last shard joins and starts to receive keys; by default it is there from "
+               "the start")
           .in_the_run(),
-      duration(
-          "leaves_at", &Moving::leaves_at,
-          "when a shard leaves and gives its keys away: the last one, unless \"leaver\" is given")
+      duration("leaves_at", &Moving::leaves_at,
+               "when a shard leaves and hands over its keys: the last shard, unless "
+               "`leaving_shard` is set")
           .in_the_run(),
-      integer("leaver", &Moving::leaver, "the number of the shard that leaves").at_least(0),
+      integer("leaver", &Moving::leaver, "index of the shard that leaves").at_least(0),
       period("lost_after", &Moving::lost_after,
-             "how long nobody has heard of a shard when it is given up: others have its keys "
-             "from then on, and what only it had is gone. Never if this is not given"),
-      boolean(
-          "drains", &Moving::drains,
-          "whether a shard leaves and gives its keys away, too, if any of its machines has been "
-          "silent for that long while it still answers"),
-      choice("during_move", &Moving::during, "what becomes of requests for keys that are under way",
-             {{"wait", DuringMove::wait, "they wait until all keys of the piece have arrived"},
+             "how long a shard may be unresponsive before its keys are reassigned and its data is "
+             "lost; never by default"),
+      boolean("drains", &Moving::drains,
+              "also drain a shard that still responds when one of its nodes has been unresponsive "
+              "for `lost_after`"),
+      choice("during_move", &Moving::during,
+             "how requests for keys that are being migrated are handled",
+             {{"wait", DuringMove::wait, "they wait until their whole chunk has arrived"},
               {"forward", DuringMove::forward,
-               "they go to the new shard at once, and who moves the keys fetches theirs before all "
-               "others"},
+               "they go to the new shard at once, and their keys are migrated first"},
               {"write_both", DuringMove::write_both,
-               "nobody waits: the old shard is read, and both are written; who moves the key may "
-               "come after a client and undo what it wrote"}}),
-      integer("pieces", &Moving::pieces, "keys move in so many pieces, one after the other")
+               "dual writes: reads go to the old shard and writes to both; the migration may "
+               "overwrite a newer write"}}),
+      integer("pieces", &Moving::pieces,
+              "number of chunks in which keys migrate, one chunk at a time")
           .between(1, 10'000),
       integer("moves_at_once", &Moving::at_once,
-              "keys that are read and written at the same time; or pairs of shards of which one "
-              "gives to the other, where many rows move at once")
+              "migration concurrency: keys in flight, or pairs of source and target shards for "
+              "bulk transfers")
           .between(1, 10'000),
       number("move_batch", &Moving::batch, Unit::size,
-             "how much moves at once; written keys go singly if they are forwarded, or the store "
-             "behind takes no more")
+             "size of a bulk transfer; written keys move one by one with during_move: forward, or "
+             "if the store has no bulk transfer")
           .between(1, 1e9),
       number("move_rate", &Moving::rate, Unit::bandwidth,
-             "how fast data moves at most; as fast as it can if it is not given")
+             "bandwidth limit for migration; unlimited by default")
           .above(0.0),
       period("map_lease", &Moving::map_lease,
-             "how long a router relies on the map without having read it again")};
+             "how long a router trusts its shard map before it must read it again")};
   return table;
 }
 
 const ParameterTable<Balancing>& balancing_parameters() {
   static const ParameterTable<Balancing> table{
       choice("balance", &Balancing::by,
-             "what is kept even among the shards, by giving parts of the keys from one to another; "
-             "nothing if it is not given",
-             {{"load", Balancing::By::load, "the requests that come by way of routers"},
-              {"size", Balancing::By::size, "the data, if the partitioner is range"}}),
-      period("balance_every", &Balancing::every, "how often that is looked at"),
+             "what automatic rebalancing evens out across shards; off by default",
+             {{"load", Balancing::By::load, "the requests that pass through routers"},
+              {"size", Balancing::By::size, "the amount of data; needs the range partitioner"}}),
+      period("balance_every", &Balancing::every, "how often the balancer runs"),
       number("balance_above", &Balancing::above, Unit::none,
-             "how much a shard may have, over the mean, before keys move")
+             "rebalance when a shard has more than this multiple of the mean")
           .above(1.0)};
   return table;
 }
@@ -79,17 +79,16 @@ const ParameterTable<Balancing>& balancing_parameters() {
 const ParameterTable<Crowds>& crowd_parameters() {
   static const ParameterTable<Crowds> table{
       boolean("coalesce", &Crowds::coalesce,
-              "whether a node asks a shard once for all who want to read the same key"),
+              "request coalescing: concurrent reads of a key share one request to the shard"),
       duration("hot_ttl", &Crowds::hot_ttl,
-               "how long a node itself answers reads of hot keys by what a shard has said last; it "
-               "does not if this is not given")
+               "how long a router serves reads of hot keys from its own cache; off by default")
           .above(0ns),
       number("hot_above", &Crowds::hot_above, Unit::fraction,
-             "the share of a node's requests that makes a key hot")
+             "fraction of a router's requests above which a key counts as hot")
           .between(0.001, 1.0),
       integer("salts", &Crowds::salts,
-              "under how many names each key is kept, and so on other shards: a read asks for one "
-              "of them, a write goes to all")
+              "key salting: each key is stored under this many salted keys; a read uses one and a "
+              "write updates all")
           .between(1, 64)};
   return table;
 }
@@ -116,7 +115,7 @@ std::optional<Problem> irreplaceable(const Parameters& parameters, std::uint32_t
   const Duration timeout = parameters.call.timeout;
   if (*parameters.moving.lost_after <= timeout) {
     return Problem{"lost_after",
-                   fmt::format("a shard may take {} to answer (give more than \"timeout\")",
+                   fmt::format("a healthy shard may take {} to respond (use more than \"timeout\")",
                                print_duration(timeout))};
   }
   const PartitionerKind kind = parameters.placement.kind;
@@ -125,8 +124,8 @@ std::optional<Problem> irreplaceable(const Parameters& parameters, std::uint32_t
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
     if (map.can_do_without({shard})) continue;
     return Problem{"lost_after",
-                   fmt::format("shard {} is alone in its group, and nobody could have its keys "
-                               "(fewer \"groups\", or more \"copies\" behind)",
+                   fmt::format("shard {} is alone in its group, so no shard could take over its "
+                               "keys (use fewer \"groups\", or more \"copies\" of the upstream)",
                                shard)};
   }
   return std::nullopt;
@@ -136,11 +135,11 @@ std::optional<Problem> irreplaceable(const Parameters& parameters, std::uint32_t
 std::optional<Problem> unknown_leaver(const Moving& moving, std::uint32_t shards) {
   if (!moving.leaver) return std::nullopt;
   if (!moving.leaves_at) {
-    return Problem{"leaver", "no shard leaves (say when by \"leaves_at\")"};
+    return Problem{"leaver", "has no effect when no shard leaves (set \"leaves_at\")"};
   }
   if (*moving.leaver < shards) return std::nullopt;
   return Problem{"leaver",
-                 fmt::format("there is no shard {} (0 to {})", *moving.leaver, shards - 1)};
+                 fmt::format("there is no shard {} (use 0 to {})", *moving.leaver, shards - 1)};
 }
 
 /// The maps that follow from one another when the last of `shards` joins, and one leaves.
@@ -159,10 +158,10 @@ void plan(Parameters& parameters, std::uint32_t shards, const std::string& shard
     const std::uint32_t who = joins ? last : leaver;
     maps.push_back(joins ? before.joined_by(who) : before.left_by(who));
     moving.changes_at.push_back(*at);
-    out.notes.push_back(fmt::format("at {} {}.{} {}: {:.1f} % of the keys move{}",
-                                    print_duration(*at), shard, who, joins ? "joins" : "leaves",
-                                    100 * share_moved(before, *maps.back(), parameters.keys),
-                                    parameters.balancing.by ? ", if none have before" : ""));
+    out.notes.push_back(fmt::format(
+        "at {} {}.{} {}: {:.1f} % of the keys move{}", print_duration(*at), shard, who,
+        joins ? "joins" : "leaves", 100 * share_moved(before, *maps.back(), parameters.keys),
+        parameters.balancing.by ? ", not counting earlier rebalancing" : ""));
   };
   moving.changes_at.clear();
   if (joins_first) change(moving.joins_at, true);
@@ -177,17 +176,18 @@ std::optional<Problem> unsalted(const Parameters& parameters) {
   const PartitionerKind kind = parameters.placement.kind;
   if (kind == PartitionerKind::range || kind == PartitionerKind::composite ||
       kind == PartitionerKind::geographic || kind == PartitionerKind::round_robin) {
-    return Problem{"salts",
-                   "a name more has another hash, but here keys are not placed by one (choose "
-                   "another partitioner, such as consistent)"};
+    return Problem{
+        "salts",
+        "salting needs a partitioner that hashes the whole key (use one such as consistent)"};
   }
   if (parameters.changes()) {
     return Problem{"salts",
-                   "keys of several names do not move (leave out joins_at, leaves_at, lost_after "
-                   "and balance, or this)"};
+                   "salted keys cannot migrate (remove salts, or remove joins_at, leaves_at, "
+                   "lost_after and balance)"};
   }
   if (parameters.routing == Routing::client) {
-    return Problem{"salts", "clients know keys by one name (let routers find the shards)"};
+    return Problem{"salts",
+                   "client-side routing does not support salted keys (use routing: router)"};
   }
   return std::nullopt;
 }
@@ -197,22 +197,24 @@ std::optional<Problem> idle(const Parameters& parameters) {
   const Crowds& crowds = parameters.crowds;
   if (!parameters.balancing.by) {
     const auto name = balancing_parameters().first_changed(&parameters.balancing);
-    if (name) return Problem{*name, "nothing is kept even (say by \"balance\" what is to be)"};
+    if (name) return Problem{*name, "has no effect without rebalancing (set \"balance\")"};
   }
   if (!parameters.changes()) {
     const auto name = moving_parameters().first_changed(&parameters.moving);
-    if (name) return Problem{*name, "no key ever moves (let a shard join or leave, or balance)"};
+    if (name)
+      return Problem{
+          *name,
+          "has no effect when no keys migrate (set joins_at, leaves_at, lost_after or balance)"};
   }
   if (parameters.moving.drains && !parameters.moving.lost_after) {
-    return Problem{"drains",
-                   "nobody looks after the shards (say by \"lost_after\" for how long one "
-                   "may be silent)"};
+    return Problem{"drains", "has no effect without failure detection (set \"lost_after\")"};
   }
   if (!parameters.members_change() && parameters.moving.pieces != Moving{}.pieces) {
-    return Problem{"pieces", "what moves at a time follows from loads (leave it out)"};
+    return Problem{"pieces",
+                   "has no effect, because the balancer sizes its own chunks (remove it)"};
   }
   if (!crowds.hot_ttl && crowds.hot_above != Crowds{}.hot_above) {
-    return Problem{"hot_above", "hot keys are treated like all others (give \"hot_ttl\")"};
+    return Problem{"hot_above", "has no effect unless hot keys are cached (set \"hot_ttl\")"};
   }
   return std::nullopt;
 }
@@ -221,12 +223,14 @@ std::optional<Problem> idle(const Parameters& parameters) {
 std::optional<Problem> unfillable(const Parameters& parameters, const Upstream& shard) {
   if (!parameters.row_size) return std::nullopt;
   if (parameters.crowds.salts > 1) {
-    return Problem{"row_size", "rows of before the run have one name (leave out this or salts)"};
+    return Problem{"row_size", "preloaded rows cannot be salted (remove row_size or salts)"};
   }
   if (shard.keeps_rows) return std::nullopt;
-  return Problem{"row_size", fmt::format("{} keeps no plain rows of its own (leave it out, or have "
-                                         "shards of a replicated store, such as raft)",
-                                         shard.name)};
+  return Problem{
+      "row_size",
+      fmt::format(
+          "{} cannot hold preloaded rows (remove it, or shard a replicated store such as raft)",
+          shard.name)};
 }
 
 /// What is wrong with the deployment; nothing if it can be divided.
@@ -235,23 +239,25 @@ std::optional<Problem> misfit(const Parameters& parameters, const ServiceView& s
   const bool changes = parameters.changes();
   const bool balances = parameters.balancing.by.has_value();
   if (behind.empty()) {
-    return Problem{"upstream",
-                   "there is nothing to divide keys among (give a service in several "
-                   "\"copies\", such as a raft)"};
+    return Problem{
+        "upstream",
+        "there are no shards (set upstream to a service with several \"copies\", such as a raft)"};
   }
   if (changes && behind.size() != 2) {
     return Problem{"upstream",
-                   "a map that changes has to be kept (give a second service, such as a raft "
+                   "a shard map that changes needs a store (add a second upstream, such as a raft "
                    "of three nodes)"};
   }
   if (!changes && behind.size() > 1) {
     return Problem{"upstream",
-                   "keys are divided among the copies of one service (a second one keeps the "
-                   "map, if shards join or leave)"};
+                   "a fixed shard map needs only one upstream (remove the others; a second one "
+                   "stores the map when keys migrate)"};
   }
   if (changes && behind[1].copies > 1) {
-    return Problem{"upstream", fmt::format("there is one map (leave out the \"copies\" of {})",
-                                           behind[1].name)};
+    return Problem{
+        "upstream",
+        fmt::format("the shard map's store cannot be sharded (remove \"copies\" from {})",
+                    behind[1].name)};
   }
   const Upstream& shard = behind.front();
   if (changes && shard.copies == 1) {
@@ -259,21 +265,21 @@ std::optional<Problem> misfit(const Parameters& parameters, const ServiceView& s
                              : parameters.moving.joins_at  ? "joins_at"
                              : parameters.moving.leaves_at ? "leaves_at"
                                                            : "lost_after";
-    return Problem{what,
-                   fmt::format("{} has one copy, and keys have nowhere else to go (give it more "
-                               "\"copies\")",
-                               shard.name)};
+    return Problem{
+        what, fmt::format("{} has only one shard, so keys cannot migrate (raise its \"copies\")",
+                          shard.name)};
   }
   if (changes && parameters.routing == Routing::client &&
       service.nodes.size() % shard.copies != 0) {
-    return Problem{"nodes",
-                   fmt::format("{} nodes cannot stand before {} shards, which is where clients "
-                               "learn that keys have moved (as many before each, best on the hosts "
-                               "of {})",
-                               service.nodes.size(), shard.copies, shard.name)};
+    return Problem{
+        "nodes",
+        fmt::format(
+            "{} nodes do not divide evenly among {} shards, where they redirect clients after keys "
+            "migrate (use the same number per shard, ideally on the hosts of {})",
+            service.nodes.size(), shard.copies, shard.name)};
   }
   if (parameters.moving.joins_at && parameters.moving.joins_at == parameters.moving.leaves_at) {
-    return Problem{"leaves_at", "the shard joins at the same time (let one come after the other)"};
+    return Problem{"leaves_at", "is the same time as joins_at (use different times)"};
   }
   if (parameters.crowds.salts > 1) {
     if (auto problem = unsalted(parameters)) return problem;
@@ -281,17 +287,18 @@ std::optional<Problem> misfit(const Parameters& parameters, const ServiceView& s
   const Crowds& crowds = parameters.crowds;
   if (parameters.routing == Routing::client && (crowds.coalesce || crowds.hot_ttl)) {
     return Problem{crowds.coalesce ? "coalesce" : "hot_ttl",
-                   "clients ask shards by themselves, and no router sees what they read (let "
-                   "routers find the shards)"};
+                   "has no effect with client-side routing, where no router sees the reads (use "
+                   "routing: router)"};
   }
   if (auto problem = too_large(parameters.placement, shard.copies)) {
     return Problem{std::move(problem->name), std::move(problem->message)};
   }
   if (shard.copies > parameters.keys) {
-    return Problem{"keys",
-                   fmt::format("there are more shards than keys, {} and {} (give {} fewer copies, "
-                               "or say how many keys there are)",
-                               shard.copies, parameters.keys, shard.name)};
+    return Problem{
+        "keys",
+        fmt::format(
+            "there are more shards than keys, {} and {} (lower \"copies\" of {}, or raise keys)",
+            shard.copies, parameters.keys, shard.name)};
   }
   return std::nullopt;
 }
@@ -301,16 +308,16 @@ std::optional<Problem> immovable(const Parameters& parameters) {
   const ShardMap& map = *parameters.course->first_map();
   if (map.parts() == nullptr) {
     return Problem{"balance",
-                   "the partitioner places all keys by a rule (range, directory and consistent "
-                   "have parts that can be moved)"};
+                   "this partitioner cannot reassign individual partitions (use range, directory "
+                   "or consistent)"};
   }
   if (*parameters.balancing.by == Balancing::By::size && !map.ordered()) {
-    return Problem{"balance",
-                   "how much there is of a part that a hash has scattered is not known (balance "
-                   "the load, or use the partitioner range)"};
+    return Problem{
+        "balance",
+        "the size of a hash partition is unknown (use balance: load, or partitioner: range)"};
   }
   if (parameters.keys >> Change::part_bits != 0) {
-    return Problem{"keys", fmt::format("there are more than can be balanced (at most {})",
+    return Problem{"keys", fmt::format("too many keys to rebalance (use at most {})",
                                        std::uint64_t{1} << Change::part_bits)};
   }
   return std::nullopt;
@@ -323,18 +330,16 @@ const ParameterTable<Parameters>& Sharded::parameters() {
       included(&Parameters::placement, partitioner_parameters()),
       keys_parameter(&Parameters::keys),
       number("row_size", &Parameters::row_size, Unit::size,
-             "the size of a row that each of these keys has before the run. It weighs that much "
-             "where it is read, moves or is balanced, though who reads it "
-             "finds no value; keys that nobody has written have none if it is not given")
+             "preload every key with a row of this size, which counts in reads, migration and "
+             "rebalancing but has no value; by default unwritten keys have no row")
           .between(1, 1e9),
-      choice("routing", &Parameters::routing, "who finds the shard of a key",
-             {{"router", Routing::router, "the nodes of this service"},
+      choice("routing", &Parameters::routing, "where a key is mapped to its shard",
+             {{"router", Routing::router, "on the nodes of this service (MongoDB: mongos)"},
               {"client", Routing::client,
-               "the clients' library; scans of several shards go by a node of this service. If "
-               "keys move, its nodes stand before the shards and redirect clients whose map is "
-               "old"}}),
+               "in the client library (Redis Cluster); multi-shard scans still go through this "
+               "service, whose nodes also redirect clients with a stale map when keys migrate"}}),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request on a node of this service"),
+                   "CPU time per request on a node of this service"),
       included(&Parameters::crowds, crowd_parameters()),
       included(&Parameters::moving, moving_parameters()),
       included(&Parameters::balancing, balancing_parameters()),
@@ -360,12 +365,12 @@ void Sharded::settle(Parameters& parameters, const ServiceView& service, Settlem
   if (auto problem = unfillable(parameters, shard)) out.problems.push_back(std::move(*problem));
   if (parameters.row_size && !shard.takes_bundles) {
     out.notes.push_back(
-        "rows of before the run move as files; a replica that has missed or lost them "
-        "pays for them only in raft, leader_follower and quorum");
+        "preloaded rows migrate as files; only raft, leader_follower and quorum simulate the cost "
+        "of copying them to a replica that missed or lost them");
   }
   if (shard.copies == 1) {
     out.notes.push_back(
-        fmt::format("all keys are in one shard (give {} \"copies\" to divide them)", shard.name));
+        fmt::format("all keys are in one shard (set \"copies\" of {} to shard them)", shard.name));
   }
   if (auto problem = unknown_leaver(parameters.moving, shard.copies)) {
     out.problems.push_back(std::move(*problem));

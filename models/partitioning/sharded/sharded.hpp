@@ -86,9 +86,7 @@ class Sharded : public ModelNode<Sharded> {
   using Parameters = sharded::Parameters;
   static constexpr std::string_view name = "sharded";
   static constexpr std::string_view summary =
-      "Divides keys among the copies of the service behind it, by any partitioner: clients ask "
-      "routers, or know the map themselves; scans are scattered and gathered; keys move when a "
-      "shard joins or leaves.";
+      "Sharding with routing, rebalancing and hot-key handling (MongoDB, Vitess).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -135,8 +135,7 @@ class Causal : public ModelNode<Causal> {
   using Durable = causal::Durable;
   static constexpr std::string_view name = "causal";
   static constexpr std::string_view summary =
-      "Every region answers by itself and shows no effect before its cause: causal+ as COPS, with "
-      "dependencies checked across shards, or as Cure, with vectors.";
+      "Causally consistent multi-region store with local reads and writes (COPS, Cure).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

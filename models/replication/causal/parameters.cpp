@@ -10,36 +10,39 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& Causal::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("dependencies", &Parameters::dependencies, "how a region knows that causes are there",
+      choice("dependencies", &Parameters::dependencies, "how causal dependencies are tracked",
              {{"nearest", DependencyKind::nearest,
-               "a write lists the keys that it depends on, and nodes ask one another for them "
+               "a write lists the keys that it depends on, and nodes check them with each other "
                "(COPS)"},
               {"vector", DependencyKind::vector,
-               "a write has a time for each region, and nodes tell one another all the time what "
-               "has come (Cure, GentleRain)"}}),
-      choice("timestamps", &Parameters::timestamps, "which of two concurrent writes stays",
-             {{"lamport", Timestamps::lamport, "the one with the higher Lamport time"},
-              {"hybrid", Timestamps::hybrid,
-               "the same, but times keep up with the nodes' clocks, in microseconds: the later "
-               "one, as far as clocks agree"}}),
+               "a write carries one timestamp per region, and nodes regularly exchange what they "
+               "have received (Cure, GentleRain)"}}),
+      choice(
+          "timestamps", &Parameters::timestamps,
+          "the clock that orders concurrent writes; the last writer wins",
+          {{"lamport", Timestamps::lamport, "Lamport clock"},
+           {"hybrid", Timestamps::hybrid,
+            "hybrid logical clock in microseconds: the later write wins, within the clock skew"}}),
       choice("moved_sessions", &Parameters::moved_sessions,
-             "what becomes of a session that knows more than the region it has come to",
-             {{"wait", MovedSessions::wait, "it waits, at most `timeout`"},
-              {"refuse", MovedSessions::refuse, "it is refused"}}),
+             "what happens to a session that moves to a region that lacks writes it has seen",
+             {{"wait", MovedSessions::wait, "its request waits for them, up to `timeout`"},
+              {"refuse", MovedSessions::refuse, "its request is rejected"}}),
       period("resend_after", &Parameters::resend_after,
-             "silence of another region after which updates are sent to it again; if shorter than "
-             "a round trip, they travel twice"),
+             "retransmission timeout for updates to another region; below a round trip, updates "
+             "are sent twice"),
       period("stabilization", &Parameters::stabilization,
-             "how often nodes tell one another what has come (vector)"),
-      integer("batch", &Parameters::batch, "updates that a region which is behind gets at once")
+             "dependencies: vector: how often nodes exchange what they have received"),
+      integer("batch", &Parameters::batch,
+              "maximum updates per message to a region that is catching up")
           .between(1, 1'000'000),
       outbox_limit(&Parameters::outbox_limit),
-      period("timeout", &Parameters::timeout, "how long a node waits for others on a request"),
+      period("timeout", &Parameters::timeout,
+             "how long a node waits for other nodes during a request"),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request, on the node that has the key"),
+                   "CPU time per request on the node that owns the key"),
       group_durability_choice(
           &Parameters::durability,
-          "what a write has to survive before it is acknowledged, shown and sent"),
+          "what a write must survive before it is acknowledged, visible and replicated"),
   };
   return table;
 }
@@ -50,24 +53,25 @@ void Causal::settle(Parameters& parameters, const ServiceView& service, Settleme
   parameters.layout = std::make_shared<const Layout>(regions);
   const Layout& layout = *parameters.layout;
   if (service.nodes.size() > Version::most_nodes) {
-    out.problems.push_back(
-        {"timestamps", "a version has room for " + std::to_string(Version::most_nodes) + " nodes"});
+    out.problems.push_back({"timestamps", "this model supports at most " +
+                                              std::to_string(Version::most_nodes) +
+                                              " nodes (use fewer)"});
   }
   if (parameters.dependencies == DependencyKind::vector &&
       layout.regions() > Dependencies::capacity) {
-    out.problems.push_back({"dependencies", "a token has room for the times of " +
-                                                std::to_string(Dependencies::capacity) +
-                                                " regions, and there are " +
-                                                std::to_string(layout.regions()) + " (nearest)"});
+    out.problems.push_back(
+        {"dependencies", "a dependency vector supports at most " +
+                             std::to_string(Dependencies::capacity) + " regions, but there are " +
+                             std::to_string(layout.regions()) + " (use nearest)"});
   }
   if (!out.problems.empty()) return;
   std::string nodes;
   for (RegionNumber region = 0; region < layout.regions(); ++region) {
     nodes += (region == 0 ? "" : ", ") + std::to_string(layout.members(region).size());
   }
-  out.notes.push_back("every region has all keys, on its " + nodes + " nodes");
+  out.notes.push_back("every region stores all keys; nodes per region: " + nodes + " nodes");
   if (layout.regions() == 1) {
-    out.notes.push_back("one region: nothing is replicated");
+    out.notes.push_back("there is only one region, so nothing is replicated");
   }
 }
 

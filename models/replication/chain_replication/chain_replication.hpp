@@ -92,8 +92,7 @@ class ChainReplication : public view_service::Replica<ChainReplication> {
   using Durable = view_service::Durable;
   static constexpr std::string_view name = "chain_replication";
   static constexpr std::string_view summary =
-      "Writes pass down a chain of nodes from head to tail; reads at the tail, or at any node with "
-      "CRAQ; a view service mends the chain.";
+      "Chain replication: writes at the head, reads at the tail or any node (CRAQ).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

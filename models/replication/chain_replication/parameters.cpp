@@ -8,22 +8,21 @@ namespace faultline::chain_replication {
 const ParameterTable<Parameters>& ChainReplication::parameters() {
   using Lines = view_service::TermLines<Parameters>;
   static const ParameterTable<Parameters> table{
-      choice("reads", &Parameters::reads, "who answers a read",
-             {{"tail", Reads::tail, "the tail: all that is done, and nothing else"},
+      choice("reads", &Parameters::reads, "which node serves reads",
+             {{"tail", Reads::tail, "the tail, which has exactly the committed writes"},
               {"any", Reads::any,
-               "any node; it asks the tail about keys with updates under way (CRAQ)"},
+               "any node; it checks with the tail when the key has uncommitted writes (CRAQ)"},
               {"any_eventual", Reads::any_eventual,
-               "any node, at once, with the newest version it has, done or not"}}),
-      integer("length", &Parameters::length,
-              "nodes in the chain; all but the view service unless given. The others stand in for "
-              "those that fail")
+               "any node, at once, with its newest version, committed or not"}}),
+      integer(
+          "length", &Parameters::length,
+          "nodes in the chain; the rest are spares; by default all nodes except the view service")
           .between(1, static_cast<double>(view_service::View::most_members)),
       Lines::view_service(),
       Lines::heartbeat(),
       Lines::dead_after(),
-      Lines::lease(
-          "how long a node may answer reads after the view service has answered it, without "
-          "asking again; by default dead_after; 0s: every read asks"),
+      Lines::lease("read lease: how long after a reply from the view service a node may serve "
+                   "reads without asking again; `dead_after` by default; with 0s every read asks"),
       Lines::clock_drift(),
       Lines::timeout(),
       Lines::work(),
@@ -40,13 +39,14 @@ void ChainReplication::settle(Parameters& parameters, const ServiceView& service
   const auto most = static_cast<std::int64_t>(view_service::View::most_members);
   if (parameters.length && *parameters.length > replicas) {
     out.problems.push_back({"length", "one of " + std::to_string(replicas + 1) +
-                                          " nodes is the view service (1 to " +
+                                          " nodes is the view service (use 1 to " +
                                           std::to_string(replicas) + ")"});
   }
   if (!parameters.length) {
     parameters.length = std::min(replicas, most);
-    out.notes.push_back("length: " + std::to_string(*parameters.length) +
-                        (replicas > most ? ", the longest there can be" : ", all other nodes"));
+    out.notes.push_back(
+        "length: " + std::to_string(*parameters.length) +
+        (replicas > most ? ", the maximum" : ", all nodes except the view service"));
   }
   if (!parameters.lease) {
     parameters.lease = parameters.dead_after;
@@ -56,7 +56,8 @@ void ChainReplication::settle(Parameters& parameters, const ServiceView& service
     }
   }
   if (parameters.length == 1 && replicas > 1) {
-    out.notes.push_back("a chain of one node loses its data with that node; the others stand in");
+    out.notes.push_back(
+        "a chain of one node loses its data when that node fails; the others are only spares");
   }
 }
 

@@ -122,10 +122,7 @@ class Epaxos : public ModelNode<Epaxos> {
   using Durable = epaxos::Durable;
   static constexpr std::string_view name = "epaxos";
   static constexpr std::string_view summary =
-      "Consensus without a leader: every replica commits its own commands with those next to it, "
-      "in "
-      "one round trip unless they interfere with others; linearizable as long as a majority can "
-      "talk to each other.";
+      "Egalitarian Paxos: leaderless consensus, one round trip without conflicts.";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -11,42 +11,43 @@ using namespace std::chrono_literals;
 const ParameterTable<Parameters>& Epaxos::parameters() {
   static const ParameterTable<Parameters> table{
       choice("fast_quorum", &Parameters::fast_quorum,
-             "how many have to agree for a command to be committed in one round trip",
-             {{"simple", FastQuorum::simple, "all but one"},
+             "size of the quorum that commits a command in one round trip",
+             {{"simple", FastQuorum::simple, "all replicas but one"},
               {"optimised", FastQuorum::optimised,
-               "of 2f + 1 replicas f + (f + 1) / 2: 2 of 3, 3 of 5, 5 of 7"}}),
-      choice("acknowledge", &Parameters::acknowledge, "when a write is done for its client",
+               "f + (f + 1) / 2 of 2f + 1 replicas: 2 of 3, 3 of 5, 5 of 7"}}),
+      choice("acknowledge", &Parameters::acknowledge, "when a write is acknowledged",
              {{"execution", Acknowledge::execution, "when its replica has executed it"},
               {"commit", Acknowledge::commit,
-               "when it is committed: its place in the order is certain, whatever it waits for"}}),
+               "when it is committed, without waiting for its dependencies to execute"}}),
       period("fast_timeout", &Parameters::fast_timeout,
-             "how long a leader waits for its fast quorum before a majority is enough, for the "
-             "slow path"),
-      period("heartbeat", &Parameters::heartbeat, "how often replicas compare how far they are"),
+             "how long a command leader waits for the fast quorum before it takes the slow path "
+             "with a majority"),
+      period("heartbeat", &Parameters::heartbeat, "how often replicas exchange their progress"),
       duration("suspect_after", &Parameters::suspect_after,
-               "after how long a silence a replica is no longer chosen for a fast quorum")
+               "how long a replica may be silent before it is left out of fast quorums")
           .above(0ms),
       duration("recover_after", &Parameters::recover_after,
-               "how long after it was heard of an instance may stay open before others bring it to "
-               "an end; each draws up to as much again")
+               "how long an instance may stay uncommitted before other replicas recover it; each "
+               "adds a random delay of up to the same again")
           .above(0ms),
-      period("timeout", &Parameters::timeout, "how long a replica waits for others on a request"),
+      period("timeout", &Parameters::timeout,
+             "how long a replica waits for other replicas during a request"),
       integer("window", &Parameters::window,
-              "commands on a key that a replica has under way, not executed; it refuses more. "
-              "Bounds how far dependencies go in circles")
+              "maximum unexecuted commands per key at a replica; further ones are rejected, which "
+              "bounds dependency cycles")
           .between(1, 1'000'000),
       integer("batch", &Parameters::batch,
-              "the most instances that one message carries to a replica that catches up")
+              "maximum instances per message to a replica that is catching up")
           .between(1, 1'000'000),
       integer("checkpoint_threshold", &Parameters::checkpoint_threshold,
-              "commands executed after which a replica writes down what they have led to and "
-              "forgets those that all others within reach have executed, too")
+              "executed commands between checkpoints; a checkpoint discards the commands that all "
+              "reachable replicas have executed")
           .between(1, 1'000'000'000),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request, on the replica that answers it"),
+                   "CPU time per request on the replica that serves it"),
       durability_choice(
-          &Parameters::durability, "what instances and ballots have to survive",
-          "nothing: a crash empties the replica, which EPaxos does not promise to survive"),
+          &Parameters::durability, "what instances and ballots must survive",
+          "nothing: a crash erases the replica's state, which EPaxos does not tolerate"),
   };
   return table;
 }
@@ -66,16 +67,16 @@ void Epaxos::settle(Parameters& parameters, const ServiceView& service, Settleme
   const std::size_t fast = fast_quorum_size(parameters, count);
   if (parameters.acknowledge == Acknowledge::commit && fast + 1 < count) {
     problem("acknowledge",
-            "a write that is only committed may be executed behind a later one, if a fast quorum "
-            "of " +
+            "a committed write may execute after a later one when a fast quorum of " +
                 std::to_string(fast) + " of " + std::to_string(count) +
-                " has been recovered (use execution, or fast_quorum: simple)");
+                " is recovered (use execution, or fast_quorum: simple)");
   }
   if (parameters.heartbeat >= parameters.suspect_after) {
-    problem("heartbeat", "everybody would be suspected between two of them (below suspect_after, " +
-                             print_duration(parameters.suspect_after) + ")");
+    problem("heartbeat",
+            "replicas would be suspected between two heartbeats (use less than suspect_after, " +
+                print_duration(parameters.suspect_after) + ")");
   }
-  if (count == 2) out.notes.push_back("with 2 replicas no majority survives the loss of either");
+  if (count == 2) out.notes.push_back("with 2 replicas, losing either one loses the majority");
 }
 
 /// Whatever the parameters, EPaxos gives up availability before consistency.

@@ -123,8 +123,7 @@ class Gossip : public ModelNode<Gossip> {
   using Durable = gossip::Durable;
   static constexpr std::string_view name = "gossip";
   static constexpr std::string_view summary =
-      "Epidemic replication of a table to every node, by anti-entropy (push, pull or both) or "
-      "rumors, and SWIM's failure detector and member list.";
+      "Gossip: anti-entropy, rumour spreading and SWIM membership (Serf, Cassandra).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -12,61 +12,72 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& Gossip::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("exchange", &Parameters::exchange, "what two nodes do in a round of anti-entropy",
-             {{"none", Exchange::none, "there is no anti-entropy"},
-              {"push", Exchange::push, "the partner gets what is newer here"},
-              {"pull", Exchange::pull, "this node gets what is newer at the partner's"},
-              {"push_pull", Exchange::push_pull, "both"}}),
-      period("interval", &Parameters::interval, "how often a node begins a round"),
+      choice("exchange", &Parameters::exchange, "direction of an anti-entropy exchange",
+             {{"none", Exchange::none, "no anti-entropy"},
+              {"push", Exchange::push, "the node sends its newer records to the peer"},
+              {"pull", Exchange::pull, "the node fetches the peer's newer records"},
+              {"push_pull", Exchange::push_pull, "both directions"}}),
+      period("interval", &Parameters::interval, "how often a node starts an anti-entropy round"),
       number("jitter", &Parameters::jitter, Unit::fraction,
-             "how much rounds and periods vary: by up to half of this, either way, and as much "
-             "apart on different nodes; 0: all nodes act at the same instants"),
-      integer("fanout", &Parameters::fanout, "partners in a round").between(1, 64),
-      choice("compare", &Parameters::compare, "how two nodes find out what differs",
+             "random variation of rounds and probe periods: up to half of this fraction either "
+             "way, with the same offset between nodes; with 0 all nodes act in lockstep"),
+      integer("fanout", &Parameters::fanout, "peers contacted per round").between(1, 64),
+      choice("compare", &Parameters::compare, "how two nodes find their differences",
              {{"tables", Compare::tables, "they send their whole tables"},
-              {"digests", Compare::digests, "they send keys and versions, then what differs"},
+              {"digests", Compare::digests,
+               "they send keys and versions, then the records that differ"},
               {"checksums", Compare::checksums,
-               "they send a checksum, and digests only if that differs"}}),
-      integer("most_records", &Parameters::most_records, "records in one message, except of tables")
+               "they send a checksum, and digests only if the checksums differ"}}),
+      integer("most_records", &Parameters::most_records,
+              "maximum records per message; does not apply to whole tables")
           .between(1, 1'000'000),
-      choice("first", &Parameters::first, "what goes first if more differs than that",
-             {{"oldest", SentFirst::oldest, "what was written first"},
-              {"newest", SentFirst::newest, "what was written last"}}),
+      choice("first", &Parameters::first,
+             "which records go first when they do not all fit in one message",
+             {{"oldest", SentFirst::oldest, "the oldest writes"},
+              {"newest", SentFirst::newest, "the newest writes"}}),
       choice("rumors", &Parameters::rumors,
-             "when a node stops passing on what it has heard, after those it tells know it already",
-             {{"none", Interest::none, "it does not pass anything on beside anti-entropy"},
-              {"coin", Interest::coin, "each time with probability 1 / rumor_limit"},
-              {"counter", Interest::counter, "after rumor_limit times"}}),
-      integer("rumor_limit", &Parameters::rumor_limit, "k: see rumors").between(1, 1000),
+             "rumour mongering: when a node stops spreading an update after it meets peers that "
+             "already have it",
+             {{"none", Interest::none, "no rumour mongering, only anti-entropy"},
+              {"coin", Interest::coin, "with probability 1 / rumor_limit after each such peer"},
+              {"counter", Interest::counter, "after rumor_limit such peers"}}),
+      integer("rumor_limit", &Parameters::rumor_limit, "k in the stopping rule of `rumors`")
+          .between(1, 1000),
       period("rumor_interval", &Parameters::rumor_interval,
-             "how often a node that knows rumors tells them"),
-      period("timeout", &Parameters::timeout, "how long a node waits for a partner's answer"),
-      choice("detector", &Parameters::detector, "who finds out which nodes are dead",
-             {{"none", Detector::none, "nobody: any node may be chosen as partner"},
-              {"swim", Detector::swim, "all, by SWIM; the dead are not chosen"}}),
-      period("period", &Parameters::period, "T': how often a node probes another"),
-      period("ping_timeout", &Parameters::ping_timeout,
-             "how long a probe waits for an answer before it asks others to try"),
-      integer("helpers", &Parameters::helpers, "k: how many others are asked to try")
+             "how often a node spreads its active rumours"),
+      period("timeout", &Parameters::timeout, "how long a node waits for a peer's reply"),
+      choice("detector", &Parameters::detector, "failure detector",
+             {{"none", Detector::none, "none: dead nodes are still chosen as peers"},
+              {"swim", Detector::swim, "SWIM: nodes declared dead are not chosen"}}),
+      period(
+          "period", &Parameters::period,
+          "SWIM's protocol period T': how often a node probes another (memberlist: ProbeInterval)"),
+      period(
+          "ping_timeout", &Parameters::ping_timeout,
+          "how long a direct probe waits before indirect probes start (memberlist: ProbeTimeout)"),
+      integer("helpers", &Parameters::helpers,
+              "SWIM's k: nodes asked to probe indirectly (memberlist: IndirectChecks)")
           .between(0, 64),
-      choice("probe_order", &Parameters::probe_order, "whom a node probes next",
+      choice("probe_order", &Parameters::probe_order, "how a node picks its next probe target",
              {{"round_robin", Order::round_robin,
-               "the next of a list that is shuffled after each traversal"},
-              {"random", Order::random, "any"}}),
+               "round robin over a list that is shuffled after each pass"},
+              {"random", Order::random, "at random"}}),
       duration("suspicion", &Parameters::suspicion,
-               "how long a suspect has to contradict before it is dead; 0s: it is dead at once; by "
-               "default news_factor * ln(n + 1) periods for n nodes"),
+               "how long a suspected node has to refute before it is declared dead; 0s: at once; "
+               "by default retransmit_multiplier * ln(n + 1) periods for n nodes"),
       number("news_factor", &Parameters::news_factor, Unit::none,
-             "lambda: news of members goes out lambda * ln(n + 1) times on each node")
+             "SWIM's lambda: each node retransmits a membership update lambda * ln(n + 1) times "
+             "(memberlist: RetransmitMult)")
           .between(0.1, 100),
-      integer("most_news", &Parameters::most_news, "pieces of news on one message")
+      integer("most_news", &Parameters::most_news,
+              "maximum membership updates piggybacked on one message")
           .between(1, NewsBatch::most),
       period_or_zero(
           "rejoin", &Parameters::rejoin,
-          "how often a dead node is asked, by one of the living, whether it is back; 0s: never"),
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a request"),
+          "how often some live node probes a dead node to see whether it is back; 0s: never"),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per request"),
       durability_choice(&Parameters::durability,
-                        "what a write has survived when a node acknowledges it"),
+                        "what a write must survive once a node acknowledges it"),
   };
   return table;
 }
@@ -77,18 +88,19 @@ void Gossip::settle(Parameters& parameters, const ServiceView& service, Settleme
   parameters.news_times = static_cast<std::size_t>(std::max(1.0, std::ceil(reach)));
   if (parameters.exchange == Exchange::none && parameters.rumors == Interest::none) {
     out.problems.push_back({"exchange",
-                            "without rumors nobody hears of anything (push, pull or "
-                            "push_pull, or rumors: coin or counter)"});
+                            "with neither anti-entropy nor rumours, writes never spread (use push, "
+                            "pull or push_pull, or set rumors to coin or counter)"});
   }
   if (parameters.detector == Detector::none) return;
   if (parameters.ping_timeout >= parameters.period) {
-    out.problems.push_back({"ping_timeout", "leaves no time for others to try (below period, " +
-                                                print_duration(parameters.period) + ")"});
+    out.problems.push_back(
+        {"ping_timeout", "leaves no time for indirect probes (use less than period, " +
+                             print_duration(parameters.period) + ")"});
   }
   if (!parameters.suspicion) {
     parameters.suspicion = parameters.period * static_cast<std::int64_t>(parameters.news_times);
     out.notes.push_back("suspicion: " + print_duration(*parameters.suspicion) +
-                        " follows from period and news_factor, for " +
+                        " follows from period and retransmit_multiplier, for " +
                         std::to_string(service.nodes.size()) + " nodes");
   }
 }

@@ -161,9 +161,7 @@ class LeaderFollower : public LedNode<LeaderFollower> {
   using Durable = leader_follower::Durable;
   static constexpr std::string_view name = "leader_follower";
   static constexpr std::string_view summary =
-      "A leader orders all writes in a log and its followers replay it; synchronous to "
-      "asynchronous, "
-      "with elections, leases and fencing.";
+      "Single-leader replication with failover (PostgreSQL, MySQL, MongoDB, Redis).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

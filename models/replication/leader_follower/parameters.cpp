@@ -13,78 +13,86 @@ using namespace std::chrono_literals;
 const ParameterTable<Parameters>& LeaderFollower::parameters() {
   static const ParameterTable<Parameters> table{
       choice(
-          "on_partition", &Parameters::on_partition, "what happens on the minority's side",
-          {{"consistency", OnPartition::consistency, "it refuses"},
+          "on_partition", &Parameters::on_partition,
+          "what the minority side does in a network partition (CAP)",
+          {{"consistency", OnPartition::consistency, "it rejects requests that need a leader (CP)"},
            {"availability", OnPartition::availability,
-            "it elects its own leader; conflicts are resolved on healing, the later writer wins"}}),
+            "it elects its own leader; when the partition heals, the last writer wins (AP)"}}),
       choice("else", &Parameters::otherwise,
-             "what to favour without a partition; sets replication and read_from where not given",
+             "what to favour without a partition (PACELC); sets the defaults of replication and "
+             "read_from",
              {{"latency", Else::latency, "asynchronous replication, reads from the nearest node"},
               {"consistency", Else::consistency,
-               "writes wait for a majority, reads go to the leader"}}),
+               "writes wait for a majority, and the leader serves reads"}}),
       choice("replication", &Parameters::replication, "when a write is acknowledged",
-             {{"asynchronous", Replication::asynchronous, "when the leader has it"},
+             {{"asynchronous", Replication::asynchronous, "when the leader has it (MongoDB: w: 1)"},
               {"semi_synchronous", Replication::semi_synchronous, "when `acks` followers have it"},
               {"synchronous", Replication::synchronous, "when all followers have it"}}),
-      node_count(
-          "acks", &Parameters::acks,
-          "followers that a write waits for, if semi_synchronous; else follows from it",
-          {{"majority", "as many as make a majority with the leader"}, {"all", "every follower"}})
+      node_count("acks", &Parameters::acks,
+                 "followers that a semi_synchronous write waits for; derived from `replication` "
+                 "otherwise (MongoDB: w, minus the leader)",
+                 {{"majority", "enough followers to form a majority with the leader"},
+                  {"all", "every follower"}})
           .between(0, 1000),
       integer("min_acks", &Parameters::min_acks,
-              "with failover: external, the fewest followers that a write waits for while others "
-              "are down; by default always `acks`")
+              "failover: external: minimum followers that a write waits for while others are down; "
+              "`acks` by default (Patroni: synchronous_mode_strict)")
           .between(0, 1000),
       distribution("ship_delay", &Parameters::ship_delay, Unit::duration,
-                   "time from the leader's writing an entry to its sending it; none by default"),
+                   "delay between the leader writing a log entry and sending it; none by default"),
       distribution("apply_delay", &Parameters::apply_delay, Unit::duration,
-                   "time from a follower's receiving an entry to its showing it to readers, which "
-                   "acknowledgements do not wait for; none by default"),
-      choice("read_from", &Parameters::read_from, "who answers reads",
-             {{"leader", ReadFrom::leader, "only the leader: the latest value"},
-              {"nearest", ReadFrom::nearest, "the node nearest to the client, as of what it has"},
-              {"any", ReadFrom::any, "any node, as of what it has"},
+                   "delay between a follower receiving a log entry and showing it to readers; "
+                   "acknowledgements do not wait for it; none by default"),
+      choice("read_from", &Parameters::read_from,
+             "which node serves reads (MongoDB: read preference)",
+             {{"leader", ReadFrom::leader, "the leader, which has the latest value"},
+              {"nearest", ReadFrom::nearest, "the node nearest to the client; may be stale"},
+              {"any", ReadFrom::any, "a random node; may be stale"},
               {"followers", ReadFrom::followers,
-               "the nearest follower, as of what it has; the leader passes reads on"}}),
+               "the nearest follower (read replica); may be stale; the leader forwards reads"}}),
       choice("sessions", &Parameters::sessions,
-             "what a node does about a session that has read or written more than is here",
-             {{"ignore", Sessions::ignore, "nothing: it answers as of what it has"},
-              {"wait", Sessions::wait, "it waits for that, at most `timeout`"},
-              {"forward", Sessions::forward, "it hands the read on to the leader"}}),
-      choice("failover", &Parameters::failover, "what happens when the leader is gone",
-             {{"none", Failover::none, "nothing until it is back"},
-              {"election", Failover::election, "the followers elect another"},
+             "session guarantees: what a node does when it is behind what the session has read or "
+             "written",
+             {{"ignore", Sessions::ignore, "it responds with what it has"},
+              {"wait", Sessions::wait,
+               "it waits to catch up, up to `timeout` (MongoDB: causally consistent sessions)"},
+              {"forward", Sessions::forward, "it forwards the read to the leader"}}),
+      choice("failover", &Parameters::failover, "what happens when the leader fails",
+             {{"none", Failover::none, "nothing until the leader is back"},
+              {"election", Failover::election, "the followers elect a new leader"},
               {"external", Failover::external,
-               "an outside coordinator promotes the follower with the newest log when the leader "
-               "has not renewed its lock for election_timeout_min, so two nodes are enough; with "
-               "on_partition: availability a leader that is cut off goes on, and its writes are "
-               "lost"}}),
+               "an external coordinator promotes the most up-to-date follower when the leader's "
+               "lock is not renewed for election_timeout_min, so two nodes are enough (Patroni, "
+               "Redis Sentinel); with on_partition: availability an isolated leader keeps "
+               "accepting writes, which are lost"}}),
       integer("first_leader", &Parameters::first_leader,
-              "number of the node that leads at first, or always without failover")
+              "index of the initial leader, which is permanent with failover: none")
           .between(0, 100'000),
-      period("heartbeat", &Parameters::heartbeat, "how often the leader shows that it is alive"),
+      period("heartbeat", &Parameters::heartbeat, "how often the leader sends heartbeats"),
       period("election_timeout_min", &Parameters::election_timeout_min,
-             "shortest silence after which a follower stands for election"),
+             "minimum time without a heartbeat before a follower starts an election (MongoDB: "
+             "electionTimeoutMillis)"),
       period("election_timeout_max", &Parameters::election_timeout_max,
-             "longest silence; each follower draws between the two"),
+             "maximum election timeout; each follower picks a random value between the two"),
       boolean("pre_vote", &Parameters::pre_vote,
-              "whether a candidate asks for its chances before it begins a term"),
+              "a candidate checks that it can win before it starts a new term"),
       duration("lease", &Parameters::lease,
-               "how long the leader may answer reads after a majority has heard from it, without "
-               "asking again; by default election_timeout_min; 0s: every read asks"),
-      number(
-          "clock_drift", &Parameters::clock_drift, Unit::fraction,
-          "the most that a clock is assumed to gain or lose, seconds per second; bounds the lease")
+               "leader lease: how long after a majority's acknowledgement the leader serves reads "
+               "without asking again; election_timeout_min by default; with 0s every read asks"),
+      number("clock_drift", &Parameters::clock_drift, Unit::fraction,
+             "assumed maximum clock drift, in seconds per second; shortens the lease")
           .between(0, 0.5),
-      period("timeout", &Parameters::timeout, "how long a node waits for others on a request"),
+      period("timeout", &Parameters::timeout,
+             "how long a node waits for other nodes during a request"),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request, on the node that answers it"),
-      durability_choice(&Parameters::durability, "what an entry has to survive to count"),
+                   "CPU time per request on the node that serves it"),
+      durability_choice(&Parameters::durability,
+                        "what a log entry must survive before it counts as written"),
       integer("catch_up_batch", &Parameters::catch_up_batch,
-              "entries that a follower which is behind gets at once")
+              "maximum log entries per message to a follower that is catching up")
           .between(1, 1'000'000),
       integer("snapshot_threshold", &Parameters::snapshot_threshold,
-              "entries that the log keeps for followers; one further behind gets a snapshot")
+              "log entries retained for followers; a follower further behind gets a snapshot")
           .between(1, 10'000'000),
       included(&Parameters::storage, storage_parameters()),
   };
@@ -145,18 +153,19 @@ void check_coordinator(const Parameters& parameters, Settlement& out) {
   const bool external = parameters.failover == Failover::external;
   if (parameters.min_acks && !external) {
     out.problems.push_back({"min_acks",
-                            "needs a coordinator that records which followers are in sync (use "
+                            "needs a coordinator that tracks which followers are in sync (use "
                             "failover: external, or remove it)"});
   } else if (parameters.min_acks && *parameters.min_acks > *parameters.acks) {
     out.problems.push_back(
-        {"min_acks", "is more than acks (0 to " + std::to_string(*parameters.acks) + ")"});
+        {"min_acks", "is more than acks (use 0 to " + std::to_string(*parameters.acks) + ")"});
   }
   if (external && parameters.on_partition == OnPartition::consistency &&
       *parameters.lease <= parameters.heartbeat &&
       parameters.heartbeat < parameters.election_timeout_min) {
     out.problems.push_back(
-        {"lease", "would end between two renewals of the lock (above heartbeat, " +
-                      print_duration(parameters.heartbeat) + ")"});
+        {"lease",
+         "would expire between two renewals of the leader lock (use more than heartbeat, " +
+             print_duration(parameters.heartbeat) + ")"});
   }
 }
 
@@ -182,31 +191,34 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
   if (given_acks) {
     const Replication replication = *parameters.replication;
     if (*given_acks > followers) {
-      problem("acks", "there are " + std::to_string(followers) + " followers (0 to " +
+      problem("acks", "there are " + std::to_string(followers) + " followers (use 0 to " +
                           std::to_string(followers) + ")");
     } else if (replication == Replication::asynchronous && *given_acks != 0) {
-      problem("acks", "asynchronous replication waits for none (use semi_synchronous)");
+      problem("acks", "asynchronous replication waits for no follower (use semi_synchronous)");
     } else if (replication == Replication::synchronous && *given_acks != followers) {
-      problem("acks", "synchronous replication waits for all (use semi_synchronous)");
+      problem("acks", "synchronous replication waits for all followers (use semi_synchronous)");
     }
   }
   if (parameters.first_leader >= static_cast<std::int64_t>(nodes)) {
-    problem("first_leader", "there are " + std::to_string(nodes) + " nodes (0 to " +
+    problem("first_leader", "there are " + std::to_string(nodes) + " nodes (use 0 to " +
                                 std::to_string(followers) + ")");
   }
   if (parameters.on_partition == OnPartition::availability &&
       parameters.failover == Failover::none) {
-    problem("failover", "each side of a partition needs to elect a leader (use election)");
+    problem("failover",
+            "on_partition: availability needs a leader on each side of a partition (use election)");
   }
   if (parameters.sessions != Sessions::ignore &&
       parameters.on_partition == OnPartition::availability) {
-    problem("sessions", "each side of a partition has a log of its own (use ignore)");
+    problem("sessions",
+            "session guarantees cannot hold when each side of a partition has its own log (use "
+            "ignore)");
   }
   if (parameters.failover == Failover::none) return;
   check_election_times(election_times(parameters), parameters.lease, out);
   const bool external = parameters.failover == Failover::external;
   if (nodes == 2 && !external && parameters.on_partition == OnPartition::consistency) {
-    out.notes.push_back("with 2 nodes no majority survives the loss of either");
+    out.notes.push_back("with 2 nodes, losing either one loses the majority");
   }
   if (external && followers > 0 && parameters.min_acks.value_or(*parameters.acks) == followers) {
     out.notes.emplace_back(
@@ -214,8 +226,8 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
   }
   if (parameters.durability == Durability::memory && !external) {
     out.notes.push_back(
-        "durability: memory, so if a majority is down at once, all is forgotten and nobody leads "
-        "again");
+        "with durability: memory, a majority that crashes at once loses all state and no leader is "
+        "elected again");
   }
 }
 

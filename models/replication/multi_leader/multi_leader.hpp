@@ -126,10 +126,7 @@ class MultiLeader : public ModelNode<MultiLeader> {
   using Durable = multi_leader::Durable;
   static constexpr std::string_view name = "multi_leader";
   static constexpr std::string_view summary =
-      "Every node takes writes by itself and sends them to the others afterwards; of conflicting "
-      "ones the last by a clock stays (wall, Lamport, hybrid), or all do as siblings, or data "
-      "types "
-      "merge.";
+      "Active-active replication: last writer wins, siblings or CRDTs (CouchDB, Riak).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -10,43 +10,44 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& MultiLeader::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("conflicts", &Parameters::conflicts,
-             "what becomes of two writes of a key that know nothing of each other",
+      choice("conflicts", &Parameters::conflicts, "how concurrent writes to a key are resolved",
              {{"last_writer_wins", Conflicts::last_writer_wins,
-               "the one with the later timestamp stays, the other is lost"},
+               "the write with the later timestamp wins, and the other is lost"},
               {"siblings", Conflicts::siblings,
-               "both stay until a client that has read both writes (version vectors)"},
+               "both are kept until a client that has read both writes again (version vectors)"},
               {"merge", Conflicts::merge,
-               "there are none: clients add and remove, and concurrent updates have one outcome "
-               "(CRDTs, see type)"}}),
-      choice(
-          "type", &Parameters::type, "what is under every key (merge); or_set unless given",
-          {{"g_counter", DataType::g_counter, "a counter: add counts up"},
-           {"pn_counter", DataType::pn_counter, "a counter: remove counts down"},
-           {"or_set", DataType::or_set, "a set: an add outlives a remove that did not know of it"},
-           {"lww_map", DataType::lww_map, "a map: the later change of a field stays, by clock"}}),
-      choice("clock", &Parameters::clock, "where timestamps come from (last_writer_wins, lww_map)",
-             {{"wall", Clock::wall, "the leader's clock"},
-              {"lamport", Clock::lamport, "a count above all that the leader has heard of"},
+               "CRDTs: clients add and remove, and concurrent updates merge (see `type`)"}}),
+      choice("type", &Parameters::type,
+             "conflicts: merge: the CRDT stored under each key; or_set by default",
+             {{"g_counter", DataType::g_counter, "grow-only counter: add increments"},
+              {"pn_counter", DataType::pn_counter, "counter: add increments and remove decrements"},
+              {"or_set", DataType::or_set,
+               "observed-remove set: an add wins over a concurrent remove"},
+              {"lww_map", DataType::lww_map, "map in which the last writer wins per field"}}),
+      choice("clock", &Parameters::clock, "source of timestamps for last_writer_wins and lww_map",
+             {{"wall", Clock::wall, "the leader's wall clock"},
+              {"lamport", Clock::lamport,
+               "Lamport clock: a counter above every timestamp that the leader has seen"},
               {"hybrid", Clock::hybrid,
-               "both: never below what the leader has heard of, and close to its clock"}}),
-      choice("topology", &Parameters::topology, "along which ways writes travel",
-             {{"all_to_all", Shape::all_to_all, "from every leader to every other one"},
-              {"ring", Shape::ring, "from every leader to the next one, which passes them on"},
-              {"star", Shape::star, "to the first leader, which passes them on"}}),
-      period_or_zero("ship_every", &Parameters::ship_every,
-                     "how often writes are sent to other leaders, together; 0s: each at once"),
+               "hybrid logical clock: close to the wall clock, but never below a timestamp that "
+               "the leader has seen"}}),
+      choice("topology", &Parameters::topology, "replication topology",
+             {{"all_to_all", Shape::all_to_all, "every leader sends to every other leader"},
+              {"ring", Shape::ring, "every leader sends to the next one, which forwards"},
+              {"star", Shape::star, "every leader sends to the first one, which forwards"}}),
+      period_or_zero(
+          "ship_every", &Parameters::ship_every,
+          "how often writes are sent to other leaders in a batch; 0s: each write at once"),
       period("resend_after", &Parameters::resend_after,
-             "silence of another leader after which writes are sent to it again; if shorter than "
-             "a round trip, they travel twice"),
-      integer("batch", &Parameters::batch, "writes that travel in one message at most")
-          .between(1, 1'000'000),
+             "retransmission timeout for writes to another leader; below a round trip, writes are "
+             "sent twice"),
+      integer("batch", &Parameters::batch, "maximum writes per message").between(1, 1'000'000),
       outbox_limit(&Parameters::outbox_limit,
-                   "; and takes in from others what it has to pass on, up to twice as many"),
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a request"),
+                   "; it accepts writes to forward for other leaders up to twice this limit"),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per request"),
       group_durability_choice(
           &Parameters::durability,
-          "what a write has to survive before it is acknowledged, shown and sent"),
+          "what a write must survive before it is acknowledged, visible and replicated"),
   };
   return table;
 }
@@ -55,30 +56,29 @@ void MultiLeader::settle(Parameters& parameters, const ServiceView& service, Set
   const std::size_t nodes = service.nodes.size();
   const bool merges = parameters.conflicts == Conflicts::merge;
   if (parameters.type && !merges) {
-    out.problems.push_back({"type",
-                            "only what merges has a type (leave it out, or conflicts: "
-                            "merge)"});
+    out.problems.push_back({"type", "applies only to CRDTs (remove it, or use conflicts: merge)"});
   }
   if (merges && !parameters.type) parameters.type = DataType::or_set;
   const bool vectors = parameters.conflicts == Conflicts::siblings ||
                        (merges && *parameters.type == DataType::or_set);
   if (vectors && nodes > VersionVector::capacity) {
-    out.problems.push_back({"conflicts", "a version vector has room for " +
-                                             std::to_string(VersionVector::capacity) +
-                                             " leaders, and there are " + std::to_string(nodes) +
-                                             " (another one, or fewer nodes)"});
+    out.problems.push_back(
+        {"conflicts", "a version vector supports at most " +
+                          std::to_string(VersionVector::capacity) + " leaders, but there are " +
+                          std::to_string(nodes) +
+                          " (use another conflict rule or type, or fewer nodes)"});
   }
   if (!out.problems.empty()) return;
   if (nodes == 1) {
-    out.notes.push_back("one leader: nothing is replicated");
+    out.notes.push_back("there is only one leader, so nothing is replicated");
     return;
   }
-  out.notes.push_back("each of " + std::to_string(nodes) + " leaders has all keys");
+  out.notes.push_back("each of " + std::to_string(nodes) + " leaders stores all keys");
   if (nodes == 2) return;
   if (parameters.topology == Shape::ring) {
-    out.notes.push_back("ring: a leader that is down cuts the way between the others");
+    out.notes.push_back("ring: one failed leader interrupts replication between the others");
   } else if (parameters.topology == Shape::star) {
-    out.notes.push_back("star: all writes pass node 0, and wait while it is down");
+    out.notes.push_back("star: all writes replicate through node 0, and wait while it is down");
   }
 }
 

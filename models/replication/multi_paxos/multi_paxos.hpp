@@ -130,8 +130,7 @@ class MultiPaxos : public LedNode<MultiPaxos> {
   using Durable = multi_paxos::Durable;
   static constexpr std::string_view name = "multi_paxos";
   static constexpr std::string_view summary =
-      "Consensus on every slot of a ledger under one leader, with flexible quorums: small ones for "
-      "writes if those for elections are large; reads by ledger, quorum or lease.";
+      "Multi-Paxos consensus with a stable leader and flexible quorums (Chubby).";
   static constexpr std::size_t most_nodes = 64;
 
   static const ParameterTable<Parameters>& parameters();

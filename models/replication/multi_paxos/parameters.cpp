@@ -14,63 +14,60 @@ const ParameterTable<Parameters>& MultiPaxos::parameters() {
   static const std::vector<ParameterInfo::Choice> keywords{
       {"majority", "more than half of the nodes"}, {"all", "every node"}};
   static const ParameterTable<Parameters> table{
-      node_count("election_quorum", &Parameters::election_quorum,
-                 "how many nodes a new leader needs the promises of, itself included (phase 1); by "
-                 "default just enough to meet every replication quorum, a majority if that is not "
-                 "given either",
-                 keywords)
+      node_count(
+          "election_quorum", &Parameters::election_quorum,
+          "phase 1 quorum: promises that a new leader needs, its own included; by default the "
+          "smallest that intersects every replication quorum, or a majority if neither is set",
+          keywords)
           .between(1, most_nodes),
       node_count("replication_quorum", &Parameters::replication_quorum,
-                 "how many nodes have to vote for a command, the leader included (phase 2); by "
-                 "default just enough to meet every election quorum",
+                 "phase 2 quorum: votes that a command needs, the leader's included; by default "
+                 "the smallest that intersects every election quorum",
                  keywords)
           .between(1, most_nodes),
       integer("window", &Parameters::window,
-              "how many slots may be open beyond the last one executed (Lamport's alpha); further "
-              "requests wait")
+              "maximum open slots beyond the last executed one (Lamport's alpha); further requests "
+              "wait")
           .between(1, 1'000'000),
       period(
           "retransmission", &Parameters::retransmission,
-          "after how long the leader asks again for votes that did not come, within the same span"),
-      period("heartbeat", &Parameters::heartbeat, "how often the leader shows that it is alive"),
+          "retransmission timeout: missing votes are requested again after one to two times this"),
+      period("heartbeat", &Parameters::heartbeat, "how often the leader sends heartbeats"),
       period("election_timeout_min", &Parameters::election_timeout_min,
-             "shortest silence after which a node tries to lead"),
+             "minimum time without a heartbeat before a node tries to become leader"),
       period("election_timeout_max", &Parameters::election_timeout_max,
-             "longest silence; each node draws between the two"),
+             "maximum election timeout; each node picks a random value between the two"),
       integer("first_candidate", &Parameters::first_candidate,
-              "number of the node that tries to lead at once when the cluster starts; -1: the "
-              "first whose timeout ends")
+              "index of the node that runs for leader at start-up; -1: the first node to time out")
           .between(-1, most_nodes - 1),
       boolean("outbid", &Parameters::outbid,
-              "whether a node that meets a higher ballot while it leads, or tries to, prepares a "
-              "yet higher one at once; else it waits for its next timeout"),
-      choice("reads", &Parameters::reads, "how a leader makes sure before it answers a read",
-             {{"log", Reads::log, "the read goes through the ledger"},
-              {"quorum", Reads::quorum, "a replication quorum confirms that it still leads"},
-              {"lease", Reads::lease, "such a quorum has heard from it within the lease"}}),
+              "a leader or candidate that sees a higher ballot retries at once with a still higher "
+              "one (duelling proposers); otherwise it waits for its next timeout"),
+      choice("reads", &Parameters::reads, "how the leader keeps reads linearizable",
+             {{"log", Reads::log, "the read goes through the log"},
+              {"quorum", Reads::quorum, "a replication quorum confirms the leadership"},
+              {"lease", Reads::lease,
+               "a replication quorum has acknowledged the leader within the lease"}}),
       duration("lease", &Parameters::lease,
-               "how long the leader may answer reads after a quorum has heard from it, if reads: "
-               "lease; by default election_timeout_min"),
-      number(
-          "clock_drift", &Parameters::clock_drift, Unit::fraction,
-          "the most that a clock is assumed to gain or lose, seconds per second; bounds the lease")
+               "reads: lease: how long after a quorum's acknowledgement the leader may serve "
+               "reads; election_timeout_min by default"),
+      number("clock_drift", &Parameters::clock_drift, Unit::fraction,
+             "assumed maximum clock drift, in seconds per second; shortens the lease")
           .between(0, 0.5),
       boolean("forward", &Parameters::forward,
-              "whether a node that does not lead hands requests on to the leader; else it refuses "
-              "them"),
-      period(
-          "timeout", &Parameters::timeout,
-          "how long a node waits for others on a request, and holds one while there is no leader"),
+              "followers forward requests to the leader; otherwise they reject them"),
+      period("timeout", &Parameters::timeout,
+             "how long a node waits for other nodes during a request, and holds a request while "
+             "there is no leader"),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request, on the node that answers it"),
-      durability_choice(
-          &Parameters::durability, "what promises and votes have to survive",
-          "nothing: a crash empties the node, which Paxos does not promise to survive"),
+                   "CPU time per request on the node that serves it"),
+      durability_choice(&Parameters::durability, "what promises and votes must survive",
+                        "nothing: a crash erases the node's state, which Paxos does not tolerate"),
       integer("batch", &Parameters::batch,
-              "the most slots that a node that lags behind is told of at a time")
+              "maximum slots per message to a node that is catching up")
           .between(1, 1'000'000),
       integer("snapshot_threshold", &Parameters::snapshot_threshold,
-              "slots after which a node takes a snapshot and forgets them")
+              "slots between snapshots; a snapshot truncates the log")
           .between(1, 10'000'000),
   };
   return table;
@@ -91,7 +88,7 @@ void settle_quorums(Parameters& parameters, std::size_t nodes, Settlement& out) 
   }
   const auto too_large = [&](const std::string& name, const std::optional<NodeCount>& quorum) {
     if (!quorum || *quorum <= count) return false;
-    out.problems.push_back({name, "there are " + most + " nodes (1 to " + most + ")"});
+    out.problems.push_back({name, "there are " + most + " nodes (use 1 to " + most + ")"});
     return true;
   };
   if (too_large("election_quorum", election) || too_large("replication_quorum", replication)) {
@@ -111,11 +108,11 @@ void settle_quorums(Parameters& parameters, std::size_t nodes, Settlement& out) 
   const bool meet = *election + *replication > count;
   if (meet || parameters.flaw == Flaw::quorums_apart) return;  // the flaw: need not meet
   out.problems.push_back(
-      {"election_quorum", "a quorum of " + std::to_string(*election) + " need not meet one of " +
-                              std::to_string(*replication) + " among " + most +
-                              " nodes, and a new leader could miss what is chosen (at least " +
-                              std::to_string(count + 1 - *replication) +
-                              " with this replication_quorum)"});
+      {"election_quorum",
+       "a quorum of " + std::to_string(*election) + " may not intersect one of " +
+           std::to_string(*replication) + " among " + most +
+           " nodes, so a new leader could miss chosen commands (use at least " +
+           std::to_string(count + 1 - *replication) + " with this replication_quorum)"});
 }
 
 }  // namespace
@@ -133,7 +130,7 @@ void MultiPaxos::settle(Parameters& parameters, const ServiceView& service, Sett
   settle_lease(parameters.lease, times, rest_on_lease, out);
   if (parameters.first_candidate >= static_cast<std::int64_t>(nodes)) {
     out.problems.push_back(
-        {"first_candidate", "is no node (-1 to " + std::to_string(nodes - 1) + ")"});
+        {"first_candidate", "there is no such node (use -1 to " + std::to_string(nodes - 1) + ")"});
   }
   check_election_times(times, rest_on_lease ? parameters.lease : std::nullopt, out);
 }

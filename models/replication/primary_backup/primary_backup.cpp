@@ -69,8 +69,8 @@ const ParameterTable<Parameters>& PrimaryBackup::parameters() {
       Lines::view_service(),
       Lines::heartbeat(),
       Lines::dead_after(),
-      Lines::lease("how long the primary may answer reads after the view service has answered it, "
-                   "without asking its backup; by default 0s: every read asks"),
+      Lines::lease("read lease: how long after a reply from the view service the primary may serve "
+                   "reads without asking its backup; with 0s, the default, every read asks"),
       Lines::clock_drift(),
       Lines::timeout(),
       Lines::work(),

@@ -77,7 +77,7 @@ class PrimaryBackup : public view_service::Replica<PrimaryBackup> {
   using Durable = view_service::Durable;
   static constexpr std::string_view name = "primary_backup";
   static constexpr std::string_view summary =
-      "A primary does nothing without its backup, and a view service says who they are.";
+      "Synchronous primary-backup replication, with a view service for failover.";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

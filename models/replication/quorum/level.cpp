@@ -38,10 +38,10 @@ bool overlap(const Level& one, const Level& other, std::size_t replicas) {
 }
 
 std::vector<ParameterInfo::Choice> level_keywords() {
-  return {{"majority", "the number N / 2 + 1"},
+  return {{"majority", "N / 2 + 1 replicas"},
           {"ONE", "any one replica"},
-          {"TWO", "any two"},
-          {"THREE", "any three"},
+          {"TWO", "any two replicas"},
+          {"THREE", "any three replicas"},
           {"QUORUM", "a majority of all replicas"},
           {"ALL", "all replicas"},
           {"LOCAL_ONE", "one replica in the coordinator's region"},

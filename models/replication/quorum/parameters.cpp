@@ -13,69 +13,72 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& Quorum::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("on_partition", &Parameters::on_partition, "what to keep up when the network is cut",
+      choice("on_partition", &Parameters::on_partition,
+             "what to favour in a network partition (CAP)",
              {{"consistency", OnPartition::consistency,
-               "strict quorums of a majority; the minority refuses"},
+               "strict majority quorums; the minority side rejects requests (CP)"},
               {"availability", OnPartition::availability,
-               "sloppy quorums; conflicts are resolved afterwards"}}),
+               "sloppy quorums; conflicts are resolved afterwards (AP)"}}),
       choice("else", &Parameters::otherwise,
-             "what to favour without a partition; sets quorums where not given",
-             {{"latency", Else::latency, "as few replicas as permitted"},
+             "what to favour without a partition (PACELC); sets the default quorums",
+             {{"latency", Else::latency, "wait for as few replicas as possible"},
               {"consistency", Else::consistency, "R + W > N"}}),
-      node_count(
-          "replicas", &Parameters::replicas,
-          "N: how many nodes hold each key, in all or in each region, as in {\"us-east-1\": 3, "
-          "\"us-west-2\": 3}; 3 unless there are fewer nodes, and with a LOCAL or EACH level 3 "
-          "in each region")
+      node_count("replicas", &Parameters::replicas,
+                 "replication factor N, in total or per region, as in {\"us-east-1\": 3, "
+                 "\"us-west-2\": 3}; by default 3, or all nodes if there are fewer, or 3 per "
+                 "region with a LOCAL or EACH level")
           .between(1, static_cast<double>(Targets::most))
           .or_by_region(),
       node_count("read_quorum", &Parameters::read_quorum,
-                 "R: how many replicas a read waits for, or a consistency level", level_keywords())
+                 "R: replicas that a read waits for, or a Cassandra consistency level",
+                 level_keywords())
           .between(1, static_cast<double>(Targets::most)),
       node_count("write_quorum", &Parameters::write_quorum,
-                 "W: how many replicas a write waits for, or a consistency level", level_keywords())
+                 "W: replicas that a write waits for, or a Cassandra consistency level",
+                 level_keywords())
           .between(1, static_cast<double>(Targets::most)),
-      boolean(
-          "sloppy", &Parameters::sloppy,
-          "whether the next nodes of the ring stand in for replicas that cannot be reached, and "
-          "keep hints for them"),
+      boolean("sloppy", &Parameters::sloppy,
+              "sloppy quorum: the next nodes on the ring replace unreachable replicas and store "
+              "hints for them"),
       boolean(
           "hinted_handoff", &Parameters::hinted_handoff,
-          "whether replicas that missed a write get it from a hint later; by default with sloppy "
-          "quorums and with named consistency levels"),
-      choice("read_repair", &Parameters::read_repair, "what a read does for replicas with old data",
-             {{"none", ReadRepair::none, "nothing"},
-              {"async", ReadRepair::async, "sends them the new version after it has answered"},
+          "deliver missed writes to a replica later from stored hints; on by default with sloppy "
+          "quorums and with named consistency levels (Cassandra: hinted_handoff_enabled)"),
+      choice("read_repair", &Parameters::read_repair, "how a read repairs stale replicas",
+             {{"none", ReadRepair::none, "no read repair"},
+              {"async", ReadRepair::async, "it sends them the newest version after it responds"},
               {"blocking", ReadRepair::blocking,
-               "brings the version to W replicas before it answers; at a named level, to that "
-               "level"}}),
+               "it writes the newest version to W replicas before it responds; with a named level, "
+               "to that level"}}),
       choice(
-          "versions", &Parameters::versions, "which of two versions is newer",
-          {{"last_writer_wins", Versions::last_writer_wins, "the one with the later timestamp"},
+          "versions", &Parameters::versions, "how versions of a key are ordered",
+          {{"last_writer_wins", Versions::last_writer_wins, "the later timestamp wins (Cassandra)"},
            {"vector_clocks", Versions::vector_clocks,
-            fmt::format("the one that knows of the other; else both stay as siblings, of which a "
-                        "key keeps {}: then the oldest is lost",
+            fmt::format("by causality; concurrent versions are kept as siblings, at most {} per "
+                        "key, beyond which the oldest is lost (Dynamo, Riak)",
                         Siblings::capacity)}}),
       choice("write_versions", &Parameters::write_versions,
-             "where a write's timestamp comes from (last_writer_wins)",
+             "last_writer_wins: source of a write's timestamp",
              {{"clock", WriteVersions::clock, "the coordinator's clock"},
               {"quorum", WriteVersions::quorum,
-               "R replicas are asked first, and it is later than all of theirs"}}),
+               "the coordinator first reads R replicas and picks a later timestamp (ABD)"}}),
       period_or_zero("anti_entropy", &Parameters::anti_entropy,
-                     "how often a node compares hash trees with a fellow replica; 0s: never"),
-      period("timeout", &Parameters::timeout, "how long a coordinator waits for a quorum"),
+                     "how often a node compares Merkle trees with another replica (Cassandra: "
+                     "nodetool repair); 0s: never"),
+      period("timeout", &Parameters::timeout,
+             "how long a coordinator waits for a quorum (Cassandra: write_request_timeout)"),
       duration("handoff_after", &Parameters::handoff_after,
-               "how long a sloppy quorum waits for replicas before it turns to others; by default "
-               "three fifths of the timeout")
+               "how long a sloppy quorum waits for replicas before it uses fallback nodes; 3/5 of "
+               "`timeout` by default")
           .above(0ms),
       period("hint_retry", &Parameters::hint_retry,
-             "how often a node tries whether those it suspects or has hints for answer again"),
-      integer("most_hints", &Parameters::most_hints, "keys that a node keeps hints for at most")
+             "how often a node probes the nodes that it suspects or holds hints for"),
+      integer("most_hints", &Parameters::most_hints, "maximum keys that a node stores hints for")
           .between(0, 100'000'000),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request at its coordinator, and again at each replica"),
+                   "CPU time per request on the coordinator, and again on each replica"),
       durability_choice(&Parameters::durability,
-                        "what a write has survived when a replica acknowledges it"),
+                        "what a write must survive once a replica acknowledges it"),
       included(&Parameters::storage, storage_parameters()),
   };
   return table;
@@ -136,8 +139,8 @@ void derive_from_levels(Parameters& parameters, Settlement& out) {
                          parameters.read_level.regional() || parameters.write_level.regional();
   if (by_region && parameters.sloppy == true) {
     out.problems.push_back({"sloppy",
-                            "no node stands in where replicas are counted by region (use "
-                            "hinted_handoff: true instead)"});
+                            "sloppy quorums are not supported when replicas are counted per region "
+                            "(use hinted_handoff: true instead)"});
   }
   const bool named = has_named_level(parameters);
   if (!parameters.sloppy &&
@@ -146,7 +149,7 @@ void derive_from_levels(Parameters& parameters, Settlement& out) {
     if (!parameters.hinted_handoff) parameters.hinted_handoff = true;
     out.notes.push_back(fmt::format("sloppy: false and hinted_handoff: {} follow from {}",
                                     *parameters.hinted_handoff,
-                                    named ? "the consistency level" : "replicas by region"));
+                                    named ? "the consistency level" : "replicas per region"));
   }
   if (!named) return;
   if (!parameters.hinted_handoff) parameters.hinted_handoff = true;
@@ -189,20 +192,22 @@ void derive_rest(Parameters& parameters, Settlement& out) {
 std::vector<std::string> short_of_linearizable(const Parameters& parameters) {
   std::vector<std::string> reasons;
   if (!reads_meet_writes(parameters)) reasons.emplace_back("R + W <= N: a read may miss a write");
-  if (*parameters.sloppy) reasons.emplace_back("a sloppy read may miss a write on other nodes");
+  if (*parameters.sloppy)
+    reasons.emplace_back("a sloppy quorum read may miss a write stored on other nodes");
   if (parameters.versions == Versions::vector_clocks) {
     reasons.emplace_back("a read may return siblings");
   } else if (*parameters.write_versions == WriteVersions::clock) {
-    reasons.emplace_back("a slow clock lets a write be older than what it should replace");
+    reasons.emplace_back(
+        "clock skew can give a write an older timestamp than the one it should replace");
   }
   const bool repairs_too_few = is_named_level(*parameters.read_quorum) &&
                                !overlap(parameters.read_level, parameters.read_level,
                                         static_cast<std::size_t>(*parameters.replicas));
   if (*parameters.read_repair != ReadRepair::blocking || repairs_too_few) {
-    reasons.emplace_back("a read may be followed by one that returns an older value");
+    reasons.emplace_back("a later read may return an older value than an earlier one");
   }
   if (parameters.durability == Durability::memory) {
-    reasons.emplace_back("a replica that crashes forgets what it acknowledged");
+    reasons.emplace_back("a replica that crashes loses acknowledged writes");
   }
   return reasons;
 }
@@ -214,29 +219,28 @@ void note_contradictions(const Parameters& parameters, std::int64_t nodes, Settl
   const std::string sum = "R + W = " + text(r + w);
   if (parameters.otherwise == Else::consistency && r + w <= n) {
     out.notes.push_back(sum + " <= N = " + text(n) +
-                        ": reads may be stale, against else: "
-                        "consistency");
+                        ": reads may be stale, despite else: consistency");
   }
   if (parameters.otherwise == Else::latency && r + w > n) {
-    out.notes.push_back(sum + " > N = " + text(n) + ": slower than else: latency asks for");
+    out.notes.push_back(sum + " > N = " + text(n) + ": slower than necessary for else: latency");
   }
   if (parameters.on_partition == OnPartition::consistency) {
     if (2 * w <= n) {
-      out.notes.push_back("W = " + text(w) + " is no majority of N = " + text(n) +
-                          ": both sides of a cut may write, against on_partition: consistency");
+      out.notes.push_back(
+          "W = " + text(w) + " is not a majority of N = " + text(n) +
+          ": both sides of a partition may accept writes, despite on_partition: consistency");
     }
     if (*parameters.sloppy) {
       out.notes.push_back(
-          "sloppy quorums do not meet across a cut, against on_partition: "
-          "consistency");
+          "sloppy quorums do not intersect across a partition, despite on_partition: consistency");
     }
   } else if (*parameters.sloppy && nodes == n && std::max(r, w) > 1) {
     out.notes.push_back("all " + text(n) +
-                        " nodes are replicas: nobody can stand in, and the "
-                        "minority's side refuses (fewer replicas than nodes would help)");
+                        " nodes are replicas, so there are no fallback nodes and the minority side "
+                        "rejects requests (use fewer replicas than nodes)");
   } else if (!*parameters.sloppy && std::max(r, w) > 1) {
     out.notes.push_back("a strict quorum of " + text(std::max(r, w)) +
-                        " refuses on the minority's side, against on_partition: availability");
+                        " fails on the minority side, despite on_partition: availability");
   }
 }
 
@@ -250,19 +254,20 @@ void Quorum::settle(Parameters& parameters, const ServiceView& service, Settleme
     if (!quorum) return;
     quorum->number = count_of(*quorum, n);
     if (*quorum <= n) return;
-    out.problems.push_back({name, text(*quorum) + " of " + text(n) +
-                                      " replicas cannot answer (1 to " + text(n) + ")"});
+    out.problems.push_back({name, text(*quorum) + " is more than the " + text(n) +
+                                      " replicas (use 1 to " + text(n) + ")"});
   };
   at_most_n("read_quorum", parameters.read_quorum);
   at_most_n("write_quorum", parameters.write_quorum);
   if (parameters.handoff_after && *parameters.handoff_after >= parameters.timeout) {
-    out.problems.push_back({"handoff_after", "leaves no time for others (below timeout, " +
-                                                 print_duration(parameters.timeout) + ")"});
+    out.problems.push_back(
+        {"handoff_after", "leaves no time for fallback nodes (use less than timeout, " +
+                              print_duration(parameters.timeout) + ")"});
   }
   if (parameters.versions == Versions::vector_clocks &&
       parameters.write_versions == WriteVersions::quorum) {
     out.problems.push_back(
-        {"write_versions", "vector clocks have no timestamps (leave it out, or clock)"});
+        {"write_versions", "vector clocks use no timestamps (remove it, or use clock)"});
   }
   settle_storage(parameters.storage, parameters.durability, out);
   if (!out.problems.empty()) return;
@@ -276,14 +281,14 @@ void Quorum::settle(Parameters& parameters, const ServiceView& service, Settleme
   derive_rest(parameters, out);
   if (*parameters.sloppy && parameters.hinted_handoff == false) {
     out.problems.push_back(
-        {"hinted_handoff", "a node that stands in keeps a hint (use true, or sloppy: false)"});
+        {"hinted_handoff", "a sloppy quorum always stores hints (use true, or set sloppy: false)"});
   }
   if (!has_named_level(parameters)) note_contradictions(parameters, nodes, out);
   const auto reasons = short_of_linearizable(parameters);
   if (reasons.empty()) {
     out.notes.push_back(std::string("linearizable, as long as no replica loses its disk") +
-                        (parameters.durability == Durability::fsync ? "" : " or its power") +
-                        " and no write comes twice (retries, duplication)");
+                        (parameters.durability == Durability::fsync ? "" : " or power") +
+                        " and no write is delivered twice (retries, duplication)");
   } else if (parameters.on_partition == OnPartition::consistency &&
              parameters.otherwise == Else::consistency) {
     for (const std::string& reason : reasons) out.notes.push_back("not linearizable: " + reason);

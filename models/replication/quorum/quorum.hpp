@@ -175,8 +175,7 @@ class Quorum : public ModelNode<Quorum> {
   using Durable = quorum::Durable;
   static constexpr std::string_view name = "quorum";
   static constexpr std::string_view summary =
-      "A leaderless store after Dynamo: any R and W of N replicas answer; strict or sloppy "
-      "quorums, hints, read repair, anti-entropy, timestamps or vector clocks.";
+      "Leaderless replication with R and W of N quorums (Dynamo, Cassandra, Riak).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

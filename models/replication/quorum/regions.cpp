@@ -80,7 +80,7 @@ void settle_replicas(Parameters& parameters, const ServiceView& service, Settlem
   if (!parameters.replicas->by_region.empty()) {
     by_region = replicas_by_region(parameters.replicas->by_region, service, out);
   } else if (parameters.replicas->number > std::ssize(service.nodes)) {
-    out.problems.push_back({"replicas", fmt::format("there are only {} nodes (1 to {})", nodes,
+    out.problems.push_back({"replicas", fmt::format("there are only {} nodes (use 1 to {})", nodes,
                                                     std::min(nodes, Targets::most))});
   }
   parameters.placement = std::make_shared<const Placement>(regions_of_nodes(service), by_region);
@@ -105,8 +105,8 @@ Level settle_level(const Parameters& parameters, const std::string& name, NodeCo
         const auto is_home = [home](const ReplicaAnswer& one) { return one.region == home; };
         if (level.local() && std::none_of(replicas.begin(), replicas.end(), is_home)) {
           out.problems.push_back(
-              {name, fmt::format("{0} needs a replica of every key in \"{1}\" (give \"replicas\" "
-                                 "for each region, as in {{\"{1}\": 1, ...}})",
+              {name, fmt::format("{0} needs a replica of every key in \"{1}\" (set \"replicas\" "
+                                 "per region, as in {{\"{1}\": 1, ...}})",
                                  quorum.keyword, name_of_region(service, home))});
           return level;
         }

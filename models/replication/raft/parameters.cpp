@@ -15,67 +15,72 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& Raft::parameters() {
   static const ParameterTable<Parameters> table{
-      period("heartbeat", &Parameters::heartbeat, "how often the leader shows that it is alive"),
+      period("heartbeat", &Parameters::heartbeat,
+             "how often the leader sends heartbeats (etcd: --heartbeat-interval)"),
       period("election_timeout_min", &Parameters::election_timeout_min,
-             "shortest silence after which a follower stands for election"),
+             "minimum time without a heartbeat before a follower starts an election (etcd: "
+             "--election-timeout)"),
       period("election_timeout_max", &Parameters::election_timeout_max,
-             "longest silence; each follower draws between the two"),
+             "maximum election timeout; each follower picks a random value between the two"),
       integer(
           "first_candidate", &Parameters::first_candidate,
-          "number of the node that stands for election at once when the cluster starts; -1: the "
-          "first whose timeout ends")
+          "index of the node that starts an election at start-up; -1: the first node to time out")
           .between(-1, 63),
       boolean("pre_vote", &Parameters::pre_vote,
-              "whether a candidate asks for its chances before it begins a term"),
+              "a candidate checks that it can win before it starts a new term (etcd: --pre-vote)"),
       boolean("check_quorum", &Parameters::check_quorum,
-              "whether a leader steps down when no majority answers it, and nobody votes who hears "
-              "a leader"),
-      choice("reads", &Parameters::reads, "how a read is answered",
+              "a leader steps down when it cannot reach a majority, and a follower does not vote "
+              "while it hears from a leader (etcd: CheckQuorum)"),
+      choice("reads", &Parameters::reads, "how reads are served",
              {{"log", Reads::log, "the read goes through the log"},
-              {"read_index", Reads::read_index, "a majority confirms that it still leads"},
-              {"lease", Reads::lease, "a majority has heard from it within the lease"},
+              {"read_index", Reads::read_index,
+               "the leader confirms its leadership with a majority (etcd: ReadIndex)"},
+              {"lease", Reads::lease,
+               "the leader responds at once while it holds a lease from a majority"},
               {"timestamp", Reads::timestamp,
-               "any node answers once it knows all that was written up to now, by clocks of known "
-               "error; and writes wait that error out"},
+               "any node responds once it has all writes up to the read's timestamp; writes wait "
+               "out the clock uncertainty (Spanner)"},
               {"serializable", Reads::serializable,
-               "any node answers at once from its own state, which may be stale"}}),
+               "any node responds at once from its own state, which may be stale (etcd: "
+               "serializable reads)"}}),
       duration("lease", &Parameters::lease,
-               "how long the leader may answer reads after a majority has heard from it, if reads: "
-               "lease, or tell others up to when they may, if reads: timestamp; by default "
-               "election_timeout_min"),
-      number(
-          "clock_drift", &Parameters::clock_drift, Unit::fraction,
-          "the most that a clock is assumed to gain or lose, seconds per second; bounds the lease")
+               "leader lease: how long after a majority's acknowledgement the leader may serve "
+               "reads (reads: lease) or advance the safe time (reads: timestamp); "
+               "election_timeout_min by default"),
+      number("clock_drift", &Parameters::clock_drift, Unit::fraction,
+             "assumed maximum clock drift, in seconds per second; shortens the lease")
           .between(0, 0.5),
       duration("clock_uncertainty", &Parameters::clock_uncertainty,
-               "by how much a clock is assumed to be off at most, if reads: timestamp"),
+               "reads: timestamp: assumed maximum clock error (TrueTime's epsilon)"),
       duration("read_age", &Parameters::read_age,
-               "how far in the past a read looks, if reads: timestamp; so old, it need not wait"),
+               "reads: timestamp: how far in the past a read's timestamp is; an old enough read "
+               "does not wait (Spanner: exact staleness)"),
       duration("safe_ahead", &Parameters::safe_ahead,
-               "how far ahead the leader tells nodes that they know all writes, if reads: "
-               "timestamp; reads then need not wait, and writes wait as long"),
+               "reads: timestamp: how far ahead of the present the leader sets the safe time; "
+               "reads then do not wait, but writes wait this long (CockroachDB: global tables)"),
       boolean("forward", &Parameters::forward,
-              "whether a follower hands requests on to the leader; else it refuses them"),
-      integer("initial_members", &Parameters::initial_members,
-              "how many nodes, from the first, are members at the start; by default all")
+              "followers forward requests to the leader; otherwise they reject them"),
+      integer(
+          "initial_members", &Parameters::initial_members,
+          "number of nodes, counted from the first, that are members at the start; all by default")
           .between(1, Members::most),
       text("reconfigure", &Parameters::reconfigure,
-           "changes of members: at what time on the leader's clock, which nodes, as in \"10s: 0 1 "
+           "membership changes: a time on the leader's clock and the new members, as in \"10s: 0 1 "
            "2; 30s: 2 3 4\""),
       text("transfer", &Parameters::transfer,
-           "when the leader is to hand over, and to which node, as in \"10s: 2; 20s: 0\""),
-      period(
-          "timeout", &Parameters::timeout,
-          "how long a node waits for others on a request, and holds one while there is no leader"),
+           "leadership transfers: a time and the new leader, as in \"10s: 2; 20s: 0\" (etcdctl "
+           "move-leader)"),
+      period("timeout", &Parameters::timeout,
+             "how long a node waits for other nodes during a request, and holds a request while "
+             "there is no leader"),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request, on the node that answers it"),
-      durability_choice(
-          &Parameters::durability, "what terms, votes and entries have to survive",
-          "nothing: a crash empties the node, which Raft does not promise to survive"),
-      integer("batch", &Parameters::batch, "the most entries that one message carries")
-          .between(1, 1'000'000),
-      integer("snapshot_threshold", &Parameters::snapshot_threshold,
-              "entries after which a node takes a snapshot and forgets them")
+                   "CPU time per request on the node that serves it"),
+      durability_choice(&Parameters::durability, "what terms, votes and log entries must survive",
+                        "nothing: a crash erases the node's state, which Raft does not tolerate"),
+      integer("batch", &Parameters::batch, "maximum log entries per message").between(1, 1'000'000),
+      integer(
+          "snapshot_threshold", &Parameters::snapshot_threshold,
+          "log entries between snapshots; a snapshot truncates the log (etcd: --snapshot-count)")
           .between(1, 10'000'000),
   };
   return table;
@@ -100,8 +105,8 @@ std::uint32_t node_number(std::string_view text, std::size_t nodes) {
   std::uint32_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size() || number >= nodes) {
-    throw BadValue("\"" + std::string(text) + "\" is no node (0 to " + std::to_string(nodes - 1) +
-                   ")");
+    throw BadValue("\"" + std::string(text) + "\" is not a node (use 0 to " +
+                   std::to_string(nodes - 1) + ")");
   }
   return number;
 }
@@ -114,16 +119,16 @@ void read_schedule(std::string_view text, std::size_t nodes, Order order) {
   for (const std::string_view part : parts(text, ';')) {
     const std::size_t colon = part.find(':');
     if (colon == std::string_view::npos) {
-      throw BadValue("\"" + std::string(part) + "\" has no colon (as in \"10s: 0 1 2\")");
+      throw BadValue("\"" + std::string(part) + "\" has no colon (write it as in \"10s: 0 1 2\")");
     }
     const Duration at = parse_duration(trimmed(part.substr(0, colon)));
-    if (at <= latest) throw BadValue("times have to ascend");
+    if (at <= latest) throw BadValue("the times are not in ascending order (sort them)");
     latest = at;
     std::vector<std::uint32_t> numbers;
     for (const std::string_view number : parts(part.substr(colon + 1), ' ')) {
       numbers.push_back(node_number(number, nodes));
     }
-    if (numbers.empty()) throw BadValue("names no node (as in \"10s: 0 1 2\")");
+    if (numbers.empty()) throw BadValue("an entry lists no nodes (write it as in \"10s: 0 1 2\")");
     order(at, numbers);
   }
 }
@@ -142,7 +147,8 @@ void read_schedules(Parameters& parameters, std::size_t nodes, Settlement& out) 
   }
   try {
     read_schedule(parameters.transfer, nodes, [&](Duration at, const auto& numbers) {
-      if (numbers.size() > 1) throw BadValue("hands over to one node at a time (as in \"10s: 2\")");
+      if (numbers.size() > 1)
+        throw BadValue("leadership goes to one node at a time (write it as in \"10s: 2\")");
       parameters.transfers.push_back({at, numbers.front()});
     });
   } catch (const BadValue& bad) {
@@ -158,19 +164,18 @@ void check_times(const Parameters& parameters, Settlement& out) {
   check_election_times(election_times(parameters), rest_on_lease ? parameters.lease : std::nullopt,
                        out);
   if (parameters.safe_ahead > 0ns && !parameters.by_timestamp()) {
-    problem("safe_ahead", "only reads by timestamp need it (use reads: timestamp, or 0)");
+    problem("safe_ahead", "applies only to timestamp reads (use reads: timestamp, or 0)");
   }
   if (parameters.read_age > 0ns && !parameters.by_timestamp()) {
-    problem("read_age",
-            "only reads by timestamp can look at the past (use reads: timestamp, or 0)");
+    problem("read_age", "applies only to timestamp reads (use reads: timestamp, or 0)");
   }
   if (rest_on_lease && !parameters.check_quorum) {
-    problem("check_quorum",
-            "a lease rests on followers who do not vote while they hear the leader "
-            "(use true)");
+    problem(
+        "check_quorum",
+        "a lease is safe only if followers do not vote while they hear from the leader (use true)");
   }
   if (rest_on_lease && parameters.safe_ahead > *parameters.lease) {
-    problem("safe_ahead", "a leader can only speak for the time of its lease (at most " +
+    problem("safe_ahead", "the safe time cannot extend beyond the leader's lease (use at most " +
                               print_duration(*parameters.lease) + ")");
   }
 }
@@ -188,19 +193,20 @@ void Raft::settle(Parameters& parameters, const ServiceView& service, Settlement
   if (!parameters.initial_members) {
     parameters.initial_members = std::min<std::int64_t>(count, Members::most);
   } else if (*parameters.initial_members > count) {
-    out.problems.push_back({"initial_members", "there are " + std::to_string(nodes) +
-                                                   " nodes (1 to " + std::to_string(nodes) + ")"});
+    out.problems.push_back(
+        {"initial_members",
+         "there are " + std::to_string(nodes) + " nodes (use 1 to " + std::to_string(nodes) + ")"});
   }
   settle_lease(parameters.lease, election_times(parameters), parameters.rest_on_lease(), out);
   if (parameters.first_candidate >= *parameters.initial_members) {
-    out.problems.push_back({"first_candidate", "is not a member at the start (-1 to " +
+    out.problems.push_back({"first_candidate", "is not an initial member (use -1 to " +
                                                    std::to_string(*parameters.initial_members - 1) +
                                                    ")"});
   }
   read_schedules(parameters, nodes, out);
   check_times(parameters, out);
   if (*parameters.initial_members == 2) {
-    out.notes.push_back("with 2 members no majority survives the loss of either");
+    out.notes.push_back("with 2 members, losing either one loses the majority");
   }
 }
 

@@ -140,8 +140,7 @@ class Raft : public LedNode<Raft> {
   using Durable = raft::Durable;
   static constexpr std::string_view name = "raft";
   static constexpr std::string_view summary =
-      "Consensus on a log by elected leaders: linearizable as long as a majority can talk to each "
-      "other; reads by log, read index, lease or timestamp; membership change by joint consensus.";
+      "Raft consensus: a linearizable replicated log (etcd, Consul, CockroachDB).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

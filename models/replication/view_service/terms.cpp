@@ -9,19 +9,21 @@ void settle_terms(Terms& terms, const ServiceView& service, std::size_t replicas
   };
   if (nodes < replicas + 1) {
     problem("view_service", "one node is the view service, which leaves " +
-                                std::to_string(nodes - 1) + " for the data (at least " +
+                                std::to_string(nodes - 1) + " for the data (use at least " +
                                 std::to_string(replicas + 1) + " nodes)");
   } else if (terms.view_service >= static_cast<std::int64_t>(nodes)) {
-    problem("view_service", "there are " + std::to_string(nodes) + " nodes (0 to " +
+    problem("view_service", "there are " + std::to_string(nodes) + " nodes (use 0 to " +
                                 std::to_string(nodes - 1) + ")");
   }
   if (terms.heartbeat >= terms.dead_after) {
-    problem("heartbeat", "every pause would look like a death (below dead_after, " +
-                             print_duration(terms.dead_after) + ")");
+    problem("heartbeat",
+            "replicas would be declared dead between two heartbeats (use less than dead_after, " +
+                print_duration(terms.dead_after) + ")");
   }
   if (terms.lease && *terms.lease > terms.dead_after) {
-    problem("lease", "its holder may be left out before it ends (at most dead_after, " +
-                         print_duration(terms.dead_after) + ")");
+    problem("lease",
+            "a replica could be removed while it still holds its lease (use at most dead_after, " +
+                print_duration(terms.dead_after) + ")");
   }
 }
 

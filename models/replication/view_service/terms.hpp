@@ -36,49 +36,49 @@ struct TermLines {
   static Parameter<P> view_service() {
     return integer<P, std::int64_t>(
                "view_service", &P::view_service,
-               "number of the node that is the view service: it decides who the members are, and "
-               "holds no data; while it is down, nobody who fails is replaced")
+               "index of the node that runs the view service, which decides membership and stores "
+               "no data; while it is down, failed replicas are not replaced")
         .between(0, 100'000);
   }
   static Parameter<P> heartbeat() {
     return period<P, Duration>(
         "heartbeat", &P::heartbeat,
-        "how often a replica reports to the view service, and talks to its successor");
+        "how often a replica sends heartbeats to the view service and to its successor");
   }
   static Parameter<P> dead_after() {
-    return duration<P, Duration>("dead_after", &P::dead_after,
-                                 "silence after which the view service leaves a replica out")
+    return duration<P, Duration>(
+               "dead_after", &P::dead_after,
+               "time without a heartbeat after which the view service removes a replica")
         .above(Duration::zero());
   }
   static Parameter<P> lease(const std::string& sentence) {
     return duration<P, std::optional<Duration>>("lease", &P::lease, sentence);
   }
   static Parameter<P> clock_drift() {
-    return number<P, double>("clock_drift", &P::clock_drift, Unit::fraction,
-                             "the most that a clock is assumed to gain or lose, seconds per "
-                             "second; bounds the lease")
+    return number<P, double>(
+               "clock_drift", &P::clock_drift, Unit::fraction,
+               "assumed maximum clock drift, in seconds per second; shortens the lease")
         .between(0, 0.5);
   }
   static Parameter<P> timeout() {
     return period<P, Duration>("timeout", &P::timeout,
-                               "how long a node waits for others on a request");
+                               "how long a node waits for other nodes during a request");
   }
   static Parameter<P> work() {
     return distribution<P, Distribution>(
         "work", &P::work, Unit::duration,
-        "CPU time of a request: of a write on the first member, of a read on the one that answers");
+        "CPU time per request: a write on the first replica, a read on the replica that serves it");
   }
   static Parameter<P> update_work() {
     return duration<P, Duration>("update_work", &P::update_work,
-                                 "CPU time of an update on every other member");
+                                 "CPU time per write on every other replica");
   }
   static Parameter<P> durability() {
-    return durability_choice<P>(&P::durability,
-                                "what an update has to survive before it is passed on");
+    return durability_choice<P>(&P::durability, "what a write must survive before it is passed on");
   }
   static Parameter<P> catch_up_batch() {
     return integer<P, std::int64_t>("catch_up_batch", &P::catch_up_batch,
-                                    "updates that a successor which is behind gets at once")
+                                    "maximum writes per message to a successor that is catching up")
         .between(1, 1'000'000);
   }
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "models/serving/server_metrics.hpp"
 #include "sim/components/rpc/together.hpp"
 
 namespace faultline::api_gateway {
@@ -17,41 +18,44 @@ constexpr std::size_t most_counted = 100'000;
 
 const ParameterTable<Parameters>& ApiGateway::parameters() {
   static const ParameterTable<Parameters> table{
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a request here"),
-      choice("authentication", &Parameters::authentication, "how it finds out who asks",
-             {{"none", Authentication::none, "it does not"},
-              {"session", Authentication::session,
-               "it asks the last of the services behind it, each time"},
-              {"token", Authentication::token, "it verifies a signature"}}),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per request"),
+      choice(
+          "authentication", &Parameters::authentication, "how requests are authenticated",
+          {{"none", Authentication::none, "no authentication"},
+           {"session", Authentication::session,
+            "every request looks up its session in the last upstream, the session store"},
+           {"token", Authentication::token, "the gateway verifies a signed token (JWT, OAuth)"}}),
       distribution("verification", &Parameters::verification, Unit::duration,
-                   "CPU time of that (token); 50us if it is not given"),
-      integer("limit", &Parameters::limit,
-              "requests a second that each client may send to a node; any number, if not given")
+                   "authentication: token: CPU time to verify a token; 50us by default"),
+      integer(
+          "limit", &Parameters::limit,
+          "rate limit in requests per second, per client and gateway node; unlimited by default")
           .between(1, 1e9),
-      choice("calls", &Parameters::calls, "what it asks the services behind it for",
-             {{"routed", Calls::routed, "one of them"},
+      choice("calls", &Parameters::calls, "which upstreams a request calls",
+             {{"routed", Calls::routed, "one upstream, chosen by `routes`"},
               {"in_turn", Calls::in_turn,
-               "all, one after the other, the first last: that has the data"},
-              {"at_once", Calls::at_once, "all at the same time"},
+               "all upstreams sequentially; the first one, which has the data, is called last"},
+              {"at_once", Calls::at_once, "all upstreams in parallel"},
               {"nested", Calls::nested,
-               "the first for a list, and then the second for something about each item of it"}}),
-      text(
-          "routes", &Parameters::routes,
-          "which of them gets what (routed), as in \"keys 0..999 -> orders, put -> stock, sessions "
-          "5% -> canary\", and the first all else; if it is empty all get equal shares of the "
-          "keys, which stand for paths"),
-      integer("items", &Parameters::items,
-              "how many such a list has (nested); 10 if it is not given")
+               "the first upstream for a list, then the second for each item (GraphQL's N+1 "
+               "queries)"}}),
+      text("routes", &Parameters::routes,
+           "calls: routed: routing rules, as in \"keys 0..999 -> orders, put -> stock, sessions 5% "
+           "-> canary\"; the first upstream gets the rest; if empty, the keys, which stand for URL "
+           "paths, are split evenly"),
+      integer("items", &Parameters::items, "calls: nested: items per list; 10 by default")
           .between(1, longest_scan),
       boolean("batches", &Parameters::batches,
-              "whether it asks about all items with one request (nested)"),
+              "calls: nested: fetch all items in one request (DataLoader)"),
       boolean("degrades", &Parameters::degrades,
-              "whether it answers without what others than the first have failed to say"),
+              "graceful degradation: return a partial response when an upstream other than the "
+              "first fails"),
       number("fields", &Parameters::fields, Unit::size,
-             "what clients want of an answer; they get all of it, if this is not given"),
-      number("translation", &Parameters::translation, Unit::bandwidth,
-             "how fast a core turns answers from one protocol into another; it does not, if this "
-             "is not given")
+             "size of the fields that clients select; responses are trimmed to it; the whole "
+             "response by default"),
+      number(
+          "translation", &Parameters::translation, Unit::bandwidth,
+          "speed per core of protocol translation, such as gRPC to JSON; no translation by default")
           .between(1.0, 1e13),
       included(&Parameters::call, call_parameters()),
   };
@@ -69,18 +73,19 @@ class GatewaySettler {
     const bool asks_for_sessions = parameters_.authentication == Authentication::session;
     const std::span<const Upstream> behind = service_.upstreams;
     if (behind.empty())
-      return problem("upstream", "there is nothing behind it (name the services)");
+      return problem("upstream", "a gateway needs services to route to (set upstream)");
     const auto services = behind.first(behind.size() - (asks_for_sessions ? 1 : 0));
     if (services.empty()) {
-      return problem(
-          "authentication",
-          "there is nobody to ask for sessions (name who knows them, as the last upstream)");
+      return problem("authentication",
+                     "session authentication needs a session store (add it as the last upstream)");
     }
     settle_verification();
     settle_routing(services);
     settle_items(services.size());
     if (parameters_.calls == Calls::routed && parameters_.degrades) {
-      problem("degrades", "it asks one service and no others (calls: in_turn, at_once or nested)");
+      problem("degrades",
+              "has no effect when a request calls only one service (set calls to sequential, "
+              "parallel or nested)");
     }
   }
 
@@ -93,7 +98,7 @@ class GatewaySettler {
     if (parameters_.authentication == Authentication::token) {
       if (!parameters_.verification) parameters_.verification = Distribution::constant(50e-6);
     } else if (parameters_.verification) {
-      problem("verification", "there is no signature to verify (authentication: token)");
+      problem("verification", "has no effect without tokens (set authentication: token)");
     }
   }
 
@@ -103,23 +108,26 @@ class GatewaySettler {
           parameters_.routes.empty() ? Routes::Otherwise::dealt : Routes::Otherwise::first;
       parameters_.ways = settle_routes(parameters_.routes, services, otherwise, out_);
     } else if (!parameters_.routes.empty()) {
-      problem("routes", "it asks all services (calls: routed)");
+      problem("routes", "has no effect when a request calls all services (set calls: routed)");
     }
   }
 
   void settle_items(std::size_t services) {
     if (parameters_.calls == Calls::nested) {
       if (services != 2) {
-        problem("calls", "nested takes two services (who has the list, and who knows its items)");
+        problem(
+            "calls",
+            "nested needs exactly two upstreams (name the list service, then the item service)");
       }
       if (!parameters_.items) parameters_.items = 10;
       const std::int64_t at_once = parameters_.batches ? 1 : *parameters_.items;
       if (parameters_.call.bulkhead.value_or(at_once) < at_once) {
-        problem("bulkhead", "no list could ever have all its items (at least items, or batches)");
+        problem("bulkhead",
+                "is too small to fetch all items of a list (use at least items, or set batches)");
       }
       return;
     }
-    const char* const why = "it asks for no list (calls: nested)";
+    const char* const why = "applies only to nested calls (set calls: nested)";
     if (parameters_.items) problem("items", why);
     if (parameters_.batches) problem("batches", why);
   }
@@ -134,6 +142,10 @@ class GatewaySettler {
 void ApiGateway::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   settle_calls(parameters.call, out);
   GatewaySettler(parameters, service, out).settle();
+}
+
+Figures ApiGateway::figures(const Parameters& parameters) {
+  return serving::server_metrics(parameters.limit ? "Rate-limited requests" : "", parameters.call);
 }
 
 ApiGateway::ApiGateway(Context& context, const Parameters& parameters)
@@ -156,6 +168,7 @@ ApiGateway::ApiGateway(Context& context, const Parameters& parameters)
 }
 
 Task<Response> ApiGateway::serve(Request request) {
+  emit(serving::request_received, request.key);
   if (limiters_ && !limiters_->of(request.session).admit(context_.elapsed()).admitted) {
     emit(EventKind::request_shed, request.key);
     co_return refused(Error::overloaded);

@@ -67,11 +67,11 @@ class ApiGateway : public ModelNode<ApiGateway> {
   using Parameters = api_gateway::Parameters;
   static constexpr std::string_view name = "api_gateway";
   static constexpr std::string_view summary =
-      "One address for many services: finds out who asks, how often he may, and whom to ask for "
-      "it, one service or several.";
+      "Routing, authentication, rate limits and aggregation (Kong, Apollo Router).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
+  static Figures figures(const Parameters& parameters);
   static Contact contact(const Parameters&) { return Contact::nearest; }
   static bool passes_on(const Parameters& parameters, std::size_t upstream, OperationKind kind) {
     return parameters.ways.may_get(upstream, kind);

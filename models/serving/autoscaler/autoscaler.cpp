@@ -42,6 +42,12 @@ void Autoscaler::settle_accounts() {
   emit(cores_paid, static_cast<std::uint64_t>(deployment_.bill().count()));
 }
 
+Gauges Autoscaler::gauges() const {
+  Gauges gauges;
+  gauges.levels = {{&fleet_size, size()}};
+  return gauges;
+}
+
 void Autoscaler::decide() {
   const std::size_t wanted = cooldown_.settle(context_.elapsed(), size(), propose());
   if (wanted == size()) return;

@@ -68,8 +68,7 @@ class Autoscaler : public ModelNode<Autoscaler> {
   using Parameters = autoscaler::Parameters;
   static constexpr std::string_view name = "autoscaler";
   static constexpr std::string_view summary =
-      "Starts and stops nodes of a service, or changes the size of their machines, as its load "
-      "asks for.";
+      "Horizontal or vertical autoscaling by load (Kubernetes HPA, EC2 Auto Scaling).";
   static constexpr bool answers = false;
 
   static const ParameterTable<Parameters>& parameters();
@@ -82,6 +81,7 @@ class Autoscaler : public ModelNode<Autoscaler> {
   void start() override;
   Task<Response> serve(Request request) override;
   void settle_accounts() override;
+  Gauges gauges() const override;
 
  private:
   Task<> look_after();

@@ -12,5 +12,8 @@ inline constexpr EventKind scaled_up{"scaled up", "scalings_up", true};
 inline constexpr EventKind scaled_down{"scaled down", "scalings_down", true};
 /// What the service has cost since this was last told: the time of each core that was there for it.
 inline constexpr EventKind cores_paid{"cores paid for", "core_time", false, true};
+/// The size that the autoscaler has ordered, nodes that are still starting included.
+inline constexpr EventKind fleet_size =
+    gauge_metric("fleet_size", {.chart = "Fleet size in nodes, or in cores per node"});
 
 }  // namespace faultline::autoscaler

@@ -9,34 +9,43 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& Autoscaler::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("scales", &Parameters::scales, "what it gives the service behind it more of",
-             {{"nodes", Scales::nodes, "nodes: horizontally, up to one on each of its hosts"},
-              {"cores", Scales::cores, "cores: vertically, up to those that its hosts have"}}),
+      choice(
+          "scales", &Parameters::scales, "what is scaled in the upstream service",
+          {{"nodes", Scales::nodes, "horizontal scaling: the number of nodes, up to one per host"},
+           {"cores", Scales::cores,
+            "vertical scaling: the cores of each node, up to those of its host"}}),
       number("target_utilisation", &Parameters::target_utilisation, Unit::fraction,
-             "how busy cores should be; 80 % if there is no target at all")
+             "target CPU utilisation; 80 % if no target is set (HPA: averageUtilization)")
           .between(0.01, 1),
       number("target_requests", &Parameters::target_requests, Unit::rate,
-             "that a node should get, or a core if it scales cores; of two targets the one that "
-             "needs more counts")
+             "target request rate per node, or per core when cores are scaled; with both targets, "
+             "the one that needs more capacity applies")
           .between(1e-6, 1e9),
       number("tolerance", &Parameters::tolerance, Unit::fraction,
-             "how far from its target a load may be before anything is done"),
-      integer("least", &Parameters::least, "nodes, or cores of each, that there always are")
+             "relative deviation from the target below which nothing is scaled"),
+      integer("least", &Parameters::least,
+              "minimum number of nodes, or of cores per node (HPA: minReplicas)")
           .between(1, 1'000'000),
-      integer("most", &Parameters::most, "that there ever are; all, if it is not given")
+      integer("most", &Parameters::most,
+              "maximum number of nodes, or of cores per node; by default all that the hosts have "
+              "(HPA: maxReplicas)")
           .between(1, 1'000'000),
-      integer("first", &Parameters::first, "with which the run begins; the least, if not given")
+      integer("first", &Parameters::first,
+              "initial number of nodes, or of cores per node; `min_size` by default")
           .between(1, 1'000'000),
-      period("every", &Parameters::every, "how often it looks at the load"),
+      period("every", &Parameters::every, "how often the load is evaluated (HPA: sync period)"),
       duration("window", &Parameters::window,
-               "over how long it takes the mean of that; at least from one look to the next"),
+               "period over which the load is averaged; at least one evaluation interval"),
       duration("cooldown_up", &Parameters::cooldown_up,
-               "it adds only what every look within so long has asked for"),
+               "scale up only as far as every evaluation in this period recommends (HPA: scaleUp "
+               "stabilization window)"),
       duration("cooldown_down", &Parameters::cooldown_down,
-               "and takes away only what no look within so long has needed"),
-      duration("start_up", &Parameters::start_up, "from the order of a node until it runs"),
+               "scale down only to the highest recommendation in this period (HPA: scaleDown "
+               "stabilization window)"),
+      duration("start_up", &Parameters::start_up, "time from requesting a node until it serves"),
       duration("drain", &Parameters::drain,
-               "from telling a node that it will be stopped until it is"),
+               "time from telling a node to drain until it stops (Kubernetes: "
+               "terminationGracePeriodSeconds)"),
   };
   return table;
 }
@@ -46,10 +55,11 @@ void Autoscaler::settle(Parameters& parameters, const ServiceView& service, Sett
     out.problems.push_back({parameter, message});
   };
   if (service.upstreams.size() != 1) {
-    return problem("upstream", "it looks after one service (name it)");
+    return problem("upstream", "an autoscaler scales exactly one service (name it as upstream)");
   }
   if (service.nodes.size() > 1) {
-    problem("nodes", "several would each scale the same service (\"nodes\": 1)");
+    problem("nodes",
+            "several autoscaler nodes would each scale the same service (set \"nodes\": 1)");
   }
   if (!parameters.target_utilisation && !parameters.target_requests) {
     parameters.target_utilisation = 0.8;
@@ -58,28 +68,29 @@ void Autoscaler::settle(Parameters& parameters, const ServiceView& service, Sett
   const auto hosts = static_cast<std::int64_t>(behind.nodes.size());
   if (parameters.scales == Scales::nodes) {
     if (behind.keeper == behind.name) {
-      problem("upstream", fmt::format("\"{}\" keeps data, which does not come and go with its "
-                                      "nodes (scale its cores)",
+      problem("upstream", fmt::format("\"{}\" stores data, which does not move when nodes are "
+                                      "added or removed (use scales: cores)",
                                       behind.name));
     }
     if (!parameters.most) parameters.most = hosts;
     if (*parameters.most > hosts) {
-      problem("most",
-              fmt::format("\"{}\" has hosts for {} nodes (give it more)", behind.name, hosts));
+      problem(
+          "most",
+          fmt::format("\"{}\" has hosts for only {} nodes (give it more hosts, or lower max_size)",
+                      behind.name, hosts));
     }
   }
   if (!parameters.first) parameters.first = parameters.least;
   if (parameters.most && parameters.least > *parameters.most) {
-    problem("least",
-            fmt::format("that is more than the most, {} (at most as many)", *parameters.most));
+    problem("least", fmt::format("is above max_size, {} (use at most that)", *parameters.most));
   } else if (parameters.first < parameters.least ||
              (parameters.most && *parameters.first > *parameters.most)) {
-    problem("first", "it begins outside of its own bounds (from least to most)");
+    problem("first", "the initial size is out of bounds (use a value from min_size to max_size)");
   }
 }
 
 const Figures& Autoscaler::figures() {
-  static const Figures all({&begun, &scaled_up, &scaled_down, &cores_paid});
+  static const Figures all({&begun, &scaled_up, &scaled_down, &cores_paid, &fleet_size});
   return all;
 }
 

@@ -48,8 +48,7 @@ class LoadBalancer : public ModelNode<LoadBalancer> {
   using Parameters = load_balancer::Parameters;
   static constexpr std::string_view name = "load_balancer";
   static constexpr std::string_view summary =
-      "Spreads requests or connections over the servers behind it, by ten rules, and leaves out "
-      "those that are not fit.";
+      "Layer 4 or 7 load balancer with health checks (HAProxy, nginx, Envoy).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

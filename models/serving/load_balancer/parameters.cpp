@@ -15,72 +15,86 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& LoadBalancer::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("balances", &Parameters::balances, "what it decides on",
-             {{"requests", Balances::requests, "each request: layer 7"},
+      choice("balances", &Parameters::balances, "what is balanced",
+             {{"requests", Balances::requests, "each request: layer 7 (HAProxy: mode http)"},
               {"connections", Balances::connections,
-               "a session's first request, for all that follow: layer 4"}}),
-      choice("rule", &Parameters::rule, "which server it asks",
-             {{"round_robin", RuleKind::round_robin, "all in turn"},
+               "each connection, so a session's requests follow its first: layer 4 (HAProxy: mode "
+               "tcp)"}}),
+      choice("rule", &Parameters::rule, "load-balancing algorithm",
+             {{"round_robin", RuleKind::round_robin, "each server in rotation"},
               {"weighted_round_robin", RuleKind::weighted_round_robin,
-               "in turn, each as often in a row as it is heavy"},
+               "in rotation, with as many consecutive requests as the server's weight"},
               {"smooth_weighted_round_robin", RuleKind::smooth_weighted_round_robin,
-               "the same shares, evenly spread"},
-              {"random", RuleKind::random, "any, by weight"},
-              {"random_choices", RuleKind::random_choices, "the less busy of two at random"},
+               "the same shares, interleaved evenly (nginx's default)"},
+              {"random", RuleKind::random, "a random server, by weight"},
+              {"random_choices", RuleKind::random_choices,
+               "power of two choices: the less busy of `choices` random servers"},
               {"least_requests", RuleKind::least_requests,
-               "the least busy; with connections, the one that has the fewest"},
+               "the server with the fewest requests in flight, or the fewest connections on layer "
+               "4 (nginx: least_conn)"},
               {"least_response_time", RuleKind::least_response_time,
-               "of two at random the one whose answer is expected first (peak EWMA)"},
-              {"hash", RuleKind::hash, "by the remainder of a hash: one client, one server"},
+               "of `choices` random servers, the one with the lowest expected latency (peak EWMA, "
+               "as in Finagle)"},
+              {"hash", RuleKind::hash,
+               "hash mod N: a client always gets the same server (nginx: ip_hash)"},
               {"bounded_ring", RuleKind::bounded_ring,
-               "by consistent hashing, but past servers that are full"},
-              {"maglev", RuleKind::maglev, "by Maglev's table: even, and few clients move"}}),
+               "consistent hashing with bounded loads: full servers are skipped"},
+              {"maglev", RuleKind::maglev,
+               "Maglev hashing: an even spread, and few clients move when servers change"}}),
       text("weights", &Parameters::weights,
-           "a number for each server, as in \"3,1,1\", for the rules that heed them; all alike if "
-           "it is empty"),
+           "one weight per server, as in \"3,1,1\", for rules that use weights; equal weights if "
+           "empty"),
       integer("choices", &Parameters::choices,
-              "at how many servers random_choices and least_response_time look")
+              "servers sampled by random_choices and least_response_time")
           .between(1, most_choices),
       duration("response_memory", &Parameters::response_memory,
-               "how soon least_response_time forgets that a server was slow")
+               "least_response_time: decay time of the latency average")
           .above(0ns),
       number("load_bound", &Parameters::load_bound, Unit::none,
-             "the most that a server has under way, over the mean of all: bounded_ring")
+             "bounded_ring: maximum load in flight on a server, as a multiple of the mean "
+             "(HAProxy: hash-balance-factor)")
           .between(1.01, 1000),
-      choice("hash_by", &Parameters::hash_by, "what hash, bounded_ring and maglev keep together",
-             {{"session", HashBy::session, "a client's requests"},
-              {"key", HashBy::key, "requests for one key"}}),
+      choice("hash_by", &Parameters::hash_by, "what hash, bounded_ring and maglev hash",
+             {{"session", HashBy::session, "the client's session"},
+              {"key", HashBy::key, "the request's key"}}),
       boolean("sticky", &Parameters::sticky,
-              "whether a session stays with the server that had its first request"),
+              "sticky sessions: a session stays on the server that got its first request"),
       period("idle_timeout", &Parameters::idle_timeout,
-             "after what silence a session's server, or its connection, is forgotten"),
+             "idle time after which a sticky session or a connection is forgotten"),
       text("routes", &Parameters::routes,
-           "of several services behind it, which gets what, as in \"get scan -> readers, keys "
-           "0..999 -> hot, sessions 5% -> canary\"; the first has everything else"),
-      choice("prefer", &Parameters::prefer, "whose servers are asked first",
-             {{"nobody", Prefer::nobody, "all are alike, wherever they are"},
-              {"zone", Prefer::zone, "those of the balancer's zone, then of its region"},
-              {"region", Prefer::region, "those of the balancer's region"}}),
+           "routing rules for several upstreams, as in \"get scan -> readers, keys 0..999 -> hot, "
+           "sessions 5% -> canary\"; the first upstream gets the rest"),
+      choice("prefer", &Parameters::prefer, "locality-aware routing: which servers are preferred",
+             {{"nobody", Prefer::nobody, "no preference"},
+              {"zone", Prefer::zone, "those in the balancer's zone, then those in its region"},
+              {"region", Prefer::region, "those in the balancer's region"}}),
       number("overprovisioning", &Parameters::overprovisioning, Unit::none,
-             "how much more than their share the preferred servers can bear, before others help")
+             "preferred servers take all traffic until their healthy fraction falls below 1 / this "
+             "(Envoy: overprovisioning factor)")
           .between(1, 100),
       included(&Parameters::check, health_parameters(), "check_"),
-      duration("drain", &Parameters::drain,
-               "how long sessions stay with a server that wants no new requests"),
+      duration(
+          "drain", &Parameters::drain,
+          "connection draining: how long sessions stay on a server that takes no new requests"),
       integer("eject_after", &Parameters::eject_after,
-              "requests in a row that fail before a server is ejected; never if it is not given")
+              "outlier detection: consecutive failures after which a server is ejected; off by "
+              "default (nginx: max_fails)")
           .between(1, 1'000'000),
       duration("eject_for", &Parameters::eject_for,
-               "for how long, the first time; twice as long the second time in a row, and so on")
+               "duration of an ejection, multiplied by the number of consecutive ejections (Envoy: "
+               "base_ejection_time)")
           .above(0ns),
       number("most_ejected", &Parameters::most_ejected, Unit::fraction,
-             "of all servers, so that some are left"),
-      duration("slow_start", &Parameters::slow_start,
-               "how long the weight of a server that is back grows to its full"),
-      choice("pair", &Parameters::pair, "whom clients ask if there are several balancers",
-             {{"active_active", Pair::active_active, "the nearest; in turn if several are"},
-              {"active_passive", Pair::active_passive, "the first; the others when it fails"}}),
-      distribution("work", &Parameters::work, Unit::duration, "CPU time of a request here"),
+             "maximum fraction of servers that may be ejected (Envoy: max_ejection_percent)"),
+      duration(
+          "slow_start", &Parameters::slow_start,
+          "time over which a recovered server ramps up to its full weight (HAProxy: slowstart)"),
+      choice(
+          "pair", &Parameters::pair, "how clients pick among several balancer nodes",
+          {{"active_active", Pair::active_active,
+            "the nearest; round robin among equally near ones"},
+           {"active_passive", Pair::active_passive, "the first; the others only when it fails"}}),
+      distribution("work", &Parameters::work, Unit::duration, "CPU time per request"),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -95,18 +109,21 @@ class Settler {
 
   void check() {
     if (service_.upstreams.empty()) {
-      return problem("upstream", "there is nothing to balance (name the service behind it)");
+      return problem("upstream", "a load balancer needs servers to balance (set upstream)");
     }
     for (const Upstream& upstream : service_.upstreams) {
       if (upstream.resolver == nullptr) continue;
-      problem("upstream", fmt::format("\"{}\" is a name, and no server to be balanced (name the "
-                                      "service behind it)",
-                                      upstream.name));
+      problem("upstream",
+              fmt::format(
+                  "\"{}\" is a name service and cannot be balanced (name the service behind it)",
+                  upstream.name));
     }
     check_services();
     check_weights();
     if (parameters_.hash_by == HashBy::key && !keeps_clients(parameters_.rule)) {
-      problem("hash_by", "the rule keeps nothing together (such as bounded_ring or maglev)");
+      problem("hash_by",
+              "has no effect, because the rule does not hash (use a rule such as bounded_ring or "
+              "maglev)");
     }
     if (parameters_.balances == Balances::connections) check_connections();
     check_bound_sessions();
@@ -121,7 +138,7 @@ class Settler {
   void check_services() {
     if (service_.upstreams.size() > 1 && parameters_.routes.empty()) {
       problem("upstream",
-              "it does not know which of them gets what (say so with \"routes\", or name one)");
+              "several upstreams need routing rules (set \"routes\", or name one service)");
     } else {
       parameters_.ways =
           settle_routes(parameters_.routes, service_.upstreams, Routes::Otherwise::first, out_);
@@ -132,13 +149,13 @@ class Settler {
     const bool heeded = heeds_weights(parameters_.rule);
     if (!heeded && parameters_.slow_start > Duration::zero()) {
       problem("slow_start",
-              "the rule knows no weights, and so no slow start (such as "
-              "smooth_weighted_round_robin or least_requests)");
+              "needs a rule that uses weights (use one such as smooth_weighted_round_robin or "
+              "least_requests)");
     }
     if (parameters_.weights.empty()) return;
     if (!heeded) {
       return problem("weights",
-                     "the rule heeds no weights (such as smooth_weighted_round_robin or "
+                     "the rule ignores weights (use one such as smooth_weighted_round_robin or "
                      "least_requests)");
     }
     std::size_t servers = 0;
@@ -150,9 +167,9 @@ class Settler {
         const auto last = first + static_cast<std::ptrdiff_t>(upstream.nodes.size());
         if (std::accumulate(first, last, 0.0) == 0) {
           problem("weights",
-                  fmt::format("no server of \"{}\" would ever be asked (give one a weight "
-                              "above 0)",
-                              upstream.name));
+                  fmt::format(
+                      "all servers of \"{}\" have weight 0 (give at least one a weight above 0)",
+                      upstream.name));
         }
         first = last;
       }
@@ -164,23 +181,23 @@ class Settler {
   /// On layer 4 nobody reads requests.
   void check_connections() {
     const auto needs_requests = [&](const char* parameter, const char* why) {
-      problem(parameter, fmt::format("{} (balance requests, or leave it out)", why));
+      problem(parameter, fmt::format("{} (use balances: requests, or remove it)", why));
     };
     if (parameters_.call.retry.attempts > 1) {
-      needs_requests("retry_attempts", "who balances connections cannot send a request again");
+      needs_requests("retry_attempts", "a layer 4 balancer cannot retry a request");
     }
     if (!parameters_.routes.empty()) {
-      needs_requests("routes", "who balances connections cannot tell requests apart");
+      needs_requests("routes", "a layer 4 balancer cannot route by request");
     }
     if (parameters_.hash_by == HashBy::key) {
-      needs_requests("hash_by", "who balances connections does not see keys");
+      needs_requests("hash_by", "a layer 4 balancer does not see keys");
     }
   }
 
   void check_bound_sessions() {
     if (!parameters_.sticky && parameters_.balances != Balances::connections) return;
     const char* const why =
-        "sessions keep to one server, so no other can be asked as well (leave it out)";
+        "a session is pinned to one server, so its requests cannot also go to a second (remove it)";
     if (parameters_.call.hedge_quantile) problem("hedge_quantile", why);
     if (parameters_.call.tie_after) problem("tie_after", why);
   }
@@ -188,7 +205,8 @@ class Settler {
   void check_table() {
     for (const Upstream& upstream : service_.upstreams) {
       if (upstream.nodes.size() <= MaglevTable::places) continue;
-      problem("rule", fmt::format("Maglev's table has room for {} servers (not {})",
+      problem("rule", fmt::format("the Maglev table holds at most {} servers, not {} (use fewer "
+                                  "servers, or another rule)",
                                   MaglevTable::places, upstream.nodes.size()));
     }
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "models/serving/server_metrics.hpp"
 #include "sim/components/rpc/together.hpp"
 #include "sim/model/unheeded.hpp"
 
@@ -13,62 +14,67 @@ using namespace std::chrono_literals;
 const ParameterTable<Parameters>& Microservice::parameters() {
   static const ParameterTable<Parameters> table{
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a request, before it asks those behind"),
+                   "CPU time per request, spent before any upstream call"),
       duration("work_per_key", &Parameters::work_per_key,
-               "what each further key of a scan adds to that"),
+               "extra CPU time for each further key of a scan"),
       number("contention", &Parameters::contention, Unit::fraction,
-             "of that, what each other node of the service adds, since they wait for each other"),
+             "contention in the universal scalability law: fraction of `work` added for each other "
+             "node of the service"),
       number("coherence", &Parameters::coherence, Unit::fraction,
-             "and what each pair of nodes adds, either way, since they have to agree"),
+             "coherence cost in the universal scalability law: fraction of `work` added for each "
+             "ordered pair of nodes"),
       distribution("wait", &Parameters::wait, Unit::duration,
-                   "what else it takes beside the CPU: disks, locks, others that are not modelled"),
+                   "time per request spent off the CPU: disks, locks and dependencies that are not "
+                   "modelled"),
       number("answer_size", &Parameters::answer_size, Unit::size,
-             "what it answers a read with, for each key, if it does so by itself"),
+             "size per key of a read's response, when the service responds by itself"),
       duration("crowding", &Parameters::crowding,
-               "by how much each request at work makes that wait longer for the next one"),
+               "extra `wait` for each request in progress on the node"),
       integer("threads", &Parameters::threads,
-              "requests that a node works on at once, the time included for which it waits for "
-              "others; an event loop, which takes all, if it is not given")
+              "size of a node's thread pool; a request holds its thread while it waits; by default "
+              "an event loop without a limit (Tomcat: maxThreads)")
           .between(1, 1'000'000),
-      integer("queue", &Parameters::queue, "requests that wait for a thread at most; 0: none")
+      integer("queue", &Parameters::queue,
+              "maximum requests waiting for a thread; further ones are shed; 0: no queue")
           .between(0, 1'000'000),
       integer("window", &Parameters::window,
-              "requests that each node in front may have at a node here at once: others wait there "
-              "until one is answered; any number if it is not given")
+              "backpressure: maximum requests in flight from each calling node to a node of this "
+              "service; the rest wait at the caller; unlimited by default")
           .between(1, 1'000'000),
       choice("queue_discipline", &Parameters::queue_discipline,
-             "who is served next, and who is shed",
-             {{"fifo", QueueDiscipline::fifo, "the oldest; whoever finds the queue full is shed"},
+             "which queued request is served next, and which is shed",
+             {{"fifo", QueueDiscipline::fifo,
+               "oldest first; new requests are shed when the queue is full"},
               {"adaptive_lifo", QueueDiscipline::adaptive_lifo,
-               "the newest, while the queue does not empty; if it is full, the oldest is shed"},
+               "newest first while the queue does not drain; the oldest is shed when it is full"},
               {"codel", QueueDiscipline::codel,
-               "the oldest, but those that have stood for too long are shed"},
+               "oldest first, but requests that have waited too long are shed (CoDel)"},
               {"priority", QueueDiscipline::priority,
-               "whoever matters most (the workload's `criticality`); if it is full, whoever "
-               "matters least is shed"}}),
-      duration("queue_target", &Parameters::queue_target, "what codel takes for a good wait")
+               "highest `criticality` of the workload first; the lowest is shed when the queue is "
+               "full"}}),
+      duration("queue_target", &Parameters::queue_target, "codel: target queueing delay")
           .above(0ns),
       duration("queue_interval", &Parameters::queue_interval,
-               "for how long a queue has to stand before adaptive_lifo and codel do something")
+               "how long the queue must stay non-empty before adaptive_lifo and codel act")
           .above(0ns),
-      choice(
-          "concurrency_control", &Parameters::concurrency_control,
-          "how a node finds out how many threads are enough, from `threads` on; it keeps to them "
-          "if this is not given",
-          concurrency_control_choices()),
-      choice("calls", &Parameters::calls, "how it asks several services behind it",
-             {{"in_turn", Calls::in_turn, "one after the other, the one with the data last"},
-              {"at_once", Calls::at_once, "all at the same time"},
+      choice("concurrency_control", &Parameters::concurrency_control,
+             "adaptive concurrency limit, which starts at `threads` (Netflix concurrency-limits); "
+             "a fixed limit by default",
+             concurrency_control_choices()),
+      choice("calls", &Parameters::calls, "how several upstreams are called",
+             {{"in_turn", Calls::in_turn,
+               "sequentially; the first upstream, which has the data, is called last"},
+              {"at_once", Calls::at_once, "in parallel"},
               {"look_aside", Calls::look_aside,
-               "the second is a cache: it looks there before it asks the first"}}),
+               "cache-aside: the second upstream is a cache, checked before the first"}}),
       integer("fan_out", &Parameters::fan_out,
-              "requests to the service with the data that a read becomes; it needs them all")
+              "requests to the first upstream per read; the read needs all of them")
           .between(1, 10'000),
       boolean("degrades", &Parameters::degrades,
-              "whether it answers without those behind that fail, all but the one with the data"),
+              "graceful degradation: return a partial response when an upstream other than the "
+              "first fails"),
       boolean("fallback", &Parameters::fallback,
-              "whether it answers a read by itself if those behind do not: with a default, which "
-              "says nothing of the data"),
+              "respond to a read with a default value, not real data, when the upstreams fail"),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -80,25 +86,26 @@ void Microservice::settle(Parameters& parameters, const ServiceView& service, Se
   if (!limited) {
     refuse_unheeded(Microservice::parameters(), &parameters,
                     {"queue", "queue_discipline", "queue_target", "queue_interval"},
-                    "nobody queues where there are no threads to wait for (give threads)", out);
+                    "has no effect without a thread pool (set threads, or remove it)", out);
   } else if (parameters.queue == 0) {
     refuse_unheeded(Microservice::parameters(), &parameters,
                     {"queue_discipline", "queue_target", "queue_interval"},
-                    "nobody may queue (give queue more than 0)", out);
+                    "has no effect without a queue (set queue above 0, or remove it)", out);
   }
   if (parameters.calls == Calls::look_aside && service.upstreams.size() != 2) {
     out.problems.push_back(
-        {"calls", "look_aside takes two services behind this one (the store, then its cache)"});
+        {"calls", "look_aside needs exactly two upstreams (name the store, then its cache)"});
   }
   if (service.upstreams.empty() && parameters.fan_out > 1) {
-    out.problems.push_back({"fan_out", "there is no service behind this one (give an upstream)"});
+    out.problems.push_back({"fan_out", "there is no service to fan out to (set upstream)"});
   }
   if (parameters.call.bulkhead.value_or(parameters.fan_out) < parameters.fan_out) {
     out.problems.push_back(
-        {"bulkhead", "no read could ever have all that it needs (at least fan_out)"});
+        {"bulkhead", "is too small for the calls of one read (use at least fan_out)"});
   }
   if (service.upstreams.empty() && parameters.fallback) {
-    out.problems.push_back({"fallback", "nobody behind this one can fail (give an upstream)"});
+    out.problems.push_back(
+        {"fallback", "has no effect without a service that can fail (set upstream)"});
   }
 }
 
@@ -116,6 +123,11 @@ Threads::Settings threads_of(const Parameters& parameters) {
 }
 
 }  // namespace
+
+Figures Microservice::figures(const Parameters& parameters) {
+  const bool limited = parameters.threads || parameters.concurrency_control;
+  return serving::server_metrics(limited ? "Load shedding" : "", parameters.call);
+}
 
 Microservice::Microservice(Context& context, const Parameters& parameters)
     : ModelNode(context),
@@ -135,6 +147,7 @@ Microservice::Microservice(Context& context, const Parameters& parameters)
 }
 
 Task<Response> Microservice::serve(Request request) {
+  emit(serving::request_received, request.key);
   const std::uint32_t call = request.particulars().call;
   const EndpointId twin = request.particulars().twin;
   const bool dropped = begun_elsewhere_.has(call) || not_needed_.has(call);

@@ -99,11 +99,11 @@ class Microservice : public ModelNode<Microservice> {
   using Parameters = microservice::Parameters;
   static constexpr std::string_view name = "microservice";
   static constexpr std::string_view summary =
-      "A server that computes and asks others: threads or an event loop, a bounded queue, calls "
-      "with timeouts, retries, breakers, hedges and deadlines.";
+      "Application server: threads, queues, retries, circuit breakers (Tomcat, gRPC).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
+  static Figures figures(const Parameters& parameters);
   static Contact contact(const Parameters&) { return Contact::nearest; }
   static std::optional<std::int64_t> window(const Parameters& parameters) {
     return parameters.window;

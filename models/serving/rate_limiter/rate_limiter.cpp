@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "models/serving/server_metrics.hpp"
 #include "sim/core/period.hpp"
 
 namespace faultline::rate_limiter {
@@ -10,26 +11,33 @@ using namespace std::chrono_literals;
 
 const ParameterTable<Parameters>& RateLimiter::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("algorithm", &Parameters::algorithm, "how it counts", rate_limiting_choices()),
-      integer("limit", &Parameters::limit, "requests that are let in ...").between(1, 1e9),
-      duration("window", &Parameters::window, "... in so much time").between(1us, longest_window),
+      choice("algorithm", &Parameters::algorithm, "rate-limiting algorithm",
+             rate_limiting_choices()),
+      integer("limit", &Parameters::limit, "requests allowed per `window`").between(1, 1e9),
+      duration("window", &Parameters::window, "period to which `limit` applies")
+          .between(1us, longest_window),
       integer("burst", &Parameters::burst,
-              "what a bucket holds, and so how many may come at once; the limit, if not given")
+              "bucket size: the most requests allowed at once; `limit` by default (nginx: "
+              "limit_req burst)")
           .between(1, 1e9),
-      choice("each", &Parameters::each, "who has a limit of his own",
-             {{"client", Whose::client, "every session"},
-              {"key", Whose::key, "every key that is asked for"},
-              {"all", Whose::all, "nobody: it is for all together"}}),
-      choice("counters", &Parameters::counters, "how several nodes keep to one limit",
-             {{"apart", Counters::apart, "each lets in its part of it"},
-              {"told", Counters::told, "each counts what the others say they have let in"},
-              {"asked", Counters::asked, "one node counts for each client, and is asked"}}),
-      period("tell_every", &Parameters::tell_every, "how often nodes tell each other (told)"),
-      period("ask_timeout", &Parameters::ask_timeout, "how long to wait for who counts (asked)"),
+      choice("each", &Parameters::each, "what the limit applies to",
+             {{"client", Whose::client, "each client session"},
+              {"key", Whose::key, "each key"},
+              {"all", Whose::all, "all requests together"}}),
+      choice("counters", &Parameters::counters, "how several nodes enforce one limit",
+             {{"apart", Counters::apart, "local counters: each node allows its share of the limit"},
+              {"told", Counters::told, "each node also counts what the others report periodically"},
+              {"asked", Counters::asked,
+               "one node owns each counter, and the others ask it on every request"}}),
+      period("tell_every", &Parameters::tell_every,
+             "counters: synced: how often nodes report their counts to each other"),
+      period("ask_timeout", &Parameters::ask_timeout,
+             "counters: central: how long to wait for the node that owns the counter"),
       boolean("open", &Parameters::open,
-              "whether to let everybody in when who counts does not answer (asked)"),
+              "counters: central: fail open, which allows requests when the counter's owner does "
+              "not respond"),
       integer("most_counted", &Parameters::most_counted,
-              "limits that a node keeps; who comes when there are so many shares one with the rest")
+              "maximum counters per node; further clients or keys share one counter")
           .between(1, 100'000'000),
       included(&Parameters::call, call_parameters()),
   };
@@ -40,16 +48,20 @@ void RateLimiter::settle(Parameters& parameters, const ServiceView& service, Set
   settle_calls(parameters.call, out);
   if (!parameters.burst) parameters.burst = parameters.limit;
   if (service.upstreams.size() > 1) {
-    out.problems.push_back({"upstream", "it stands in front of one service (name one)"});
+    out.problems.push_back(
+        {"upstream", "a rate limiter has at most one upstream (name one service)"});
   }
   const auto nodes = static_cast<std::int64_t>(service.nodes.size());
   if (parameters.counters == Counters::apart && parameters.limit < nodes) {
-    out.problems.push_back({"limit", "there is nothing left of " +
-                                         std::to_string(parameters.limit) + " for each of " +
-                                         std::to_string(nodes) +
-                                         " nodes (a larger limit over a longer window, or counters "
-                                         "that are told or asked)"});
+    out.problems.push_back({"limit", "a limit of " + std::to_string(parameters.limit) +
+                                         " cannot be split among " + std::to_string(nodes) +
+                                         " nodes (use a larger limit over a longer window, or set "
+                                         "counters to synced or central)"});
   }
+}
+
+Figures RateLimiter::figures(const Parameters& parameters) {
+  return serving::server_metrics("Rate-limited requests", parameters.call);
 }
 
 RateLimiter::RateLimiter(Context& context, const Parameters& parameters)
@@ -65,6 +77,7 @@ void RateLimiter::start() {
 }
 
 Task<Response> RateLimiter::serve(Request request) {
+  emit(serving::request_received, request.key);
   const Verdict verdict = co_await judge(subject_of(request));
   if (!verdict.admitted) {
     emit(EventKind::request_shed, request.key);

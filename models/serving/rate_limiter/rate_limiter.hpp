@@ -85,11 +85,11 @@ class RateLimiter : public ModelNode<RateLimiter> {
   using Parameters = rate_limiter::Parameters;
   static constexpr std::string_view name = "rate_limiter";
   static constexpr std::string_view summary =
-      "Refuses who asks too often: buckets and windows, for each client or all, with counters that "
-      "its nodes keep apart, tell each other, or ask for.";
+      "Rate limiting by token bucket, leaky bucket or window (nginx, Envoy).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
+  static Figures figures(const Parameters& parameters);
   static Contact contact(const Parameters&) { return Contact::nearest; }
 
   RateLimiter(Context& context, const Parameters& parameters);

@@ -140,9 +140,7 @@ class AtomicCommit : public ModelNode<AtomicCommit> {
   using Durable = atomic_commit::Durable;
   static constexpr std::string_view name = "atomic_commit";
   static constexpr std::string_view summary =
-      "Transactions across shards: two-phase, three-phase or Paxos commit, over locks or "
-      "optimistic "
-      "validation; what was promised survives crashes, and may block.";
+      "Distributed transactions by two-phase, three-phase or Paxos commit (XA).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

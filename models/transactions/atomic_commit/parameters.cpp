@@ -24,47 +24,49 @@ AtomicCommit::AtomicCommit(Context& context, const Parameters& parameters, Durab
 
 const ParameterTable<Parameters>& AtomicCommit::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("protocol", &Parameters::protocol, "how shards agree to commit",
+      choice("protocol", &Parameters::protocol, "commit protocol",
              {{"two_phase", Protocol::two_phase,
-               "they vote, the coordinator decides; they wait for it if it is gone"},
+               "2PC: shards vote and the coordinator decides; shards block while it is down"},
               {"three_phase", Protocol::three_phase,
-               "in between all learn that all have voted yes, and can decide without it"},
+               "3PC: a pre-commit round lets shards decide without the coordinator"},
               {"paxos", Protocol::paxos,
-               "votes are registered with a majority of acceptors, who know the decision"}}),
+               "Paxos Commit: a majority of acceptors records the votes, and so the decision"}}),
       choice("concurrency_control", &Parameters::concurrency_control,
-             "what keeps transactions apart",
+             "how transactions are isolated",
              {{"locking", ConcurrencyControl::locking,
-               "they lock what they read and write until they end"},
+               "two-phase locking: reads and writes take locks"},
               {"optimistic", ConcurrencyControl::optimistic,
-               "they lock nothing, and are aborted if what they read has changed"}}),
+               "no locks during execution; a transaction aborts if what it read has changed"}}),
       choice("deadlocks", &Parameters::deadlocks,
-             "what keeps those that lock from waiting for ever; wound_wait by default",
-             {{"wound_wait", DeadlockRule::wound_wait, "the older takes locks from the younger"},
-              {"wait_die", DeadlockRule::wait_die, "the younger gives up, the older waits"},
+             "deadlock handling with locking; wound_wait by default",
+             {{"wound_wait", DeadlockRule::wound_wait,
+               "an older transaction aborts a younger one that holds its lock"},
+              {"wait_die", DeadlockRule::wait_die,
+               "a younger transaction aborts itself, and an older one waits"},
               {"detection", DeadlockRule::detection,
-               "who waits asks around whether it waits for itself; the youngest in a circle gives "
-               "up"},
-              {"timeout", DeadlockRule::timeout, "whoever has waited for `timeout` gives up"}}),
-      choice("isolation", &Parameters::isolation, "how long locks on what is only read are kept",
-             {{"serializable", Isolation::serializable, "until the transaction ends"},
-              {"read_committed", Isolation::read_committed, "until it is read"}}),
+               "probes find cycles of waiting transactions, and the youngest in a cycle aborts"},
+              {"timeout", DeadlockRule::timeout,
+               "a transaction aborts after it has waited for `timeout`"}}),
+      choice("isolation", &Parameters::isolation, "isolation level",
+             {{"serializable", Isolation::serializable,
+               "read locks are held until the transaction ends"},
+              {"read_committed", Isolation::read_committed,
+               "read locks are released after the read"}}),
       shards_parameter(&Parameters::shards),
       included(&Parameters::partitioning, partitioning_parameters()),
-      integer(
-          "acceptors", &Parameters::acceptors,
-          "nodes that register votes, from the first, if protocol: paxos; a majority is needed; "
-          "by default 3")
+      integer("acceptors", &Parameters::acceptors,
+              "protocol: paxos: number of nodes, counted from the first, that are acceptors; a "
+              "majority is needed; 3 by default")
           .between(1, 63),
-      number(
-          "refusals", &Parameters::refusals, Unit::fraction,
-          "share of what shards are asked to write that they refuse for reasons of their business"),
-      period("timeout", &Parameters::timeout, "for how long one node waits for another"),
+      number("refusals", &Parameters::refusals, Unit::fraction,
+             "probability that a shard rejects a transaction's writes for a business reason"),
+      period("timeout", &Parameters::timeout, "how long a node waits for another node"),
       period("inquire_after", &Parameters::inquire_after,
-             "for how long a shard that has voted waits before it asks what was decided"),
+             "how long a prepared shard waits before it asks for the decision"),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a transaction at its coordinator"),
+                   "CPU time per transaction on its coordinator"),
       group_durability_choice(&Parameters::durability,
-                              "what votes and decisions have to survive before they are sent"),
+                              "what votes and decisions must survive before they are sent"),
   };
   return table;
 }
@@ -72,10 +74,14 @@ const ParameterTable<Parameters>& AtomicCommit::parameters() {
 void AtomicCommit::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   const bool optimistic = parameters.concurrency_control == ConcurrencyControl::optimistic;
   if (optimistic && parameters.isolation != Isolation::serializable) {
-    out.problems.push_back({"isolation", "optimistic transactions are always serializable"});
+    out.problems.push_back({"isolation",
+                            "optimistic transactions are always serializable (remove it, or use "
+                            "concurrency_control: locking)"});
   }
   if (optimistic && parameters.deadlocks) {
-    out.problems.push_back({"deadlocks", "optimistic transactions wait for no locks (locking)"});
+    out.problems.push_back({"deadlocks",
+                            "optimistic transactions cannot deadlock (remove it, or use "
+                            "concurrency_control: locking)"});
   } else if (!optimistic && !parameters.deadlocks) {
     parameters.deadlocks = DeadlockRule::wound_wait;
   }
@@ -85,17 +91,19 @@ void AtomicCommit::settle(Parameters& parameters, const ServiceView& service, Se
   const auto nodes = static_cast<std::int64_t>(service.nodes.size());
   if (parameters.protocol != Protocol::paxos) {
     if (parameters.acceptors) {
-      out.problems.push_back({"acceptors", "nobody registers votes with them (protocol: paxos)"});
+      out.problems.push_back(
+          {"acceptors", "applies only to Paxos Commit (remove it, or use protocol: paxos)"});
     }
   } else if (!parameters.acceptors) {
     parameters.acceptors = 3;
   }
   if (parameters.acceptors > nodes) {
-    out.problems.push_back({"acceptors", fmt::format("{} acceptors on {} nodes (one on each)",
-                                                     *parameters.acceptors, nodes)});
+    out.problems.push_back(
+        {"acceptors", fmt::format("{} acceptors do not fit on {} nodes (use at most one per node)",
+                                  *parameters.acceptors, nodes)});
   }
   if (parameters.shards == 1) {
-    out.notes.push_back("one node has all keys: no transaction has to be agreed upon");
+    out.notes.push_back("one node has all keys, so no transaction is distributed");
   }
 }
 
@@ -103,7 +111,10 @@ const Figures& AtomicCommit::figures() {
   static const Figures all(
       {&transaction_committed, &transaction_aborted, &transaction_wounded, &deadlock_broken,
        &transaction_in_doubt, &transaction_doubted, &transaction_terminated},
-      {{"abort_ratio", {&transaction_aborted}, {&transaction_aborted, &transaction_committed}}});
+      {{"abort_ratio",
+        {&transaction_aborted},
+        {&transaction_aborted, &transaction_committed},
+        MetricStyle{.unit = Unit::fraction, .chart = "Aborted transactions"}}});
   return all;
 }
 

@@ -13,19 +13,18 @@ const ParameterTable<Parameters>& Calvin::parameters() {
   static const ParameterTable<Parameters> table{
       included(&Parameters::partitioning, partitioning_parameters()),
       period("epoch", &Parameters::epoch,
-             "how long the sequencer collects transactions before it puts them on record"),
+             "how long the sequencer batches transactions before it logs them"),
       period("timeout", &Parameters::timeout,
-             "for how long a node waits for the shards, and the sequencer for one of them"),
-      integer(
-          "log_limit", &Parameters::log_limit,
-          "transactions in the log that some shard has not done, because it is down; as long as "
-          "there are so many, the sequencer refuses more (overloaded)")
+             "how long a node waits for the shards, and the sequencer for a shard"),
+      integer("log_limit", &Parameters::log_limit,
+              "maximum logged transactions that some shard has not executed, as when it is down; "
+              "at the limit the sequencer rejects new ones as overloaded")
           .between(1, 1e9),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a transaction at each of its shards"),
-      group_durability_choice(&Parameters::durability,
-                              "what the log and the data have to survive before others rely on "
-                              "them"),
+                   "CPU time per transaction on each of its shards"),
+      group_durability_choice(
+          &Parameters::durability,
+          "what the log and the data must survive before other nodes rely on them"),
   };
   return table;
 }

@@ -153,8 +153,7 @@ class Calvin : public ModelNode<Calvin> {
   using Durable = calvin::Durable;
   static constexpr std::string_view name = "calvin";
   static constexpr std::string_view summary =
-      "Transactions across shards without locks or votes: a sequencer puts them in order, and all "
-      "shards follow it.";
+      "Deterministic transactions ordered by a sequencer, without 2PC (Calvin, Fauna).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out) {

@@ -17,32 +17,32 @@ Percolator::Percolator(Context& context, const Parameters& parameters, Durable& 
 
 const ParameterTable<Parameters>& Percolator::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("isolation", &Parameters::isolation, "what a transaction locks before it commits",
+      choice("isolation", &Parameters::isolation, "isolation level",
              {{"snapshot", Isolation::snapshot,
-               "what it writes: two that read the same and write different keys both commit"},
+               "snapshot isolation: only written keys are locked, so write skew is possible"},
               {"serializable", Isolation::serializable,
-               "what it has read, too, unless it writes nothing"}}),
-      choice(
-          "timestamps", &Parameters::timestamps, "where they come from",
-          {{"oracle", Timestamps::oracle, "the first node hands them out, in order"},
-           {"bounded_clocks", Timestamps::bounded_clocks,
-            "the coordinator's clock; before it commits it waits until they are past everywhere"}}),
+               "keys that were read are locked too, except in read-only transactions"}}),
+      choice("timestamps", &Parameters::timestamps, "source of timestamps",
+             {{"oracle", Timestamps::oracle, "a timestamp oracle on the first node (TiDB: PD)"},
+              {"bounded_clocks", Timestamps::bounded_clocks,
+               "the coordinator's clock, with a commit wait for the clock uncertainty"}}),
       duration("clock_uncertainty", &Parameters::clock_uncertainty,
-               "by how much clocks are assumed to be off at most, either way, if timestamps: "
-               "bounded_clocks; by default 4ms"),
-      integer("versions", &Parameters::versions,
-              "committed versions of a key that are kept; who needs an older one is aborted")
+               "timestamps: bounded_clocks: assumed maximum clock error in either direction; 4ms "
+               "by default"),
+      integer(
+          "versions", &Parameters::versions,
+          "committed versions kept per key (MVCC); a transaction that needs an older one aborts")
           .between(1, 1000),
       shards_parameter(&Parameters::shards),
       included(&Parameters::partitioning, partitioning_parameters()),
-      period("timeout", &Parameters::timeout, "for how long one node waits for another"),
+      period("timeout", &Parameters::timeout, "how long a node waits for another node"),
       duration("lock_ttl", &Parameters::lock_ttl,
-               "how old a lock has to be until whoever finds it takes its coordinator for dead")
+               "age at which a lock counts as abandoned, so that other transactions may resolve it")
           .above(0ns),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a transaction at its coordinator"),
+                   "CPU time per transaction on its coordinator"),
       group_durability_choice(&Parameters::durability,
-                              "what locks, decisions and reserved timestamps have to survive"),
+                              "what locks, decisions and reserved timestamps must survive"),
   };
   return table;
 }
@@ -56,15 +56,15 @@ void Percolator::settle(Parameters& parameters, const ServiceView& service, Sett
   } else if (parameters.clock_uncertainty) {
     out.problems.push_back(
         {"clock_uncertainty",
-         "the oracle goes by no clock (leave it out, or set timestamps: bounded_clocks)"});
+         "has no effect with a timestamp oracle (remove it, or set timestamps: bounded_clocks)"});
   }
   if (parameters.timestamps == Timestamps::oracle && service.nodes.size() > 1) {
     out.notes.push_back(fmt::format(
-        "{}/0 is the timestamp oracle, too: without it no transaction begins", service.name));
+        "{}/0 is also the timestamp oracle: no transaction starts while it is down", service.name));
   }
   if (parameters.lock_ttl < parameters.timeout) {
     out.notes.push_back(
-        "lock_ttl is shorter than timeout: locks may be taken from coordinators that still wait");
+        "lock_ttl is shorter than timeout, so locks of live transactions may be rolled back");
   }
 }
 
@@ -72,7 +72,10 @@ const Figures& Percolator::figures() {
   static const Figures all(
       {&transaction_committed, &transaction_aborted, &read_waited, &snapshot_too_old,
        &lock_rolled_back, &lock_rolled_forward},
-      {{"abort_ratio", {&transaction_aborted}, {&transaction_aborted, &transaction_committed}}});
+      {{"abort_ratio",
+        {&transaction_aborted},
+        {&transaction_aborted, &transaction_committed},
+        MetricStyle{.unit = Unit::fraction, .chart = "Aborted transactions"}}});
   return all;
 }
 

@@ -109,9 +109,7 @@ class Percolator : public ModelNode<Percolator> {
   using Durable = percolator::Durable;
   static constexpr std::string_view name = "percolator";
   static constexpr std::string_view summary =
-      "Transactions across shards by snapshot isolation: versions, a timestamp oracle, and locks "
-      "of "
-      "which one decides for all.";
+      "Snapshot isolation across shards with MVCC and 2PC (Percolator, TiDB).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

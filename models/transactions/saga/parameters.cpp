@@ -15,29 +15,29 @@ Saga::Saga(Context& context, const Parameters& parameters, Durable& durable)
 
 const ParameterTable<Parameters>& Saga::parameters() {
   static const ParameterTable<Parameters> table{
-      choice("style", &Parameters::style, "who has services carry out their steps",
-             {{"orchestrated", Style::orchestrated, "the node that the client asks, by its log"},
+      choice("style", &Parameters::style, "how the steps are coordinated",
+             {{"orchestrated", Style::orchestrated,
+               "the node that got the request drives the steps from its saga log"},
               {"choreographed", Style::choreographed,
-               "each service tells the next, by an outbox that commits with its step"},
+               "each service triggers the next through a transactional outbox"},
               {"try_confirm_cancel", Style::try_confirm_cancel,
-               "orchestrated, and a step only reserves until all are done"}}),
-      choice("recovery", &Parameters::recovery, "what becomes of a saga if a service is silent",
-             {{"forward", Recovery::forward, "it is asked until it answers"},
+               "TCC: orchestrated, and each step only reserves until all have succeeded"}}),
+      choice("recovery", &Parameters::recovery, "what a saga does when a service does not respond",
+             {{"forward", Recovery::forward, "it retries until the service responds"},
               {"backward", Recovery::backward,
-               "after `timeout` the saga is given up, and what was done is compensated"}}),
+               "it aborts after `timeout` and compensates the completed steps"}}),
       included(&Parameters::partitioning, partitioning_parameters()),
       number("refusals", &Parameters::refusals, Unit::fraction,
-             "share of steps that a service refuses for reasons of its business"),
-      period("timeout", &Parameters::timeout, "for how long one node waits for another"),
-      integer(
-          "most_open", &Parameters::most_open,
-          "sagas that a node sees to at once, those of services that are down included; as long "
-          "as there are so many, it refuses more (overloaded)")
+             "fraction of steps that a service rejects for a business reason"),
+      period("timeout", &Parameters::timeout, "how long a node waits for another node"),
+      integer("most_open", &Parameters::most_open,
+              "maximum open sagas per node, including those that wait for a failed service; at the "
+              "limit new ones are rejected as overloaded")
           .between(1, 1e9),
       distribution("work", &Parameters::work, Unit::duration,
-                   "CPU time of a transaction at the node that is asked"),
+                   "CPU time per transaction on the node that gets the request"),
       group_durability_choice(&Parameters::durability,
-                              "what steps and logs have to survive before anybody hears of them"),
+                              "what steps and logs must survive before other nodes learn of them"),
   };
   return table;
 }
@@ -45,19 +45,22 @@ const ParameterTable<Parameters>& Saga::parameters() {
 void Saga::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   if (parameters.style == Style::choreographed && parameters.recovery == Recovery::backward) {
     out.problems.push_back({"recovery",
-                            "in a choreography nobody sees that a service is silent but the one "
-                            "before it, who cannot give up (forward, or style: orchestrated)"});
+                            "a choreography has no coordinator that could abort the saga (use "
+                            "forward, or style: orchestrated)"});
   }
   settle_partitioning(parameters.partitioning, service, service.nodes.size(), out);
   if (service.nodes.size() == 1) {
-    out.notes.push_back("one node has all keys: every transaction is a local one");
+    out.notes.push_back("one node has all keys, so every transaction is local");
   }
 }
 
 const Figures& Saga::figures() {
   static const Figures all(
       {&saga_completed, &saga_failed, &step_done, &step_compensated, &step_exposed},
-      {{"compensated_ratio", {&saga_failed}, {&saga_failed, &saga_completed}}});
+      {{"compensated_ratio",
+        {&saga_failed},
+        {&saga_failed, &saga_completed},
+        MetricStyle{.unit = Unit::fraction, .chart = "Compensated sagas"}}});
   return all;
 }
 

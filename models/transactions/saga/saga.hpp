@@ -120,9 +120,7 @@ class Saga : public ModelNode<Saga> {
   using Durable = saga::Durable;
   static constexpr std::string_view name = "saga";
   static constexpr std::string_view summary =
-      "Transactions as rows of local ones, with compensations if one is refused: orchestrated, "
-      "choreographed, or by reservations; nobody waits for locks, and others see what is half "
-      "done.";
+      "Sagas: local transactions with compensation, without isolation (Temporal, Seata).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

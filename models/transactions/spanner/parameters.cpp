@@ -14,24 +14,23 @@ const ParameterTable<Parameters>& Spanner::parameters() {
   static const ParameterTable<Parameters> table{
       integer(
           "replicas", &Parameters::replicas,
-          "how many nodes a group has, one after the other; by default one in every region, and at "
-          "least 3")
+          "nodes per replica group, taken in node order; by default one per region and at least 3")
           .between(1, raft::Members::most),
-      choice("leaders", &Parameters::leaders, "where the first leaders of the groups are",
-             {{"spread", Leaders::spread, "each in the next region"},
+      choice("leaders", &Parameters::leaders, "where the initial leaders of the replica groups are",
+             {{"spread", Leaders::spread, "spread over the regions, round robin"},
               {"together", Leaders::together, "all in the region of the first node"}}),
       included(&Parameters::partitioning, partitioning_parameters()),
       duration("clock_uncertainty", &Parameters::clock_uncertainty,
-               "by how much clocks are assumed to be off at most, either way"),
-      duration(
-          "read_age", &Parameters::read_age,
-          "how far in the past transactions look that only read; if all replicas know so much, "
-          "the nearest answers"),
-      integer("versions", &Parameters::versions,
-              "committed versions of a key that are kept; who needs an older one is aborted")
+               "assumed maximum clock error in either direction (TrueTime's epsilon)"),
+      duration("read_age", &Parameters::read_age,
+               "how far in the past read-only transactions read; the nearest replica serves them "
+               "if it is that up to date (Spanner: exact staleness)"),
+      integer(
+          "versions", &Parameters::versions,
+          "committed versions kept per key (MVCC); a transaction that needs an older one aborts")
           .between(1, 10'000),
       period("inquire_after", &Parameters::inquire_after,
-             "for how long a group that has voted waits before it asks what was decided"),
+             "how long a prepared replica group waits before it asks for the decision"),
       included_only(&Parameters::rules, raft::Raft::parameters(),
                     {"heartbeat", "election_timeout_min", "election_timeout_max", "clock_drift",
                      "timeout", "work", "durability", "batch", "snapshot_threshold"}),
@@ -94,7 +93,7 @@ void Spanner::settle(Parameters& parameters, const ServiceView& service, Settlem
   const std::size_t replicas = group_size(parameters);
   if (nodes % replicas != 0) {
     out.problems.push_back(
-        {"replicas", fmt::format("{} nodes cannot be divided into groups of {} (give a multiple of "
+        {"replicas", fmt::format("{} nodes cannot be divided into groups of {} (use a multiple of "
                                  "{} nodes, or another number of replicas)",
                                  nodes, replicas, replicas)});
     return;
@@ -105,16 +104,15 @@ void Spanner::settle(Parameters& parameters, const ServiceView& service, Settlem
   rules.clock_uncertainty = parameters.clock_uncertainty;
   rules.lease = rules.election_timeout_min;
   out.notes.push_back(
-      fmt::format("{} of {} replicas, whose leaders have leases of {}",
+      fmt::format("{} of {} replicas, with leader leases of {}",
                   nodes == replicas ? "one group" : fmt::format("{} groups", nodes / replicas),
                   replicas, print_duration(*rules.lease)));
   Raft::settle(rules, group_of(service, 0, replicas), out);
   if (4 * parameters.clock_uncertainty >= *rules.lease) {
     out.problems.push_back(
-        {"clock_uncertainty",
-         fmt::format("no leader could speak for the present (below {}, a quarter of "
-                     "election_timeout_min)",
-                     print_duration(*rules.lease / 4))});
+        {"clock_uncertainty", fmt::format("is too large for the leader lease (use less than {}, a "
+                                          "quarter of election_timeout_min)",
+                                          print_duration(*rules.lease / 4))});
   }
 }
 
@@ -137,7 +135,10 @@ const Figures& Spanner::figures() {
   static const Figures all(
       {&transaction_committed, &transaction_aborted, &transaction_wounded, &commit_waited,
        &read_waited, &read_passed_on, &snapshot_too_old, &transaction_in_doubt},
-      {{"abort_ratio", {&transaction_aborted}, {&transaction_aborted, &transaction_committed}}});
+      {{"abort_ratio",
+        {&transaction_aborted},
+        {&transaction_aborted, &transaction_committed},
+        MetricStyle{.unit = Unit::fraction, .chart = "Aborted transactions"}}});
   return all;
 }
 

@@ -112,8 +112,7 @@ class Spanner : private Seat, public raft::Raft {
   using Durable = raft::Durable;
   static constexpr std::string_view name = "spanner";
   static constexpr std::string_view summary =
-      "Transactions over groups of replicas in all regions: locks and two-phase commit between "
-      "leaders, timestamps from clocks of known error, snapshots at any replica.";
+      "Multi-region transactions: 2PC over consensus groups, TrueTime (Spanner).";
 
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);

@@ -6,18 +6,20 @@ namespace faultline {
 
 std::vector<ChoiceOf<Eviction>> eviction_choices() {
   return {
-      {"fifo", Eviction::fifo, "what has been here for longest"},
-      {"random", Eviction::random, "any, all alike"},
-      {"clock", Eviction::clock,
-       "what has been here for longest and was not used since it was met"},
-      {"lru", Eviction::lru, "what was last used longest ago"},
-      {"lfu", Eviction::lfu, "what was used most rarely since it came"},
-      {"2q", Eviction::two_q, "first what was not asked for again after it had been dropped"},
-      {"arc", Eviction::arc, "what was used once or what was used again, as misses have taught it"},
-      {"sieve", Eviction::sieve, "what a hand finds unused, which leaves the rest in its place"},
-      {"s3_fifo", Eviction::s3_fifo, "what was not used while it was new, then by second chances"},
+      {"fifo", Eviction::fifo, "first in, first out"},
+      {"random", Eviction::random, "a random entry"},
+      {"clock", Eviction::clock, "CLOCK: FIFO with a second chance for entries that were used"},
+      {"lru", Eviction::lru, "least recently used"},
+      {"lfu", Eviction::lfu, "least frequently used"},
+      {"2q", Eviction::two_q,
+       "2Q: new entries go first; keys requested again after eviction are protected"},
+      {"arc", Eviction::arc, "adaptive replacement cache: balances recency and frequency (ZFS)"},
+      {"sieve", Eviction::sieve,
+       "SIEVE: a moving hand evicts unvisited entries and leaves the others in place"},
+      {"s3_fifo", Eviction::s3_fifo,
+       "S3-FIFO: a small queue drops entries used only once; the main queue gives second chances"},
       {"w_tiny_lfu", Eviction::w_tiny_lfu,
-       "what is asked for more rarely than what wants to come in"},
+       "W-TinyLFU: a new entry is admitted only if it is more popular than the victim (Caffeine)"},
   };
 }
 

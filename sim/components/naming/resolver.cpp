@@ -11,16 +11,18 @@ using namespace std::chrono_literals;
 
 const ParameterTable<ResolverSettings>& resolver_parameters() {
   static const ParameterTable<ResolverSettings> table{
-      period("timeout", &ResolverSettings::timeout, "how long to wait for a name server"),
+      period("timeout", &ResolverSettings::timeout,
+             "how long to wait for a name server (resolv.conf: timeout)"),
       integer("attempts", &ResolverSettings::attempts,
-              "how many name servers to ask, one after the other, before giving up")
+              "queries to send, each to the next name server, before the lookup fails")
           .between(1, 100),
       duration("least_ttl", &ResolverSettings::least_ttl,
-               "answers are kept at least this long, whatever their ttl says"),
-      duration("most_ttl", &ResolverSettings::most_ttl,
-               "and at most this long; as their ttl says if it is not given"),
+               "minimum time that an answer is cached, whatever its TTL (Unbound: cache-min-ttl)"),
+      duration(
+          "most_ttl", &ResolverSettings::most_ttl,
+          "maximum time that an answer is cached; its TTL by default (Unbound: cache-max-ttl)"),
       duration("serve_stale", &ResolverSettings::serve_stale,
-               "how long addresses that have expired serve if no name server answers"),
+               "how long expired addresses are still used when no name server responds (RFC 8767)"),
   };
   return table;
 }

@@ -8,11 +8,12 @@
 namespace faultline {
 
 std::vector<ChoiceOf<ConcurrencyControl>> concurrency_control_choices() {
-  return {{"aimd", ConcurrencyControl::aimd, "one more each round, and a share less after a loss"},
+  return {{"aimd", ConcurrencyControl::aimd,
+           "additive increase each round, multiplicative decrease after a failure"},
           {"vegas", ConcurrencyControl::vegas,
-           "one more or less, so that between alpha and beta of them wait"},
+           "TCP Vegas: add or remove one to keep the estimated queue between alpha and beta"},
           {"gradient", ConcurrencyControl::gradient,
-           "as many as fit without a queue, and the square root of the limit more"}};
+           "scale the limit by minimum latency / current latency, then add its square root"}};
 }
 
 ConcurrencyLimit::ConcurrencyLimit(const ConcurrencyLimitSettings& settings)
@@ -103,16 +104,17 @@ class Gradient final : public ConcurrencyLimit {
 
 std::unique_ptr<ConcurrencyLimit> make_concurrency_limit(const ConcurrencyLimitSettings& settings) {
   if (settings.least < 1 || settings.initial < settings.least || settings.most < settings.initial) {
-    throw BadValue("a limit of concurrency begins between its least, one or more, and its most");
+    throw BadValue(
+        "a concurrency limit must start between its minimum, at least 1, and its maximum");
   }
   if (!(settings.decrease > 0 && settings.decrease < 1)) {
-    throw BadValue("what a loss leaves of a limit of concurrency is within 0 and 1");
+    throw BadValue("the decrease factor of a concurrency limit must be between 0 and 1");
   }
   if (settings.alpha < 0 || settings.beta < settings.alpha) {
-    throw BadValue("the alpha of a limit of concurrency is from 0 to its beta");
+    throw BadValue("the alpha of a concurrency limit must be between 0 and its beta");
   }
   if (!(settings.smoothing > 0 && settings.smoothing <= 1)) {
-    throw BadValue("the smoothing of a limit of concurrency is above 0 and at most 1");
+    throw BadValue("the smoothing of a concurrency limit must be above 0 and at most 1");
   }
   switch (settings.control) {
     case ConcurrencyControl::aimd:

@@ -10,17 +10,18 @@
 namespace faultline {
 
 std::vector<ChoiceOf<RateLimiting>> rate_limiting_choices() {
-  return {{"token_bucket", RateLimiting::token_bucket,
-           "tokens come at the rate and are saved up to the burst"},
-          {"leaky_bucket_meter", RateLimiting::leaky_bucket_meter,
-           "what comes in fills a bucket that leaks at the rate; what would spill over is refused"},
-          {"leaky_bucket_queue", RateLimiting::leaky_bucket_queue,
-           "the same, and what is let in leaves the bucket evenly, at the rate"},
-          {"fixed_window", RateLimiting::fixed_window, "counts anew in every window"},
-          {"sliding_window_log", RateLimiting::sliding_window_log,
-           "remembers all that it let in during the last window"},
-          {"sliding_window_counter", RateLimiting::sliding_window_counter,
-           "two counts, that of the window before weighted by what is left of it"}};
+  return {
+      {"token_bucket", RateLimiting::token_bucket,
+       "tokens refill at the rate, up to `burst`; each request takes one"},
+      {"leaky_bucket_meter", RateLimiting::leaky_bucket_meter,
+       "requests fill a bucket that leaks at the rate; overflow is rejected"},
+      {"leaky_bucket_queue", RateLimiting::leaky_bucket_queue,
+       "the same, but allowed requests are delayed to leave evenly at the rate (nginx: limit_req)"},
+      {"fixed_window", RateLimiting::fixed_window, "one counter, reset in every window"},
+      {"sliding_window_log", RateLimiting::sliding_window_log,
+       "a log of the requests allowed during the last window"},
+      {"sliding_window_counter", RateLimiting::sliding_window_counter,
+       "the current window's count, plus the previous window's weighted by its overlap"}};
 }
 
 std::unique_ptr<RateLimiter> make_rate_limiter(const RateLimitSettings& settings) {
@@ -28,7 +29,7 @@ std::unique_ptr<RateLimiter> make_rate_limiter(const RateLimitSettings& settings
   if (limit <= 0 || window <= Duration::zero() || burst <= 0) {
     throw BadValue("a rate limiter needs a limit, a window and a burst above zero");
   }
-  if (window > longest_window) throw BadValue("a rate limiter's window is at most 10 years");
+  if (window > longest_window) throw BadValue("a rate limiter's window must be at most 10 years");
   switch (algorithm) {
     case RateLimiting::token_bucket:
       return std::make_unique<TokenBucket>(limit, window, burst);

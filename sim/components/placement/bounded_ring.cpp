@@ -38,7 +38,8 @@ BoundedRing::BoundedRing(std::vector<Bucket> buckets, std::uint32_t virtual_node
       keys_(keys),
       partitions_(partitions) {
   if (!(bound > 1)) {
-    throw BadValue(fmt::format("loads cannot be bounded by {} of their mean (more than 1)", bound));
+    throw BadValue(
+        fmt::format("loads cannot be bounded at {} times the mean (use more than 1)", bound));
   }
   check_partitions();
   place_all();
@@ -48,10 +49,9 @@ BoundedRing::BoundedRing(std::vector<Bucket> buckets, std::uint32_t virtual_node
 void BoundedRing::check_partitions() const {
   const std::uint64_t fewest = fewest_partitions(bound_, keys_, buckets().size());
   if (partitions_.size() >= fewest) return;
-  throw BadValue(
-      fmt::format("{} partitions are too few to keep {} buckets within {} of their mean "
-                  "({} or more)",
-                  partitions_.size(), buckets().size(), bound_, fewest));
+  throw BadValue(fmt::format(
+      "{} partitions are too few to keep {} shards within {} times the mean (use {} or more)",
+      partitions_.size(), buckets().size(), bound_, fewest));
 }
 
 std::uint64_t BoundedRing::keys_of(std::size_t partition) const {

@@ -13,7 +13,7 @@ namespace {
 void check_slots(std::size_t buckets, std::size_t slots) {
   if (buckets <= slots) return;
   throw BadValue(
-      fmt::format("{} slots cannot be dealt to {} buckets ({} or more)", slots, buckets, buckets));
+      fmt::format("{} slots are too few for {} shards (use {} or more)", slots, buckets, buckets));
 }
 
 }  // namespace
@@ -28,7 +28,7 @@ Directory::Directory(std::vector<Bucket> buckets, std::uint32_t slots)
 
 void Directory::assign(std::uint32_t slot, Bucket bucket) {
   if (slot >= slots_.size()) {
-    throw BadValue(fmt::format("there is no slot {} (0 to {})", slot, slots_.size() - 1));
+    throw BadValue(fmt::format("there is no slot {} (use 0 to {})", slot, slots_.size() - 1));
   }
   check_bucket(bucket);
   slots_[slot] = bucket;

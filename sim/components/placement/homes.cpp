@@ -27,7 +27,7 @@ std::string settle_homes(PartitionerSettings& placement, std::uint64_t keys,
     ranges += fmt::format("{}{} to {} in {}", ranges.empty() ? "" : ", ", first, last,
                           region_names[region]);
   }
-  return "keys are at home: " + ranges;
+  return "home regions of keys: " + ranges;
 }
 
 }  // namespace faultline

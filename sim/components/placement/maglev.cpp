@@ -26,14 +26,13 @@ std::uint32_t prime_near(std::uint32_t number) {
 
 void check_size(std::uint32_t size, std::size_t buckets) {
   if (!is_prime(size)) {
-    throw BadValue(fmt::format("a table of {} places is not of prime size (such as {})", size,
-                               prime_near(size)));
+    throw BadValue(
+        fmt::format("the table size {} is not prime (use one such as {})", size, prime_near(size)));
   }
   if (buckets > size) {
-    throw BadValue(
-        fmt::format("{} buckets have no room in a table of {} places (100 times as many "
-                    "places as buckets)",
-                    buckets, size));
+    throw BadValue(fmt::format(
+        "{} shards do not fit in a table of {} entries (use about 100 entries per shard)", buckets,
+        size));
   }
 }
 

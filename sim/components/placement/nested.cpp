@@ -34,7 +34,8 @@ Nested::Nested(std::unique_ptr<Partitioner> outer, std::vector<std::unique_ptr<P
       span_(span),
       homes_(std::move(homes)) {
   if (outer_->buckets().back() >= groups_.size()) {
-    throw BadValue(fmt::format("group {} has no buckets (one or more)", outer_->buckets().back()));
+    throw BadValue(
+        fmt::format("group {} has no shards (give it at least one)", outer_->buckets().back()));
   }
 }
 

@@ -17,10 +17,10 @@ std::vector<Bucket> first_buckets(std::uint32_t count) {
 
 Partitioner::Partitioner(std::vector<Bucket> buckets) : buckets_(std::move(buckets)) {
   std::sort(buckets_.begin(), buckets_.end());
-  if (buckets_.empty()) throw BadValue("keys need a bucket (give one or more)");
+  if (buckets_.empty()) throw BadValue("there are no shards (use at least one)");
   const auto twice = std::adjacent_find(buckets_.begin(), buckets_.end());
   if (twice != buckets_.end()) {
-    throw BadValue(fmt::format("bucket {} is there twice (name each once)", *twice));
+    throw BadValue(fmt::format("shard {} is listed twice (list each once)", *twice));
   }
 }
 
@@ -35,7 +35,7 @@ bool Partitioner::has(Bucket bucket) const {
 
 void Partitioner::join(Bucket bucket) {
   if (has(bucket)) {
-    throw BadValue(fmt::format("bucket {} is there already (join another)", bucket));
+    throw BadValue(fmt::format("shard {} has already joined (add a different one)", bucket));
   }
   std::vector<Bucket> before = buckets_;
   buckets_.insert(buckets_.begin() + static_cast<std::ptrdiff_t>(place_of(bucket)), bucket);
@@ -49,13 +49,13 @@ void Partitioner::join(Bucket bucket) {
 
 void Partitioner::check_bucket(Bucket bucket) const {
   if (has(bucket)) return;
-  throw BadValue(fmt::format("there is no bucket {} (name one that has joined)", bucket));
+  throw BadValue(fmt::format("there is no shard {} (name one that has joined)", bucket));
 }
 
 void Partitioner::leave(Bucket bucket) {
   check_bucket(bucket);
   if (buckets_.size() == 1) {
-    throw BadValue(fmt::format("bucket {} is the last (let another join before)", bucket));
+    throw BadValue(fmt::format("shard {} is the last one (add another before it leaves)", bucket));
   }
   std::vector<Bucket> before = buckets_;
   buckets_.erase(buckets_.begin() + static_cast<std::ptrdiff_t>(place_of(bucket)));

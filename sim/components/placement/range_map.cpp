@@ -31,10 +31,8 @@ std::uint64_t whole_number(std::string_view text, std::string_view range) {
   std::uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc() || end != text.data() + text.size()) {
-    throw BadValue(
-        fmt::format("\"{}\" in \"{}\" is not a whole number (a range is written as "
-                    "0-499:3)",
-                    text, range));
+    throw BadValue(fmt::format("\"{}\" in \"{}\" is not an integer (write a range as in 0-499:3)",
+                               text, range));
   }
   return value;
 }
@@ -48,11 +46,11 @@ std::vector<KeyRange> ranges_from(std::string_view text, std::uint32_t buckets) 
     const std::size_t dash = one.find('-');
     const std::size_t colon = one.find(':');
     if (dash == std::string_view::npos || colon == std::string_view::npos || colon < dash) {
-      throw BadValue(fmt::format("\"{}\" is not a range (such as 0-499:3)", one));
+      throw BadValue(fmt::format("\"{}\" is not a range (write it as in 0-499:3)", one));
     }
     const std::uint64_t bucket = whole_number(one.substr(colon + 1), one);
     if (bucket >= buckets) {
-      throw BadValue(fmt::format("\"{}\" is for number {}, which is not there (0 to {})", one,
+      throw BadValue(fmt::format("\"{}\" names shard {}, which does not exist (use 0 to {})", one,
                                  bucket, buckets - 1));
     }
     ranges.push_back({whole_number(one.substr(0, dash), one),
@@ -66,10 +64,10 @@ std::vector<KeyRange> ranges_from(std::string_view text, std::uint32_t buckets) 
 RangeMap::RangeMap(std::vector<Bucket> buckets, std::uint64_t keys, std::uint32_t ranges)
     : Partitioner(std::move(buckets)) {
   const std::uint64_t count = this->buckets().size() * std::uint64_t{ranges};
-  if (ranges == 0) throw BadValue("a bucket of no ranges has no keys (1 range or more)");
+  if (ranges == 0) throw BadValue("a shard without ranges has no keys (use 1 range or more)");
   if (count > keys) {
-    throw BadValue(
-        fmt::format("{} keys cannot be cut into {} ranges ({} keys or more)", keys, count, count));
+    throw BadValue(fmt::format("{} keys cannot be split into {} ranges (use {} keys or more)", keys,
+                               count, count));
   }
   for (std::uint64_t range = 0; range < count; ++range) {
     starts_.push_back(part(keys, range, count));
@@ -85,15 +83,15 @@ RangeMap::RangeMap(std::vector<KeyRange> ranges) : Partitioner(buckets_of(ranges
   std::uint64_t next = 0;
   for (const KeyRange& range : ranges) {
     if (range.last < range.first) {
-      throw BadValue(fmt::format("a range from {} to {} has no keys (the larger key is the last)",
+      throw BadValue(fmt::format("the range from {} to {} is empty (put the smaller key first)",
                                  range.first, range.last));
     }
     if (range.first > next) {
-      throw BadValue(fmt::format("keys {} to {} are in no range (one has to begin at {})", next,
+      throw BadValue(fmt::format("keys {} to {} are in no range (start one at {})", next,
                                  range.first - 1, next));
     }
     if (!starts_.empty() && range.first < next) {
-      throw BadValue(fmt::format("keys {} to {} are in two ranges (the second has to begin at {})",
+      throw BadValue(fmt::format("keys {} to {} are in two ranges (start the second at {})",
                                  range.first, std::min(next - 1, range.last), next));
     }
     starts_.push_back(range.first);

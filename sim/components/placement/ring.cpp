@@ -11,7 +11,7 @@ namespace faultline {
 ConsistentRing::ConsistentRing(std::vector<Bucket> buckets, std::uint32_t virtual_nodes)
     : Partitioner(std::move(buckets)), virtual_nodes_(virtual_nodes) {
   if (virtual_nodes == 0) {
-    throw BadValue("a ring of no points has no place for a key (1 virtual node or more)");
+    throw BadValue("a hash ring needs virtual nodes (use 1 or more)");
   }
   add(this->buckets());
 }
@@ -43,7 +43,8 @@ void ConsistentRing::add(std::span<const Bucket> buckets) {
 
 void ConsistentRing::give(std::uint64_t point, Bucket bucket) {
   if (point >= points_.size()) {
-    throw BadValue(fmt::format("there is no point {} (0 to {})", point, points_.size() - 1));
+    throw BadValue(
+        fmt::format("there is no virtual node {} (use 0 to {})", point, points_.size() - 1));
   }
   check_bucket(bucket);
   owners_[point] = bucket;

@@ -22,23 +22,28 @@ namespace faultline {
 namespace {
 
 constexpr std::array names = {
-    PartitionerName{PartitionerKind::modulo, "modulo", "the remainder of a hash"},
+    PartitionerName{PartitionerKind::modulo, "modulo", "modulo hashing: hash mod N"},
     PartitionerName{PartitionerKind::consistent, "consistent",
-                    "a ring with virtual nodes (Karger 1997)"},
+                    "consistent hashing: a ring with virtual nodes (Karger 1997)"},
     PartitionerName{PartitionerKind::bounded, "bounded",
-                    "a ring on which what is full is passed by (Mirrokni 2018)"},
+                    "consistent hashing with bounded loads (Mirrokni 2018)"},
     PartitionerName{PartitionerKind::rendezvous, "rendezvous",
-                    "the highest random weight (Thaler and Ravishankar 1998)"},
-    PartitionerName{PartitionerKind::jump, "jump", "jump hash, no memory (Lamping and Veach 2014)"},
-    PartitionerName{PartitionerKind::maglev, "maglev", "a table filled in turns (Eisenbud 2016)"},
-    PartitionerName{PartitionerKind::directory, "directory", "a table of slots"},
-    PartitionerName{PartitionerKind::range, "range", "ranges of keys, split and merged"},
+                    "rendezvous hashing: highest random weight (Thaler and Ravishankar 1998)"},
+    PartitionerName{PartitionerKind::jump, "jump",
+                    "jump consistent hash, which needs no table (Lamping and Veach 2014)"},
+    PartitionerName{
+        PartitionerKind::maglev, "maglev",
+        "Maglev hashing: a lookup table that the shards fill in rotation (Eisenbud 2016)"},
+    PartitionerName{PartitionerKind::directory, "directory",
+                    "a table of hash slots, as in Redis Cluster"},
+    PartitionerName{PartitionerKind::range, "range",
+                    "key ranges that are split and merged, as in Bigtable"},
     PartitionerName{PartitionerKind::geographic, "geographic",
-                    "ranges of keys to regions, a ring in each"},
+                    "a key range per region, and a hash ring within each"},
     PartitionerName{PartitionerKind::composite, "composite",
-                    "the hash of a prefix to a group, ranges within it"},
+                    "a hash of the key prefix picks a group, with key ranges within it"},
     PartitionerName{PartitionerKind::round_robin, "round_robin",
-                    "one key after the other to the next (DeWitt and Gray 1992)"}};
+                    "key mod N: consecutive keys go to consecutive shards (DeWitt and Gray 1992)"}};
 
 /// Buckets where they stand, without those that have not come yet.
 std::vector<std::vector<Bucket>> at_home(const std::vector<std::uint32_t>& homes,
@@ -52,7 +57,7 @@ std::vector<std::vector<Bucket>> at_home(const std::vector<std::uint32_t>& homes
 std::vector<std::vector<Bucket>> dealt(std::uint32_t buckets, std::uint32_t groups) {
   if (groups == 0 || groups > buckets) {
     throw BadValue(
-        fmt::format("{} buckets cannot make {} groups (1 to {})", buckets, groups, buckets));
+        fmt::format("{} shards cannot form {} groups (use 1 to {})", buckets, groups, buckets));
   }
   std::vector<std::vector<Bucket>> members(groups);
   for (Bucket bucket = 0; bucket < buckets; ++bucket) members[bucket % groups].push_back(bucket);
@@ -75,8 +80,8 @@ std::unique_ptr<Partitioner> by_hand(std::string_view key_ranges, std::uint32_t 
   const auto given = map->buckets();
   for (Bucket bucket = 0; bucket < buckets; ++bucket) {
     if (std::binary_search(given.begin(), given.end(), bucket)) continue;
-    throw BadValue(
-        fmt::format("number {} has no keys (0 to {} need a range)", bucket, buckets - 1));
+    throw BadValue(fmt::format("shard {} has no keys (give each of the shards 0 to {} a range)",
+                               bucket, buckets - 1));
   }
   return map;
 }
@@ -90,14 +95,14 @@ std::unique_ptr<Partitioner> bounded(const PartitionerSettings& settings, std::u
 }
 
 std::unique_ptr<Partitioner> composite(const PartitionerSettings& settings, std::uint32_t buckets) {
-  if (settings.span == 0) throw BadValue("a prefix without keys (a span of 1 or more)");
+  if (settings.span == 0) throw BadValue("a prefix needs keys (use a span of 1 or more)");
   std::vector<std::unique_ptr<Partitioner>> groups;
   for (auto& members : dealt(buckets, settings.groups)) {
     if (members.size() > settings.span) {
-      throw BadValue(fmt::format(
-          "the {} keys of a prefix cannot be cut for the {} shards of a group (a larger span, or "
-          "more groups)",
-          settings.span, members.size()));
+      throw BadValue(
+          fmt::format("the {} keys of a prefix cannot be split among the {} shards of a group (use "
+                      "a larger span, or more groups)",
+                      settings.span, members.size()));
     }
     groups.push_back(std::make_unique<RangeMap>(std::move(members), settings.span, 1));
   }
@@ -127,33 +132,34 @@ const ParameterTable<PartitionerSettings>& partitioner_parameters() {
       kinds.push_back({std::string(one.name), one.kind, std::string(one.sentence)});
     }
     return ParameterTable<PartitionerSettings>{
-        choice("partitioner", &PartitionerSettings::kind, "who has which keys", std::move(kinds)),
+        choice("partitioner", &PartitionerSettings::kind, "how keys are assigned to shards",
+               std::move(kinds)),
         integer("virtual_nodes", &PartitionerSettings::virtual_nodes,
-                "consistent, bounded, geographic: points that each has on the ring")
+                "consistent, bounded, geographic: virtual nodes per shard on the ring (Cassandra: "
+                "num_tokens)")
             .between(1, 10'000),
         number("bound", &PartitionerSettings::bound, Unit::none,
-               "bounded: the most keys that one has, over the mean")
+               "bounded: maximum keys on a shard, as a multiple of the mean")
             .above(1.0),
         integer("partitions", &PartitionerSettings::partitions,
-                "bounded: parts of the keys that are placed as a whole; the closer the bound, the "
-                "more it takes. 256 for each shard and at least 4096, if it is not given")
+                "bounded: number of partitions, each placed as a whole; a tighter bound needs "
+                "more; by default 256 per shard and at least 4096")
             .between(1, 10'000'000),
         integer("table_size", &PartitionerSettings::table_size,
-                "maglev: places of the table, a prime number")
+                "maglev: entries in the lookup table, a prime number")
             .between(2, 10'000'000),
-        integer("slots", &PartitionerSettings::slots, "directory: entries of the table")
+        integer("slots", &PartitionerSettings::slots, "directory: number of hash slots")
             .between(1, 10'000'000),
-        integer("ranges", &PartitionerSettings::ranges, "range: that each has at first")
+        integer("ranges", &PartitionerSettings::ranges, "range: initial ranges per shard")
             .between(1, 10'000),
         text("key_ranges", &PartitionerSettings::key_ranges,
-             "range: which keys each shard has at first, by its number, as in "
-             "\"0-499:0,500-999:1\"; the last range has all beyond. Equal ranges if it is not "
-             "given"),
+             "range: initial key ranges and their shards, as in \"0-499:0,500-999:1\"; the last "
+             "range also takes all higher keys; equal ranges by default"),
         integer("groups", &PartitionerSettings::groups,
-                "geographic: regions, which have equal ranges of the keys (as many as there are "
-                "shards in, if that is more than one); composite: groups of prefixes")
+                "geographic: number of regions, each with an equal key range (if the shards span "
+                "several regions, their number); composite: number of prefix groups")
             .between(1, 10'000),
-        integer("span", &PartitionerSettings::span, "composite: keys that share a prefix")
+        integer("span", &PartitionerSettings::span, "composite: number of keys that share a prefix")
             .at_least(1.0)};
   }();
   return table;
@@ -181,14 +187,12 @@ std::vector<UnfitParameter> unused_parameters(const PartitionerSettings& setting
     std::vector<std::string_view> called;
     for (const Kind kind : kinds) called.push_back(name_of(kind));
     unused.push_back(
-        {info.name,
-         fmt::format("the partitioner {} takes no notice of it (leave it out, or choose {})",
-                     name_of(settings.kind), fmt::join(called, ", "))});
+        {info.name, fmt::format("has no effect with the {} partitioner (remove it, or use {})",
+                                name_of(settings.kind), fmt::join(called, ", "))});
   }
   const bool by_hand = settings.kind == Kind::range && !settings.key_ranges.empty();
   if (by_hand && settings.ranges != PartitionerSettings{}.ranges) {
-    unused.push_back(
-        {"ranges", "key_ranges says which ranges there are (leave out one of the two)"});
+    unused.push_back({"ranges", "key_ranges already defines the ranges (remove one of the two)"});
   }
   return unused;
 }
@@ -212,9 +216,10 @@ std::optional<UnfitParameter> too_large(const PartitionerSettings& settings,
       return std::nullopt;
   }
   if (each * buckets <= most_entries) return std::nullopt;
-  return UnfitParameter{ranges ? "ranges" : "virtual_nodes",
-                        fmt::format("{} {} for each of {} shards are too many (at most {} in all)",
-                                    each, ranges ? "ranges" : "points", buckets, most_entries)};
+  return UnfitParameter{
+      ranges ? "ranges" : "virtual_nodes",
+      fmt::format("{} {} for each of {} shards are too many (use at most {} in total)", each,
+                  ranges ? "ranges" : "points", buckets, most_entries)};
 }
 
 std::string_view decisive_parameter(const PartitionerSettings& settings) {
@@ -245,8 +250,7 @@ std::unique_ptr<Partitioner> make_partitioner(const PartitionerSettings& setting
                                               std::uint32_t buckets, std::uint64_t keys) {
   if (buckets > keys) {
     throw BadValue(
-        fmt::format("{} keys cannot be spread over {} buckets (at most as many buckets "
-                    "as keys)",
+        fmt::format("{} keys cannot be spread over {} shards (use at most as many shards as keys)",
                     keys, buckets));
   }
   switch (settings.kind) {

@@ -64,8 +64,8 @@ const ParameterTable<PartitionerSettings>& partitioner_parameters();
 template <class P>
 Parameter<P> keys_parameter(std::uint64_t P::*member) {
   return integer("keys", member,
-                 "how many keys there are, as clients number them from 0; of ranges the last has "
-                 "all beyond. As many as workloads ask for if it is not given")
+                 "number of keys, numbered from 0; the last range also takes all higher keys; by "
+                 "default the number that the workloads use")
       .at_least(1.0);
 }
 

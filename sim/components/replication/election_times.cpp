@@ -18,17 +18,19 @@ void check_election_times(const ElectionTimes& times, std::optional<Duration> le
   const std::string least = print_duration(times.timeout_min);
   if (times.timeout_max < times.timeout_min) {
     out.problems.push_back(
-        {"election_timeout_max", "is below election_timeout_min (at least " + least + ")"});
+        {"election_timeout_max", "is below election_timeout_min (use at least " + least + ")"});
   }
   if (times.heartbeat >= times.timeout_min) {
-    out.problems.push_back(
-        {"heartbeat",
-         "every pause would start an election (below election_timeout_min, " + least + ")"});
+    out.problems.push_back({"heartbeat",
+                            "followers would start an election between two heartbeats (use less "
+                            "than election_timeout_min, " +
+                                least + ")"});
   }
   if (lease && *lease > times.timeout_min) {
-    out.problems.push_back(
-        {"lease",
-         "others may be elected before it ends (at most election_timeout_min, " + least + ")"});
+    out.problems.push_back({"lease",
+                            "a new leader could be elected before the lease expires (use at most "
+                            "election_timeout_min, " +
+                                least + ")"});
   }
 }
 

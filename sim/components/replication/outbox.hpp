@@ -29,8 +29,8 @@ namespace faultline {
 template <class P>
 Parameter<P> outbox_limit(std::int64_t P::*member, std::string consequence = {}) {
   return integer("outbox_limit", member,
-                 "writes that a node keeps for another one; as long as there are so many, it "
-                 "refuses more (overloaded)" +
+                 "maximum writes that a node buffers for one peer; at the limit it rejects new "
+                 "writes as overloaded" +
                      std::move(consequence))
       .between(1, 1e9);
 }

@@ -12,11 +12,11 @@ enum class ClientMode : std::uint8_t { failover, naive };
 
 template <class Settings>
 Parameter<Settings> client_parameter(ClientMode Settings::*member) {
-  return choice("client", member, "what the client does about nodes that fail",
+  return choice("client", member, "how the client handles failed nodes",
                 {{"failover", ClientMode::failover,
-                  "avoids them, probes them until they are back, and follows the leader"},
+                  "it avoids them, probes them until they recover, and follows the leader"},
                  {"naive", ClientMode::naive,
-                  "nothing: every request starts at the same node, and waits for its timeout"}});
+                  "no failover: every request starts at the same node and waits for its timeout"}});
 }
 
 }  // namespace faultline

@@ -9,11 +9,14 @@ using namespace std::chrono_literals;
 const ParameterTable<HealthSettings>& health_parameters() {
   static const ParameterTable<HealthSettings> table{
       period("every", &HealthSettings::every,
-             "how often it checks each server's health; never if it is not given"),
-      period("timeout", &HealthSettings::timeout, "how long it waits for the answer"),
-      integer("fall", &HealthSettings::fall, "checks in a row that fail before a server is out")
+             "how often each server gets a health check; never by default (HAProxy: inter)"),
+      period("timeout", &HealthSettings::timeout, "timeout of a health check"),
+      integer("fall", &HealthSettings::fall,
+              "consecutive failed checks that mark a server down (HAProxy: fall)")
           .between(1, 1000),
-      integer("rise", &HealthSettings::rise, "and that succeed before it is back").between(1, 1000),
+      integer("rise", &HealthSettings::rise,
+              "consecutive successful checks that mark it up again (HAProxy: rise)")
+          .between(1, 1000),
   };
   return table;
 }

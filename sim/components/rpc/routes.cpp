@@ -25,7 +25,7 @@ Key read_key(std::string_view text) {
   Key key = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), key);
   if (error != std::errc() || end != text.data() + text.size()) {
-    throw BadValue(fmt::format("\"{}\" is no range of keys (as in \"keys 0..999\")", text));
+    throw BadValue(fmt::format("\"{}\" is not a key range (write it as in \"keys 0..999\")", text));
   }
   return key;
 }
@@ -49,7 +49,7 @@ std::bitset<256> bit_of_kind(std::string_view name) {
   if (std::find(known.begin(), known.end(), name) == known.end()) {
     known.insert(known.end(), {"keys", "sessions"});
     throw BadValue(
-        fmt::format("\"{}\" is no condition of a route ({})", name, suggestion(name, known)));
+        fmt::format("\"{}\" is not a route condition ({})", name, suggestion(name, known)));
   }
   return std::bitset<256>().set(static_cast<std::size_t>(custom_kind(name)));
 }
@@ -70,10 +70,12 @@ Routes::Rule Routes::read(std::string_view text, std::span<const Upstream> servi
   const auto found = std::find_if(services.begin(), services.end(),
                                   [&](const Upstream& each) { return each.name == name; });
   if (conditions.empty() || name.empty()) {
-    throw BadValue(fmt::format("\"{}\" is no route (as in \"get -> readers\")", trimmed(text)));
+    throw BadValue(
+        fmt::format("\"{}\" is not a route (write it as in \"get -> readers\")", trimmed(text)));
   }
   if (found == services.end()) {
-    throw BadValue(fmt::format("\"{}\" is not behind it (one of its upstream)", name));
+    throw BadValue(
+        fmt::format("\"{}\" is not an upstream of this service (name one that is)", name));
   }
   Rule rule;
   rule.service = static_cast<std::size_t>(found - services.begin());
@@ -89,12 +91,13 @@ Routes::Rule Routes::read(std::string_view text, std::span<const Upstream> servi
       rule.first = read_key(take_part(range, ".."));
       rule.last = one ? rule.first : read_key(range);
       if (rule.last < rule.first) {
-        throw BadValue(fmt::format("there are no keys from {} to {}", rule.first, rule.last));
+        throw BadValue(fmt::format("the key range {} to {} is empty (put the smaller key first)",
+                                   rule.first, rule.last));
       }
     } else if (word == "sessions") {
       rule.sessions = parse_quantity(next_word(), Unit::fraction);
       if (!(rule.sessions > 0 && rule.sessions <= 1)) {
-        throw BadValue("a share of the sessions lies above 0% and is 100% at most");
+        throw BadValue("the share of sessions is out of range (use more than 0% and at most 100%)");
       }
     } else {
       rule.kinds |= bit_of_kind(word);
@@ -116,8 +119,8 @@ Routes::Routes(std::string_view rules, std::span<const Upstream> services, Other
     };
     if (std::any_of(rules_.begin(), rules_.end(), covers)) {
       throw BadValue(
-          fmt::format("the rules before leave nothing for \"{}\" (the narrower first; a larger "
-                      "share of the sessions contains a smaller one)",
+          fmt::format("earlier rules already match everything that \"{}\" matches (put the "
+                      "narrower rule first; a larger share of sessions includes a smaller one)",
                       text));
     }
     rules_.push_back(rule);
@@ -140,13 +143,13 @@ Routes settle_routes(const std::string& rules, std::span<const Upstream> service
   };
   for (const Upstream& each : services) {
     if (each.keeper == services.front().keeper) continue;
-    problem("upstream", fmt::format("\"{}\" has other data than \"{}\" (one store behind both, or "
-                                    "a service that divides keys among them)",
+    problem("upstream", fmt::format("\"{}\" and \"{}\" serve different data (put the same store "
+                                    "behind both, or use a sharded service)",
                                     each.name, services.front().name));
     return {};
   }
   if (services.size() == 1 && !rules.empty()) {
-    problem("routes", "there is one service, which gets everything (leave it out)");
+    problem("routes", "has no effect with a single upstream (remove it)");
     return {};
   }
   try {
@@ -157,7 +160,7 @@ Routes settle_routes(const std::string& rules, std::span<const Upstream> service
         any |= routes.may_get(service, static_cast<OperationKind>(kind));
       }
       if (any) continue;
-      problem("routes", fmt::format("nothing goes to \"{}\" (as in \"get -> {}\")",
+      problem("routes", fmt::format("no route leads to \"{}\" (add one, as in \"get -> {}\")",
                                     services[service].name, services[service].name));
     }
     return routes;

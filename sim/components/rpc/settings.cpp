@@ -8,44 +8,43 @@ using namespace std::chrono_literals;
 
 const ParameterTable<CallSettings>& call_parameters() {
   static const ParameterTable<CallSettings> table{
-      period("timeout", &CallSettings::timeout,
-             "how long to wait for the service behind, at each attempt"),
+      period("timeout", &CallSettings::timeout, "timeout of each attempt to call an upstream"),
       client_parameter(&CallSettings::client),
       included(&CallSettings::retry, retry_parameters(), "retry_"),
-      boolean(
-          "retry_writes", &CallSettings::retry_writes,
-          "whether a write is tried again that may have happened: it may then happen twice, over a "
-          "newer one"),
-      number("retry_budget", &CallSettings::retry_budget, Unit::fraction,
-             "retries at most, as a share of requests; no bound if it is not given"),
+      boolean("retry_writes", &CallSettings::retry_writes,
+              "also retry writes whose outcome is unknown; a write may then apply twice and "
+              "overwrite a newer one"),
+      number(
+          "retry_budget", &CallSettings::retry_budget, Unit::fraction,
+          "maximum retries as a fraction of requests; unlimited by default (Envoy: retry_budget)"),
       number("breaker_failures", &CallSettings::breaker_failures, Unit::fraction,
-             "the share of failed calls that opens the circuit breaker; there is none if it is not "
-             "given")
+             "failure rate that opens the circuit breaker; no breaker by default (Resilience4j: "
+             "failureRateThreshold)")
           .above(0.0),
-      integer("breaker_calls", &CallSettings::breaker_calls, "the calls of which that is a share")
+      integer("breaker_calls", &CallSettings::breaker_calls,
+              "number of calls over which the failure rate is measured")
           .between(1, 100'000),
-      duration("breaker_open_for", &CallSettings::breaker_open_for,
-               "how long an open breaker lets no call pass")
+      duration(
+          "breaker_open_for", &CallSettings::breaker_open_for,
+          "how long an open circuit breaker rejects calls (Resilience4j: waitDurationInOpenState)")
           .above(0ns),
       integer("bulkhead", &CallSettings::bulkhead,
-              "calls to a service behind that may be under way at once; one more is refused here, "
-              "so that a slow service takes no more threads than that; any number if it is not "
-              "given")
+              "maximum calls in flight to one upstream; further ones are rejected, so a slow "
+              "upstream cannot hold more threads; unlimited by default")
           .between(1, 1'000'000),
       number("hedge_quantile", &CallSettings::hedge_quantile, Unit::fraction,
-             "a read that takes longer than this share of them goes to another node, too; never if "
-             "it is not given")
+             "hedged requests: a read slower than this latency quantile is also sent to a second "
+             "node; off by default")
           .between(0.01, 0.9999),
       duration("tie_after", &CallSettings::tie_after,
-               "a read goes to two nodes, to the second so much later, and whoever begins with it "
-               "has the other one drop it (if its model drops requests; else both do it); to one "
-               "only if this "
-               "is not given"),
+               "tied requests: a read goes to a second node after this delay, and the node that "
+               "starts it first cancels the other, if its model supports that; off by default"),
       boolean("cancels", &CallSettings::cancels,
-              "whether a node that was slower than another is told that its answer is not needed "
-              "(one with a request queue then drops it)"),
+              "cancel the slower of two hedged or tied requests; a node with a request queue then "
+              "drops it"),
       boolean("deadlines", &CallSettings::deadlines,
-              "whether to stop working for whoever has stopped waiting, and to tell those behind"),
+              "deadline propagation: drop requests whose caller has timed out, and pass the "
+              "deadline to upstreams (gRPC deadlines)"),
       included(&CallSettings::connection, connection_parameters(), "connection_"),
   };
   return table;
@@ -54,16 +53,17 @@ const ParameterTable<CallSettings>& call_parameters() {
 void settle_calls(const CallSettings& settings, Settlement& out) {
   if (settings.tie_after && settings.hedge_quantile) {
     out.problems.push_back(
-        {"tie_after", "tied requests go to two nodes already (leave hedge_quantile out)"});
+        {"tie_after", "tied requests already go to two nodes (remove hedge_quantile)"});
   }
   if (settings.tie_after && *settings.tie_after >= settings.timeout) {
     out.problems.push_back(
-        {"tie_after", "nobody waits for the second node any more (less than the timeout)"});
+        {"tie_after",
+         "the call times out before the second request is sent (use less than timeout)"});
   }
   if (settings.cancels && !settings.tie_after && !settings.hedge_quantile) {
-    out.problems.push_back({"cancels",
-                            "no read goes to two nodes, of which one could be slower "
-                            "(give hedge_quantile or tie_after)"});
+    out.problems.push_back(
+        {"cancels",
+         "has no effect unless reads go to two nodes (set hedge_quantile or tie_after)"});
   }
   for (const ConnectionProblem& problem : problems_of(settings.connection)) {
     out.problems.push_back({"connection_" + problem.parameter, problem.message});

@@ -14,13 +14,14 @@ std::vector<double> read_weights(const std::string& text, std::size_t count, std
     const std::string part = text.substr(begin, end - begin);
     const double weight = parse_quantity(part, Unit::none);
     if (weight != 0 && (weight < 0.001 || weight > 1000)) {
-      throw BadValue(fmt::format("\"{}\" is no weight (0, or from 0.001 to 1000)", part));
+      throw BadValue(fmt::format("\"{}\" is not a valid weight (use 0, or 0.001 to 1000)", part));
     }
     weights.push_back(weight);
     begin = end + 1;
   }
   if (weights.size() != count) {
-    throw BadValue(fmt::format("{} weights for {} {} (one for each)", weights.size(), count, of));
+    throw BadValue(
+        fmt::format("{} weights for {} {} (give one for each)", weights.size(), count, of));
   }
   return weights;
 }

@@ -5,76 +5,75 @@ namespace faultline {
 const ParameterTable<StorageSettings>& storage_parameters() {
   using S = StorageSettings;
   static const ParameterTable<S> table{
-      choice("storage", &S::engine,
-             "the storage engine that a node pays its disk for; rows are in memory, and the disk "
-             "has a log of them, if it is not given",
-             {{"btree", StorageKind::btree, "a B-tree: rows are changed where they lie"},
-              {"lsm", StorageKind::lsm,
-               "a log-structured merge-tree: changes are written in runs, and merged later"}}),
+      choice(
+          "storage", &S::engine,
+          "storage engine, whose disk I/O is simulated; by default rows are in memory and the disk "
+          "holds only a log",
+          {{"btree", StorageKind::btree, "B-tree: rows are updated in place (InnoDB, PostgreSQL)"},
+           {"lsm", StorageKind::lsm,
+            "LSM tree: writes go to sorted runs that are compacted later (RocksDB, Cassandra)"}}),
       integer("storage_rows", &S::rows,
-              "rows that a node has from the beginning, 1000000 if it is not given; a key is the "
-              "row of its number, and keys beyond them get the rows that fewest others have")
+              "initial rows per node; key n is row n, and higher keys map to the least used rows; "
+              "1000000 by default")
           .between(1, 10'000'000'000),
       number("storage_absent", &S::absent, Unit::fraction,
-             "the share of these that there is not, until a client writes them: to ask for one is "
-             "to search in vain; 0 if it is not given")
+             "fraction of those rows that do not exist until a client writes them; 0 by default")
           .between(0, 0.99),
       number("storage_row_size", &S::row_size, Unit::size,
-             "what a row takes on the disk, whatever clients write; 1kB if it is not given")
+             "size of a row on disk, whatever size clients write; 1kB by default")
           .between(1, 1'000'000),
       number("storage_cache", &S::cache, Unit::size,
-             "memory for pages that were read or changed; 64MB if it is not given")
+             "size of the page cache; 64MB by default (PostgreSQL: shared_buffers)")
           .between(1, 1e12),
-      choice("storage_eviction", &S::eviction,
-             "which page goes when that is full; lru if it is not given", eviction_choices()),
+      choice("storage_eviction", &S::eviction, "eviction policy of the page cache; lru by default",
+             eviction_choices()),
       number("storage_page", &S::page, Unit::size,
-             "what is read at once; 16KiB in a btree, 4KiB in an lsm if it is not given")
+             "page or block size; by default 16KiB for btree and 4KiB for lsm")
           .between(512, 1e8),
-      choice(
-          "storage_data_model", &S::data_model,
-          "where that is which belongs to a row: what a scan of n keys reads, and a put changes; "
-          "key_value if it is not given",
-          {{"key_value", DataModel::key_value,
-            "the store knows of nothing that belongs together: a scan reads the next n rows"},
-           {"document", DataModel::document,
-            "in the same document, as copies: a put rewrites all documents that have one"},
-           {"wide_column", DataModel::wide_column,
-            "beside it in its partition, as copies: a put changes them all"},
-           {"relational", DataModel::relational, "anywhere, once: an index says where (a join)"},
-           {"graph", DataModel::graph, "anywhere, once: the row itself says where"}}),
-      integer("storage_relations", &S::relations,
-              "how many others belong to a row; 10 if it is not given")
+      choice("storage_data_model", &S::data_model,
+             "data model: where related rows are stored, which decides what a scan reads and a put "
+             "changes; key_value by default",
+             {{"key_value", DataModel::key_value,
+               "no relations: a scan of n keys reads the next n rows"},
+              {"document", DataModel::document,
+               "embedded as copies in the same document; a put rewrites every document that has a "
+               "copy (MongoDB)"},
+              {"wide_column", DataModel::wide_column,
+               "stored as copies in the same partition; a put updates every copy (Cassandra)"},
+              {"relational", DataModel::relational,
+               "normalised: stored once and found through an index, as in a join (PostgreSQL)"},
+              {"graph", DataModel::graph,
+               "stored once and found through pointers in the row (Neo4j)"}}),
+      integer("storage_relations", &S::relations, "related rows per row; 10 by default")
           .between(1, 100),
       integer("storage_columns", &S::columns,
-              "pieces that rows are cut into, each kept with its like (column layout); 1 if it is "
-              "not given: rows lie in one piece")
+              "columnar layout: number of columns that are stored separately; 1, a row store, by "
+              "default")
           .between(1, 1000),
-      integer("storage_columns_read", &S::columns_read,
-              "of these, those that a scan looks at; all if it is not given")
+      integer("storage_columns_read", &S::columns_read, "columns that a scan reads; all by default")
           .between(1, 1000),
       duration("storage_row_work", &S::row_work,
-               "CPU time for each row that is found, changed or merged; 1us if it is not given"),
+               "CPU time per row that is read, written or compacted; 1us by default"),
       number("storage_memtable", &S::memtable, Unit::size,
-             "lsm: changes that are kept in memory until they become a run; 16MB if it is not "
-             "given")
+             "lsm: memtable size, at which it is flushed to a sorted run; 16MB by default "
+             "(RocksDB: write_buffer_size)")
           .between(1000, 1e12),
-      choice("storage_compaction", &S::compaction,
-             "lsm: when runs are merged; levelled if it is not given",
+      choice("storage_compaction", &S::compaction, "lsm: compaction strategy; leveled by default",
              {{"levelled", Compaction::levelled,
-               "soon: below the newest, each level is one run that takes in all that comes"},
+               "each level below the first is one sorted run, into which new data is merged"},
               {"tiered", Compaction::tiered,
-               "late: when a level has `storage_size_ratio` runs, they become one of the next"}}),
+               "size-tiered: when a level has `storage_size_ratio` runs, they merge into one run "
+               "of the next level"}}),
       integer("storage_size_ratio", &S::size_ratio,
-              "lsm: how many times as large as the last each level is; 10 levelled, 4 tiered if it "
-              "is not given")
+              "lsm: size ratio between adjacent levels; by default 10 for leveled and 4 for tiered")
           .between(2, 1000),
-      number("storage_filter_bits", &S::filter_bits, Unit::none,
-             "lsm: bits a row of the Bloom filters that say which runs lack it; 10 if it is not "
-             "given, 0: no filters")
+      number(
+          "storage_filter_bits", &S::filter_bits, Unit::none,
+          "lsm: Bloom filter bits per row, which let reads skip runs; 10 by default; 0: no filters")
           .between(0, 100),
       integer("storage_filter_hashes", &S::filter_hashes,
-              "lsm: places among them that each row sets; if it is not given, as many as let the "
-              "fewest rows pass by mistake: ln 2 times the bits")
+              "lsm: hash functions per Bloom filter; by default ln 2 x the bits, which minimises "
+              "false positives")
           .between(1, 100),
   };
   return table;

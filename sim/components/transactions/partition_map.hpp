@@ -109,9 +109,9 @@ class NodeNumbers {
 /// The line of a ParameterTable<P> for how many shards there are.
 template <class P>
 Parameter<P> shards_parameter(std::int64_t P::*member) {
-  return integer(
-             "shards", member,
-             "how many nodes have keys, from the first; the others only coordinate; 0: all have")
+  return integer("shards", member,
+                 "number of nodes, counted from the first, that store keys; the others only "
+                 "coordinate; 0: all nodes")
       .between(0, 1'000'000);
 }
 
@@ -119,8 +119,9 @@ Parameter<P> shards_parameter(std::int64_t P::*member) {
 inline void settle_shards(std::int64_t& shards, const ServiceView& service, Settlement& out) {
   const auto nodes = static_cast<std::int64_t>(service.nodes.size());
   if (shards > nodes) {
-    out.problems.push_back({"shards", std::to_string(shards) + " shards on " +
-                                          std::to_string(nodes) + " nodes (at most one on each)"});
+    out.problems.push_back({"shards", std::to_string(shards) + " shards do not fit on " +
+                                          std::to_string(nodes) +
+                                          " nodes (use at most one per node)"});
   }
   if (shards == 0) shards = nodes;
 }

@@ -29,7 +29,7 @@ class SampleRecord::Parser {
       if (colon == std::string_view::npos) fail(rest_, "a field (as in \"id: 150\")");
       std::string name(trimmed(rest_.substr(0, colon)));
       if (name.empty() || name.find_first_of(",'{}[]") != std::string::npos) {
-        fail(name, "the name of a field (as in \"id: 150\")");
+        fail(name, "a field name (as in \"id: 150\")");
       }
       rest_.remove_prefix(colon + 1);
       all.push_back(value());
@@ -59,7 +59,7 @@ class SampleRecord::Parser {
   void skip_comma(char end) {
     rest_ = trimmed(rest_);
     if (rest_.empty() || rest_.front() == end) return;
-    if (rest_.front() != ',') fail(rest_, "what follows a value (a comma)");
+    if (rest_.front() != ',') fail(rest_, "valid after a value (add a comma)");
     rest_.remove_prefix(1);
   }
 
@@ -71,7 +71,7 @@ class SampleRecord::Parser {
     if (first == '[') return list();
     if (first == '\'') {
       const std::size_t end = rest_.find('\'');
-      if (end == std::string_view::npos) fail(rest_, "a text (its quote is not closed)");
+      if (end == std::string_view::npos) fail(rest_, "a string (close its quote)");
       return {"", Kind::text, take(end, 1), {}};
     }
     return plain(take(std::min(rest_.find_first_of(",]}"), rest_.size()), 0));
@@ -82,7 +82,7 @@ class SampleRecord::Parser {
     while (!ends_with(']')) {
       all.parts.push_back(value());
       if (all.parts.back().kind != all.parts.front().kind) {
-        throw BadValue("the items of a list are of one kind");
+        throw BadValue("the items of a list have different types (use one type)");
       }
       skip_comma(']');
     }
@@ -118,7 +118,8 @@ class SampleRecord::Parser {
 
 SampleRecord::SampleRecord(std::string_view text) : SampleRecord() {
   record_.parts = Parser(text).members('\0');
-  if (content() == 0) throw BadValue("there is nothing in it (as in \"id: 150, name: 'chair'\")");
+  if (content() == 0)
+    throw BadValue("the record is empty (write it as in \"id: 150, name: 'chair'\")");
 }
 
 std::vector<std::string> SampleRecord::fields() const {
@@ -128,7 +129,7 @@ std::vector<std::string> SampleRecord::fields() const {
 }
 
 SampleRecord SampleRecord::only(std::string_view names) const {
-  if (names.empty()) throw BadValue("no field is named (as in \"id, name\")");
+  if (names.empty()) throw BadValue("no fields are listed (write them as in \"id, name\")");
   SampleRecord some;
   while (!names.empty()) {
     const std::size_t comma = std::min(names.find(','), names.size());

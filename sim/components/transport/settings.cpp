@@ -12,73 +12,64 @@ using namespace std::chrono_literals;
 const ParameterTable<ConnectionSettings>& connection_parameters() {
   static const ParameterTable<ConnectionSettings> table{
       choice("protocol", &ConnectionSettings::protocol,
-             "what carries requests and answers; without it each is a datagram of any size",
+             "transport protocol; by default each message is one datagram of any size",
              {{"udp", Protocol::udp,
-               "datagrams of 1,472 bytes at most: of a larger message all have to arrive"},
+               "datagrams of at most 1,472 bytes; a larger message is lost if any fragment is"},
               {"http/1.1", Protocol::http_1_1,
-               "TCP connections with one request at a time on each: as many as there are requests"},
+               "TCP with one request at a time per connection; concurrent requests open more "
+               "connections"},
               {"http/2", Protocol::http_2,
-               "one TCP connection for all requests: behind a lost packet all of them wait"},
+               "one multiplexed TCP connection; a lost packet delays all requests (head-of-line "
+               "blocking)"},
               {"http/3", Protocol::http_3,
-               "one QUIC connection for all: only the request waits that has lost a packet"}}),
-      choice(
-          "tls", &ConnectionSettings::tls,
-          "how connections are encrypted: not at all, if it is not given; those of HTTP/3 always "
-          "are, with 1.3",
-          {{"1.2", TlsVersion::tls_1_2, "two round trips more"},
-           {"1.3", TlsVersion::tls_1_3, "one round trip more"}}),
+               "one QUIC connection; a lost packet delays only its own request"}}),
+      choice("tls", &ConnectionSettings::tls,
+             "TLS version; no TLS by default, except that HTTP/3 always uses 1.3",
+             {{"1.2", TlsVersion::tls_1_2, "the handshake adds two round trips"},
+              {"1.3", TlsVersion::tls_1_3, "the handshake adds one round trip"}}),
       choice("resumption", &ConnectionSettings::resumption,
-             "what another connection to the same node makes of the TLS session of an earlier one; "
-             "nothing if it is not given",
+             "TLS session resumption on later connections to the same node; off by default",
              {{"session", Resumption::session,
-               "no certificate and no signature again; with 1.2 a round trip less"},
+               "skips the certificate and the signature; with TLS 1.2 it also saves a round trip"},
               {"early_data", Resumption::early_data,
-               "and the request goes with the first packet: no round trip for TLS"}}),
-      integer(
-          "limit", &ConnectionSettings::limit,
-          "connections to one node at most with HTTP/1.1, the other requests wait; browsers have "
-          "6; no bound if it is not given")
+               "0-RTT: as session, and the request goes with the first packet, so TLS adds no "
+               "round trip"}}),
+      integer("limit", &ConnectionSettings::limit,
+              "HTTP/1.1: maximum connections to one node; further requests wait; browsers use 6; "
+              "unlimited by default")
           .between(1, 1'000'000),
-      duration(
-          "keep_alive", &ConnectionSettings::keep_alive,
-          "how long a connection stays open when nobody needs it: 0s, and each request has one "
-          "of its own; for ever if it is not given"),
-      duration(
-          "lifetime", &ConnectionSettings::lifetime,
-          "how old a connection is when it takes no more requests: the next one opens another; for "
-          "ever if it is not given")
+      duration("keep_alive", &ConnectionSettings::keep_alive,
+               "how long an idle connection stays open; with 0s each request opens its own; "
+               "unlimited by default (nginx: keepalive_timeout)"),
+      duration("lifetime", &ConnectionSettings::lifetime,
+               "age at which a connection takes no more requests and is replaced; unlimited by "
+               "default (nginx: keepalive_time)")
           .above(0ns),
       integer("initial_window", &ConnectionSettings::initial_window,
-              "packets that may go before the first is acknowledged; 10 if it is not given (RFC "
-              "6928)")
+              "initial congestion window in packets; 10 by default (RFC 6928)")
           .between(1, 1000),
       duration("signature", &ConnectionSettings::signature,
-               "CPU time of a server for its signature in a full TLS handshake; 300us if it is not "
-               "given (RSA with 2,048 bits; ECDSA takes a tenth)"),
-      choice(
-          "api", &ConnectionSettings::api,
-          "how requests and answers are written; without it they have 32 bytes beside their data",
-          {{"rest", Api::rest, "JSON, and a path for each thing"},
-           {"graphql", Api::graphql, "JSON, with the fields that the query names"},
-           {"grpc", Api::grpc, "messages of Protocol Buffers, over HTTP/2"}}),
+               "server CPU time for the signature in a full TLS handshake; 300us by default "
+               "(RSA-2048; ECDSA takes a tenth)"),
+      choice("api", &ConnectionSettings::api,
+             "API style and encoding; by default a message takes its data plus 32 bytes",
+             {{"rest", Api::rest, "JSON, with one URL path per resource"},
+              {"graphql", Api::graphql, "JSON, with only the fields that the query selects"},
+              {"grpc", Api::grpc, "Protocol Buffers over HTTP/2"}}),
       text("record", &ConnectionSettings::record,
-           "of what data consists, by an example such as \"id: 150, name: 'chair', tags: [3, "
-           "270]\"; of one text, if it is not given"),
+           "a sample record that sets the encoded size, as in \"id: 150, name: 'chair', tags: [3, "
+           "270]\"; one string by default"),
       text("fields", &ConnectionSettings::fields,
-           "what a query of GraphQL wants to know of a record, as in \"id, name\"; all, if it is "
-           "not given"),
-      number(
-          "headers", &ConnectionSettings::headers, Unit::size,
-          "cookies and the like that go with every request, beside the headers that the API needs")
+           "graphql: the record's fields that a query selects, as in \"id, name\"; all by default"),
+      number("headers", &ConnectionSettings::headers, Unit::size,
+             "size of cookies and other extra headers on every request")
           .between(1, 100'000),
-      boolean(
-          "stream", &ConnectionSettings::stream,
-          "whether all requests of a connection are messages of one gRPC call: without headers, "
-          "and answered one after the other"),
-      number(
-          "coding", &ConnectionSettings::coding, Unit::bandwidth,
-          "how fast a core of a service writes or reads messages; in no time, if it is not given, "
-          "and at a workload's own clients")
+      boolean("stream", &ConnectionSettings::stream,
+              "grpc: send a connection's requests as messages of one streaming call, without "
+              "headers and with responses in order"),
+      number("coding", &ConnectionSettings::coding, Unit::bandwidth,
+             "serialisation speed per core of a service; free by default, and always free for a "
+             "workload's clients")
           .between(1.0, 1e13),
   };
   return table;
@@ -111,8 +102,8 @@ class Complaints {
 
   void about_datagrams() {
     const char* const message =
-        settings_.protocol ? "datagrams have no connection (http/1.1, http/2 or http/3)"
-                           : "there is no connection that this could be of (give its protocol)";
+        settings_.protocol ? "UDP has no connections (use http/1.1, http/2 or http/3)"
+                           : "has no effect without a connection (set the connection's protocol)";
     refuse(settings_.tls.has_value(), "tls", message);
     refuse(settings_.resumption.has_value(), "resumption", message);
     refuse(settings_.limit.has_value(), "limit", message);
@@ -125,20 +116,21 @@ class Complaints {
 
   void about_connection() {
     refuse(settings_.limit && settings_.protocol != Protocol::http_1_1, "limit",
-           "one connection takes all requests (leave it out, or use http/1.1)");
+           "applies only to HTTP/1.1, since the others multiplex one connection (remove it, or use "
+           "http/1.1)");
     refuse(settings_.protocol == Protocol::http_3 && settings_.tls == TlsVersion::tls_1_2, "tls",
-           "HTTP/3 has TLS 1.3 built in (leave it out)");
+           "HTTP/3 always uses TLS 1.3 (remove it)");
     if (!settings_.tls_in_use()) {
       refuse(settings_.resumption.has_value(), "resumption",
-             "there is no TLS session to resume (give tls)");
-      refuse(settings_.signature.has_value(), "signature", "nobody signs without TLS (give tls)");
+             "there is no TLS session to resume (set tls)");
+      refuse(settings_.signature.has_value(), "signature", "has no effect without TLS (set tls)");
     }
     refuse(settings_.tls == TlsVersion::tls_1_2 && settings_.resumption == Resumption::early_data,
-           "resumption", "TLS 1.2 has no early data (session, or TLS 1.3)");
+           "resumption", "TLS 1.2 has no early data (use session, or TLS 1.3)");
   }
 
   void about_no_api() {
-    const char* const message = "nothing is said of how messages are written (give api)";
+    const char* const message = "has no effect without an API style (set api)";
     refuse(settings_.record.has_value(), "record", message);
     refuse(settings_.fields.has_value(), "fields", message);
     refuse(settings_.headers.has_value(), "headers", message);
@@ -148,13 +140,13 @@ class Complaints {
 
   void about_api() {
     refuse(settings_.api == Api::grpc && settings_.protocol != Protocol::http_2, "api",
-           "gRPC needs http/2");
+           "gRPC needs HTTP/2 (set the protocol to http/2)");
     refuse(settings_.stream && settings_.api != Api::grpc, "stream",
-           "each request has its answer (leave it out, or use grpc)");
+           "applies only to gRPC (remove it, or use grpc)");
     refuse(settings_.fields && settings_.api != Api::graphql, "fields",
-           "answers have all that there is (leave it out, or use graphql)");
+           "applies only to GraphQL (remove it, or use graphql)");
     refuse(settings_.fields && !settings_.record, "fields",
-           "nobody knows what a record has (give record)");
+           "needs a sample record to select from (set record)");
     if (!settings_.record) return;
     const char* parameter = "record";
     try {

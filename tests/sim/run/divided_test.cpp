@@ -98,8 +98,8 @@ TEST_CASE("no transactional store takes parameters of other partitioners than it
     CHECK_NOTHROW(read_bank(one.model, R"(, "partitioner": "consistent", "virtual_nodes": 16)"));
     CHECK_THROWS_WITH_AS(
         read_bank(one.model, R"(, "partitioner": "range", "virtual_nodes": 16)"),
-        doctest::Contains("/services/bank/virtual_nodes: the partitioner range takes no notice of "
-                          "it (leave it out, or choose consistent, bounded, geographic)"),
+        doctest::Contains("/services/bank/virtual_nodes: has no effect with the range partitioner "
+                          "(remove it, or use consistent, bounded, geographic)"),
         BadInput);
     CHECK_THROWS_WITH_AS(read_bank(one.model, R"(, "slots": 100)"),
                          doctest::Contains("/services/bank/slots: the partitioner round_robin"),
@@ -120,7 +120,7 @@ TEST_CASE("no transactional store has a larger table than memory is good for") {
           read(one.model,
                fmt::format(R"(, "partitioner": "{}", "keys": 1e6, "virtual_nodes": 10000)", ring)),
           doctest::Contains(fmt::format("/services/bank/virtual_nodes: 10000 points for each of {} "
-                                        "shards are too many (at most 10000000 in all)",
+                                        "shards are too many (use at most 10000000 in total)",
                                         shards)
                                 .c_str()),
           BadInput);
@@ -157,7 +157,7 @@ TEST_CASE("ranges of transactional stores are cut for as many keys as workloads 
     CHECK(given.as_run["services"]["bank"]["keys"] == 2000);
     REQUIRE_FALSE(given.services.front().notes.empty());
     CHECK(given.services.front().notes.front() ==
-          "laid out for 2000 keys, and workloads ask for 50000");
+          "partitioned for 2000 keys, but the workloads use 50000");
   }
 }
 

@@ -14,29 +14,30 @@ void settle_storage(StorageSettings& settings, Durability durability, Settlement
   };
   if (!settings.engine) {
     for (const ParameterInfo& parameter : storage_parameters().info()) {
-      refuse(parameter.name, "there is no engine to heed it (give storage)");
+      refuse(parameter.name, "has no effect without a storage engine (set storage)");
     }
     return;
   }
   if (*settings.engine == StorageKind::btree) {
     for (const char* parameter : {"storage_memtable", "storage_compaction", "storage_size_ratio",
                                   "storage_filter_bits", "storage_filter_hashes"}) {
-      refuse(parameter, "a B-tree has no runs (storage: lsm)");
+      refuse(parameter, "applies only to an LSM tree (use storage: lsm)");
     }
   }
   if (durability == Durability::memory) {
     out.problems.push_back(
-        {"storage", "what is in memory alone has no engine on the disk (durability: write)"});
+        {"storage",
+         "a storage engine needs a disk, but durability is memory (use durability: write)"});
   }
   settings.fill_in();
   if (settings.filter_hashes && *settings.filter_bits <= 0) {
     out.problems.push_back(
-        {"storage_filter_hashes", "there are no filters (give more storage_filter_bits)"});
+        {"storage_filter_hashes",
+         "has no effect without Bloom filters (set storage_filter_bits above 0)"});
   }
   if (*settings.columns_read > *settings.columns) {
-    out.problems.push_back(
-        {"storage_columns_read",
-         "rows have only " + std::to_string(*settings.columns) + " (give more storage_columns)"});
+    out.problems.push_back({"storage_columns_read", "is more than storage_columns (use at most " +
+                                                        std::to_string(*settings.columns) + ")"});
   }
 }
 
@@ -44,7 +45,10 @@ Figures figures_of_storage(const StorageSettings& settings) {
   if (!settings.engine) return Figures({});
   return Figures({&read_from_memory, &read_from_disk, &write_stalled, &row_changed, &engine_read,
                   &engine_wrote, &space_taken, &rows_held},
-                 {{"memory_ratio", {&read_from_memory}, {&read_from_memory, &read_from_disk}},
+                 {{"memory_ratio",
+                   {&read_from_memory},
+                   {&read_from_memory, &read_from_disk},
+                   MetricStyle{.unit = Unit::fraction, .chart = "Reads served without disk I/O"}},
                   {"write_amplification", {&engine_wrote}, {&row_changed}},
                   {"space_amplification", {&space_taken}, {&rows_held}}});
 }

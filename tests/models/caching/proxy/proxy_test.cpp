@@ -208,7 +208,7 @@ TEST_CASE("what a proxy without room for answers cannot do is refused") {
   Settlement settlement;
   proxy::Proxy::settle(alone, ServiceView{}, settlement);
   REQUIRE(settlement.problems.size() == 1);
-  CHECK(settlement.problems[0].message == "a proxy asks the servers of one service (name it)");
+  CHECK(settlement.problems[0].message == "a proxy needs exactly one upstream (name one service)");
 }
 
 }  // namespace

@@ -25,21 +25,21 @@ void check_refused(const Feed& feed, const std::string& why) {
 
 TEST_CASE("options that would change nothing are refused") {
   CHECK(refusal(Feed{}).empty());
-  check_refused(
-      {.subscribe = R"("by": "websocket", "interval": "1s")"},
-      "/workloads/readers/subscribe/interval: nobody asks at intervals but short_polling");
+  check_refused({.subscribe = R"("by": "websocket", "interval": "1s")"},
+                "/workloads/readers/subscribe/interval: applies only to short_polling");
   check_refused({.subscribe = R"("by": "long_polling", "resumes": false)"},
-                "/workloads/readers/subscribe/resumes: the others always say what they had last");
+                "/workloads/readers/subscribe/resumes: applies only to websocket");
   const auto with = [](const std::string& connection) {
     return Feed{.readers = R"("connection": {)" + connection + "}"};
   };
-  check_refused(with(R"("protocol": "udp")"), "news comes by connections");
-  check_refused(with(R"("keep_alive": "5s")"), "the connection is always in use");
-  check_refused(with(R"("limit": 6)"), "connection/limit: of subscribers' connections only");
-  check_refused(with(R"("initial_window": 3)"), "only the handshakes are simulated");
+  check_refused(with(R"("protocol": "udp")"), "subscriptions need a connection");
+  check_refused(with(R"("keep_alive": "5s")"), "a connection that is never idle");
+  check_refused(with(R"("limit": 6)"), "connection/limit: has no effect: only the handshakes");
+  check_refused(with(R"("initial_window": 3)"),
+                "only the handshakes of subscribers' connections are simulated");
   check_refused({.readers = R"("arrivals": {"poisson": "1/s"})"}, "unknown key \"arrivals\"");
   check_refused({.readers = R"("reconnect": {"base": "5s", "cap": "1s"})"},
-                "the cap of the backoff is below its base");
+                "the backoff's \"cap\" is below its \"base\"");
 }
 
 TEST_CASE("nobody subscribes to who tells no news") {
@@ -52,8 +52,8 @@ TEST_CASE("nobody subscribes to who tells no news") {
   } catch (const BadInput& error) {
     const std::string said = error.what();
     CAPTURE(said);
-    CHECK(said.find("\"store\" tells nobody what others write (subscribe to a service in front of "
-                    "it: notifier)") != std::string::npos);
+    CHECK(said.find("\"store\" does not send notifications (subscribe to a service in front of it, "
+                    "of model notifier)") != std::string::npos);
   }
 }
 

@@ -144,25 +144,27 @@ TEST_CASE("a name that cannot be is told by its parameter") {
   store.keeper = "store";
   CHECK(problems(plain, two_regions).empty());
   CHECK(problems(recursive, {name}).empty());
-  CHECK(problems(plain, {}) ==
-        "upstream: the name stands for nothing (name the service behind it)");
+  CHECK(problems(plain, {}) == "upstream: a dns needs a service to resolve to (set upstream)");
   CHECK(problems(recursive, two_regions) ==
-        "upstream: a recursive one looks up one name (give a dns that is not recursive)");
-  CHECK(problems(plain, {name, service(1, {0})}).starts_with("upstream: some of them are names"));
-  CHECK(problems(plain, {service(0, {0}), store}).starts_with("upstream: \"service 1\" has other"));
+        "upstream: a recursive resolver needs exactly one upstream, a dns (name an authoritative "
+        "dns)");
+  CHECK(problems(plain, {name, service(1, {0})})
+            .starts_with("upstream: the upstreams mix name servers"));
+  CHECK(problems(plain, {service(0, {0}), store})
+            .starts_with("upstream: \"service 1\" and \"service 0\" serve different data"));
   const auto weighted = [](Parameters& parameters) {
     parameters.answers = Rule::weighted;
     parameters.weights = "1,2,3";
   };
-  CHECK(problems(weighted, two_regions) == "weights: 3 weights for 2 sites (one for each)");
+  CHECK(problems(weighted, two_regions) == "weights: 3 weights for 2 sites (give one for each)");
   CHECK(problems([](Parameters& parameters) { parameters.weights = "1,2"; }, two_regions) ==
-        "weights: only weighted answers heed them (set answers)");
+        "weights: applies only to weighted answers (set answers: weighted)");
   const auto stale = [](Parameters& parameters) {
     parameters.resolver.serve_stale = std::chrono::hours(1);
   };
   CHECK(problems(stale, two_regions) ==
-        "serve_stale: it asks no others and keeps no answers (say it of a recursive one, or of "
-        "its clients: client_serve_stale)");
+        "serve_stale: has no effect on an authoritative server (set it on a recursive resolver, or "
+        "set client_serve_stale for the clients)");
   const auto unheeded = [](Parameters& parameters) {
     parameters.recursive = true;
     parameters.answers = Rule::weighted;
@@ -170,9 +172,9 @@ TEST_CASE("a name that cannot be is told by its parameter") {
     parameters.ttl = std::chrono::seconds(5);
   };
   CHECK(problems(unheeded, {name}) ==
-        "answers: it hands on what others say (say it of the dns behind it)\n"
-        "weights: it hands on what others say (say it of the dns behind it)\n"
-        "ttl: it hands on what others say (say it of the dns behind it)");
+        "answers: has no effect on a recursive resolver (set it on the authoritative "
+        "dns)\nweights: has no effect on a recursive resolver (set it on the authoritative "
+        "dns)\nttl: has no effect on a recursive resolver (set it on the authoritative dns)");
 }
 
 }  // namespace

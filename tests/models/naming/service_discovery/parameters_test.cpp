@@ -40,18 +40,21 @@ TEST_CASE("a registry that cannot be is told by its parameter") {
   const Upstream app = service("app", 4);
   CHECK(Settled({app}).problems.empty());
   CHECK(Settled({app, service("leases", 3, "leases")}).problems.empty());
-  CHECK(Settled({}).problems == "upstream: nobody registers (name the service whose instances do)");
-  CHECK(Settled({app, app}).problems ==
-        "upstream: \"app\" keeps no data, so no leases (a store, such as a raft)");
-  CHECK(Settled({app, app, app}).problems.starts_with("upstream: it has the instances of one"));
+  CHECK(Settled({}).problems ==
+        "upstream: a registry needs a service whose instances register (set upstream)");
+  CHECK(
+      Settled({app, app}).problems ==
+      "upstream: \"app\" stores no data, so it cannot hold leases (name a store, such as a raft)");
+  CHECK(Settled({app, app, app}).problems.starts_with("upstream: a registry takes one service"));
   const ResolverSettings settings;
   Upstream name = app;
   name.resolver = &settings;
   CHECK(Settled({name}).problems ==
-        "upstream: \"app\" is a name itself (name the service behind it)");
+        "upstream: \"app\" is itself a name service (name the service behind it)");
   Parameters hasty;
   hasty.lease = 59s;
-  CHECK(Settled({app}, hasty).problems == "lease: one late heartbeat would end it (at least 60s)");
+  CHECK(Settled({app}, hasty).problems ==
+        "lease: one late heartbeat would expire the lease (use at least 60s)");
 }
 
 TEST_CASE("clients are told whom to ask, and users how many an answer names") {
@@ -59,7 +62,8 @@ TEST_CASE("clients are told whom to ask, and users how many an answer names") {
   parameters.contact = Contact::nearest;
   const Settled settled({service("app", 20)}, parameters);
   CHECK(settled.parameters.client.contact == Contact::nearest);
-  CHECK(settled.notes == "an answer names 8 of up to 20 instances, others each time");
+  CHECK(settled.notes ==
+        "each lookup returns 8 of up to 20 instances, a different subset each time");
 }
 
 }  // namespace

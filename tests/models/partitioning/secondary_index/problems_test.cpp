@@ -45,32 +45,32 @@ TEST_CASE("indexes that can be") {
 
 TEST_CASE("rows, and a store for entries where there are some") {
   check_says(problems_with(R"("index": "local")"),
-             "/services/store/upstream: a local index lies with the rows");
+             "/services/store/upstream: a local index needs exactly one upstream");
   check_says(problems_with(R"("upstream": ["rows", "entries"])"),
-             "/services/store/upstream: a local index lies with the rows");
+             "/services/store/upstream: a local index needs exactly one upstream");
   check_says(problems_with(R"("index": "global", "upstream": "rows")"),
-             "/services/store/upstream: a global index takes two services");
+             "/services/store/upstream: a global index needs two upstreams");
 }
 
 TEST_CASE("stores that know rows by their keys alone") {
   check_says(problems_with(R"("index": "global", "upstream": ["rows", "scattered"])"),
-             "/services/store/upstream: scattered does not find entries by an attribute");
+             "/services/store/upstream: scattered cannot query index entries by attribute");
   const std::string quorum = R"("model": "quorum")";
   check_says(problems_with(R"("upstream": "rows")", R"({"query": 1})", quorum),
-             "/services/store/upstream: rows does not find rows by an attribute");
+             "/services/store/upstream: rows cannot query rows by attribute");
   CHECK(problems_with(global, R"({"query": 1})", quorum) == "fine");
   check_says(problems_with(global + R"(, "check_every": "1s")", R"({"query": 1})", quorum),
-             "/services/store/check_every: rows cannot say which rows it has");
+             "/services/store/check_every: rows cannot list its rows");
 }
 
 TEST_CASE("parameters that would mean nothing") {
   for (const char* more : {R"("updates": "synchronous")", R"("delay": "1s")",
                            R"("entry_size": "64B")", R"("check_every": "1s")"}) {
     check_says(problems_with(std::string(R"("upstream": "rows", )") + more),
-               ": a local index changes with its rows");
+               ": applies only to a global index");
   }
   check_says(problems_with(global + R"(, "delay": "1s")"),
-             "/services/store/delay: a synchronous index is told at once");
+             "/services/store/delay: a synchronous index has no delay");
 }
 
 TEST_CASE("workloads that ask for what is not there") {

@@ -345,7 +345,7 @@ TEST_CASE("only shards that keep rows can be full") {
   scenario["services"]["store"]["upstream"] = "shard";
   CHECK_THROWS_WITH(
       read_scenario(Document::parse(scenario.dump(), "scenario.json"), registry(), "."),
-      doctest::Contains("/services/store/row_size: shard keeps no plain rows"));
+      doctest::Contains("/services/store/row_size: shard cannot hold preloaded rows"));
 }
 
 }  // namespace faultline::testing

@@ -99,12 +99,12 @@ TEST_CASE("nobody is sent the pages before") {
 TEST_CASE("pages that cannot be read") {
   CHECK(page_problems(R"("mix": {"scan": 1}, "page": {"number": 20, "by": "offset"})") == "fine");
   CHECK(page_problems(R"("mix": {"scan": 1}, "page": {"number": 21, "by": "offset"})")
-            .find("/workloads/users/page: to count up to there is to read 1050 keys") !=
+            .find("/workloads/users/page: offset pagination would read 1050 keys") !=
         std::string::npos);
   CHECK(page_problems(R"("mix": {"scan": 1}, "page": {"number": 21, "by": "cursor"})") == "fine");
   // Of these the mean one can be read, and the last ones cannot.
   const std::string many = R"x("mix": {"scan": 1}, "page": {"number": "uniform(1, 30)", "by": )x";
-  CHECK(page_problems(many + R"("offset"})").find("to count up to there") != std::string::npos);
+  CHECK(page_problems(many + R"("offset"})").find("offset pagination") != std::string::npos);
   CHECK(page_problems(many + R"("cursor"})") == "fine");
   CHECK(page_problems(R"("page": {"number": 2})").find("the workload has no scans") !=
         std::string::npos);

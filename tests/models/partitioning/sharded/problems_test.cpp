@@ -49,33 +49,33 @@ TEST_CASE("a store that can be divided") { CHECK(with("") == "fine"); }
 
 TEST_CASE("nothing to divide") {
   CHECK(says(problems_of(R"("store": {"model": "sharded"})"),
-             "/services/store/upstream: there is nothing to divide keys among"));
+             "/services/store/upstream: there are no shards"));
 }
 
 TEST_CASE("more copies than hosts can bear") {
   CHECK(says(problems_of(R"("store": {"model": "sharded", "upstream": "shard"},
                             "shard": {"model": "raft", "copies": 3, "nodes": 3})"),
-             "/services/shard/copies: 3 copies of 3 nodes need 9 hosts, and there are 6"));
+             "/services/shard/copies: 3 copies of 3 nodes need 9 hosts, but there are 6"));
   CHECK(says(problems_of(R"("store": {"model": "sharded", "upstream": "shard"},
                             "shard": {"model": "raft", "copies": 7})"),
-             "/services/shard/copies: 7 copies of 1 nodes need 7 hosts, and there are 6"));
+             "/services/shard/copies: 7 copies of 1 nodes need 7 hosts, but there are 6"));
   CHECK(says(problems_of(R"("store": {"model": "raft", "copies": 0})"), "/services/store/copies"));
 }
 
 TEST_CASE("a map that changes has to be kept, and its clients have to hear of it") {
   CHECK(says(with(R"(, "joins_at": "5s")"),
-             "/services/store/upstream: a map that changes has to be kept"));
+             "/services/store/upstream: a shard map that changes needs a store"));
   const std::string map = R"(, "map": {"model": "raft", "nodes": 3})";
   const auto changing = [&](const std::string& more) {
     return problems_of(R"("store": {"model": "sharded", "upstream": ["shard", "map"])" + more +
                        "}" + two_shards + map);
   };
   CHECK(changing(R"(, "joins_at": "5s", "leaves_at": "9s")") == "fine");
-  CHECK(says(changing(""), "/services/store/upstream: keys are divided among the copies of one"));
+  CHECK(says(changing(""), "/services/store/upstream: a fixed shard map needs only one upstream"));
   CHECK(says(changing(R"(, "joins_at": "5s", "leaves_at": "5s")"),
-             "/services/store/leaves_at: the shard joins at the same time"));
+             "/services/store/leaves_at: is the same time as joins_at"));
   CHECK(says(changing(R"(, "leaves_at": "1h")"),
-             "/services/store/leaves_at: the run is over by then"));
+             "/services/store/leaves_at: is after the end of the run"));
   CHECK(changing(R"(, "leaves_at": "5s", "leaver": 0)") == "fine");
   CHECK(says(changing(R"(, "leaves_at": "5s", "leaver": 2)"),
              "/services/store/leaver: there is no shard 2 (0 to 1)"));
@@ -83,7 +83,7 @@ TEST_CASE("a map that changes has to be kept, and its clients have to hear of it
              "/services/store/leaver: no shard leaves"));
   CHECK(changing(R"(, "joins_at": "5s", "routing": "client")") == "fine");
   CHECK(says(changing(R"(, "joins_at": "5s", "routing": "client", "nodes": 3)"),
-             "/services/store/nodes: 3 nodes cannot stand before 2 shards"));
+             "/services/store/nodes: 3 nodes do not divide evenly among 2 shards"));
 }
 
 TEST_CASE("a map is kept where nobody reads an old one") {
@@ -107,8 +107,8 @@ TEST_CASE("a map is kept where nobody reads an old one") {
         R"("chain_replication", "reads": "any_eventual")",
         R"("raft", "reads": "timestamp", "read_age": "1s")"}) {
     CAPTURE(bad);
-    CHECK(
-        says(kept_by(bad), "/services/store/upstream: \"map\" keeps the map, and may tell an old"));
+    CHECK(says(kept_by(bad),
+               "/services/store/upstream: \"map\" stores the shard map but may return a stale"));
   }
 }
 
@@ -175,7 +175,7 @@ TEST_CASE("ranges are cut for as many keys as there are") {
   for (Key key = 0; key < 100000; ++key) first += parameters.course->latest().shard_of(key) == 0;
   CHECK(first == 50000);
   const Scenario few = with_keys(range + R"(, "keys": 2000)", R"({"count": 100000})");
-  CHECK(few.services[0].notes.front() == "laid out for 2000 keys, and workloads ask for 100000");
+  CHECK(few.services[0].notes.front() == "partitioned for 2000 keys, but the workloads use 100000");
 }
 
 TEST_CASE("what cannot be kept even") {
@@ -186,12 +186,12 @@ TEST_CASE("what cannot be kept even") {
   CHECK(balanced(R"("balance": "load")") == "fine");
   CHECK(balanced(R"("balance": "size", "partitioner": "range")") == "fine");
   CHECK(says(balanced(R"("balance": "load", "partitioner": "jump")"),
-             "/services/store/balance: the partitioner places all keys by a rule"));
+             "/services/store/balance: this partitioner cannot reassign"));
   CHECK(says(balanced(R"("balance": "size")"),
-             "/services/store/balance: how much there is of a part"));
+             "/services/store/balance: the size of a hash partition"));
   CHECK(balanced(R"("balance": "load", "joins_at": "5s", "pieces": 4)") == "fine");
   CHECK(says(with(R"(, "balance": "load")"),
-             "/services/store/upstream: a map that changes has to be kept"));
+             "/services/store/upstream: a shard map that changes needs a store"));
 }
 
 TEST_CASE("shards that nobody could do without") {
@@ -208,9 +208,9 @@ TEST_CASE("shards that nobody could do without") {
              "/services/store/lost_after: a shard may take 500ms to answer"));
   CHECK(watched(R"("lost_after": "5s", "balance": "load")") == "fine");
   CHECK(says(with(R"(, "lost_after": "5s")"),
-             "/services/store/upstream: a map that changes has to be kept"));
+             "/services/store/upstream: a shard map that changes needs a store"));
   CHECK(says(watched(R"("joins_at": "5s", "drains": true)"),
-             "/services/store/drains: nobody looks after the shards"));
+             "/services/store/drains: has no effect without failure detection"));
 }
 
 TEST_CASE("keys that cannot have several names") {
@@ -221,22 +221,23 @@ TEST_CASE("keys that cannot have several names") {
 
 TEST_CASE("options that would do nothing") {
   CHECK(says(with(R"(, "balance_every": "2s")"),
-             "/services/store/balance_every: nothing is kept even"));
+             "/services/store/balance_every: has no effect without rebalancing"));
   CHECK(says(with(R"(, "balance_above": 2)"), "/services/store/balance_above"));
-  CHECK(says(with(R"(, "map_lease": "2s")"), "/services/store/map_lease: no key ever moves"));
+  CHECK(says(with(R"(, "map_lease": "2s")"),
+             "/services/store/map_lease: has no effect when no keys migrate"));
   CHECK(says(with(R"(, "during_move": "write_both")"), "/services/store/during_move"));
-  CHECK(says(with(R"(, "hot_above": 0.2)"), "/services/store/hot_above: hot keys are treated"));
+  CHECK(says(with(R"(, "hot_above": 0.2)"),
+             "/services/store/hot_above: has no effect unless hot keys are cached"));
   CHECK(says(problems_of(R"("store": {"model": "sharded", "upstream": ["shard", "map"],
                                      "balance": "load", "pieces": 4})" +
                          two_shards + R"(, "map": {"model": "raft", "nodes": 3})"),
-             "/services/store/pieces: what moves at a time follows from loads"));
+             "/services/store/pieces: has no effect, because the balancer sizes"));
 }
 
 TEST_CASE("what the partitioner takes no notice of") {
-  CHECK(
-      says(with(R"(, "partitioner": "modulo", "virtual_nodes": 16)"),
-           "/services/store/virtual_nodes: the partitioner modulo takes no notice of it (leave it "
-           "out, or choose consistent, bounded, geographic)"));
+  CHECK(says(with(R"(, "partitioner": "modulo", "virtual_nodes": 16)"),
+             "/services/store/virtual_nodes: has no effect with the modulo partitioner (remove it, "
+             "or use consistent, bounded, geographic)"));
   const std::string both = with(R"(, "slots": 100, "ranges": 2)");
   CHECK(says(both, "/services/store/slots: the partitioner consistent takes no notice"));
   CHECK(says(both, "/services/store/ranges: "));
@@ -251,9 +252,9 @@ TEST_CASE("more shards than keys, and points that are none or too many") {
   CHECK(says(with(R"(, "keys": 1)"), "/services/store/keys: there are more shards than keys"));
   CHECK(says(with(R"(, "virtual_nodes": 0)"), "/services/store/virtual_nodes"));
   CHECK(says(with(R"(, "partitioner": "maglev", "table_size": 100)"),
-             "/services/store/table_size: a table of 100 places is not of prime size"));
+             "/services/store/table_size: the table size 100 is not prime"));
   CHECK(says(with(R"(, "partitioner": "range", "keys": 10, "ranges": 8)"),
-             "/services/store/ranges: 10 keys cannot be cut into 16 ranges"));
+             "/services/store/ranges: 10 keys cannot be split into 16 ranges"));
 }
 
 TEST_CASE("who does not know the shards must not ask them") {
@@ -263,19 +264,19 @@ TEST_CASE("who does not know the shards must not ask them") {
              "other keys"));
   CHECK(says(
       problems_of(divided + R"(, "page": {"model": "microservice", "upstream": "store"})", "page"),
-      "/services/page/upstream: each of the 2 copies of \"store\" has other keys"));
+      "/services/page/upstream: the 2 copies of \"store\" hold different keys"));
 }
 
 TEST_CASE("ranges are counted or drawn by hand, not both") {
   CHECK(says(with(R"(, "partitioner": "range", "key_ranges": "0-499:0,500-999:1", "ranges": 7)"),
-             "/services/store/ranges: key_ranges says which ranges there are"));
+             "/services/store/ranges: key_ranges already defines the ranges"));
 }
 
 TEST_CASE("names of copies are taken") {
   CHECK(says(problems_of(R"("store": {"model": "sharded", "upstream": "shard"},
                             "shard.1": {"model": "raft"})" +
                          two_shards),
-             "one of its copies is called shard.1, and so is a service"));
+             "one of its copies is named shard.1, and so is a service"));
 }
 
 TEST_CASE("nodes of copies have names that faults can use") {

@@ -102,10 +102,12 @@ TEST_CASE("a replica in every region, on one of its nodes") {
   const Settled settled({}, 3);
   CHECK(settled.problem().empty());
   CHECK(settled.replicas.size() == 6);
-  CHECK(settled.settlement.notes.front() == "every region has all keys, on its 2, 2, 2 nodes");
+  CHECK(settled.settlement.notes.front() ==
+        "every region stores all keys; nodes per region: 2, 2, 2");
   CHECK(settled.claims.on_partition == Claims::Partition::availability);
   CHECK(settled.claims.otherwise == Claims::Else::latency);
-  CHECK(Settled({}, 1).settlement.notes.back() == "one region: nothing is replicated");
+  CHECK(Settled({}, 1).settlement.notes.back() ==
+        "there is only one region, so nothing is replicated");
 }
 
 TEST_CASE("a vector has to fit into a token, a list of causes always does") {

@@ -35,7 +35,7 @@ TEST_CASE("the chain is all nodes but the view service") {
   const Settled settled;
   CHECK(settled.problem().empty());
   CHECK(settled.parameters.length == 3);
-  CHECK(settled.noted("length: 3, all other nodes"));
+  CHECK(settled.noted("length: 3, all nodes except the view service"));
   CHECK(Settled({}, 30).parameters.length == 16);
 }
 

@@ -39,16 +39,16 @@ TEST_CASE("combinations that cannot be") {
     parameters.acknowledge = Acknowledge::commit;
     CHECK(settle(parameters, 3).problems.empty());
     CHECK(problem(parameters) ==
-          "acknowledge: a write that is only committed may be executed behind a later one, if a "
-          "fast quorum of 3 of 5 has been recovered (use execution, or fast_quorum: simple)");
+          "acknowledge: a committed write may execute after a later one when a fast quorum of 3 of "
+          "5 is recovered (use execution, or fast_quorum: simple)");
     parameters.fast_quorum = FastQuorum::simple;
     CHECK(settle(parameters).problems.empty());
   }
   SUBCASE("suspicion sooner than a sign of life") {
     parameters.suspect_after = parameters.heartbeat;
     CHECK(problem(parameters) ==
-          "heartbeat: everybody would be suspected between two of them (below suspect_after, "
-          "100ms)");
+          "heartbeat: replicas would be suspected between two heartbeats (use less than "
+          "suspect_after, 100ms)");
   }
   SUBCASE("two replicas are a warning") { CHECK(settle(parameters, 2).notes.size() == 1); }
 }

@@ -158,10 +158,11 @@ struct Settled {
 TEST_CASE("every node is a leader, and claims to be there and fast") {
   const Settled settled({}, 5);
   CHECK(settled.problem().empty());
-  CHECK(settled.settlement.notes.front() == "each of 5 leaders has all keys");
+  CHECK(settled.settlement.notes.front() == "each of 5 leaders stores all keys");
   CHECK(settled.claims.on_partition == Claims::Partition::availability);
   CHECK(settled.claims.otherwise == Claims::Else::latency);
-  CHECK(Settled({}, 1).settlement.notes.front() == "one leader: nothing is replicated");
+  CHECK(Settled({}, 1).settlement.notes.front() ==
+        "there is only one leader, so nothing is replicated");
 }
 
 TEST_CASE("it says which leader cuts which ways") {

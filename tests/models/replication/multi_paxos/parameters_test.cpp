@@ -72,35 +72,37 @@ TEST_CASE("quorums have to meet, of one phase with the other") {
   parameters.election_quorum = 3;
   parameters.replication_quorum = 2;
   CHECK(problem(parameters) ==
-        "election_quorum: a quorum of 3 need not meet one of 2 among 5 nodes, and a new leader "
-        "could miss what is chosen (at least 4 with this replication_quorum)");
+        "election_quorum: a quorum of 3 may not intersect one of 2 among 5 nodes, so a new leader "
+        "could miss chosen commands (use at least 4 with this replication_quorum)");
 }
 
 TEST_CASE("combinations that cannot be") {
   Parameters parameters;
   SUBCASE("a quorum of more than all") {
     parameters.replication_quorum = 6;
-    CHECK(problem(parameters) == "replication_quorum: there are 5 nodes (1 to 5)");
+    CHECK(problem(parameters) == "replication_quorum: there are 5 nodes (use 1 to 5)");
   }
   SUBCASE("a first candidate that is no node") {
     parameters.first_candidate = 5;
-    CHECK(problem(parameters) == "first_candidate: is no node (-1 to 4)");
+    CHECK(problem(parameters) == "first_candidate: there is no such node (use -1 to 4)");
   }
   SUBCASE("timeouts the wrong way round") {
     parameters.election_timeout_max = 500ms;
     CHECK(problem(parameters) ==
-          "election_timeout_max: is below election_timeout_min (at least 1s)");
+          "election_timeout_max: is below election_timeout_min (use at least 1s)");
   }
   SUBCASE("heartbeats too far apart") {
     parameters.heartbeat = 1s;
     CHECK(problem(parameters) ==
-          "heartbeat: every pause would start an election (below election_timeout_min, 1s)");
+          "heartbeat: followers would start an election between two heartbeats (use less than "
+          "election_timeout_min, 1s)");
   }
   SUBCASE("a lease longer than others wait") {
     parameters.reads = Reads::lease;
     parameters.lease = 1001ms;
     CHECK(problem(parameters) ==
-          "lease: others may be elected before it ends (at most election_timeout_min, 1s)");
+          "lease: a new leader could be elected before the lease expires (use at most "
+          "election_timeout_min, 1s)");
   }
   SUBCASE("too many nodes") {
     CHECK(problem(parameters, 65) == "election_quorum: a cluster has at most 64 nodes, not 65");

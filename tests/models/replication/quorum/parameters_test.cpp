@@ -90,7 +90,7 @@ TEST_CASE("availability, else consistency: Dynamo's own setting") {
 
   SUBCASE("which needs nodes that can stand in") {
     const Settled alone = settle(preferring(OnPartition::availability, Else::consistency), 3);
-    CHECK(alone.noted("nobody can stand in"));
+    CHECK(alone.noted("there are no fallback nodes"));
     CHECK(alone.claims.on_partition == Claims::Partition::consistency);
   }
 }
@@ -115,8 +115,8 @@ TEST_CASE("given values win, and contradictions are noted") {
   CHECK(settled.settlement.problems.empty());
   CHECK(*settled.parameters.read_quorum == 1);
   CHECK(settled.noted("R + W = 2 <= N = 3: reads may be stale"));
-  CHECK(settled.noted("no majority"));
-  CHECK(settled.noted("do not meet across a cut"));
+  CHECK(settled.noted("is not a majority"));
+  CHECK(settled.noted("do not intersect across a partition"));
   CHECK(settled.noted("not linearizable: R + W <= N"));
   CHECK_FALSE(settled.noted("linearizable, as long as"));
 }

@@ -66,75 +66,80 @@ TEST_CASE("combinations that cannot be") {
   Parameters parameters;
   SUBCASE("members that are not there") {
     parameters.initial_members = 6;
-    CHECK(problem(parameters) == "initial_members: there are 5 nodes (1 to 5)");
+    CHECK(problem(parameters) == "initial_members: there are 5 nodes (use 1 to 5)");
   }
   SUBCASE("a first candidate that is no member") {
     parameters.initial_members = 3;
     parameters.first_candidate = 3;
-    CHECK(problem(parameters) == "first_candidate: is not a member at the start (-1 to 2)");
+    CHECK(problem(parameters) == "first_candidate: is not an initial member (use -1 to 2)");
   }
   SUBCASE("timeouts the wrong way round") {
     parameters.election_timeout_max = 500ms;
     CHECK(problem(parameters) ==
-          "election_timeout_max: is below election_timeout_min (at least 1s)");
+          "election_timeout_max: is below election_timeout_min (use at least 1s)");
   }
   SUBCASE("heartbeats too far apart") {
     parameters.heartbeat = 1s;
     CHECK(problem(parameters) ==
-          "heartbeat: every pause would start an election (below election_timeout_min, 1s)");
+          "heartbeat: followers would start an election between two heartbeats (use less than "
+          "election_timeout_min, 1s)");
   }
   SUBCASE("a lease longer than the followers' promise") {
     parameters.reads = Reads::lease;
     parameters.lease = 1001ms;
     CHECK(problem(parameters) ==
-          "lease: others may be elected before it ends (at most election_timeout_min, 1s)");
+          "lease: a new leader could be elected before the lease expires (use at most "
+          "election_timeout_min, 1s)");
   }
   SUBCASE("a lease without the followers' promise") {
     parameters.reads = Reads::lease;
     parameters.check_quorum = false;
     CHECK(problem(parameters) ==
-          "check_quorum: a lease rests on followers who do not vote while they hear the leader "
-          "(use true)");
+          "check_quorum: a lease is safe only if followers do not vote while they hear from the "
+          "leader (use true)");
   }
   SUBCASE("timestamps without the followers' promise") {
     parameters.reads = Reads::timestamp;
     parameters.check_quorum = false;
     CHECK(problem(parameters) ==
-          "check_quorum: a lease rests on followers who do not vote while they hear the leader "
-          "(use true)");
+          "check_quorum: a lease is safe only if followers do not vote while they hear from the "
+          "leader (use true)");
   }
   SUBCASE("a look at the past without timestamps") {
     parameters.read_age = 1s;
     CHECK(problem(parameters) ==
-          "read_age: only reads by timestamp can look at the past (use reads: timestamp, or 0)");
+          "read_age: applies only to timestamp reads (use reads: timestamp, or 0)");
   }
   SUBCASE("safety ahead without timestamps, or beyond the lease") {
     parameters.safe_ahead = 1500ms;
     CHECK(problem(parameters) ==
-          "safe_ahead: only reads by timestamp need it (use reads: timestamp, or 0)");
+          "safe_ahead: applies only to timestamp reads (use reads: timestamp, or 0)");
     parameters.reads = Reads::timestamp;
     CHECK(problem(parameters) ==
-          "safe_ahead: a leader can only speak for the time of its lease (at most 1s)");
+          "safe_ahead: the safe time cannot extend beyond the leader's lease (use at most 1s)");
   }
   SUBCASE("a schedule without a time") {
     parameters.reconfigure = "0 1 2";
-    CHECK(problem(parameters) == "reconfigure: \"0 1 2\" has no colon (as in \"10s: 0 1 2\")");
+    CHECK(problem(parameters) ==
+          "reconfigure: \"0 1 2\" has no colon (write it as in \"10s: 0 1 2\")");
   }
   SUBCASE("a schedule out of order") {
     parameters.reconfigure = "10s: 0 1 2; 5s: 0 1";
-    CHECK(problem(parameters) == "reconfigure: times have to ascend");
+    CHECK(problem(parameters) == "reconfigure: the times are not in ascending order (sort them)");
   }
   SUBCASE("a schedule of nodes that are not there") {
     parameters.transfer = "10s: 5";
-    CHECK(problem(parameters) == "transfer: \"5\" is no node (0 to 4)");
+    CHECK(problem(parameters) == "transfer: \"5\" is not a node (use 0 to 4)");
   }
   SUBCASE("a schedule of nobody") {
     parameters.transfer = "10s:";
-    CHECK(problem(parameters) == "transfer: names no node (as in \"10s: 0 1 2\")");
+    CHECK(problem(parameters) ==
+          "transfer: an entry lists no nodes (write it as in \"10s: 0 1 2\")");
   }
   SUBCASE("two heirs") {
     parameters.transfer = "10s: 1 2";
-    CHECK(problem(parameters) == "transfer: hands over to one node at a time (as in \"10s: 2\")");
+    CHECK(problem(parameters) ==
+          "transfer: leadership goes to one node at a time (write it as in \"10s: 2\")");
   }
 }
 

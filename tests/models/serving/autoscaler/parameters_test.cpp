@@ -36,18 +36,18 @@ std::string problems(Parameters parameters, const Upstream& upstream = behind("a
 TEST_CASE("sizes are within their bounds, and these within what there is") {
   CHECK(problems({}).empty());
   CHECK(problems({.least = 2, .most = 8, .first = 4}).empty());
-  CHECK(problems({.most = 9}) == "most: \"app\" has hosts for 8 nodes (give it more)");
-  CHECK(problems({.least = 5, .most = 4}) ==
-        "least: that is more than the most, 4 (at most as many)");
+  CHECK(problems({.most = 9}) ==
+        "most: \"app\" has hosts for only 8 nodes (give it more hosts, or lower max_size)");
+  CHECK(problems({.least = 5, .most = 4}) == "least: is above max_size, 4 (use at most that)");
   CHECK(problems({.least = 2, .first = 1}) ==
-        "first: it begins outside of its own bounds (from least to most)");
+        "first: the initial size is out of bounds (use a value from min_size to max_size)");
 }
 
 TEST_CASE("nodes with data do not come and go, but may get larger machines") {
   const Upstream store = behind("store", "store");
   CHECK(problems({}, store) ==
-        "upstream: \"store\" keeps data, which does not come and go with its nodes (scale its "
-        "cores)");
+        "upstream: \"store\" stores data, which does not move when nodes are added or removed (use "
+        "scales: cores)");
   CHECK(problems({.scales = Scales::cores}, store).empty());
 }
 

@@ -44,16 +44,16 @@ std::string weighted(const std::string& weights) {
 TEST_CASE("weights are as many as servers, and not all zero") {
   CHECK(weighted("3,1,1").empty());
   CHECK(weighted("0.5, 0, 1").empty());
-  CHECK(weighted("3,1") == "weights: 2 weights for 3 servers (one for each)");
+  CHECK(weighted("3,1") == "weights: 2 weights for 3 servers (give one for each)");
   CHECK(weighted("0,0,0") ==
-        "weights: no server of \"app\" would ever be asked (give one a weight above 0)");
-  CHECK(weighted("1,-1,1") == "weights: \"-1\" is no weight (0, or from 0.001 to 1000)");
+        "weights: all servers of \"app\" have weight 0 (give at least one a weight above 0)");
+  CHECK(weighted("1,-1,1") == "weights: \"-1\" is not a valid weight (use 0, or 0.001 to 1000)");
   CHECK(weighted("1,,1").starts_with("weights: "));
   CHECK(weighted("1,1,1,").starts_with("weights: "));
   CHECK(weighted("1,many,1").starts_with("weights: "));
   CHECK(problems([](Parameters& parameters) {
           parameters.weights = "1,1,1";
-        }).starts_with("weights: the rule heeds no weights"));
+        }).starts_with("weights: the rule ignores weights"));
   CHECK(problems([](Parameters& parameters) {
           parameters.slow_start = std::chrono::seconds(1);
         }).starts_with("slow_start: "));
@@ -64,19 +64,19 @@ TEST_CASE("there is something to balance, and it is said who gets what") {
   const auto two = std::vector{service_behind("writers", 1), service_behind("readers", 2)};
   CHECK(problems(nothing).empty());
   CHECK(problems(nothing, {}) ==
-        "upstream: there is nothing to balance (name the service behind it)");
-  CHECK(problems(nothing, two).starts_with("upstream: it does not know which of them gets what"));
+        "upstream: a load balancer needs servers to balance (set upstream)");
+  CHECK(problems(nothing, two).starts_with("upstream: several upstreams need routing rules"));
   const auto routed = [](const char* routes) {
     return [=](Parameters& parameters) { parameters.routes = routes; };
   };
   CHECK(problems(routed("get -> readers"), two).empty());
   CHECK(problems(routed("get -> reader"), two) ==
-        "routes: \"reader\" is not behind it (one of its upstream)");
-  CHECK(problems(routed("get -> app")).starts_with("routes: there is one service"));
+        "routes: \"reader\" is not an upstream of this service (name one that is)");
+  CHECK(problems(routed("get -> app")).starts_with("routes: has no effect with a single upstream"));
   auto apart = two;
   apart[1].keeper = "elsewhere";
   CHECK(problems(routed("get -> readers"), apart)
-            .starts_with("upstream: \"readers\" has other data than \"writers\""));
+            .starts_with("upstream: \"readers\" and \"writers\" serve different data"));
   CHECK(problems(
             [](Parameters& parameters) {
               parameters.routes = "get -> readers";
@@ -84,23 +84,21 @@ TEST_CASE("there is something to balance, and it is said who gets what") {
               parameters.weights = "1,0,0";
             },
             two)
-            .starts_with("weights: no server of \"readers\""));
+            .starts_with("weights: all servers of \"readers\""));
 }
 
 TEST_CASE("who balances connections does not see requests") {
-  CHECK(
-      problems([](Parameters& parameters) {
-        parameters.balances = Balances::connections;
-        parameters.call.retry.attempts = 2;
-        parameters.rule = RuleKind::maglev;
-        parameters.hash_by = HashBy::key;
-        parameters.call.hedge_quantile = 0.95;
-      }) ==
-      "retry_attempts: who balances connections cannot send a request again (balance requests, or "
-      "leave it out)\n"
-      "hash_by: who balances connections does not see keys (balance requests, or leave it out)\n"
-      "hedge_quantile: sessions keep to one server, so no other can be asked as well (leave it "
-      "out)");
+  CHECK(problems([](Parameters& parameters) {
+          parameters.balances = Balances::connections;
+          parameters.call.retry.attempts = 2;
+          parameters.rule = RuleKind::maglev;
+          parameters.hash_by = HashBy::key;
+          parameters.call.hedge_quantile = 0.95;
+        }) ==
+        "retry_attempts: a layer 4 balancer cannot retry a request (use balances: requests, or "
+        "remove it)\nhash_by: a layer 4 balancer does not see keys (use balances: requests, or "
+        "remove it)\nhedge_quantile: a session is pinned to one server, so its requests cannot "
+        "also go to a second (remove it)");
 }
 
 TEST_CASE("who keeps to one server is not sent to two") {
@@ -111,7 +109,7 @@ TEST_CASE("who keeps to one server is not sent to two") {
     });
   };
   CHECK(tied(false).empty());
-  CHECK(tied(true).starts_with("tie_after: sessions keep to one server"));
+  CHECK(tied(true).starts_with("tie_after: a session is pinned to one server"));
 }
 
 TEST_CASE("only hashes keep keys together") {
@@ -122,7 +120,8 @@ TEST_CASE("only hashes keep keys together") {
     });
   };
   CHECK(by_key(RuleKind::bounded_ring).empty());
-  CHECK(by_key(RuleKind::random).starts_with("hash_by: the rule keeps nothing together"));
+  CHECK(by_key(RuleKind::random)
+            .starts_with("hash_by: has no effect, because the rule does not hash"));
 }
 
 TEST_CASE("every parameter can be written and read back") {

@@ -43,7 +43,7 @@ TEST_CASE("a window for which nobody would wait is refused") {
   };
   const std::string shop = R"json("shop": {"model": "microservice", "upstream": "payments"}, )json";
   const std::string name = R"json("www": {"model": "dns", "upstream": "payments"}, )json";
-  const std::string why = "/services/payments: only clients ask it";
+  const std::string why = "/services/payments: the window has no effect";
   CHECK(problems("shop", shop).empty());
   CHECK(problems("payments", "").find(why) != std::string::npos);
   CHECK(problems("www", name).find(why) != std::string::npos);

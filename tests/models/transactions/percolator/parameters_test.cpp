@@ -44,7 +44,7 @@ TEST_CASE("users are told what everything hangs on") {
   Parameters parameters;
   const Settlement by_oracle = settled(parameters);
   REQUIRE(by_oracle.notes.size() == 1);
-  CHECK(by_oracle.notes[0].find("store/0 is the timestamp oracle") == 0);
+  CHECK(by_oracle.notes[0].find("store/0 is also the timestamp oracle") == 0);
   parameters.timestamps = Timestamps::bounded_clocks;
   CHECK(settled(parameters).notes.empty());
 }

@@ -109,19 +109,20 @@ TEST_CASE("every partitioner keeps to the buckets there are, and refuses what ca
     partitioner->leave(5);
     check();
     CHECK(partitioner->buckets().size() == 8);
-    CHECK_THROWS_WITH_AS(partitioner->join(3), "bucket 3 is there already (join another)",
+    CHECK_THROWS_WITH_AS(partitioner->join(3), "shard 3 has already joined (add a different one)",
                          BadValue);
-    CHECK_THROWS_WITH_AS(partitioner->leave(5), "there is no bucket 5 (name one that has joined)",
+    CHECK_THROWS_WITH_AS(partitioner->leave(5), "there is no shard 5 (name one that has joined)",
                          BadValue);
     PartitionerSettings settings;
     settings.kind = one.kind;
     CHECK_THROWS_WITH_AS(
         make_partitioner(settings, 10, 9),
-        "9 keys cannot be spread over 10 buckets (at most as many buckets as keys)", BadValue);
+        "9 keys cannot be spread over 10 shards (use at most as many shards as keys)", BadValue);
     CHECK_THROWS_AS(make_partitioner(settings, 0, 9), BadValue);
   }
   const auto one = make_partitioner({}, 1, keys);
-  CHECK_THROWS_WITH_AS(one->leave(0), "bucket 0 is the last (let another join before)", BadValue);
+  CHECK_THROWS_WITH_AS(one->leave(0), "shard 0 is the last one (add another before it leaves)",
+                       BadValue);
 }
 
 TEST_CASE("a copy goes its own way") {

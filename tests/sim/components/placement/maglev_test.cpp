@@ -64,7 +64,7 @@ TEST_CASE("the larger the table, the less a leaving bucket changes besides its o
 
 TEST_CASE("tables that cannot be are refused") {
   CHECK_THROWS_WITH_AS(Maglev(first_buckets(3), 65536),
-                       "a table of 65536 places is not of prime size (such as 65537)", BadValue);
+                       "the table size 65536 is not prime (use one such as 65537)", BadValue);
   CHECK_THROWS_AS(Maglev(first_buckets(3), 0), BadValue);
   CHECK_THROWS_AS(Maglev(first_buckets(8), 7), BadValue);
   CHECK_NOTHROW(Maglev(first_buckets(2), 2));

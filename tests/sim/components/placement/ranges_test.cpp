@@ -41,18 +41,17 @@ TEST_CASE("ranges cover all keys, each once, as written") {
 TEST_CASE("ranges that leave a gap, overlap, or are none are refused with the keys") {
   using Ranges = std::vector<KeyRange>;
   CHECK_THROWS_WITH_AS(RangeMap(Ranges{{0, 99, 0}, {200, 299, 1}}),
-                       "keys 100 to 199 are in no range (one has to begin at 100)", BadValue);
-  CHECK_THROWS_WITH_AS(RangeMap(Ranges{{5, 99, 0}}),
-                       "keys 0 to 4 are in no range (one has to begin at 0)", BadValue);
-  CHECK_THROWS_WITH_AS(RangeMap(Ranges{{0, 99, 0}, {50, 149, 1}}),
-                       "keys 50 to 99 are in two ranges (the second has to begin at 100)",
+                       "keys 100 to 199 are in no range (start one at 100)", BadValue);
+  CHECK_THROWS_WITH_AS(RangeMap(Ranges{{5, 99, 0}}), "keys 0 to 4 are in no range (start one at 0)",
                        BadValue);
+  CHECK_THROWS_WITH_AS(RangeMap(Ranges{{0, 99, 0}, {50, 149, 1}}),
+                       "keys 50 to 99 are in two ranges (start the second at 100)", BadValue);
   CHECK_THROWS_WITH_AS(RangeMap(Ranges{{9, 0, 0}}),
-                       "a range from 9 to 0 has no keys (the larger key is the last)", BadValue);
+                       "the range from 9 to 0 is empty (put the smaller key first)", BadValue);
   CHECK_THROWS_AS(RangeMap(Ranges{{0, UINT64_MAX, 0}, {7, 9, 1}}), BadValue);
   CHECK_THROWS_AS(RangeMap(Ranges{}), BadValue);
   CHECK_THROWS_WITH_AS(RangeMap(first_buckets(4), 7, 2),
-                       "7 keys cannot be cut into 8 ranges (8 keys or more)", BadValue);
+                       "7 keys cannot be split into 8 ranges (use 8 keys or more)", BadValue);
   CHECK_THROWS_AS(RangeMap(first_buckets(4), 7, 0), BadValue);
 }
 
@@ -107,10 +106,10 @@ TEST_CASE("a directory says what it is told") {
   Directory directory(first_buckets(3), 16);
   directory.assign(directory.slot_of(42), 1);
   CHECK(directory.owner(42) == 1);
-  CHECK_THROWS_WITH_AS(directory.assign(16, 1), "there is no slot 16 (0 to 15)", BadValue);
+  CHECK_THROWS_WITH_AS(directory.assign(16, 1), "there is no slot 16 (use 0 to 15)", BadValue);
   CHECK_THROWS_AS(directory.assign(0, 3), BadValue);
   CHECK_THROWS_WITH_AS(Directory(first_buckets(3), 2),
-                       "2 slots cannot be dealt to 3 buckets (3 or more)", BadValue);
+                       "2 slots are too few for 3 shards (use 3 or more)", BadValue);
   CHECK_THROWS_AS(Directory(first_buckets(3), 0), BadValue);
 }
 
@@ -162,7 +161,7 @@ TEST_CASE("a group without buckets is refused") {
   std::vector<std::unique_ptr<Partitioner>> groups;
   groups.push_back(std::make_unique<HashModulo>(first_buckets(2)));
   CHECK_THROWS_WITH_AS(Nested(std::make_unique<HashModulo>(first_buckets(2)), std::move(groups), 0),
-                       "group 1 has no buckets (one or more)", BadValue);
+                       "group 1 has no shards (give it at least one)", BadValue);
 }
 
 }  // namespace

@@ -115,15 +115,14 @@ TEST_CASE("a ring is made of who is there, not of who came when") {
 
 TEST_CASE("rings that cannot be are refused") {
   CHECK_THROWS_WITH_AS(ConsistentRing(first_buckets(3), 0),
-                       "a ring of no points has no place for a key (1 virtual node or more)",
-                       BadValue);
+                       "a hash ring needs virtual nodes (use 1 or more)", BadValue);
   CHECK_THROWS_AS(BoundedRing(first_buckets(3), 0, 1.25, 100, 100), BadValue);
   CHECK_THROWS_WITH_AS(BoundedRing(first_buckets(3), 8, 1, 100, 100),
-                       "loads cannot be bounded by 1 of their mean (more than 1)", BadValue);
-  CHECK_THROWS_WITH_AS(BoundedRing(first_buckets(3), 8, 1.25, 2, 600),
-                       "2 partitions are too few to keep 3 buckets within 1.25 of their mean (8 or "
-                       "more)",
-                       BadValue);
+                       "loads cannot be bounded at 1 times the mean (use more than 1)", BadValue);
+  CHECK_THROWS_WITH_AS(
+      BoundedRing(first_buckets(3), 8, 1.25, 2, 600),
+      "2 partitions are too few to keep 3 shards within 1.25 times the mean (use 8 or more)",
+      BadValue);
   BoundedRing full(first_buckets(3), 8, 1.25, 8, 600);
   CHECK_THROWS_AS(full.join(3), BadValue);
   CHECK(full.buckets().size() == 3);

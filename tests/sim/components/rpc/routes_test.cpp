@@ -89,7 +89,7 @@ std::string problem_of(const std::string& rules) {
 
 TEST_CASE("a rule that never decides is refused") {
   const auto leaves_nothing = [](const char* rules) {
-    return problem_of(rules).starts_with("the rules before leave nothing for");
+    return problem_of(rules).starts_with("earlier rules already match everything that");
   };
   CHECK(leaves_nothing("sessions 50% -> second one, sessions 50% -> third"));
   CHECK(leaves_nothing("keys 0..99 -> second one, get keys 5 -> third"));
@@ -101,16 +101,22 @@ TEST_CASE("a rule that never decides is refused") {
 
 TEST_CASE("what is no route is said with what would be one") {
   CHECK(problem_of("get -> second one, put -> third").empty());
-  CHECK(problem_of("get -> second one") == "nothing goes to \"third\" (as in \"get -> third\")");
-  CHECK(problem_of("get -> fourth") == "\"fourth\" is not behind it (one of its upstream)");
-  CHECK(problem_of("third") == "\"third\" is no route (as in \"get -> readers\")");
-  CHECK(problem_of("-> third") == "\"-> third\" is no route (as in \"get -> readers\")");
-  CHECK(problem_of("gets -> third").starts_with("\"gets\" is no condition of a route"));
-  CHECK(problem_of("keys 9..5 -> third") == "there are no keys from 9 to 5");
-  CHECK(problem_of("keys all -> third") == "\"all\" is no range of keys (as in \"keys 0..999\")");
-  CHECK(problem_of("keys 5.. -> third") == "\"\" is no range of keys (as in \"keys 0..999\")");
+  CHECK(problem_of("get -> second one") ==
+        "no route leads to \"third\" (add one, as in \"get -> third\")");
+  CHECK(problem_of("get -> fourth") ==
+        "\"fourth\" is not an upstream of this service (name one that is)");
+  CHECK(problem_of("third") == "\"third\" is not a route (write it as in \"get -> readers\")");
+  CHECK(problem_of("-> third") ==
+        "\"-> third\" is not a route (write it as in \"get -> readers\")");
+  CHECK(problem_of("gets -> third").starts_with("\"gets\" is not a route condition"));
+  CHECK(problem_of("keys 9..5 -> third") ==
+        "the key range 9 to 5 is empty (put the smaller key first)");
+  CHECK(problem_of("keys all -> third") ==
+        "\"all\" is not a key range (write it as in \"keys 0..999\")");
+  CHECK(problem_of("keys 5.. -> third") ==
+        "\"\" is not a key range (write it as in \"keys 0..999\")");
   CHECK(problem_of("sessions 120% -> third") ==
-        "a share of the sessions lies above 0% and is 100% at most");
+        "the share of sessions is out of range (use more than 0% and at most 100%)");
 }
 
 }  // namespace

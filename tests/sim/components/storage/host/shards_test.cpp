@@ -42,8 +42,8 @@ TEST_CASE("a full store says if the engines of its shards have other rows") {
     return read(scenario(R"("row_size": "10kB")", shard, "get")).services.front().notes.back();
   };
   CHECK(last_note(R"("storage_cache": "8MB")") ==
-        "a shard has about 10000 rows of 10kB, but its engine pays for 1000000 of 1kB (give shard "
-        "these as storage_rows and storage_row_size)");
+        "a shard has about 10000 rows of 10kB, but its storage engine is sized for 1000000 of 1kB "
+        "(set storage_rows and storage_row_size of shard to match)");
   CHECK(last_note(R"("storage_rows": 10000)").starts_with("a shard has"));
   CHECK(last_note(R"("storage_row_size": "10kB")").starts_with("a shard has"));
   CHECK(!last_note(R"("storage_rows": 10000, "storage_row_size": "10kB")").starts_with("a shard"));
@@ -60,7 +60,7 @@ TEST_CASE("a join of an engine does not cross shards, and is refused there") {
   };
   CHECK(refusal("relational", "scan")
             .ends_with("/workloads/users/mix: a scan of \"shard\" is a join (storage_data_model: "
-                       "relational), and that cannot cross its 8 shards (get the rows by way of a "
+                       "relational), which cannot span its 8 shards (fetch the rows through a "
                        "microservice with \"fan_out\", as in scenarios/sharded/joins.json)"));
   for (const char* other : {"document", "wide_column", "graph"}) {
     CHECK(!refusal(other, "scan").empty());

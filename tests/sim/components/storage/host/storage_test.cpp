@@ -72,12 +72,14 @@ TEST_CASE("what no engine would heed is refused") {
     return "";
   };
   CHECK(refusal(R"("storage_cache": "1GB")")
-            .ends_with("/services/0/storage_cache: there is no engine to heed it (give storage)"));
+            .ends_with(
+                "/services/0/storage_cache: has no effect without a storage engine (set storage)"));
   CHECK(refusal(R"("storage": "btree", "storage_memtable": "1GB")")
-            .ends_with("/services/0/storage_memtable: a B-tree has no runs (storage: lsm)"));
+            .ends_with(
+                "/services/0/storage_memtable: applies only to an LSM tree (use storage: lsm)"));
   CHECK(refusal(R"("storage": "btree", "storage_columns_read": 2)")
-            .ends_with("/services/0/storage_columns_read: rows have only 1 (give more "
-                       "storage_columns)"));
+            .ends_with(
+                "/services/0/storage_columns_read: is more than storage_columns (use at most 1)"));
 }
 
 TEST_CASE("a row that is not in the cache is a page from the disk") {
