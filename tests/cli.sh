@@ -414,7 +414,7 @@ expect 0 models
 says "leader_follower"
 expect 0 models quorum
 says "read_quorum (derived, or absent): a whole number"
-says "timeout (500ms): a span of time of at least 1us"
+says "timeout (500ms): a duration of at least 1us"
 says "on_partition (consistency): one of these"
 expect 2 models qourum
 warns 'did you mean "quorum"?'
@@ -532,7 +532,7 @@ cat > paused.json <<'END'
  "faults": [{"at": "0.1s", "for": "2s", "pause": "bank/1"}]}
 END
 expect 0 run paused.json
-says "unknown: Reads leave the order of some versions open"
+says "unknown: The reads leave the order of some versions open"
 
 # The transactions of a run, judged once more from its file.
 cat > bank.json <<'END'
@@ -636,7 +636,7 @@ for seed in -1 18446744073709551615 99999999999999999999; do
   warns "--seed: $seed is no whole number from 0 to 9007199254740992"
 done
 expect 2 run small.json --set '/name="\u001b[31mred"'
-warns "/name: a control character in a text"
+warns "/name: control character in a string"
 cp small.json $'\e[31m.json'
 expect 0 run $'\e[31m.json'
 if grep -q $'\e' out; then complain "a file's name gives orders to the terminal"; fi

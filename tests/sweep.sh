@@ -320,9 +320,9 @@ warns 'did you mean "read_quorum"?'
 expect 2 sweep small.json --vary /services/store/read_quorum=3..1 --out never
 warns "is empty"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..2,3 --out never
-warns '"1..2,3" is a range and other values'
+warns '"1..2,3" mixes a range with other values'
 expect 2 sweep small.json --vary "/services/store/read_quorum=[1,2" --out never
-warns "the text ends before the list"
+warns "the file ends before the list"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..3 --points 5 --out never
 warns "--points 5: is for a Latin hypercube alone"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..4 --out never

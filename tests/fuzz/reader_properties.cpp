@@ -14,7 +14,7 @@ namespace {
 
 /// What nlohmann::json takes: it has no limits, and a key may stand twice.
 bool is_strict(std::string_view message) {
-  return message.find("more than ") != message.npos || message.find("twice") != message.npos;
+  return message.find("more than ") != message.npos || message.starts_with("duplicate key");
 }
 
 std::string broken_json(const std::string& text) {

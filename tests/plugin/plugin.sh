@@ -53,7 +53,7 @@ expect 0 schema --plugin "$plugin"
 says '"read_one_write_all"'
 expect 0 validate "$scenario" --plugin "$plugin"
 expect 2 validate "$scenario"
-grep -q '/services/store/model: there is no model "read_one_write_all"' err ||
+grep -q '/services/store/model: unknown model "read_one_write_all"' err ||
   complain "without the plug-in: $(< err)"
 expect 0 compare "$scenario" "$scenario" --plugin "$plugin" --set /duration=25s --no-report
 expect 1 run "$scenario" --plugin "$plugin" --trials 2 -j 2 --set /expect/4/above=1

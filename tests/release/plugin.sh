@@ -41,7 +41,7 @@ grep -q ',service,store,leaders,1$' result/timeseries.csv || complain "gauges ha
 
 # The hooks that decide what a scenario may say.
 expect 2 validate "${scenario[@]}" --set '/workloads/connected/mix={"scan": 1}'
-warns "does not serve scan"  # serves
+warns "does not support scan"  # serves
 expect 2 validate "${scenario[@]}" --set '/workloads/by name/target=operator'
 warns "/workloads/by name/target"  # answers
 expect 0 validate "${scenario[@]}" --set /workloads/counting/target=probe  # passes_on

@@ -130,14 +130,14 @@ TEST_CASE("--set and a sweep reach the keys of a preset") {
 
 TEST_CASE("a wrong preset is reported once, with its place and a remedy") {
   CHECK(error_of(R"({"preset": "postgress"})") ==
-        R"(x.json:2:12: /services/db/preset: there is no preset "postgress" )"
-        R"((did you mean "postgres"?))");
+        "x.json:2:12: /services/db/preset: unknown preset \"postgress\" (did you mean "
+        "\"postgres\"?)");
   CHECK(error_of(R"({"preset": "etcd", "model": "quorum"})") ==
         R"(x.json:2:29: /services/db/model: the preset "etcd" uses the model "raft", not )"
         R"("quorum" (remove "model" or "preset"))");
   CHECK(error_of(R"({"model": "etcd"})").ends_with(R"((it is a preset: "preset": "etcd"))"));
   CHECK(error_of(R"({"preset": "raft"})").ends_with(R"((it is a model: "model": "raft"))"));
-  CHECK(error_of(R"({"preset": 3})").ends_with("3 is not a text in quotation marks"));
+  CHECK(error_of(R"({"preset": 3})").ends_with("3 is not a string"));
   CHECK(error_of(R"({"preset": "etcd", "model": "raft"})") == "");
 }
 

@@ -244,11 +244,11 @@ TEST_CASE("roles: what can never be resolved is refused with the remedy") {
   check(shards, R"("pause": "db/follower")", R"("shard/leader" for the service behind it)");
   check(shards, R"("crash": "shard.4/leader")", "shard has shard.0 to shard.3");
   check(raft, R"("crash": "db")", R"("db/rest" for all)");
-  check(raft, R"("crash": "dbs/leader")", R"(no service "dbs")");
-  check(raft, R"("crash": "db/master")", R"(there is no role "master")");
+  check(raft, R"("crash": "dbs/leader")", R"(unknown service "dbs")");
+  check(raft, R"("crash": "db/master")", R"(unknown role "master")");
   check(raft, R"("crash": ["db/leader", "db/primary"])", "names the leader twice");
   check(R"("db": {"model": "raft", "nodes": 1})", R"("crash": "db/follower")", "no node left");
-  check(raft, R"("partition": [["rest"], ["rest"]])", "named twice");
+  check(raft, R"("partition": [["rest"], ["rest"]])", "listed twice");
   CHECK(refusal_of(R"("db": {"model": "quorum"})", R"("crash": "db/random")").empty());
 }
 

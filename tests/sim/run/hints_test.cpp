@@ -67,12 +67,12 @@ void check_fine(const Attempt& attempt) {
 
 /// Does what is said of several copies whose keys nobody knows.
 void follow_to_copies(const Attempt& refused, const std::string& complaint) {
-  const auto fronts = names_in(complaint, "let a service in front of it be asked: ", ")");
+  const auto fronts = names_in(complaint, "put a router in front of it: ", ")");
   for (const std::string& front : fronts) {
     check_fine({refused.rows, refused.copies, front, refused.kind, "front"});
   }
   if (!fronts.empty()) return;
-  REQUIRE(has(complaint, "leave \"copies\" out"));
+  REQUIRE(has(complaint, "remove \"copies\""));
   check_fine({refused.rows, 1, "", refused.kind, "rows"});
 }
 
@@ -94,7 +94,7 @@ TEST_CASE("who is sent to a service in front of copies is served there") {
       const Attempt attempt{std::string(model->name()), 3, "", kind, "rows"};
       const std::string complaint = attempt.complaint();
       CAPTURE(complaint);
-      REQUIRE(has(complaint, "each of the 3 copies of \"rows\" has other keys"));
+      REQUIRE(has(complaint, "the 3 copies of \"rows\" hold different keys"));
       follow_to_copies(attempt, complaint);
     });
   }
@@ -111,11 +111,11 @@ TEST_CASE("who is sent past a service that cannot pass things on is served there
         const Attempt attempt{std::string(model->name()), copies, std::string(front->name()), kind,
                               "front"};
         const std::string complaint = attempt.complaint();
-        if (!has(complaint, "\"front\" cannot pass on")) return;
+        if (!has(complaint, "\"front\" cannot forward")) return;
         CAPTURE(complaint);
         ++refused;
         if (copies > 1) return follow_to_copies(attempt, complaint);
-        REQUIRE(has(complaint, "(ask \"rows\" itself)"));
+        REQUIRE(has(complaint, "(target \"rows\" directly)"));
         check_fine({attempt.rows, 1, "", kind, "rows"});
       });
     }

@@ -39,7 +39,7 @@ TEST_CASE("levels and replicas by region are kept in the scenario as run, which 
 
 TEST_CASE("a bad number of replicas is reported at its place") {
   CHECK(problems_with_quorum(R"("replicas": {"east": 3, "wesst": 3})") ==
-        R"(/services/db/replicas/wesst: there is no region "wesst" (did you mean "west"?))");
+        "/services/db/replicas/wesst: unknown region \"wesst\" (did you mean \"west\"?)");
   CHECK(problems_with_quorum(R"("replicas": {"east": -1})") ==
         "/services/db/replicas/east: -1 is out of range (from 0 to 16)");
   CHECK(problems_with_quorum(R"("replicas": {})") ==

@@ -227,14 +227,15 @@ TEST_CASE("a check is expected of the service that is named, or of all that are 
 
 TEST_CASE("a service that lacks what its caller needs is refused") {
   CHECK(refusal("/services/billing/upstream", "store")
-            .find(R"("store" is no broker (choose a service with one of these models: topic))") !=
+            .find("\"store\" is not a broker (choose a service with one of these models: topic)") !=
         std::string::npos);
-  CHECK(refusal("/workloads/shop/target", "store").find(R"("store" does not serve publish)") !=
+  CHECK(refusal("/workloads/shop/target", "store").find(R"("store" does not support publish)") !=
         std::string::npos);
-  CHECK(refusal("/workloads/shop/arrivals", R"({"closed": {}})").find("has no closed loop") !=
+  CHECK(refusal("/workloads/shop/arrivals", R"({"closed": {}})").find("cannot be closed-loop") !=
         std::string::npos);
   CHECK(refusal("/workloads/shop/keys", "{}").find("keys") != std::string::npos);
-  CHECK(refusal("/expect/2/above", "5%").find("is no bound on oldest") != std::string::npos);
+  CHECK(refusal("/expect/2/above", "5%").find("is not a valid bound for oldest") !=
+        std::string::npos);
 }
 
 TEST_CASE("a history names a custom kind that this program does not know") {

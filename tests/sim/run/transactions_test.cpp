@@ -74,9 +74,11 @@ TEST_CASE("what is expected has to be what the service is judged by, before anyt
   CHECK(expecting("atomic_commit", "serializable") == "");
   CHECK(expecting("quorum", "linearizable") == "");
   CHECK(expecting("atomic_commit", "linearizable")
-            .starts_with("what atomic_commit keeps is not judged by linearizable (by strict_ser"));
+            .starts_with(
+                "atomic_commit does not support the check linearizable (it supports strict_ser"));
   CHECK(expecting("quorum", "serializable")
-            .starts_with("what quorum keeps is not judged by serializable (by linearizable, "));
+            .starts_with(
+                "quorum does not support the check serializable (it supports linearizable, "));
 }
 
 TEST_CASE("transactions are refused if some way to the data is closed to them") {
@@ -89,7 +91,7 @@ TEST_CASE("transactions are refused if some way to the data is closed to them") 
         }})json",
                                   routes));
   };
-  CHECK(through_gateway("").find("\"cache\" cannot pass on transactions") != std::string::npos);
+  CHECK(through_gateway("").find("\"cache\" cannot forward transactions") != std::string::npos);
   CHECK(through_gateway(R"(, "routes": "get -> cache")") == "");
 }
 
@@ -98,14 +100,14 @@ TEST_CASE("nobody is shown a way to shards that serve no transactions") {
       "services": {"store": {"model": "sharded", "upstream": "shard", "nodes": 2},
                    "shard": {"model": "raft", "copies": 2, "nodes": 3}},
       "workloads": {"clients": {"target": "store", "mix": {"transaction": 1}}}})json");
-  CHECK(said.starts_with("\"store\" does not serve transaction"));
+  CHECK(said.starts_with("\"store\" does not support transaction"));
   CHECK(std::count(said.begin(), said.end(), '\n') == 1);
 }
 
 TEST_CASE("transactions that nobody can carry out are refused") {
   const std::string some = R"("mix": {"transaction": 1}, "keys": {"count": 50})";
   CHECK(complaints(bank("microservice", some)) == "");
-  CHECK(complaints(bank("cache", some)).find("\"front\" cannot pass on transactions") !=
+  CHECK(complaints(bank("cache", some)).find("\"front\" cannot forward transactions") !=
         std::string::npos);
   CHECK(complaints(bank("microservice", R"("transaction": {"keys": 2}, "mix": {"get": 1})"))
             .find("the workload has no transactions") != std::string::npos);

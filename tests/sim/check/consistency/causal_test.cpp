@@ -210,7 +210,7 @@ TEST_CASE("siblings are several values to causal consistency, and a violation el
 }
 
 TEST_CASE("what cannot be judged is unknown, unless it is wrong anyway") {
-  SUBCASE("values written twice") {
+  SUBCASE("duplicate written values") {
     Litmus litmus;
     litmus.write(1, x, 1).write(2, x, 1).read(3, x, 1);
     CHECK(litmus.kept() == "?, ?, ?, ?, ?");
@@ -300,7 +300,7 @@ TEST_CASE("a witness proves by itself that the promise was broken") {
       for (const Witness& witness : result.witnesses) {
         CAPTURE(witness.explanation);
         // A search that has tried all orders can only say how far it came.
-        if (witness.explanation.find("at best") != std::string::npos) continue;
+        if (witness.explanation.find("No total order") != std::string::npos) continue;
         REQUIRE(judge(with_only(history, witness.operations), {}).verdict == Verdict::invalid);
         longest = std::max(longest, witness.operations.size());
       }

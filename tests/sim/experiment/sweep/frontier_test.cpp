@@ -57,7 +57,7 @@ TEST_CASE("what is no bound is refused with what would be one") {
   CHECK(refusal_of_bound("latency.p99 < fast").find("not a valid bound for latency.p99") !=
         std::string::npos);
   CHECK(refusal_of_bound("latency.p99 < 50") ==
-        "50 is not a valid bound for latency.p99 (expected )a duration such as \"200ms\"");
+        "50 is not a valid bound for latency.p99 (expected a duration such as \"200ms\")");
   CHECK(refusal_of_bound("latency.p99 < 50 ms").empty());
 }
 

@@ -63,12 +63,12 @@ TEST_CASE("a range without a step of its own is drawn from between its ends") {
 
 TEST_CASE("what is no axis is refused with a reason") {
   CHECK(refusal("4..1").find("empty") != std::string::npos);
-  CHECK(refusal("1..3 step 0").find("nowhere") != std::string::npos);
-  CHECK(refusal("1..3 step -1").find("nowhere") != std::string::npos);
+  CHECK(refusal("1..3 step 0").find("must be above zero") != std::string::npos);
+  CHECK(refusal("1..3 step -1").find("must be above zero") != std::string::npos);
   CHECK(refusal("10ms..1KiB").find("units") != std::string::npos);
   CHECK(refusal("1..b").find("\"b\"") != std::string::npos);
-  CHECK(refusal("1,1").find("twice") != std::string::npos);
-  CHECK(refusal("[]").find("empty list") != std::string::npos);
+  CHECK(refusal("1,1").find("duplicate value") != std::string::npos);
+  CHECK(refusal("[]").find("the list is empty") != std::string::npos);
   CHECK(refusal("1,,2").find("between two commas") != std::string::npos);
   CHECK_FALSE(refusal("").empty());
   CHECK_FALSE(refusal("[1").empty());

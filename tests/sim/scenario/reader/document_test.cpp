@@ -225,7 +225,7 @@ TEST_CASE("depth, size and keys have limits, and within them time is short") {
   CHECK(fault_of(brackets(64) + std::string(64, ']')) == "fine");
   std::string first;
   for (int i = 0; i < 64; ++i) first += "/0";
-  const std::string too_deep = "x.json:1:65: " + first + ": nested more than 64 levels levels deep";
+  const std::string too_deep = "x.json:1:65: " + first + ": nested more than 64 levels deep";
   CHECK(fault_of(brackets(65) + std::string(65, ']')) == too_deep);
   CHECK(fault_of(brackets(10'000'000)) == too_deep);
   CHECK(fault_of(std::string(most_json_bytes + 1, ' ')) == "x.json: is larger than 16 MiB");

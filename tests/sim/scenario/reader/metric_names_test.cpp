@@ -72,13 +72,13 @@ TEST_CASE("a bound has the unit of its figure") {
 
 TEST_CASE("a bound without a unit, or with another, is refused with what would be one") {
   CHECK(refusal("50", "latency.p99") ==
-        "50 is not a valid bound for latency.p99 (expected )a duration such as \"200ms\"");
+        "50 is not a valid bound for latency.p99 (expected a duration such as \"200ms\")");
   CHECK(refusal("5%", "latency.p99").find("is not a valid bound for latency.p99") !=
         std::string::npos);
   CHECK(refusal("50ms", "availability").find("is not a valid bound for availability") !=
         std::string::npos);
   CHECK(refusal("5%", "lost_updates") ==
-        "5% is not a valid bound for lost_updates (expected )a plain number");
+        "5% is not a valid bound for lost_updates (expected a plain number)");
   CHECK(refusal("100", "goodput").find("is not a valid bound for goodput") != std::string::npos);
 }
 

@@ -33,7 +33,7 @@ Document document_of(const Parts& parts) {
   return Document::parse(
       fmt::format(R"({{"topology": {{"regions": {{"here": 4}}}}, "workloads": {{"w": {{
 {}"target": "app"}}}}, "services": {{"scaler": {{
-{}"model": "autoscaler", "upstream": "web"}},
+{}"model": "autoscaler", "nodes": 1, "upstream": "web"}},
 "app": {{{}"model": "microservice", "upstream": ["web", "other"]}},
 "web": {{"model": "microservice"}}, "other": {{"model": "microservice"}}}}{}}})",
                   more(parts.workload), more(parts.scaler), more(parts.app),
