@@ -78,9 +78,9 @@ TEST_CASE("a map that changes has to be kept, and its clients have to hear of it
              "/services/store/leaves_at: is after the end of the run"));
   CHECK(changing(R"(, "leaves_at": "5s", "leaver": 0)") == "fine");
   CHECK(says(changing(R"(, "leaves_at": "5s", "leaver": 2)"),
-             "/services/store/leaver: there is no shard 2 (0 to 1)"));
+             "/services/store/leaver: there is no shard 2 (use 0 to 1)"));
   CHECK(says(changing(R"(, "joins_at": "5s", "leaver": 0)"),
-             "/services/store/leaver: no shard leaves"));
+             "/services/store/leaver: has no effect when no shard leaves"));
   CHECK(changing(R"(, "joins_at": "5s", "routing": "client")") == "fine");
   CHECK(says(changing(R"(, "joins_at": "5s", "routing": "client", "nodes": 3)"),
              "/services/store/nodes: 3 nodes do not divide evenly among 2 shards"));
@@ -127,7 +127,7 @@ TEST_CASE("two who divide keys among the same shards have to agree") {
                        two_shards + more);
   };
   const std::string disagrees =
-      "/services/tier/upstream: \"store\" stands before \"shard\", too, and the two";
+      "/services/tier/upstream: \"store\" also routes to \"shard\", and the two";
   CHECK(second(R"("shard")", R"("shard")") == "fine");
   CHECK(second(R"("shard", "keys": 50)", R"("shard", "keys": 50)") == "fine");
   CHECK(says(second(R"("shard")", R"("shard", "partitioner": "modulo")"), disagrees));
@@ -140,7 +140,7 @@ TEST_CASE("two who divide keys among the same shards have to agree") {
                             "tier": {"model": "sharded", "upstream": "shard"})" +
                              two_shards,
                          "tier"),
-             "\"index\" stands before \"shard\", too"));
+             "\"index\" also routes to \"shard\""));
 }
 
 TEST_CASE("two who divide keys have a map each") {
@@ -151,7 +151,7 @@ TEST_CASE("two who divide keys have a map each") {
                             "ring": {"model": "raft", "copies": 2, "nodes": 3},
                             "map": {"model": "raft", "nodes": 3})" +
                          two_shards),
-             "/services/tier/upstream: \"store\" stands before \"map\", too"));
+             "/services/tier/upstream: \"store\" also routes to \"map\""));
 }
 
 TEST_CASE("ranges are cut for as many keys as there are") {
@@ -205,7 +205,7 @@ TEST_CASE("shards that nobody could do without") {
              "/services/store/lost_after: shard 0 is alone in its group"));
   CHECK(watched(R"("lost_after": "5s", "partitioner": "geographic", "groups": 1)") == "fine");
   CHECK(says(watched(R"("lost_after": "500ms")"),
-             "/services/store/lost_after: a shard may take 500ms to answer"));
+             "/services/store/lost_after: a healthy shard may take 500ms to respond"));
   CHECK(watched(R"("lost_after": "5s", "balance": "load")") == "fine");
   CHECK(says(with(R"(, "lost_after": "5s")"),
              "/services/store/upstream: a shard map that changes needs a store"));
@@ -239,7 +239,7 @@ TEST_CASE("what the partitioner takes no notice of") {
              "/services/store/virtual_nodes: has no effect with the modulo partitioner (remove it, "
              "or use consistent, bounded, geographic)"));
   const std::string both = with(R"(, "slots": 100, "ranges": 2)");
-  CHECK(says(both, "/services/store/slots: the partitioner consistent takes no notice"));
+  CHECK(says(both, "/services/store/slots: has no effect with the consistent partitioner"));
   CHECK(says(both, "/services/store/ranges: "));
 }
 
@@ -260,8 +260,7 @@ TEST_CASE("more shards than keys, and points that are none or too many") {
 TEST_CASE("who does not know the shards must not ask them") {
   const std::string divided = R"("store": {"model": "raft", "copies": 2, "nodes": 3})";
   CHECK(says(problems_of(divided),
-             "/workloads/users/target: each of the 2 copies of \"store\" has "
-             "other keys"));
+             "/workloads/users/target: the 2 copies of \"store\" hold different keys"));
   CHECK(says(
       problems_of(divided + R"(, "page": {"model": "microservice", "upstream": "store"})", "page"),
       "/services/page/upstream: the 2 copies of \"store\" hold different keys"));

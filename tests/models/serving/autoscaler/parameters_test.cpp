@@ -68,9 +68,11 @@ std::string refusal(const std::string& more_services, const std::string& target)
 }
 
 TEST_CASE("nobody sends requests to an autoscaler") {
-  CHECK(refusal("", "scaler")
-            .find("\"scaler\" takes no requests: it looks after the service "
-                  "behind it (ask that)") != std::string::npos);
+  CHECK(
+      refusal("", "scaler")
+          .find(
+              "\"scaler\" takes no requests: it only manages its upstream (target that service)") !=
+      std::string::npos);
 }
 
 TEST_CASE("two autoscalers of one service would undo what the other does") {
@@ -78,8 +80,8 @@ TEST_CASE("two autoscalers of one service would undo what the other does") {
   const std::string second =
       R"json(, "sizer": {"model": "autoscaler", "on": "here/3", "upstream": "app"})json";
   CHECK(refusal(second, "app")
-            .ends_with("/services/sizer/upstream: \"scaler\" looks after \"app\" already (one "
-                       "can)"));
+            .ends_with("/services/sizer/upstream: \"scaler\" already manages \"app\" (only one "
+                       "service can)"));
 }
 
 }  // namespace
