@@ -69,7 +69,7 @@ void Causal::settle(Parameters& parameters, const ServiceView& service, Settleme
   for (RegionNumber region = 0; region < layout.regions(); ++region) {
     nodes += (region == 0 ? "" : ", ") + std::to_string(layout.members(region).size());
   }
-  out.notes.push_back("every region stores all keys; nodes per region: " + nodes + " nodes");
+  out.notes.push_back("every region stores all keys, on " + nodes + " nodes");
   if (layout.regions() == 1) {
     out.notes.push_back("there is only one region, so nothing is replicated");
   }

@@ -102,8 +102,7 @@ TEST_CASE("a replica in every region, on one of its nodes") {
   const Settled settled({}, 3);
   CHECK(settled.problem().empty());
   CHECK(settled.replicas.size() == 6);
-  CHECK(settled.settlement.notes.front() ==
-        "every region stores all keys; nodes per region: 2, 2, 2");
+  CHECK(settled.settlement.notes.front() == "every region stores all keys, on 2, 2, 2 nodes");
   CHECK(settled.claims.on_partition == Claims::Partition::availability);
   CHECK(settled.claims.otherwise == Claims::Else::latency);
   CHECK(Settled({}, 1).settlement.notes.back() ==
