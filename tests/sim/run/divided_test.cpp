@@ -101,9 +101,10 @@ TEST_CASE("no transactional store takes parameters of other partitioners than it
         doctest::Contains("/services/bank/virtual_nodes: has no effect with the range partitioner "
                           "(remove it, or use consistent, bounded, geographic)"),
         BadInput);
-    CHECK_THROWS_WITH_AS(read_bank(one.model, R"(, "slots": 100)"),
-                         doctest::Contains("/services/bank/slots: the partitioner round_robin"),
-                         BadInput);
+    CHECK_THROWS_WITH_AS(
+        read_bank(one.model, R"(, "slots": 100)"),
+        doctest::Contains("/services/bank/slots: has no effect with the round_robin partitioner"),
+        BadInput);
   }
 }
 

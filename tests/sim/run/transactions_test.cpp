@@ -112,7 +112,7 @@ TEST_CASE("transactions that nobody can carry out are refused") {
   CHECK(complaints(bank("microservice", R"("transaction": {"keys": 2}, "mix": {"get": 1})"))
             .find("the workload has no transactions") != std::string::npos);
   CHECK(complaints(bank("microservice", some + R"(, "transaction": {"keys": 2, "writes": 3})"))
-            .find("it writes 3 of 2 keys") != std::string::npos);
+            .find("writes 3 keys but reads only 2") != std::string::npos);
   CHECK(complaints(bank("microservice", R"("mix": {"transaction": 1}, "keys": {"count": 1})"))
             .find("there is only 1") != std::string::npos);
 }
