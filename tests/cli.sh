@@ -233,18 +233,18 @@ refused() {
   warns "$1"
   [[ ! -e nothing/placement.json ]] || complain "placement ${*:2} leaves a file"
 }
-refused "1 virtual node or more" consistent --virtual-nodes 0
-refused "1 virtual node or more" --virtual-nodes 0
+refused "needs virtual nodes (use 1 or more)" consistent --virtual-nodes 0
+refused "needs virtual nodes (use 1 or more)" --virtual-nodes 0
 refused "the 100 keys of a prefix" composite --nodes 300
-refused "at most as many buckets as keys" --nodes 10 --keys 9
-refused "at most as many buckets as keys" jump --nodes 10 --keys 9
+refused "at most as many shards as keys" --nodes 10 --keys 9
+refused "at most as many shards as keys" jump --nodes 10 --keys 9
 refused "keys 100 to 199 are in no range" range --ranges 0-99:0,200-299:1
-refused "is not a range (such as 0-499:3)" range --ranges 0-99
-refused "\"x\" in \"0-99:x\" is not a whole number" range --ranges 0-99:x
-refused "is for number 7, which is not there (0 to 4)" range --nodes 5 --ranges 0-499:0,500-999:7
+refused "is not a range (write it as in 0-499:3)" range --ranges 0-99
+refused "\"x\" in \"0-99:x\" is not an integer" range --ranges 0-99:x
+refused "names shard 7, which does not exist (use 0 to 4)" range --nodes 5 --ranges 0-499:0,500-999:7
 refused "applies only to the range partitioner" jump --ranges 0-99:0
 refused "such as 65537" maglev --table-size 65536
-refused "(more than 1)" bounded --bound 0.5
+refused "(use more than 1)" bounded --bound 0.5
 refused "did you mean \"maglev\"?" maglew
 refused "--nodes: 1 is out of range" --nodes 1
 refused "--keys: 0 is out of range" --keys 0
@@ -532,7 +532,7 @@ cat > paused.json <<'END'
  "faults": [{"at": "0.1s", "for": "2s", "pause": "bank/1"}]}
 END
 expect 0 run paused.json
-says "unknown: Reads leave the order of some versions open"
+says "unknown: The reads leave the order of some versions open"
 
 # The transactions of a run, judged once more from its file.
 cat > bank.json <<'END'
@@ -636,7 +636,7 @@ for seed in -1 18446744073709551615 99999999999999999999; do
   warns "--seed: $seed is not an integer from 0 to 9007199254740992"
 done
 expect 2 run small.json --set '/name="\u001b[31mred"'
-warns "/name: a control character in a text"
+warns "/name: control character in a string"
 cp small.json $'\e[31m.json'
 expect 0 run $'\e[31m.json'
 if grep -q $'\e' out; then complain "a file's name gives orders to the terminal"; fi

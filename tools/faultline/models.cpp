@@ -109,7 +109,7 @@ void print_parameters(const ParameterList& parameters) {
       return each.shared == nullptr ||
              std::ranges::count(each.shared->info(), info.sentence, &ParameterInfo::sentence) > 0;
     });
-    group->entries += parameter_entry(info);
+    group->entries += parameter_entry(with_standard_names(info));
   }
   for (const Group& group : groups) {
     if (!group.entries.empty()) fmt::print("{}{}", layout::heading(group.title), group.entries);

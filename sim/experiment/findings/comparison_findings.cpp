@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/standard_names.hpp"
 #include "sim/experiment/findings/findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/wording.hpp"
@@ -191,7 +192,8 @@ void collect_settings(const std::string& path, const std::vector<Json>& values,
     std::vector<Json> members;
     members.reserve(values.size());
     for (const Json& value : values) members.push_back(member_at(value, {key}));
-    collect_settings(path.empty() ? key : fmt::format("{}.{}", path, key), members, found);
+    collect_settings(fmt::format("{}{}{}", path, path.empty() ? "" : ".", standard_key(key)),
+                     members, found);
   }
 }
 

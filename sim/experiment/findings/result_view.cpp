@@ -32,7 +32,7 @@ Json outage_groups(const Json& all) {
 
 /// The phase in which the group was out for longest, else that in which most requests failed.
 std::string phase_of_outage(const Json& workload, const Json& group) {
-  std::string found = extreme_phase(workload, "availability", false);
+  std::string found = phase_with_most_failures(workload);
   double longest = 0;
   for (const auto& [phase, all] : workload.at("phases").items()) {
     const Json* metrics = &all;
@@ -91,12 +91,12 @@ std::string baseline_phase(const Json& phases) {
   return number_at(phases, {"before", "operations"}) > 0 ? "before" : "all";
 }
 
-std::string extreme_phase(const Json& workload, const std::string& metric, bool highest) {
+std::string highest_phase(const Json& workload, const std::string& metric) {
   std::string found = "all";
   const Json& phases = member_at(workload, {"phases"});
   double extreme = -std::numeric_limits<double>::infinity();
   for (const auto& [phase, metrics] : phases.items()) {
-    const double value = (highest ? 1 : -1) * number_at(metrics, {metric});
+    const double value = number_at(metrics, {metric});
     // Of phases that are level, one with a fault says more.
     const bool wins = value > extreme || (value == extreme && found == "before");
     if (phase == "all" || phases.size() <= 2 || !wins) continue;
@@ -104,6 +104,15 @@ std::string extreme_phase(const Json& workload, const std::string& metric, bool 
     found = phase;
   }
   return found;
+}
+
+std::string phase_with_most_failures(const Json& workload) {
+  Json counted;
+  for (const auto& [phase, metrics] : member_at(workload, {"phases"}).items()) {
+    counted["phases"][phase]["failures"] =
+        number_at(metrics, {"failed"}) + number_at(metrics, {"unknown"});
+  }
+  return highest_phase(counted, "failures");
 }
 
 double worst_region_availability(const Json& phase) {

@@ -22,8 +22,10 @@ Json means_of_trials(const Json& trials);
 
 /// The phase without faults at the start of the run; "all" if there is none.
 std::string baseline_phase(const Json& phases);
-/// The phase in which a workload's `metric` is highest, or lowest; "all" if it has only one.
-std::string extreme_phase(const Json& workload, const std::string& metric, bool highest);
+/// The phase in which a workload's `metric` is highest; "all" if it has only one.
+std::string highest_phase(const Json& workload, const std::string& metric);
+/// The phase in which most of a workload's requests failed or timed out; "all" if it has only one.
+std::string phase_with_most_failures(const Json& workload);
 /// The lowest availability of any region in a phase; NaN if there were no operations.
 double worst_region_availability(const Json& phase);
 

@@ -47,7 +47,7 @@ class RunFindings {
     const auto limit = bottleneck();
     const bool saturated = limit && limit->tone == Tone::bad;
     const auto guarantees = consistency();
-    const bool violated = guarantees && guarantees->tone == Tone::bad;
+    const bool violated = guarantees && guarantees->tone != Tone::good;
     const std::optional<Finding> none;
     std::vector<Finding> found;
     for (const auto& finding :
@@ -135,9 +135,7 @@ class RunFindings {
   }
 
   std::optional<Finding> availability() const {
-    const auto lowest = [](const Json& workload) {
-      return extreme_phase(workload, "availability", false);
-    };
+    const auto lowest = [](const Json& workload) { return phase_with_most_failures(workload); };
     const auto failing = ranking(workloads_, [&](const Json& workload) {
       return 1 - number_at(workload, {"phases", lowest(workload), "availability"});
     });
@@ -153,7 +151,13 @@ class RunFindings {
         outages.front().value > 0 ? worst_outage(workloads_.at(worst.name)) : std::nullopt;
     std::string text = outage ? outage_text(worst.name, *outage)
                               : failures_text(worst.name, lowest(workloads_.at(worst.name)));
-    if (outage && outages.back().value > 0 && outages.back().value < 0.8 * worst.value) {
+    // An outage may be only the start of the trouble, as when a cache restarts empty.
+    const std::string later = lowest(workloads_.at(worst.name));
+    const double remaining = number_at(workloads_, {worst.name, "phases", later, "availability"});
+    if (outage && !outage->ongoing && later != outage->phase && later.starts_with("after ") &&
+        remaining < 0.9) {
+      text += fmt::format("; afterwards availability was only {}", wording::percent(remaining));
+    } else if (outage && outages.back().value > 0 && outages.back().value < 0.8 * worst.value) {
       text += fmt::format("; for {} it lasted {}", outages.back().name,
                           wording::duration(outages.back().value));
     } else if (failing.back().name != worst.name &&
@@ -183,7 +187,7 @@ class RunFindings {
 
   /// "28.5 % of reads were stale during ..."; empty if none was.
   std::string staleness_text(std::string& workload) const {
-    const auto highest = [](const Json& of) { return extreme_phase(of, "stale_fraction", true); };
+    const auto highest = [](const Json& of) { return highest_phase(of, "stale_fraction"); };
     const auto stale = ranking(workloads_, [&](const Json& of) {
       return number_at(of, {"phases", highest(of), "stale_fraction"});
     });
@@ -229,6 +233,9 @@ class RunFindings {
     for (const auto& [name, check] : member_at(result_, {"checks"}).items()) {
       if (check.at("verdict") == "invalid") names.push_back('"' + wording::in_words(name) + '"');
     }
+    // Replicas that differ at the end are no anomaly that a client saw.
+    if (names == std::vector<std::string>{"\"convergence\""})
+      return "some replicas still differed when the run ended";
     if (names.size() < 2) return names.empty() ? "" : "the check " + names[0] + " is violated";
     return "the checks " + wording::listed(names) + " are violated";
   }
@@ -244,9 +251,10 @@ class RunFindings {
     if (parts.empty()) return std::nullopt;
     const std::string text = fmt::format("{}", fmt::join(parts, "; "));
     if (!stale.empty()) return Finding{wording::sentence(text), Tone::bad, "staleness", workload};
-    return Finding{guarantee.empty() ? wording::sentence(text) : "Consistency: " + text + ".",
-                   violator.empty() && others.empty() ? Tone::good : Tone::bad, "consistency",
-                   violator};
+    Tone tone = violator.empty() && others.empty() ? Tone::good : Tone::bad;
+    if (violator.empty() && !guarantee.empty() && !others.empty()) tone = Tone::plain;
+    return Finding{guarantee.empty() ? wording::sentence(text) : "Consistency: " + text + ".", tone,
+                   "consistency", violator};
   }
 
   // ---- load and latency -------------------------------------------------------------------------
@@ -347,8 +355,7 @@ class RunFindings {
     const auto all = slowest_workloads();
     if (all.empty()) return std::nullopt;
     const Json& workload = workloads_.at(all.front().name);
-    const Json& path =
-        member_at(workload, {"latency_by_hop", baseline_phase(workload.at("phases")), "p99"});
+    const Json& path = member_at(workload, {"latency_by_hop", "all", "p99"});
     if (path.is_null()) return std::nullopt;
     std::vector<Ranked> parts{{"in the client's timeouts and backoff", path.at("client")}};
     for (const Json& hop : path.at("hops")) {

@@ -70,7 +70,12 @@ std::string operations_of_kind(const std::string& kind) {
   return in_words(kind) + " operations";
 }
 
-std::string fault_name(const std::string& label) {
+std::string fault_name(std::string label) {
+  // The second fault of a kind has a number, and so has the second phase of a repeating fault.
+  for (std::size_t end = 0;
+       (end = label.find_last_not_of("0123456789")) < label.size() - 1 && label[end] == ' ';) {
+    label.resize(end);
+  }
   constexpr std::array<std::pair<std::string_view, std::string_view>, 5> names{
       {{"partition", "network partition"},
        {"crash", "crash"},

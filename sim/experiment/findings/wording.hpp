@@ -28,7 +28,7 @@ std::string sentence(std::string text);
 /// "reads" of "get", "writes" of "put"; otherwise as "scan operations".
 std::string operations_of_kind(const std::string& kind);
 /// "the network partition", "the crash of db/0", or of a custom label `the fault "x"`.
-std::string fault_name(const std::string& label);
+std::string fault_name(std::string label);
 /// "during the crash of db/0", "before the first fault"; empty for the whole run.
 std::string phase_clause(const std::string& phase);
 /// "CPU 100 % on 4 of 8 hosts", of an entry of `bottlenecks` in result.json.
