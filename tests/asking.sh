@@ -20,10 +20,14 @@ expect() {
 # expect_killed WORDS...: runs faultline, one of whose processes is killed as soon as there is one:
 # exit status 3.
 expect_killed() {
-  local running status=0
+  local running child="" status=0
   "$faultline" "$@" > out 2> err &
   running=$!
-  until pkill -KILL -P "$running" || ! kill -0 "$running" 2> /dev/null; do sleep 0.01; done
+  # Builtins only: on a busy machine, a run may end before pkill has started.
+  while [[ -z $child ]] && kill -0 "$running" 2> /dev/null; do
+    read -r child _ 2> /dev/null < "/proc/$running/task/$running/children"
+  done
+  [[ -z $child ]] || kill -KILL "$child"
   wait "$running" || status=$?
   (( status == 3 )) || complain "faultline $*: a process was killed, and the exit status is $status"
 }

@@ -241,7 +241,8 @@ refused "at most as many shards as keys" jump --nodes 10 --keys 9
 refused "keys 100 to 199 are in no range" range --ranges 0-99:0,200-299:1
 refused "is not a range (write it as in 0-499:3)" range --ranges 0-99
 refused "\"x\" in \"0-99:x\" is not an integer" range --ranges 0-99:x
-refused "names shard 7, which does not exist (use 0 to 4)" range --nodes 5 --ranges 0-499:0,500-999:7
+refused "names shard 7, which does not exist (use 0 to 4)" \
+  range --nodes 5 --ranges 0-499:0,500-999:7
 refused "applies only to the range partitioner" jump --ranges 0-99:0
 refused "such as 65537" maglev --table-size 65536
 refused "(use more than 1)" bounded --bound 0.5

@@ -54,6 +54,8 @@ mapfile -t needed < <(needed_by dash libc-bin $(dpkg-deb -f "$package" Depends |
 dpkg-query --status "${needed[@]}" > root/var/lib/dpkg/status
 dpkg-query --listfiles "${needed[@]}" | grep -oP '^/\K(s?bin|lib|lib64|usr)/.*' | sort -u |
   tar -C / -c --no-recursion -T - | tar -C root -x --no-same-owner
+# From Debian 13 on, packages have all their files under /usr, and base-files links to it.
+for folder in bin sbin lib lib64; do [[ -e root/$folder ]] || ln -s usr/$folder root/$folder; done
 
 installed=(dpkg --root="$work/root")
 "${installed[@]}" --install "$package" > log 2>&1 ||

@@ -167,7 +167,7 @@ try {
   await main(process.argv.slice(2));
 } catch (error) {
   console.error(
-    error instanceof BadInput ? error.message : `report: internal fault: ${error.stack}`,
+    error instanceof BadInput ? error.message : `report: internal error: ${error.stack}`,
   );
   process.exitCode = error instanceof BadInput ? 2 : 3;
 }

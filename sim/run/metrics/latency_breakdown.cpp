@@ -83,14 +83,15 @@ class SpanTree {
   }
 
   /// Adds `share` of the span's time up to `end`, and of the calls that it waited for.
-  void add_hop(std::uint32_t id, Time end, double share, std::vector<Hop>& hops) const {
+  void add_hop(std::uint32_t id, Time end, double share, std::vector<ServiceHop>& hops) const {
     const RequestSpan& span = spans_[id];
-    const auto position = std::ranges::find(hops, span.service, &Hop::service) - hops.begin();
+    const auto position =
+        std::ranges::find(hops, span.service, &ServiceHop::service) - hops.begin();
     if (position == std::ssize(hops)) hops.push_back({span.service});
     const Time from = std::min(span.arrived, end);
     const Time to = std::clamp(span.replied, from, end);
     const double own = seconds(add_calls(children(id), from, to, share, hops, false));
-    Hop& hop = *(hops.begin() + position);
+    ServiceHop& hop = *(hops.begin() + position);
     const double queued = queued_part(span, own);
     hop.network += share * seconds((from - span.sent) + (end - to));
     hop.queue += share * queued;
@@ -98,7 +99,7 @@ class SpanTree {
   }
 
   /// Adds the `calls` on the critical path, the earliest first; returns the rest of the time.
-  Duration add_calls(SpanIds calls, Time from, Time to, double share, std::vector<Hop>& hops,
+  Duration add_calls(SpanIds calls, Time from, Time to, double share, std::vector<ServiceHop>& hops,
                      bool answered_only) const {
     std::vector<std::pair<std::uint32_t, Time>> path;
     Duration rest = walk_critical_path(

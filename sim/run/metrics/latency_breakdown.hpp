@@ -21,7 +21,7 @@ struct ServiceTimes {
 };
 
 /// A service's part of an operation's critical path, in seconds.
-struct Hop {
+struct ServiceHop {
   std::uint32_t service = 0;
   double network = 0;  ///< to the service and back
   double queue = 0;
@@ -31,8 +31,8 @@ struct Hop {
 /// The mean critical path of the answered operations around one percentile of latency.
 struct Waterfall {
   double total = 0;
-  double client = 0;      ///< backoff, and attempts that were not answered
-  std::vector<Hop> hops;  ///< in the order in which they were first called
+  double client = 0;             ///< backoff, and attempts that were not answered
+  std::vector<ServiceHop> hops;  ///< in the order in which they were first called
 };
 
 struct Waterfalls {

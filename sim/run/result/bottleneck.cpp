@@ -105,7 +105,7 @@ Json LoadAnalysis::call_rates(std::size_t caller) const {
 Json LoadAnalysis::latency_by_hop(std::size_t workload) const {
   const auto json_of = [&](const Waterfall& waterfall) {
     Json hops = Json::array();
-    for (const Hop& hop : waterfall.hops) {
+    for (const ServiceHop& hop : waterfall.hops) {
       hops.push_back({{"service", run_.scenario().services[hop.service].name},
                       {"network", hop.network},
                       {"queue", hop.queue},

@@ -28,9 +28,11 @@ TEST_CASE("call graph: three parallel calls triple the rate and count once in th
   const Json result = WholeRun(R"({"duration": "5s", "warmup": "1s",
       "topology": {"regions": {"here": 2}, "within": {"latency": "1ms"}},
       "services": {
-        "app": {"model": "microservice", "on": "here/0", "upstream": "db", "fan_out": 3, "work": "2ms"},
+        "app": {"model": "microservice", "on": "here/0", "upstream": "db", "fan_out": 3,
+                "work": "2ms"},
         "db": {"model": "microservice", "on": "here/1", "work": "5ms"}},
-      "workloads": {"users": {"target": "app", "mix": {"get": 1}, "arrivals": {"constant": "50/s"}}}})")
+      "workloads": {"users": {"target": "app", "mix": {"get": 1},
+                              "arrivals": {"constant": "50/s"}}}})")
                           .result();
   CHECK(result["workloads"]["users"]["calls"]["all"]["app"].get<double>() == close_to(50, 0.01));
   CHECK(result["services"]["app"]["calls"]["all"]["db"].get<double>() == close_to(150, 0.01));
@@ -68,7 +70,8 @@ TEST_CASE("architecture: nodes have their zones, and faults their targets") {
       "topology": {"regions": {"eu": {"zones": {"a": 1, "b": 1}}}},
       "services": {"pg": {"preset": "postgres"}},
       "workloads": {"app": {"target": "pg", "arrivals": {"poisson": "10/s"}}},
-      "faults": [{"at": "1s", "crash": "pg/1"}, {"at": "1s", "partition": [["eu/a/0"], ["eu/b/0"]]}]})");
+      "faults": [{"at": "1s", "crash": "pg/1"},
+                 {"at": "1s", "partition": [["eu/a/0"], ["eu/b/0"]]}]})");
   const Json architecture = architecture_of(run.scenario());
   CHECK(architecture["workloads"]["app"]["rate"] == 10);
   CHECK(architecture["services"]["pg"]["preset"] == "postgres");

@@ -23,7 +23,8 @@ std::string lines_of(const std::vector<Finding>& findings) {
 /// One single-core server, 1 ms from its clients, that works 1 ms on each request.
 std::string findings_of_server(const std::string& rate, const std::string& faults = "") {
   return lines_of(findings_of_run(WholeRun(fmt::format(R"({{"duration": "20s",
-      "topology": {{"regions": {{"here": 1}}, "host": {{"cores": 1}}, "within": {{"latency": "1ms"}}}},
+      "topology": {{"regions": {{"here": 1}}, "host": {{"cores": 1}},
+                   "within": {{"latency": "1ms"}}}},
       "services": {{"app": {{"model": "microservice", "work": "1ms"}}}},
       "workloads": {{"users": {{"target": "app", "arrivals": {{"constant": "{}"}}}}}},
       "faults": [{}]}})",
@@ -52,9 +53,9 @@ TEST_CASE("findings: an outage is as long as the crash that caused it") {
 
 TEST_CASE("findings: a fault that fails nothing is reported with its effect on latency") {
   CHECK(
-      findings_of_server(
-          "10/s",
-          R"({"label": "slow", "at": "5s", "for": "5s", "slow": {"target": "here/0", "factor": 0.1}})")
+      findings_of_server("10/s",
+                         R"({"label": "slow", "at": "5s", "for": "5s",
+              "slow": {"target": "here/0", "factor": 0.1}})")
           .starts_with("latency: Availability stayed at 100 % during the slowdown, but p99 latency "
                        "rose from 3.00 ms to 12.0 ms.\n"));
 }
@@ -80,12 +81,12 @@ TEST_CASE("findings: an outage names the widest group of operations that it hit"
 }
 
 ComparedRun run_with(const std::string& name, double p50, const std::string& service) {
-  return {
-      name,
-      Json::parse(fmt::format(
-          R"({{"workloads": {{"w": {{"phases": {{"all": {{"availability": 1, "latency": {{"p50": {}}}}}}}}}}}}})",
-          p50)),
-      Json::parse(fmt::format(R"({{"name": "{}", "services": {{"s": {}}}}})", name, service))};
+  return {name,
+          Json::parse(fmt::format(
+              R"({{"workloads": {{"w": {{"phases":
+              {{"all": {{"availability": 1, "latency": {{"p50": {}}}}}}}}}}}}})",
+              p50)),
+          Json::parse(fmt::format(R"({{"name": "{}", "services": {{"s": {}}}}})", name, service))};
 }
 
 TEST_CASE("comparison: runs are grouped where they are furthest apart") {
