@@ -25,16 +25,11 @@ namespace {
 using terminal::Table;
 using terminal::tinted;
 using terminal::Tone;
+using wording::counted;
 using wording::in_words;
 
 std::string shown(const Json& value, std::string (*as)(double)) {
   return value.is_number() ? as(value.get<double>()) : "-";
-}
-
-/// "1 election", "2 elections".
-std::string counted(const Json& number, const std::string& thing) {
-  const auto many = number.get<std::uint64_t>();
-  return fmt::format("{} {}{}", many, thing, many == 1 ? "" : "s");
 }
 
 /// A figure that may have an interval, as a person reads it.
@@ -262,11 +257,12 @@ struct Healings {
     const std::string ended =
         fmt::format("when \"{}\" ended{}", fault, once ? "" : fmt::format(", {} times", times));
     if (most_keys == 0) return fmt::format("  no key had diverged {}\n", ended);
-    return terminal::paragraph(fmt::format(
-        "{}{} had diverged {}; {}", once ? "" : "up to ", counted(most_keys, "key"), ended,
-        for_ever ? "some never converged"
-                 : fmt::format("all had converged after {}{}", once ? "" : "at most ",
-                               terminal::milliseconds(slowest))));
+    return terminal::paragraph(
+        fmt::format("{}{} had diverged {}; {}", once ? "" : "up to ",
+                    counted(static_cast<double>(most_keys), "key"), ended,
+                    for_ever ? "some never converged"
+                             : fmt::format("all had converged after {}{}", once ? "" : "at most ",
+                                           terminal::milliseconds(slowest))));
   }
 };
 
@@ -288,7 +284,7 @@ void add_services(std::string& text, const Json& result, bool verbose) {
     text += fmt::format("{} ({}, {}{})\n", tinted(name, Tone::strong),
                         service["model"].get<std::string>(),
                         copies == 1 ? "" : fmt::format("{} replica groups of ", copies),
-                        counted(service["nodes"].size() / copies, "node"));
+                        counted(static_cast<double>(service["nodes"].size() / copies), "node"));
     for (const Json& note : service["notes"]) text += terminal::paragraph(note);
     const Json& all = service["phases"]["all"];
     std::vector<std::string> facts;

@@ -38,7 +38,10 @@ struct CapSides {
       if (measured.size() != 1) continue;
       const Json& choice = member_at(measured.front(), {"partition"});
       if (choice == "C") consistent.push_back(run.name);
-      if (choice == "A") available.push_back(run.name);
+      // Class A only needs linearizability to be unproven.
+      if (choice == "A" &&
+          member_at(run.result, {"checks", "linearizable", "verdict"}) == "invalid")
+        available.push_back(run.name);
     }
   }
 
@@ -130,7 +133,13 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
       worst_phase([](const Json& phase) { return 1 - worst_region_availability(phase); });
   const std::string stale =
       worst_phase([](const Json& phase) { return number_at(phase, {"stale_fraction"}); });
-  const std::string usual = baseline_phase(workloads.at(workload).at("phases"));
+  const std::string slow = worst_phase([](const Json& phase) {
+    return number_at(phase, {"latency", "p99"});
+  });
+  const bool all_have_baseline = std::ranges::all_of(runs, [&](const ComparedRun& run) {
+    return baseline_phase(member_at(run.result, {"workloads", workload, "phases"})) == "before";
+  });
+  const std::string usual = all_have_baseline ? "before" : "all";
   const bool regional = member_at(metrics(runs.front().result, "all"), {"regions"}).size() > 1;
   const auto latency = [=](const char* percentile) {
     return [=](const Json& of) { return number_at(metrics(of, usual), {"latency", percentile}); };
@@ -151,6 +160,11 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
                                             : NAN;
            },
            outage_length, 1.25, 0.1},
+          {titled("p99 latency", slow), "latency",
+           [=](const Json& of) {
+             return number_at(metrics(of, slow), {"latency", "p99"});
+           },
+           wording::duration},
           {titled("p99 latency", usual), "latency", latency("p99"), wording::duration},
           {titled("goodput", usual), "throughput",
            [=](const Json& of) { return number_at(metrics(of, usual), {"goodput"}); }, per_second}};
@@ -211,14 +225,16 @@ std::vector<Finding> findings_of_comparison(const std::vector<ComparedRun>& runs
     if (std::ranges::count_if(runs, has_it) > 1) by_workload.push_back(dimensions_of(runs, name));
   }
   if (by_workload.empty()) {
-    return {{"The scenarios have no workload of the same name, so nothing is compared.",
-             Finding::Tone::bad, "architecture"}};
+    found.push_back(
+        {"No workload is compared, since no other scenario has one with a name of the first's.",
+         Finding::Tone::bad, "architecture"});
+    return found;
   }
   for (std::size_t i = 0; i < by_workload.front().size(); ++i) {
     for (const std::vector<Dimension>& dimensions : by_workload) {
       const auto finding = contrast(runs, dimensions[i]);
       if (!finding || found.size() == max_findings) continue;
-      if (found.empty() || found.back().text != finding->text) found.push_back(*finding);
+      if (std::ranges::count(found, finding->text, &Finding::text) == 0) found.push_back(*finding);
     }
   }
   if (found.empty()) {

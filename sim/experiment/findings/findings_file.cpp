@@ -58,7 +58,9 @@ void write_conclusion(const std::string& out, const std::vector<std::string>& fo
     runs.reserve(folders.size());
     for (const std::string& folder : folders) {
       runs.push_back({std::filesystem::path(folder).filename().string(), stored_metrics(folder),
-                      stored_json(folder + "/scenario.json")});
+                      std::filesystem::exists(folder + "/scenario.json")
+                          ? stored_json(folder + "/scenario.json")
+                          : Json::object()});
     }
     Json json = findings_json(findings_of_comparison(runs));
     json["settings"] = Json::array();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <utility>
 
 namespace faultline {
 namespace {
@@ -30,20 +31,33 @@ Json outage_groups(const Json& all) {
   return groups;
 }
 
-/// The phase in which the group was out for longest, else that in which most requests failed.
-std::string phase_of_outage(const Json& workload, const Json& group) {
-  std::string found = phase_with_most_failures(workload);
-  double longest = 0;
-  for (const auto& [phase, all] : workload.at("phases").items()) {
-    const Json* metrics = &all;
-    if (group.at("kind").is_string()) metrics = &member_at(all, {"kinds", group.at("kind")});
-    if (group.at("region").is_string()) metrics = &member_at(all, {"regions", group.at("region")});
-    const double length = number_at(*metrics, {"outage", "longest"});
-    if (phase == "all" || !(length > longest)) continue;
-    longest = length;
-    found = phase;
+/// The longest outage of a group in one phase. Results have none for a kind within a region.
+double outage_in_phase(const Json& metrics, const Json& group) {
+  const Json* own = &metrics;
+  if (group.at("kind").is_string()) own = &member_at(metrics, {"kinds", group.at("kind")});
+  if (group.at("region").is_string()) own = &member_at(metrics, {"regions", group.at("region")});
+  return number_at(*own, {"outage", "longest"});
+}
+
+/// The phase with a fault, or after one, in which the group was out for longest, and how long.
+std::pair<std::string, double> longest_by_fault(const Json& workload, const Json& group) {
+  std::pair<std::string, double> found{phase_with_most_failures(workload), 0};
+  for (const auto& [phase, metrics] : workload.at("phases").items()) {
+    const double length = outage_in_phase(metrics, group);
+    const bool of_fault = phase.starts_with("during ") || phase.starts_with("after ");
+    if (of_fault && length > found.second) found = {phase, length};
   }
   return found;
+}
+
+/// Its longest outage but for that of the start-up, such as a first election.
+double length_after_start(const Json& workload, const Json& group) {
+  const double longest = group.at("longest").get<double>();
+  const bool at_start =
+      group.contains("longest_from")
+          ? group.at("longest_from") < 0.05 && group.at("ongoing") == false
+          : outage_in_phase(member_at(workload, {"phases", "before"}), group) >= longest;
+  return at_start ? longest_by_fault(workload, group).second : longest;
 }
 
 bool has_saturation(const Json& bottlenecks) {
@@ -109,8 +123,10 @@ std::string highest_phase(const Json& workload, const std::string& metric) {
 std::string phase_with_most_failures(const Json& workload) {
   Json counted;
   for (const auto& [phase, metrics] : member_at(workload, {"phases"}).items()) {
+    // A long phase with a trickle of failures does not outweigh a bad one.
+    const double failures = number_at(metrics, {"failed"}) + number_at(metrics, {"unknown"});
     counted["phases"][phase]["failures"] =
-        number_at(metrics, {"failed"}) + number_at(metrics, {"unknown"});
+        number_at(metrics, {"availability"}) < 0.999 ? failures : 0;
   }
   return highest_phase(counted, "failures");
 }
@@ -124,28 +140,28 @@ double worst_region_availability(const Json& phase) {
 }
 
 std::optional<WorstOutage> worst_outage(const Json& workload) {
-  std::vector<const Json*> groups;
+  const auto length_of = [&](const Json& group) { return length_after_start(workload, group); };
   double longest = 0;
-  for (const Json& group : member_at(workload, {"outages"})) {
-    if (number_at(group, {"longest_from"}) < 0.05 && group.at("ongoing") == false) continue;
-    groups.push_back(&group);
-    longest = std::max(longest, group.at("longest").get<double>());
-  }
-  if (groups.empty()) return std::nullopt;
+  for (const Json& group : member_at(workload, {"outages"}))
+    longest = std::max(longest, length_of(group));
+  if (longest == 0) return std::nullopt;
   // A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
-  std::erase_if(groups, [&](const Json* group) { return (*group).at("longest") < 0.8 * longest; });
+  std::vector<const Json*> groups;
+  for (const Json& group : workload.at("outages")) {
+    if (length_of(group) >= 0.8 * longest) groups.push_back(&group);
+  }
   const auto narrowness = [](const Json* group) {
     return std::pair((*group).at("kind").is_string(), (*group).at("region").is_string());
   };
   const Json& widest = *std::ranges::min(groups, {}, narrowness);
   WorstOutage outage;
   if (widest.at("kind").is_string()) outage.kind = widest.at("kind").get<std::string>();
-  outage.phase = phase_of_outage(workload, widest);
+  outage.phase = longest_by_fault(workload, widest).first;
   for (const Json* group : groups) {
     if (narrowness(group) != narrowness(&widest) || (*group).at("kind") != widest.at("kind"))
       continue;
     if (widest.at("region").is_string()) outage.regions.push_back((*group).at("region"));
-    outage.length = std::max(outage.length, (*group).at("longest").get<double>());
+    outage.length = std::max(outage.length, length_of(*group));
     outage.ongoing = outage.ongoing || group->value("ongoing", false);
     outage.times = std::max(outage.times, group->value("count", std::size_t{1}));
   }

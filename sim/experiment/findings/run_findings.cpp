@@ -83,11 +83,12 @@ class RunFindings {
 
   std::string outage_text(const std::string& name, const WorstOutage& outage) const {
     std::string what = "an outage";
-    if (outage.times > 1) what = fmt::format("{} outages", outage.times);
+
     if (!outage.kind.empty()) what += " of " + wording::operations_of_kind(outage.kind);
     if (!outage.regions.empty()) what += " in " + wording::listed(outage.regions);
-    what += for_workload(name) + (outage.times > 1 ? ", the longest lasting " : " that lasted ") +
-            wording::duration(outage.length) + (outage.ongoing ? ", until the run ended" : "");
+    what += for_workload(name) + " that lasted " + wording::duration(outage.length);
+    if (outage.times > 1) what += fmt::format(" (the longest of {})", outage.times);
+    if (outage.times == 1 && outage.ongoing) what += ", until the run ended";
     const std::string clause = wording::phase_clause(outage.phase);
     if (clause.empty() || outage.phase == "before") return "there was " + what;
     std::string fault = clause.substr(clause.find(' ') + 1);
@@ -123,8 +124,10 @@ class RunFindings {
     const auto during = std::ranges::find_if(
         slowest, [](const Ranked& phase) { return phase.name.starts_with("during "); });
     if (during == slowest.end()) return std::nullopt;
-    std::string text = fmt::format("availability stayed at {}{}", wording::percent(1 - worst.value),
-                                   in_phase(during->name));
+    std::string text =
+        fmt::format("availability stayed at {}{}",
+                    wording::percent(number_at(phases, {during->name, "availability"})),
+                    in_phase(during->name));
     const double usual = number_at(phases, {"before", "latency", "p99"});
     if (!(during->value > 1.5 * usual)) {
       return Finding{wording::sentence(text), Tone::good, "availability", worst.name};
@@ -135,9 +138,9 @@ class RunFindings {
   }
 
   std::optional<Finding> availability() const {
-    const auto lowest = [](const Json& workload) { return phase_with_most_failures(workload); };
-    const auto failing = ranking(workloads_, [&](const Json& workload) {
-      return 1 - number_at(workload, {"phases", lowest(workload), "availability"});
+    const auto failing = ranking(workloads_, [](const Json& workload) {
+      return 1 -
+             number_at(workload, {"phases", phase_with_most_failures(workload), "availability"});
     });
     if (failing.empty()) return std::nullopt;
     const auto outages = ranking(workloads_, [](const Json& workload) {
@@ -149,10 +152,11 @@ class RunFindings {
     if (worst.value < 0.001 && outages.front().value == 0) return unharmed(worst);
     const auto outage =
         outages.front().value > 0 ? worst_outage(workloads_.at(worst.name)) : std::nullopt;
-    std::string text = outage ? outage_text(worst.name, *outage)
-                              : failures_text(worst.name, lowest(workloads_.at(worst.name)));
+    std::string text =
+        outage ? outage_text(worst.name, *outage)
+               : failures_text(worst.name, phase_with_most_failures(workloads_.at(worst.name)));
     // An outage may be only the start of the trouble, as when a cache restarts empty.
-    const std::string later = lowest(workloads_.at(worst.name));
+    const std::string later = phase_with_most_failures(workloads_.at(worst.name));
     const double remaining = number_at(workloads_, {worst.name, "phases", later, "availability"});
     if (outage && !outage->ongoing && later != outage->phase && later.starts_with("after ") &&
         remaining < 0.9) {

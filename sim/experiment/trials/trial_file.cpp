@@ -43,7 +43,6 @@ std::vector<Latencies> latencies_in(const Run& run, const Analysis& analysis) {
   return all;
 }
 
-/// The parts of a result that hold figures.
 /// What findings need beside the metrics.
 Json outline_of(const Json& result) {
   Json outline = {{"phases", result["phases"]},
@@ -57,6 +56,7 @@ Json outline_of(const Json& result) {
   return outline;
 }
 
+/// The parts of a result that hold figures.
 Json measured_in(const Json& result) {
   Json measured;
   for (const char* kind : {"workloads", "services", "hosts", "links"}) {

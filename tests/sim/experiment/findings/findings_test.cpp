@@ -80,6 +80,15 @@ TEST_CASE("findings: an outage names the widest group of operations that it hit"
   CHECK(found.regions == std::vector<std::string>{"a", "b"});
 }
 
+TEST_CASE("findings: a failover counts even if the first election took longer") {
+  const auto outage = worst_outage(Json::parse(R"({
+      "phases": {"before": {"outage": {"longest": 3}}, "during crash": {"outage": {"longest": 2}}},
+      "outages": [{"kind": null, "region": null, "longest": 3, "longest_from": 0,
+                   "ongoing": false}]})"));
+  CHECK(outage.value_or(WorstOutage{}).length == 2);
+  CHECK(outage.value_or(WorstOutage{}).phase == "during crash");
+}
+
 ComparedRun run_with(const std::string& name, double p50, const std::string& service) {
   return {name,
           Json::parse(fmt::format(
