@@ -4,8 +4,8 @@ import test from 'node:test';
 
 import {architectureSection, drawArchitecture} from '../../tools/report/architecture/index.mjs';
 import {availabilityText, rateText} from '../../tools/report/architecture/text.mjs';
-import {phaseToShow} from '../../tools/report/architecture/views.mjs';
 import {BadInput} from '../../tools/report/json.mjs';
+import {bottleneckPhase} from '../../tools/report/resources.mjs';
 import {architectureOf, chain, failover, fault, runOf, service} from './architecture_runs.mjs';
 
 const svgOf = (run) => architectureSection(run).svg;
@@ -119,13 +119,15 @@ test('a disk that is busy with batched syncs is not shown as full', () => {
 
 test('the phase shown is that of the terminal', () => {
   const {result} = runOf(architectureOf([service('db')], {}));
-  assert.equal(phaseToShow(result), 'before');
+  assert.equal(bottleneckPhase(result), 'before');
+  result.bottlenecks.before = [];
+  assert.equal(bottleneckPhase(result), 'all');
   result.bottlenecks.before = [{saturated: false, load: 0}];
-  assert.equal(phaseToShow(result), 'all');
+  assert.equal(bottleneckPhase(result), 'all');
   result.bottlenecks.during = result.bottlenecks.before = [{saturated: true}];
-  assert.equal(phaseToShow(result), 'before'); // the longer one
+  assert.equal(bottleneckPhase(result), 'before'); // the longer one
   result.bottlenecks.all = [{saturated: true}];
-  assert.equal(phaseToShow(result), 'all');
+  assert.equal(bottleneckPhase(result), 'all');
 });
 
 test('1,000 shards are a strip in which one hot shard and one dead node stand out', () => {

@@ -45,7 +45,7 @@ export function runOf(architecture) {
     strikes: [],
     events: [],
     events_omitted: 0,
-    bottlenecks: byPhase(() => []),
+    bottlenecks: byPhase(() => [{resource: 'link', utilisation: 0.2, saturated: false, load: 100}]),
     hosts: Object.fromEntries(
       nodes.map(({host}) => [host, {phases: byPhase(() => ({cpu_utilisation: 0.2}))}]),
     ),

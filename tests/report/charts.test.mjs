@@ -112,6 +112,13 @@ test('what an autoscaler ordered holds until it orders something else', () => {
     ],
   );
   assert.match(spec.title.text.join(' '), /between 2 and 9, in 2 steps/);
+
+  run.result.services.scaler.metrics = {fleet_size: {type: 'gauge', unit: '', chart: 'Fleet'}};
+  run.series.push({time: 9, scope: 'service', name: 'scaler', metric: 'fleet_size', value: 6});
+  const shown = () => chartsOfRun(run).filter((each) => each.spec && /size/.test(each.name));
+  assert.deepEqual(shown().map(({name, folded}) => [name, folded]), [['size-scaler', false]]);
+  run.result.events_omitted = 1;
+  assert.deepEqual(shown().map(({spec}) => spec.title.text.join(' ')), ['Fleet: 6']);
 });
 
 test('faults are shaded for as long as they last', () => {

@@ -44,6 +44,14 @@ test('findings come first, link to their charts and order the sections', () => {
   assert.deepEqual(sections.slice(0, 4), ['consistency', 'violations', 'load', 'metrics']);
 });
 
+test('the bottleneck and lost writes are said once, by their findings', () => {
+  const run = withHotShard(madeUp('one'), 4);
+  run.result.services.store.phases.all.lost_writes = 70;
+  run.findings = [{text: 'The bottleneck is store.'}, {text: 'It lost 70 acknowledged writes.'}];
+  const all = pageOf(run) + title(named(chartsOfRun(run), 'utilisation'));
+  assert.deepEqual(all.match(/bottleneck|acknowledged/g), ['bottleneck', 'acknowledged']);
+});
+
 test('what is flat or holds everywhere is folded, and open otherwise', () => {
   const run = madeUp('one');
   const names = ['availability', 'throughput', 'consistency', 'latency'];
@@ -98,7 +106,12 @@ test('PACELC is spelled out, and folded without a partition', () => {
   const run = madeUp('one');
   assert.match(pageOf(run), /PC\/EL \(consistent during a partition, low latency otherwise\)/);
   assert.doesNotMatch(pageOf(run), /<summary>PACELC/);
-  run.result.measured.store.partition = null;
+  run.result.measured.store.partition = null; // the partition forced no choice
+  assert.doesNotMatch(pageOf(run), /no network partition/);
+  const compared = () => plain(comparisonPage([run, run], null, [], [], ['a', 'b']));
+  assert.doesNotMatch(compared(), /no network partition/);
+  run.result.faults[0].kind = 'crash';
+  assert.match(compared(), /no network partition/);
   assert.match(pageOf(run), /<summary>PACELC: no network partition[^]*> EL \(low latency without/);
   assert.doesNotMatch(pageOf(run), /P\?/);
 });
@@ -183,7 +196,10 @@ test('load is by shard, names the hot one, and stays small with 1,000 shards', a
     named(few, 'load').data.values.map(({value}) => value),
     [10, 1000, 10, 10],
   );
-  assert.equal(title(named(few, 'utilisation')), 'The bottleneck is store (CPU at 100 %)');
+  assert.deepEqual(
+    named(few, 'utilisation').data.values.map(({row, marked}) => `${row} ${marked}`),
+    ['store: CPU true', 'cache: CPU false'],
+  );
   const spec = named(chartsOfRun(withHotShard(madeUp('one'), 1000)), 'load');
   assert.match(title(spec), /shard 1 takes 1,000 requests\/s, 91\.0 times the mean$/);
   assert.ok((await pictured({name: 'load', spec})).length < 8000);
@@ -207,10 +223,12 @@ test('CP against AP opens with its conclusion, what differs, and the partition c
   const opening = {
     findings: [{text: 'AP stays available.', chart: 'availability', of: 'shoppers'}],
     settings: [{setting: 'services.store.read_quorum', values: ['3', '1']}],
+    folders: ['quorum-cp', 'quorum-ap'],
     diagrams: [{name: 'architecture', svg: '<svg/>', scenarios: ['CP', 'AP']}],
   };
   const page = plain(comparisonPage(runs, null, charts, [], ['a', 'b'], opening));
   assert.deepEqual(linksOf(page), ['partition']);
+  assert.match(page, /<th>CP<br><span[^>]*>quorum-cp<.*<th>AP<br><span[^>]*>quorum-ap</);
   assert.match(page, /AP stays available[^]*read_quorum.*>3<.*>1<[^]*<figure/);
   const figures = [...page.matchAll(/<figure id="([^"]*)"/g)].map(([, name]) => name);
   assert.deepEqual(figures.slice(0, 2), ['partition', 'architecture']);

@@ -1,12 +1,6 @@
 // Makes an SVG of tools/report smaller still. Rounding also hides the last digits of Math's
 // functions, which differ between versions of Node.
-
-// Not in a path's "1.25.5", which is two numbers.
-const longNumber = /(?<![.\d])\d+\.\d{2,}(e-\d+)?(?![.\d])/g;
-
-/** @type {(text: string) => string} Rounds to a tenth of a pixel. */
-const rounded = (text) =>
-  text.replace(longNumber, (number) => `${Math.round(Number(number) * 10 + 1e-6) / 10}`);
+import {rounded} from '../report/rounding.mjs';
 
 /**
  * Drops the inner points of a polyline's horizontal and vertical stretches.

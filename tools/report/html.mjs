@@ -26,10 +26,11 @@ const barOf = ({from, to, read}) =>
 /**
  * `bodyRows` are {cells, head, fault}: `head` groups those below, `fault` is of a phase with one.
  * A cell is a text or {text, tone, bar}; it knows its heading, for screens on which rows become
- * cards. `kind` is the table's class.
+ * cards. `kind` is the table's class; `notes` stand under the headings.
  */
-export function table(headings, bodyRows, kind = '') {
-  const head = headings.map((heading) => `<th>${escape(heading)}</th>`).join('');
+export function table(headings, bodyRows, kind = '', notes = []) {
+  const noteOf = (note) => (note ? `<br><span class="dim">${escape(note)}</span>` : '');
+  const head = headings.map((text, i) => `<th>${escape(text)}${noteOf(notes[i])}</th>`).join('');
   const textOf = (cell) =>
     kind === 'settings' // a long path breaks at its dots
       ? inCell(cell).replace(/\.(?=[a-z])/g, '.<wbr>')

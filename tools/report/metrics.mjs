@@ -94,7 +94,7 @@ export function estimateIn(figures, path) {
 }
 
 /**
- * Whether a workload reached most_operations before the end of a phase, in any trial.
+ * Whether a workload reached max_operations before the end of a phase, in any trial.
  * @param {object} [figures] of the phase, as estimates
  */
 export const isCutShort = (figures) => figures?.ended_early?.value > 0;

@@ -1,5 +1,6 @@
 // A chart's specification as a picture.
 import {escape} from './html.mjs';
+import {rounded} from './rounding.mjs';
 import {libraries} from './vega.mjs';
 
 const narrow = /[fijlrt .,:;'|()[\]-]/g;
@@ -36,9 +37,6 @@ function still({encoding, layer, vconcat, ...spec}) {
     ...(spec.config && {config: {...spec.config, aria: false}}),
   };
 }
-
-const rounded = (numbers) =>
-  numbers.replace(/\d+\.\d{2,}(e-\d+)?/g, (number) => String(Math.round(10 * number) / 10));
 
 /** A tenth of a pixel is exact enough. Ids get the chart's name, since a page has many charts. */
 function compact(svg, {name, spec}) {

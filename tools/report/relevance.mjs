@@ -1,4 +1,4 @@
-// Decides what a run is about: which phase shows its load, and which charts deserve to be open.
+// Decides what a run is about: which charts deserve to be open.
 
 /** @typedef {Record<string, any>} Json */
 
@@ -12,7 +12,7 @@ const blocks = 12;
  * @param {{ignored?: string[], noise?: number}} options series that do not count, and a share by
  *   which block means may differ in addition
  */
-export function isFlat(spec, {ignored = [], noise = 0} = {}) {
+function isFlat(spec, {ignored = [], noise = 0} = {}) {
   /** @type {Json[]} */
   const points = (spec.vconcat ?? [spec]).flatMap(
     (/** @type {Json} */ panel) => panel.layer.at(-1).data.values,
@@ -35,27 +35,12 @@ export function isFlat(spec, {ignored = [], noise = 0} = {}) {
   });
 }
 
-/**
- * The phase whose load is shown: the whole run if a resource is saturated throughout, else the
- * longest phase in which one is, else the time before the first fault.
- * @param {Json} result
- * @returns {string}
- */
-export function loadPhase({bottlenecks, phases}) {
-  const saturated = (/** @type {string} */ name) => bottlenecks?.[name]?.[0]?.saturated;
-  if (saturated('all')) return 'all';
-  const [longest] = /** @type {Json[]} */ (phases)
-    .filter(({name}) => saturated(name))
-    .sort((a, b) => b.to - b.from - (a.to - a.from));
-  return longest?.name ?? (bottlenecks?.before?.[0]?.load > 0 ? 'before' : 'all');
-}
-
 /** @param {Json} result */
 export const hasPartition = (result) =>
-  Object.values(result.measured).some((measured) => measured.partition !== null);
+  result.faults.some((/** @type {Json} */ {kind}) => kind === 'partition');
 
 /** @param {Json} result @param {string} workload @returns {boolean} whether any operation failed */
-export const hasFailures = (result, workload) =>
+const hasFailures = (result, workload) =>
   (result.workloads[workload]?.phases.all.availability ?? 1) < 1;
 
 /** @param {Json} result @param {string} workload @returns {boolean} if it only warms up */
@@ -107,7 +92,6 @@ const foldedInRun = {
   'queue-length': flat,
   metric: ({spec}) => !spec.vconcat && isFlat(spec),
   load: ({spec}) => spec.usermeta.imbalance < 1.2,
-  size: ({of}, {result}) => Boolean(result.services[of].metrics?.fleet_size),
   promises: always,
   expectations: always,
 };

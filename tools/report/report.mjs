@@ -8,7 +8,7 @@
 //   node report.mjs --draw ARCHITECTURE OUT     the diagram of an architecture.json, as SVG
 // Exit status: 0 drawn, 2 bad input, 3 internal fault.
 import {existsSync, mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
-import {dirname, join, relative} from 'node:path';
+import {basename, dirname, join, relative} from 'node:path';
 import {setFlagsFromString} from 'node:v8';
 
 import {architectureSection, drawArchitecture} from './architecture/index.mjs';
@@ -111,7 +111,7 @@ async function drawComparison(drawing, out, folders) {
   const links = folders.map((folder) => `${relative(out, folder) || '.'}/report.html`);
   const diagrams = diagramsOf(runs);
   diagrams.forEach(({name, svg}) => drawing.add(join(out, `${name}.svg`), svg));
-  const opening = {...readFindings(out), diagrams};
+  const opening = {...readFindings(out), folders: folders.map((each) => basename(each)), diagrams};
   const page = comparisonPage(runs, comparison, charts, runtimeSources(), links, opening);
   drawing.add(join(out, 'report.html'), page);
 }

@@ -12,9 +12,15 @@ export function percent(share) {
   return `${value.toFixed(1)}${space}%`;
 }
 
-/** A share of which the last digits do not matter: whole per cent from 10 % on. */
-export const roughPercent = (share) =>
-  share >= 0.1 ? `${Math.round(100 * share)}${space}%` : percent(share);
+/** A share of which the last digits do not matter: whole per cent. */
+export function roughPercent(share) {
+  if (share === null || share === undefined) return '–';
+  return `${share > 0 && share < 0.01 ? '<1' : Math.round(100 * share)}${space}%`;
+}
+
+/** An availability where room is scarce; never rounded up to 100 %. */
+export const roughAvailability = (share) =>
+  share >= 0.9 ? `${Math.floor(share * 1000) / 10}${space}%` : roughPercent(share);
 
 export function span(seconds) {
   if (seconds === null || seconds === undefined) return '–';

@@ -1,5 +1,6 @@
 // How the diagram looks: colours for light and dark, icons and marks. Every colour that carries a
 // meaning has a number or a shape beside it.
+import {saturation} from '../resources.mjs';
 
 const light = {
   paper: '#fff',
@@ -27,7 +28,7 @@ const dark = {
 };
 
 /** Utilisations from which the colours after the first two (idle, light load) begin. */
-export const heatSteps = [0.5, 0.75, 0.95];
+export const heatSteps = [0.5, 0.75, saturation];
 
 /** @param {number} utilisation */
 export const heatClass = (utilisation) =>

@@ -1,4 +1,5 @@
 // The diagram's numbers and sentences.
+import {roughAvailability, roughPercent} from '../words.mjs';
 import {groupBy} from './graph.mjs';
 import {shortened} from './markup.mjs';
 
@@ -20,19 +21,14 @@ export function compact(number) {
 /** @param {number | null} rate */
 export const rateText = (rate) => (rate === null ? '' : `${compact(rate)}/s`);
 
-/** @param {number} share */
-export const utilisationText = (share) =>
-  share > 0 && share < 0.01 ? '<1 %' : `${Math.round(share * 100)} %`;
+/** @type {(text: string) => string} SVG text does not wrap, and a plain space is smaller. */
+const plain = (text) => text.replace('\u00a0', ' ');
 
-/**
- * Never rounds up to 100 %.
- * @param {number | null} share
- */
-export function availabilityText(share) {
-  if (share === null) return '–';
-  if (share < 0.9 || share === 1) return `${Math.round(share * 100)} %`;
-  return `${Math.floor(share * 1000) / 10} %`;
-}
+/** @param {number} share */
+export const utilisationText = (share) => plain(roughPercent(share));
+
+/** @param {number | null} share */
+export const availabilityText = (share) => plain(roughAvailability(share));
 
 /**
  * The lowest availability of a row's workloads.

@@ -1,4 +1,5 @@
 // The state that the diagram shows: the plan of a scenario, the overview of a run, or one moment.
+import {bottleneckPhase, resources, saturation} from '../resources.mjs';
 import {conditionsOf, faultsOf, firstOfEachKind} from './faults.mjs';
 import {connectedParts, groupBy, unique} from './graph.mjs';
 import {faultsText, momentText, phaseText} from './text.mjs';
@@ -32,15 +33,7 @@ import {faultsText, momentText, phaseText} from './text.mjs';
  * @property {string} text  What the view shows, or what is happening in it.
  */
 
-/** From this utilisation on a resource is saturated, as in result.json. */
-export const saturation = 0.95;
 const maxMoments = 600;
-const resources = [
-  {name: 'CPU', key: 'cpu', metric: 'cpu_utilisation', ofHost: 'cpu_utilisation'},
-  {name: 'disk', key: 'disk', metric: 'disk_utilisation', ofHost: 'disk_utilisation'},
-  {name: 'network', key: 'network', metric: 'network_utilisation', ofHost: 'uplink_utilisation'},
-  {name: 'threads', key: 'threads', metric: 'thread_utilisation', ofHost: null},
-];
 
 /** @type {(values: (number | null | undefined)[]) => number | null} */
 const sumOfAll = (values) =>
@@ -60,21 +53,6 @@ export const planOf = ({workloads}) => ({
   splits: [],
   text: '',
 });
-
-/**
- * The phase whose load the terminal's summary shows: the whole run if something was saturated
- * throughout, else the longest phase in which something was, else the time before any fault.
- * @param {{bottlenecks: Record<string, (Bottleneck & {load: number})[]>, phases: Phase[]}} result
- */
-export function phaseToShow({bottlenecks, phases}) {
-  const isSaturated = (/** @type {string} */ name) => bottlenecks[name]?.[0]?.saturated;
-  if (isSaturated('all')) return 'all';
-  const [longest] = phases
-    .filter(({name}) => isSaturated(name))
-    .sort((a, b) => b.to - b.from - (a.to - a.from));
-  if (longest) return longest.name;
-  return bottlenecks.before && bottlenecks.before[0]?.load !== 0 ? 'before' : 'all';
-}
 
 /**
  * The requests a second that a box sent in a phase, by service; of clients, for each workload.
@@ -134,7 +112,7 @@ export class Views {
    */
   overview() {
     const {result, phases, faults} = this;
-    const phase = phaseToShow(result);
+    const phase = bottleneckPhase(result);
     const {from, to} = phases.find(({name}) => name === phase) ?? {
       from: phases[0]?.from ?? 0,
       to: this.duration,

@@ -195,6 +195,10 @@ function chartsOfLoad(run) {
   ];
 }
 
+/** The fleet size is left out, because the chart `size` shows it. */
+const metricsWithOwnChart = (service) =>
+  Object.keys(service.metrics ?? {}).filter((metric) => metric !== 'fleet_size');
+
 function allChartsOfRun(run) {
   if (run.trials === null || run.trials === undefined) {
     const workloads = Object.keys(run.result.workloads);
@@ -267,7 +271,7 @@ function chartsOverTime(run) {
           spec: sizeOverTime(run, s),
         })),
         ...services.flatMap((s, i) =>
-          Object.keys(run.result.services[s].metrics ?? {}).map((metric) => ({
+          metricsWithOwnChart(run.result.services[s]).map((metric) => ({
             name: `metric-${fileName(metric)}-${fileNames(services)[i]}`,
             kind: 'metric',
             of: s,

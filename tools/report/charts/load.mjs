@@ -1,43 +1,16 @@
 // Where the load is: utilisation by service, requests by node or shard, and queues over time.
 import {rows} from '../read.mjs';
-import {loadPhase} from '../relevance.mjs';
+import {bottleneckPhase, resources, saturation} from '../resources.mjs';
 import {bad, config, palette, schema, titled} from '../theme.mjs';
 import {amount, counted, inPhase, roughPercent} from '../words.mjs';
 import {intervalOf, overTime, placed, pointOf} from './common.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
-/** @type {Record<string, string>} names of resources, by their metric */
-export const resources = {
-  cpu_utilisation: 'CPU',
-  disk_utilisation: 'disk',
-  network_utilisation: 'network',
-  thread_utilisation: 'threads',
-};
-
 /** Up to so many bars have a label each. */
 const maxBars = 16;
 /** Below this utilisation a system is idle, and a chart of it is empty. */
 const idle = 0.05;
-
-/**
- * @param {Json} result
- * @returns {string | null} a sentence on the resource that limits the system
- */
-export function bottleneckOf(result) {
-  const phase = loadPhase(result);
-  const [first, ...others] = result.bottlenecks?.[phase] ?? [];
-  if (first === undefined) return null;
-  const named = (/** @type {Json} */ {of, resource, utilisation}) =>
-    `${of} (${resource === 'cpu' ? 'CPU' : resource} at ${roughPercent(utilisation)})`;
-  if (first.saturated) {
-    const also = others.length > 0 ? `; also saturated: ${others.map(named).join(', ')}` : '';
-    return `The bottleneck${inPhase(phase)} is ${named(first)}${also}`;
-  }
-  if (first.saturates_at === null) return null;
-  const limit = amount(Number(first.saturates_at.toPrecision(2)));
-  return `No bottleneck at ${amount(first.load)} operations/s; ${named(first)} would saturate first, at about ${limit}/s`;
-}
 
 /**
  * Horizontal bars with their values as text.
@@ -73,20 +46,21 @@ const frame = {$schema: schema, config: {...config, axisY: {labelLimit: 190}}, w
  * @returns {Json | null} the busiest resource of each service; null if all idle
  */
 export function utilisation({result}) {
-  const phase = loadPhase(result);
+  const phase = bottleneckPhase(result);
   const values = Object.entries(result.services).map(([name, {phases}]) => {
-    const [[resource, value]] = Object.entries(resources)
-      .map(([metric, label]) => [label, phases[phase]?.[metric] ?? 0])
-      .sort((a, b) => b[1] - a[1]);
-    return {row: `${name}: ${resource}`, value, text: roughPercent(value), marked: value >= 0.95};
+    const [{resource, value}] = resources
+      .map(({name: resource, metric}) => ({resource, value: phases[phase]?.[metric] ?? 0}))
+      .sort((a, b) => b.value - a.value);
+    const marked = value >= saturation;
+    return {row: `${name}: ${resource}`, value, text: roughPercent(value), marked};
   });
   const highest = Math.max(...values.map(({value}) => value));
   if (values.length < 2 || highest < idle) return null;
   return {
     ...frame,
     title: titled(
-      bottleneckOf(result) ?? 'Utilisation by service',
-      `the busiest resource of each service, on its busiest host${inPhase(phase)}; saturated from 95\u00a0%`,
+      'Utilisation by service',
+      `the busiest resource of each service, on its busiest host${inPhase(phase)}; saturated from ${roughPercent(saturation)}`,
     ),
     ...bars(values, {
       title: 'utilisation',
@@ -103,7 +77,7 @@ export function utilisation({result}) {
  */
 function loadsOf(result, service) {
   const {nodes, copies = 1, request_rate_by_node: byPhase} = result.services[service];
-  const phase = byPhase?.[loadPhase(result)] ? loadPhase(result) : 'all';
+  const phase = byPhase?.[bottleneckPhase(result)] ? bottleneckPhase(result) : 'all';
   /** @type {number[]} */
   const rates = byPhase?.[phase] ?? [];
   const size = copies > 1 ? rates.length / copies : 1;

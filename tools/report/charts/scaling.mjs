@@ -1,10 +1,15 @@
 // What an autoscaler ordered: how many nodes, or how large ones, from when on.
 import {counted} from '../words.mjs';
 import {overTime} from './common.mjs';
+import {declaredChart} from './declared.mjs';
 
 const orders = ['begun with', 'scaled up', 'scaled down'];
 
 export function sizeOverTime(run, service) {
+  // The events have the exact times, but their list may end before the run does.
+  if (run.result.events_omitted > 0 && run.result.services[service].metrics?.fleet_size) {
+    return declaredChart(run, service, 'fleet_size');
+  }
   const found = (run.result.events ?? []).filter(
     (event) => event.service === service && orders.includes(event.event),
   );

@@ -250,8 +250,8 @@ function faultsOf(runs) {
 /** So many settings fit the first screen. */
 const maxSettings = 8;
 
-/** The settings in which the scenarios differ. */
-function settingsTable(settings, names) {
+/** The settings in which the scenarios differ. Findings call a scenario by its folder. */
+function settingsTable(settings, names, folders) {
   if (settings.length === 0) return '';
   const tableOf = (some) =>
     table(
@@ -260,6 +260,7 @@ function settingsTable(settings, names) {
         cells: [setting, ...values.map((value) => String(value ?? '–'))],
       })),
       'settings',
+      ['', ...folders],
     );
   if (settings.length <= maxSettings) return tableOf(settings);
   const others = settings.slice(maxSettings - 2);
@@ -281,10 +282,10 @@ const diagramsOf = (diagrams) =>
 
 /**
  * `comparison` is of the trials of which `runs` are the first, or null. `opening` has the findings
- * and settings of findings.json, and diagrams: {name, svg, scenarios}.
+ * and settings of findings.json, the names of the runs' folders, and diagrams: {name, svg, scenarios}.
  */
 export function comparisonPage(runs, comparison, charts, runtime, links, opening = {}) {
-  const {findings = [], settings = [], diagrams = []} = opening;
+  const {findings = [], settings = [], folders = [], diagrams = []} = opening;
   const names = runs.map((run) => run.result.scenario);
   const title = names.join(' vs ');
   const reports = names.map(
@@ -294,7 +295,7 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
 ${unmetList(unmet)}${cutShort(runs, comparison)}
-${settingsTable(settings, names)}
+${settingsTable(settings, names, folders)}
 ${figures(charts.filter(({kind}) => kind === 'partition'))}
 ${diagramsOf(diagrams)}
 ${faultsOf(runs)}

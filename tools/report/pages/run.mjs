@@ -1,8 +1,7 @@
 // The page of a run; of a run that is the first of several trials, all trials' figures.
 import {cutShortInTrials, cutShortNote} from '../caveats.mjs';
-import {bottleneckOf, resources} from '../charts/load.mjs';
 import {escape, faults, folded, notDrawn, page, table} from '../html.mjs';
-import {loadPhase} from '../relevance.mjs';
+import {bottleneckPhase, resources} from '../resources.mjs';
 import {
   amount,
   count,
@@ -39,13 +38,13 @@ const loadColumns = [
   ['queue time', 'queue_time', span],
   ['service time', 'service_time', span],
   ['share of latency', 'latency_share', roughPercent],
-  ...Object.entries(resources).map(([metric, name]) => [name, metric, roughPercent]),
+  ...resources.map(({name, metric}) => [name, metric, roughPercent]),
 ];
 
-/** The load of each service; folded behind the bottleneck, unless a resource is saturated. */
-function loadTable(result, charts) {
+/** The load of each service; folded unless a resource is saturated. */
+function loadTable(result) {
   if (result.bottlenecks === undefined) return '';
-  const phase = loadPhase(result);
+  const phase = bottleneckPhase(result);
   const services = Object.entries(result.services).map(([name, {phases}]) => [name, phases[phase]]);
   const shown = loadColumns.filter(([, metric, text]) =>
     services.some(([, metrics]) => !isNothing(text(metrics[metric]))),
@@ -53,15 +52,10 @@ function loadTable(result, charts) {
   const rows = services.map(([name, metrics]) => ({
     cells: [name, ...shown.map(([, metric, text]) => text(metrics[metric]))],
   }));
-  const charted = charts.some(({kind, spec}) => kind === 'utilisation' && spec !== null);
-  const bottleneck = charted ? null : bottleneckOf(result);
-  return (
-    (bottleneck === null ? '' : `<p>${escape(bottleneck)}.</p>`) +
-    folded(
-      `Load by service${inPhase(phase)}`,
-      table(['service', ...shown.map(([heading]) => heading)], rows),
-      result.bottlenecks[phase][0]?.saturated,
-    )
+  return folded(
+    `Load by service${inPhase(phase)}`,
+    table(['service', ...shown.map(([heading]) => heading)], rows),
+    result.bottlenecks[phase][0]?.saturated,
   );
 }
 
@@ -128,16 +122,6 @@ function services(result) {
   return all.join('\n');
 }
 
-/** Lost writes and what they are, where there are any. */
-const lostWrites = (result) =>
-  Object.entries(result.services)
-    .filter(([, {phases}]) => phases.all.lost_writes > 0)
-    .map(
-      ([name, {phases}]) =>
-        `<p><strong>Lost writes:</strong> ${escape(name)} lost ${counted(phases.all.lost_writes, 'acknowledged write')}${phases.all.conflicts > 0 ? ', including those overwritten by a concurrent write' : ''}.</p>`,
-    )
-    .join('\n');
-
 /** How the warm-up was found, if nobody gave it. */
 function foundWarmup(result) {
   const found = result.warmup_detection;
@@ -168,20 +152,17 @@ function warnings({result, trials}) {
 }
 
 /** The words and tables of each section; of trials, what only single runs have is the first one's. */
-function textsOf(run, charts) {
+function textsOf(run) {
   const {result, trials} = run;
   const first = (html) =>
     trials && html ? `<p class="dim">In the first of ${trials.trials} trials:</p>${html}` : html;
   return {
     availability: {above: first(outagesList(result))},
     latency: {below: first(latencyByKind(result))},
-    load: {below: first(loadTable(result, charts))},
+    load: {below: first(loadTable(result))},
     metrics: {below: first(services(result))},
     consistency: {
-      below:
-        pacelc(run) +
-        (trials ? promisesTable(trials) : '') +
-        first(lostWrites(result) + checksTable(result)),
+      below: pacelc(run) + (trials ? promisesTable(trials) : '') + first(checksTable(result)),
     },
     violations: {below: first(witnesses(result))},
     expectations: {above: trials ? expectationsTable(trials) : expectationsList(result)},
@@ -194,7 +175,7 @@ export function runPage(run, charts, runtime, diagram = null) {
   const rest = `${warnings(run)}
 ${diagram?.html ?? faults(result)}
 ${trials ? tablesOfTrials(trials, result) : workloadTables(result)}
-${topicSections(charts, findings, textsOf(run, charts))}
+${topicSections(charts, findings, textsOf(run))}
 <footer>
 ${diagram ? faults(result) : ''}
 <p class="dim">${origin(result, trials)}</p>
