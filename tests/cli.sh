@@ -64,22 +64,22 @@ before=$(ls)
 expect 0 run small.json
 silent
 says "clients -> store"
-says "  by kind: get p50 "
+says "  reads p50 "
 says "linearizable"
-says "bottleneck: none at "
+says "- Latency is "
 says "met   availability of clients"
 [[ $(ls) == "$before" ]] || complain "run without --out leaves files: $(ls)"
 if grep -q $'\033' out; then complain "colours in a pipe"; fi
 
 expect 1 run small.json --set /workloads/clients/most_operations=10
 says "ended early"
-says "UNMET availability of clients: above 0.5: clients reached most_operations"
-expect 1 run small.json --set /expect/0/above=1
+says "UNMET availability of clients: above 0.5: clients reached max_operations"
+expect 1 run small.json --set /expect/0/above=1 --verbose
 says "UNMET"
-says "no interval for ok, goodput, p50, p99"
-expect 0 run small.json --set /duration=60s --no-report --out long
+says "no interval for availability, goodput, p50, p99"
+expect 0 run small.json --set /duration=60s --no-report --out long --verbose
 says " ± "
-says "from stretches of this run"
+says "confidence interval within this run"
 
 # The example that the documentation begins with.
 awk '/^```json$/ { inside = 1; next } inside && /^```$/ { exit } inside' "$documented" > mine.json
@@ -96,7 +96,7 @@ node -e '
   if (!same("p50") || !same("p99")) process.exit(1);
   if (Math.abs(goodput.value / steady.goodput - 1) > 1e-9 || !latency.p999.why) process.exit(1);
 ' || complain "intervals of one run: $(grep -A 60 intervals long/result.json | head -c 900)"
-expect 0 run "$scenarios/notifier/busy-topic.json" --set /duration=20s  # one p99 has no upper bound
+expect 0 run "$scenarios/notifier/busy-topic.json" --set /duration=20s -v  # one p99 is unbounded
 says " ± ?"
 expect 0 run small.json --json
 is_json out
@@ -265,13 +265,13 @@ cat > queue.json <<'END'
 }
 END
 expect 0 run queue.json --out found --no-report
-says "are warm-up and left out: by MSER-5 of 5 pilots (clients"
+says "are left out, found by MSER-5 in 5 pilot runs (clients"
 grep -q '"warmup": "[0-9.]*m\?s"' found/scenario.json ||
   complain "no span: $(grep warmup found/scenario.json)"
 expect 0 reproduce found
 says "result.json           the same"
 expect 0 run queue.json --trials 2 -j 2 --out found-twice --no-report
-says "by MSER-5 of 5 pilots"
+says "by MSER-5 in 5 pilot runs"
 [[ $(grep '"warmup"' found-twice/result.json) == "$(grep '"warmup"' found/result.json)" ]] ||
   complain "trials find another warm-up than a run"
 expect 0 compare queue.json queue.json small.json --set /duration=20s
@@ -308,7 +308,8 @@ expect 0 run small.json --trials 2 --out repeated --trace
 [[ -s repeated/latency.vl.json ]] || complain "no charts: $(ls repeated)"
 touch repeated/mine.{vl.json,svg,txt}
 expect 0 run small.json --out repeated --no-report
-left="history.jsonl mine.svg mine.txt mine.vl.json result.json scenario.json timeseries.csv"
+left="architecture.json history.jsonl mine.svg mine.txt mine.vl.json result.json scenario.json"
+left+=" timeseries.csv"
 [[ $(cd repeated && echo *) == "$left" ]] ||
   complain "a run leaves what is of earlier ones, or takes what is not: $(ls repeated)"
 expect 1 run small.json --trials 3 --set /expect/0/above=1
@@ -321,7 +322,7 @@ grep -q '"reached": true' out || complain "a precision is not reached: $(head -c
 expect 0 run small.json --precision 0.1% --metric throughput --max-trials 11 -j 2
 says "11 trials were not enough for 0.1 %"
 expect 0 run small.json --precision 2% --metric lost_updates -j 2
-says "lost_updates of clients came out alike in all 10 trials: what is rarer they do not show"
+says "lost_updates of clients was the same in all 10 trials; rarer events would need more"
 for wrong in "--trials 0" "--trials -1" "--trials 1e9" "--trials 99999999" "--jobs 0" \
              "--precision 0" "--precision 200%" "--precision narrow" "--max-trials 0" \
              "--precision 2% --max-trials 5" "--metric goodput" "--max-trials 20"; do
@@ -341,7 +342,7 @@ expect 0 reproduce unpaired
 expect_killed run small.json --set /duration=2000s --trials 3 --no-report --out lost \
   --set /workloads/clients/arrivals/poisson=20/s
 warns "small: trial 1 (seed 4) is lost: ended by signal 9 (Killed)"
-says "(2 trials, seed "
+says "(2 trials, first seed "
 node -e '
   const read = (file) => JSON.parse(require("fs").readFileSync("lost/" + file + ".json"));
   const { trials, seeds } = read("trials");
@@ -433,7 +434,7 @@ warns 'did you mean "read_quorum"?'
 sed 's|200/s|205/s|' small.json > busier.json
 expect 0 compare small.json busier.json --trials 8 -j 2
 silent
-says "differ beyond chance (*)"
+says "differ significantly (*)"
 says "Holm"
 expect 0 compare small.json busier.json --trials 8 -j 2 --json
 cp out two-jobs.json
@@ -466,23 +467,23 @@ sed 's|"expect"|"faults": [{"at": "0.5s", "for": "1s", "crash": "here/1"}],\n  "
   small.json > crashing.json
 expect 0 compare small.json crashing.json --trials 3
 grep -q '^all' out || complain "nothing is compared: $(< out)"
-says "of 7 figures"
+says "of 7 metrics"
 expect 0 compare small.json small.json --trials 4
-says "small (small-2): nothing can be told"
+says "small (small-2): 0 of "
 says "same"
 sed 's|"clients"|"others"|' small.json > apart.json
 for trials in 1 2; do
   expect 0 compare small.json apart.json --trials "$trials"
-  says "apart: not compared, since no workload has the name of one of small"
+  says "Not compared, since no workload has the name of one in small: apart."
 done
 expect 0 compare small.json busier.json --precision 5% --metric throughput -j 2
-says "small: half of every interval asked for is at most 5.0 % of its value"
-says "busier: half of every interval"
+says "small: precision reached: each confidence interval is within ± 5.0 % of its value"
+says "busier: precision reached"
 expect 0 compare small.json busier.json --precision 0.1% --metric throughput --max-trials 11 -j 2
 says "busier: 11 trials were not enough for 0.1 %"
 says "Paired differences of 11 trials"
 expect 2 compare small.json
-warns "one scenario"
+warns "needs at least two scenarios"
 expect 2 compare small.json busier.json --trials 0 --out refused
 expect 2 compare small.json wrong-name.json --trials 4 --out refused
 [[ ! -e refused ]] || complain "a comparison that is refused leaves a folder"

@@ -170,6 +170,19 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
            [=](const Json& of) { return number_at(metrics(of, usual), {"goodput"}); }, per_second}};
 }
 
+/// The runs that share no workload with the first.
+std::vector<std::string> runs_apart(const std::vector<ComparedRun>& runs) {
+  std::vector<std::string> names;
+  for (const ComparedRun& run : runs) {
+    bool shares = false;
+    for (const auto& [workload, unused] : run.result.at("workloads").items()) {
+      shares = shares || runs.front().result.at("workloads").contains(workload);
+    }
+    if (!shares) names.push_back(run.name);
+  }
+  return names;
+}
+
 // ---- settings -----------------------------------------------------------------------------------
 
 std::string setting_text(const Json& value) {
@@ -224,12 +237,12 @@ std::vector<Finding> findings_of_comparison(const std::vector<ComparedRun>& runs
     };
     if (std::ranges::count_if(runs, has_it) > 1) by_workload.push_back(dimensions_of(runs, name));
   }
-  if (by_workload.empty()) {
-    found.push_back(
-        {"No workload is compared, since no other scenario has one with a name of the first's.",
-         Finding::Tone::bad, "architecture"});
-    return found;
+  if (const auto apart = runs_apart(runs); !apart.empty()) {
+    found.push_back({fmt::format("Not compared, since no workload has the name of one in {}: {}.",
+                                 runs.front().name, wording::listed(apart)),
+                     Finding::Tone::bad, "architecture"});
   }
+  if (by_workload.empty()) return found;
   for (std::size_t i = 0; i < by_workload.front().size(); ++i) {
     for (const std::vector<Dimension>& dimensions : by_workload) {
       const auto finding = contrast(runs, dimensions[i]);
