@@ -93,12 +93,12 @@ std::optional<Finding> contrast(const std::vector<ComparedRun>& runs, const Dime
                  Finding::Tone::plain, dimension.chart};
 }
 
-double total_lost_writes(const Json& result) {
-  double lost = 0;
+double total_of_services(const Json& result, const char* metric) {
+  double sum = 0;
   for (const Json& service : member_at(result, {"services"})) {
-    lost += std::fmax(0, number_at(service, {"phases", "all", "lost_writes"}));
+    sum += std::fmax(0, number_at(service, {"phases", "all", metric}));
   }
-  return lost;
+  return sum;
 }
 
 /// In the order in which they matter.
@@ -140,6 +140,8 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
     return baseline_phase(member_at(run.result, {"workloads", workload, "phases"})) == "before";
   });
   const std::string usual = all_have_baseline ? "before" : "all";
+  const bool conflicts = std::ranges::any_of(
+      runs, [](const ComparedRun& run) { return total_of_services(run.result, "conflicts") > 0; });
   const bool regional = member_at(metrics(runs.front().result, "all"), {"regions"}).size() > 1;
   const auto latency = [=](const char* percentile) {
     return [=](const Json& of) { return number_at(metrics(of, usual), {"latency", percentile}); };
@@ -151,7 +153,10 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
           {titled("stale reads", stale), "staleness",
            [=](const Json& of) { return number_at(metrics(of, stale), {"stale_fraction"}); },
            wording::percent, 1.25, 0.001},
-          {"acknowledged writes lost", "consistency", total_lost_writes, plain_count, 1.25},
+          {conflicts ? "acknowledged writes lost, or overwritten by a concurrent write"
+                     : "acknowledged writes lost",
+           "consistency", [](const Json& of) { return total_of_services(of, "lost_writes"); },
+           plain_count, 1.25},
           {titled("median latency", usual), "latency", latency("p50"), wording::duration},
           {"longest outage" + whose, "availability",
            [=](const Json& of) {
@@ -160,12 +165,12 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
                                             : NAN;
            },
            outage_length, 1.25, 0.1},
-          {titled("p99 latency", slow), "latency",
+          {titled("tail latency (p99)", slow), "latency",
            [=](const Json& of) {
              return number_at(metrics(of, slow), {"latency", "p99"});
            },
            wording::duration},
-          {titled("p99 latency", usual), "latency", latency("p99"), wording::duration},
+          {titled("tail latency (p99)", usual), "latency", latency("p99"), wording::duration},
           {titled("goodput", usual), "throughput",
            [=](const Json& of) { return number_at(metrics(of, usual), {"goodput"}); }, per_second}};
 }

@@ -35,6 +35,20 @@ std::string in_phase(const std::string& phase) {
   return clause.empty() ? "" : " " + clause;
 }
 
+/// Whether all hosts of clients are on one side of a partition, and it has the fewest other hosts.
+bool clients_in_minority(const Json& sides) {
+  if (sides.size() != 2) return false;
+  const auto clients = [](const Json& side) {
+    return std::ranges::count_if(
+        side, [](const Json& host) { return host.get<std::string>().starts_with("clients@"); });
+  };
+  const auto isolated = [&](const Json& side, const Json& other) {
+    return clients(side) > 0 && clients(other) == 0 &&
+           std::ssize(side) - clients(side) < std::ssize(other);
+  };
+  return isolated(sides[0], sides[1]) || isolated(sides[1], sides[0]);
+}
+
 class RunFindings {
  public:
   explicit RunFindings(const Json& result)
@@ -49,10 +63,13 @@ class RunFindings {
     const auto guarantees = consistency();
     const bool violated = guarantees && guarantees->tone != Tone::good;
     const std::optional<Finding> none;
+    // Without a fault, the bottleneck is the cause of any failures.
+    const bool overloaded = saturated && member_at(result_, {"faults"}).empty();
     std::vector<Finding> found;
     for (const auto& finding :
-         {cut_short(), availability(), saturated ? limit : none, lost_writes(),
-          violated ? guarantees : none, ratio(), latency(), saturated ? none : limit, slowest_hop(),
+         {cut_short(), overloaded ? limit : none, availability(),
+          saturated && !overloaded ? limit : none, lost_writes(), violated ? guarantees : none,
+          ratio(), latency(), saturated ? none : limit, slowest_hop(),
           violated ? none : guarantees}) {
       if (finding && found.size() < max_findings) found.push_back(*finding);
     }
@@ -101,7 +118,25 @@ class RunFindings {
         fault += " of " + target;
       }
     }
-    return fault + " caused " + what;
+    return fault + " caused " + what + (workloads_.size() == 1 ? reason_for_outage() : "");
+  }
+
+  /// Of a run with one fault: where it left the clients, or the failover that followed.
+  std::string reason_for_outage() const {
+    const Json& faults = member_at(result_, {"faults"});
+    if (faults.size() != 1) return "";
+    if (faults[0].at("kind") == "partition" &&
+        clients_in_minority(member_at(faults[0], {"sides"}))) {
+      return "; all clients were on its minority side (\"from\" places them)";
+    }
+    const double start = number_at(faults[0], {"from"});
+    for (const Json& event : member_at(result_, {"events"})) {
+      if (event.at("event") != "leader elected" || event.at("at") < start) continue;
+      return fmt::format("; {} was elected leader {} after the fault began",
+                         event.at("node").get<std::string>(),
+                         wording::duration(event.at("at").get<double>() - start));
+    }
+    return "";
   }
 
   std::string failures_text(const std::string& name, const std::string& phase) const {
@@ -178,12 +213,26 @@ class RunFindings {
     const auto losses = ranking(services_, [](const Json& service) {
       return number_at(service, {"phases", "all", "lost_writes"});
     });
-    if (losses.empty() || losses.front().value == 0) return std::nullopt;
+    if (losses.empty()) return std::nullopt;
+    if (losses.front().value == 0) {
+      const auto wrote = [](const Json& workload) {
+        return number_at(workload, {"phases", "all", "kinds", "put", "ok"}) > 0;
+      };
+      if (member_at(result_, {"faults"}).empty() || std::ranges::none_of(workloads_, wrote))
+        return std::nullopt;
+      return Finding{"No acknowledged write was lost.", Tone::good, "consistency"};
+    }
     const Ranked& worst = losses.front();
     std::string text = fmt::format("the service {} lost {}", worst.name,
                                    wording::counted(worst.value, "acknowledged write"));
     if (number_at(services_.at(worst.name), {"phases", "all", "conflicts"}) > 0) {
+      const auto checks = checks_of_service(result_, worst.name);
+      const bool unnoticed = !checks.empty() && checks.front().second->at("verdict") == "valid" &&
+                             has_reads_and_writes(result_);
+      // Ordinary overwrites: the history is as if they had happened in that order.
+      if (unnoticed && member_at(result_, {"faults"}).empty()) return std::nullopt;
       text += ", counting those that a concurrent write overwrote";
+      if (unnoticed) text += "; no client saw an anomaly";
     }
     if (losses.back().value == 0) text += fmt::format("; {} lost none", losses.back().name);
     return Finding{wording::sentence(text), Tone::bad, "consistency", worst.name};

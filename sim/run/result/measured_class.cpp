@@ -114,7 +114,15 @@ Json measured_class(const Run& run, std::size_t service,
   if (!of_writes.empty() && spans_regions(run, service)) {
     evidence.median_write_latency_otherwise = summarise(of_writes).p50;
   }
-  const PacelcClass measured = classify(evidence);
+  const auto observes = [&](const Operation& operation) {
+    return !operation.writes() && contains(workloads, operation.workload);
+  };
+  PacelcClass measured;
+  if (std::ranges::any_of(run.history().operations, observes)) {
+    measured = classify(evidence);
+  } else {
+    measured.why.emplace_back("clients only wrote, so nothing shows whether reads are consistent");
+  }
   return {{"partition", or_null(measured.partition)},
           {"else", or_null(measured.otherwise)},
           {"worst_region_availability", or_null(evidence.worst_region_availability)},

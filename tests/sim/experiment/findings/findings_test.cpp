@@ -67,6 +67,28 @@ TEST_CASE("findings: a store that nobody reads is not called linearizable") {
                           .result();
   REQUIRE(result["checks"]["linearizable"]["verdict"] == "valid");
   CHECK(lines_of(findings_of_run(result)).find("linearizable") == std::string::npos);
+  CHECK(result["measured"]["store"]["else"].is_null());
+}
+
+std::string findings_of_etcd(const std::string& fault) {
+  return lines_of(findings_of_run(WholeRun(fmt::format(R"({{"duration": "12s",
+      "topology": {{"regions": {{"eu": {{"zones": {{"a": 1, "b": 1, "c": 1}}}}}}}},
+      "services": {{"etcd": {{"preset": "etcd"}}}},
+      "workloads": {{"app": {{"target": "etcd", "arrivals": {{"poisson": "100/s"}}}}}},
+      "faults": [{{"at": "5s", "for": "5s", {}}}]}})",
+                                                       fault))
+                                      .result()));
+}
+
+TEST_CASE("findings: a failover names the new leader, and says that nothing was lost") {
+  const std::string text = findings_of_etcd(R"("crash": "etcd/leader")");
+  CHECK(text.find(" was elected leader ") != std::string::npos);
+  CHECK(text.find("No acknowledged write was lost.") != std::string::npos);
+}
+
+TEST_CASE("findings: clients that a partition isolates with their zone are pointed out") {
+  CHECK(findings_of_etcd(R"("partition": [["eu/a"], ["rest"]])").find("on its minority side") !=
+        std::string::npos);
 }
 
 TEST_CASE("findings: an outage names the widest group of operations that it hit") {
