@@ -17,17 +17,18 @@ expect() {
     complain "faultline $*: exit status $status, not $wanted; $(head -c 300 err)"
   fi
 }
-# expect_killed WORDS...: runs faultline, one of whose processes is killed as soon as there is one:
+# expect_killed WORDS...: runs faultline, one of whose processes is killed as soon as it is at work:
 # exit status 3.
 expect_killed() {
-  local running child="" status=0
+  local running child stat ticks=0 status=0
   "$faultline" "$@" > out 2> err &
   running=$!
-  # Builtins only: on a busy machine, a run may end before pkill has started.
-  while [[ -z $child ]] && kill -0 "$running" 2> /dev/null; do
+  # The first child that has used 20 ms of CPU: others only prepare something, and end at once.
+  while (( ticks < 2 )) && kill -0 "$running" 2> /dev/null; do
     read -r child _ 2> /dev/null < "/proc/$running/task/$running/children"
+    read -ra stat 2> /dev/null < "/proc/${child:-none}/stat" && ticks=$((stat[13] + stat[14]))
   done
-  [[ -z $child ]] || kill -KILL "$child"
+  (( ticks < 2 )) || kill -KILL "$child"
   wait "$running" || status=$?
   (( status == 3 )) || complain "faultline $*: a process was killed, and the exit status is $status"
 }

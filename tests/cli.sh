@@ -66,7 +66,7 @@ silent
 says "clients -> store"
 says "  reads p50 "
 says "linearizable"
-says "- Latency is "
+says " at the median and "
 says "met   availability of clients"
 [[ $(ls) == "$before" ]] || complain "run without --out leaves files: $(ls)"
 if grep -q $'\033' out; then complain "colours in a pipe"; fi

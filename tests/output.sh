@@ -68,7 +68,7 @@ cramped() {
   if (( status != 2 )) || [[ $(wc -l < err) != 1 ]]; then
     complain "a full disk, faultline $*: exit status $status; $(head -c 600 err)"
   fi
-  warns "history.jsonl: cannot be written: File too large (make room, or write elsewhere: --out"
+  warns "history.jsonl: cannot be written: File too large (free some space, or choose another place"
   [[ -z $(find cramped -name '*.partial' -o -name history.jsonl) ]] ||
     complain "a full disk, faultline $*: half a file is left: $(ls -R cramped)"
 }
@@ -106,7 +106,7 @@ status=0
 wait "$running" || status=$?
 (( status == 2 )) || complain "no room for the third trial, and the exit status is $status"
 warns "/3: cannot be written: "
-warns "TMPDIR where temporary files do"
+warns "TMPDIR for temporary files"
 says "(2 trials, "
 says "results stopped/trials.json"
 [[ -s stopped/result.json && -z $(ls temporary) ]] ||

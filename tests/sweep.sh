@@ -100,7 +100,7 @@ settling=(small.json --set /warmup=detect --set /duration=40s --no-report --tria
           --set '/topology/within={"latency": "exponential(0.25ms)"}'
           --vary "/services/store/read_quorum=1,2")
 expect 0 sweep "${settling[@]}" --out settled
-says "are warm-up and left out everywhere, the longest of 2 points"
+says "are left out at all points (the longest of 2)"
 grep -q '"span": "[1-9]' settled/plan.json || complain "no warm-up in the plan"
 expect 0 query settled --csv "SELECT count(DISTINCT value) || ' number' FROM metrics WHERE
   metric = 'operations' AND phase = 'all' AND run IN (1, 3)"
@@ -326,7 +326,7 @@ warns "the file ends before the list"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..3 --points 5 --out never
 warns "--points 5: applies only to a Latin hypercube"
 expect 2 sweep small.json --vary /services/store/read_quorum=1..4 --out never
-warns "--vary /services/store/read_quorum=1..4: /services/store/read_quorum: 4 of 3 replicas"
+warns "--vary /services/store/read_quorum=1..4: /services/store/read_quorum: 4 is more than the 3"
 warns "[point 4: read_quorum=4]"
 warns "--skip-invalid"
 sed 's/"1..3"/[1, "few", 5]/' own.json > wrong.json
@@ -334,7 +334,7 @@ expect 2 sweep wrong.json --vary /services/store/read_quorum=1,few --out never
 warns '--vary /services/store/read_quorum=1,few: /services/store/read_quorum: "few" is not'
 expect 2 sweep wrong.json --out never
 warns 'wrong.json:3:57: /services/store/read_quorum: "few" is not'
-warns "wrong.json:3:64: /services/store/read_quorum: 5 of 3 replicas"
+warns "wrong.json:3:64: /services/store/read_quorum: 5 is more than the 3 replicas"
 # Many are read in parts, and what is wrong with them is said together.
 expect 2 sweep small.json --vary /seed=1..1000 --vary /services/store/read_quorum=3,4 --out never \
   --trials 1

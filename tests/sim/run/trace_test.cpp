@@ -234,7 +234,7 @@ TEST_CASE("a trace that could not hold all messages says how many it lacks") {
   const std::uint64_t dropped = run.run().film()->dropped();
   CHECK(dropped > 1000);  // 600 operations, each with several
   CHECK(lacking_in_trace(run.run()).find(
-            fmt::format("first 100 messages and lacks {},", dropped)) != std::string::npos);
+            fmt::format("first 100 messages and lacks {} (", dropped)) != std::string::npos);
 }
 
 }  // namespace

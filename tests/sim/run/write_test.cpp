@@ -64,9 +64,9 @@ TEST_CASE("a result directory holds the run, readable again") {
   prepare_folder(folder);
   CHECK(names_in(folder).empty());
   write_result(world.run(), analysis, folder);
-  CHECK(names_in(folder) == std::vector<std::string>{"history.jsonl", "messages.jsonl", "otlp.json",
-                                                     "result.json", "scenario.json",
-                                                     "timeseries.csv", "trace.json"});
+  CHECK(names_in(folder) == std::vector<std::string>{
+                                "architecture.json", "history.jsonl", "messages.jsonl", "otlp.json",
+                                "result.json", "scenario.json", "timeseries.csv", "trace.json"});
 
   CHECK(Json::parse(file_text(folder + "/result.json")) == analysis.result);
   const Scenario again =
@@ -105,16 +105,17 @@ TEST_CASE("a result takes the place of an earlier one, and of nobody else's file
   }
   const Analysis analysis = world.analysis();
   write_result(world.run(), analysis, folder);
-  CHECK(names_in(folder) == std::vector<std::string>{"history.jsonl", "mine.svg", "mine.vl.json",
-                                                     "result.json", "scenario.json",
-                                                     "timeseries.csv"});
+  CHECK(names_in(folder) == std::vector<std::string>{"architecture.json", "history.jsonl",
+                                                     "mine.svg", "mine.vl.json", "result.json",
+                                                     "scenario.json", "timeseries.csv"});
   CHECK(file_text(scratch / "deep/other.svg") == "earlier");
 
   // No room for a history: an earlier one must not pass for it, and the rest is there.
   fs::create_directory(folder + "/history.jsonl.partial");
   CHECK_THROWS_AS(write_result(world.run(), analysis, folder), CannotWrite);
-  CHECK(names_in(folder) == std::vector<std::string>{"mine.svg", "mine.vl.json", "result.json",
-                                                     "scenario.json", "timeseries.csv"});
+  CHECK(names_in(folder) == std::vector<std::string>{"architecture.json", "mine.svg",
+                                                     "mine.vl.json", "result.json", "scenario.json",
+                                                     "timeseries.csv"});
 }
 
 TEST_CASE("the first violation has its lanes and its messages in spacetime.json") {

@@ -35,7 +35,7 @@ expect 0 sweep overloaded.json --vary /services/app/nodes=4,8,12 --trials 1 --ou
 matches "point 1 [^†]*†[^†]*†[^†]*$"  # p50 and p99
 matches "point 2 [^†]*†[^†]*$"
 matches "point 3 [^†]*$"
-says "† of answered requests only"
+says "† of successful requests only"
 sed 's/"nodes": 10/"nodes": 8/' overloaded.json > eight.json
 sed 's/"nodes": 10/"nodes": 12/' overloaded.json > twelve.json
 expect 0 run eight.json --trials 2
@@ -44,33 +44,35 @@ expect 0 compare twelve.json eight.json --trials 4
 matches "latency p50 .*\*"
 matches "latency p99 .*†$"
 expect 0 compare twelve.json eight.json
+matches "latency p99 [^†]* ms †$"
+expect 0 compare twelve.json eight.json --verbose
 says "eight: latency.p99 of users (steady) †"
 
 # ---- cut short -----------------------------------------------------------------------------------
 # 500 operations at 100 a second end at 5 s, before the outage.
 cp "$here/cut-short.json" .
 expect 0 run cut-short.json --trials 2
-says "w stopped at most_operations in 2 of 2 trials"
+says "w reached max_operations in 2 of 2 trials"
 sed 's/"most_operations": 500/"most_operations": 800/; s/"cut"/"later"/' cut-short.json > later.json
 expect 0 run later.json --trials 2
-says "phases not seen to their end: during"
+says "incomplete phases: during"
 expect 0 compare cut-short.json later.json --trials 2
-says "later: cut short: w stopped at most_operations"
+says "later: cut short: w reached max_operations"
 expect 0 compare cut-short.json later.json
-says "most_operations"
+says "max_operations"
 expect 0 sweep cut-short.json --vary /workloads/w/most_operations=500,5000 --trials 1 --out cut \
   --no-report
 says "point 1, cut short"
-says "most_operations in 1 of 2 runs"
+says "max_operations in 1 of 2 runs"
 expect 0 query cut "SELECT count(*) FROM runs"
-warns "most_operations in 1 of 2 runs"
+warns "max_operations in 1 of 2 runs"
 search=(--vary "/services/store/read_quorum=1,2" --minimise /services/store/read_quorum)
 expect 4 frontier cut-short.json "${search[@]}" --where "availability > 95%"
-says "most_operations"
+says "max_operations"
 expect 4 frontier cut-short.json "${search[@]}" --where "messages of store < 1000000"
 # What it has seen to the end can be judged.
 expect 0 frontier later.json "${search[@]}" --where "availability, before > 95%"
-says "most_operations"
+says "max_operations"
 
 # ---- outages -------------------------------------------------------------------------------------
 # The only region is down for 5 s, or for 2 s.
@@ -83,9 +85,9 @@ expect 0 compare long.json short.json --trials 3
 matches "longest outage .* -(2\.9|3\.0)[0-9]* s ±"
 # A partition of 15 s stops the minority's clients only.
 expect 0 compare "$here"/../../../../scenarios/cap/quorum-{cp,ap}.json
-matches "in the worst region +(14\.[89]|15(\.[012])?) s +0 s$"
+matches "longest outage +(14\.[89]|15(\.[012])?) s +none$"
 expect 0 compare long.json short.json
-matches "^  w +(4\.9|5)[.0-9]* s +(1\.9|2)[.0-9]* s"
+matches "longest outage +(4\.9|5)[.0-9]* s +(1\.9|2)[.0-9]* s"
 
 (( problems == 0 )) || exit 1
 echo "caveats: no problems"
