@@ -17,9 +17,9 @@ std::string warmup_found(const Json& result) {
     each.push_back(fmt::format("{} {}", name, terminal::milliseconds(end.get<double>())));
   }
   std::string whose;
-  if (detection.value("common", false)) whose = ", as of all that are compared";
+  if (detection.value("common", false)) whose = " in all compared scenarios";
   if (detection.contains("points")) {
-    whose = fmt::format(" everywhere, the longest of {} points", detection["points"].get<int>());
+    whose = fmt::format(" at all points (the longest of {})", detection["points"].get<int>());
   }
   return terminal::paragraph(
       fmt::format("warm-up: the first {} are left out{}, found by {} in {} pilot runs ({})",
