@@ -113,7 +113,7 @@ class RunFindings {
       const auto label = each.at("label").get<std::string>();
       const auto target = each.at("what").get<std::string>();
       // A label that is only the kind of the fault does not say what it hit.
-      if (label == each.at("kind") && label != "partition" && target.size() <= 24 &&
+      if (each.at("kind") == label && label != "partition" && target.size() <= 24 &&
           fault == wording::fault_name(label)) {
         fault += " of " + target;
       }
