@@ -180,7 +180,17 @@ same() {
 }
 same 0 --minimi{s,z}e=/services/store/read_quorum frontier store.json --trials 2 --max-trials 2 \
   --vary /services/store/read_quorum=1,2 --where "availability > 10%"
-same 0 --{as,format}=edn export trials/history.jsonl --out /dev/null
+same 0 --{as,format}=edn export trials/history.jsonl --out exported.edn
+
+# --out writes into a pipe or through a link, and replaces neither.
+mkfifo pipe
+timeout 20 cat pipe > piped.edn &
+expect 0 export trials/history.jsonl --format edn --out pipe
+wait
+ln -s linked.edn link
+expect 0 export trials/history.jsonl --format edn --out link
+[[ -p pipe && -L link ]] || complain "--out has replaced a pipe or a link"
+for copy in piped linked; do cmp -s $copy.edn exported.edn || complain "$copy.edn differs"; done
 same 1 --{claim,check}=linearizable hunt store.json --seeds 1 --max-shrink-runs 1
 same 4 --{bound,max-states}=3 check "$tests/sim/check/consistency/hard.edn" --model cas-register
 same 0 --{,load-}bound=1.1 placement bounded --keys 1000

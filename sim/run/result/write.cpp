@@ -62,6 +62,16 @@ bool holds_result(const std::string& folder) {
 }
 
 void write_file(const std::string& path, const std::function<void(std::ostream&)>& write) {
+  // A rename would replace a device, a pipe or a link, such as /dev/null or /dev/stdout.
+  std::error_code absent;
+  if (const auto status = fs::symlink_status(path, absent);
+      fs::is_other(status) || fs::is_symlink(status)) {
+    std::ofstream direct(path, std::ios::binary);
+    if (direct) write(direct);
+    direct.close();
+    if (!direct) refuse_to_write(path, std::strerror(errno));
+    return;
+  }
   const std::string beside = path + ".partial";
   std::ofstream out(beside, std::ios::binary | std::ios::trunc);
   if (out) write(out);
