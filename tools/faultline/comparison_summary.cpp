@@ -164,9 +164,7 @@ class SideBySide {
   }
 
   void add_service(const std::string& name, const Json& service) {
-    Json metrics = service["figures"];
-    if (std::ranges::count(metrics, "lost_writes") == 0) metrics.push_back("lost_writes");
-    for (const Json& entry : metrics) {
+    for (const Json& entry : own_metrics(service)) {
       const auto metric = entry.get<std::string>();
       const auto value = [&](const Json& of) {
         return number_at(of, {"services", name, "phases", "all", metric});

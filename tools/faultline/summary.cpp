@@ -377,6 +377,12 @@ std::vector<std::string> phase_names(std::span<const Json> results) {
   return names;
 }
 
+Json own_metrics(const Json& service) {
+  Json metrics = service["figures"];
+  if (std::ranges::count(metrics, "lost_writes") == 0) metrics.push_back("lost_writes");
+  return metrics;
+}
+
 NumberFormat style_of(const Json& service, const std::string& figure) {
   const std::string unit = service.value(Json::json_pointer("/metrics") / figure / "unit",
                                          std::string(name_of(unit_of_metric(figure))));

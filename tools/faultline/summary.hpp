@@ -22,6 +22,9 @@ inline constexpr std::string_view more_phases = "... (all are in result.json)";
 /// back have them by the dozen, all alike: only the first are shown, and then `more_phases`.
 std::vector<std::string> phase_names(std::span<const Json> results);
 
+/// The names of the metrics that a service's model counts, and `lost_writes`.
+Json own_metrics(const Json& service);
+
 using NumberFormat = std::string (*)(double);
 /// How a metric of a service in result.json is written.
 NumberFormat style_of(const Json& service, const std::string& figure);

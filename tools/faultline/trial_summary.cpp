@@ -98,10 +98,8 @@ void add_workload(std::string& text, const std::string& name, const Json& phases
 /// Lost writes, and what models count of their own.
 void add_service_metrics(std::string& text, const Json& trials) {
   for (const auto& [name, service] : member_at(trials, {"first_trial", "services"}).items()) {
-    Json metrics = service["figures"];
-    if (std::ranges::count(metrics, "lost_writes") == 0) metrics.push_back("lost_writes");
     std::vector<std::string> facts;
-    for (const Json& metric : metrics) {
+    for (const Json& metric : own_metrics(service)) {
       const Json& estimate = member_at(trials, {"services", name, "phases", "all", metric});
       if (!(number_at(estimate, {"value"}) > 0)) continue;
       const NumberFormat format = style_of(service, metric);
