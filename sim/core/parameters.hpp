@@ -71,6 +71,12 @@ struct ParameterInfo {
   bool dates = false;           ///< a point of time in the run: has to come before its end
   std::vector<Choice> choices;  ///< of an integer: keywords that it accepts, in any letter case
   bool by_region = false;       ///< an integer that may be given for each region
+  /// A text of items with commas between them, which may be given as a list of names or as an
+  /// object of names with a number each ("a: 1, b: 2").
+  bool list = false;
+  /// Its name in a real system, which scenarios may use, too. If that ends in ".ms", a plain
+  /// number under it is in milliseconds.
+  std::string alias{};
 };
 
 /// The parameter as users see it: its name, choices and default have their standard names.
@@ -224,6 +230,16 @@ class Parameter : public detail::AnyParameter {
   /// Of a duration: it is counted from the beginning of the run, which must not be over by then.
   Parameter& in_the_run() {
     info.dates = true;
+    return *this;
+  }
+  /// Of a text: see ParameterInfo::list.
+  Parameter& or_list() {
+    info.list = true;
+    return *this;
+  }
+  /// See ParameterInfo::alias.
+  Parameter& also(std::string_view alias) {
+    info.alias = alias;
     return *this;
   }
   /// Of a node_count(): it may be an object of regions, each with a count from zero up.

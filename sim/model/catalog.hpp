@@ -27,6 +27,10 @@
 //     static const ResolverSettings& resolver(const Parameters&);  // if it is a name
 //     static std::optional<std::int64_t> window(const Parameters&);  // if it has others wait
 //     static void expect_demand(Parameters&, const Demand&);  // if it starts warm
+//     static constexpr bool consumes = true;   // if it pulls its work from its first upstream
+//     static std::unique_ptr<Monitor> monitor(const Parameters&, const Service&);  // monitor.hpp
+//     static std::unique_ptr<Driver> driver(const Parameters&, Endpoint&, const Upstream&);
+//                                                                 // see driver.hpp
 //     using Implements = Interfaces<...>;                         // see interface.hpp
 //     using Needs = Interfaces<...>;                              // likewise
 //     Quorum(Context&, const Parameters&, Durable&);
@@ -50,8 +54,10 @@
 
 #include "sim/core/parameters.hpp"
 #include "sim/model/demand.hpp"
+#include "sim/model/driver.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/model/key_map.hpp"
+#include "sim/model/monitor.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline {
@@ -129,6 +135,18 @@ class Model {
   /// The interfaces of its nodes, and those that its first upstream must have.
   virtual InterfaceNames implements() const { return {}; }
   virtual InterfaceNames needs() const { return {}; }
+  /// Whether its work comes from its first upstream, and not from clients.
+  virtual bool consumes() const { return false; }
+  virtual std::unique_ptr<Monitor> make_monitor(const void* /*parameters*/,
+                                                const Service& /*service*/) const {
+    return nullptr;
+  }
+  virtual bool has_driver() const { return false; }
+  /// Null unless has_driver().
+  virtual std::unique_ptr<Driver> make_driver(Endpoint& /*client*/,
+                                              const Upstream& /*upstream*/) const {
+    return nullptr;
+  }
   virtual std::unique_ptr<DurableState> make_durable() const = 0;
   virtual std::unique_ptr<Node> make_node(Context& context, const void* parameters,
                                           DurableState& durable) const = 0;
@@ -141,6 +159,10 @@ class ModelOf final : public Model {
     return *static_cast<const Parameters*>(parameters);
   }
   static constexpr bool keeps = requires { &N::replica_nodes; };
+  static constexpr bool drives =
+      requires(const Parameters& parameters, Endpoint& client, const Upstream& upstream) {
+    N::driver(parameters, client, upstream);
+  };
   static_assert(
       keeps == requires { &N::claims; } && keeps == requires { typename N::Durable; },
       "a model that stores data must have claims, replica_nodes and Durable; other models must "
@@ -239,7 +261,8 @@ class ModelOf final : public Model {
     }
   }
   Figures figures([[maybe_unused]] const void* parameters) const override {
-    const Figures& shared = keeps ? figures_of_replicas() : figures_of_calls();
+    const bool replicas = keeps && data_kind(parameters) != DataKind::opaque;
+    const Figures& shared = replicas ? figures_of_replicas() : figures_of_calls();
     if constexpr (requires { N::figures(); }) {
       return shared + N::figures();
     } else if constexpr (requires { N::figures(of(parameters)); }) {
@@ -280,6 +303,23 @@ class ModelOf final : public Model {
   }
   InterfaceNames implements() const override { return implemented_by<N>(); }
   InterfaceNames needs() const override { return needed_by<N>(); }
+  bool consumes() const override {
+    if constexpr (requires { N::consumes; }) return N::consumes;
+    return false;
+  }
+  std::unique_ptr<Monitor> make_monitor([[maybe_unused]] const void* parameters,
+                                        [[maybe_unused]] const Service& service) const override {
+    if constexpr (requires { N::monitor(of(parameters), service); }) {
+      return N::monitor(of(parameters), service);
+    }
+    return nullptr;
+  }
+  bool has_driver() const override { return drives; }
+  std::unique_ptr<Driver> make_driver([[maybe_unused]] Endpoint& client,
+                                      [[maybe_unused]] const Upstream& upstream) const override {
+    if constexpr (drives) return N::driver(of(upstream.parameters), client, upstream);
+    return nullptr;
+  }
   std::unique_ptr<DurableState> make_durable() const override {
     if constexpr (keeps) {
       return std::make_unique<typename N::Durable>();
@@ -301,6 +341,11 @@ class ModelOf final : public Model {
 /// Whether the nodes of `model` have the interface of this name.
 inline bool implements(const Model& model, std::string_view interface_name) {
   return std::ranges::count(model.implements(), interface_name) > 0;
+}
+
+/// Whether it keeps data that the built-in checks and metrics of replicas apply to.
+inline bool has_replicas(const Model& model, const void* parameters) {
+  return model.keeps_data() && model.data_kind(parameters) != DataKind::opaque;
 }
 
 /// The one catalog entry of a model.

@@ -63,6 +63,8 @@ void Context::cleared(Key key, Value value, EndpointId node) {
 void Context::holds(Key key, Value value) {
   Observer* observer = endpoint_.world().observer;
   if (observer != nullptr) observer->holds(self(), key, value);
+  if (service_.change_feed == nullptr) return;
+  for (const auto& listener : *service_.change_feed) listener(key, value);
 }
 
 void Context::Occupy::await_suspend(std::coroutine_handle<> waiting) {

@@ -4,6 +4,7 @@
 
 #include <coroutine>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -23,6 +24,11 @@
 namespace faultline {
 
 class Deployment;
+class Model;
+class Monitor;
+
+/// Who hears of each value that a replica of a service comes to hold (change data capture).
+using ChangeFeed = std::vector<std::function<void(Key, Value)>>;
 
 /// What a deployment is called: "store", or "shard.7" for one of several copies.
 std::string name_of_copy(const std::string& service, std::uint32_t copies, std::uint32_t number);
@@ -59,6 +65,12 @@ struct Upstream {
   /// For the same, who fills it: under which keys its copies may have rows. A real store goes
   /// through those that it has, and spends no time on all others. Null before there are nodes.
   std::set<Key>* written_keys = nullptr;
+  /// Its model, with the settled parameters.
+  const Model* model = nullptr;
+  const void* parameters = nullptr;
+  Monitor* monitor = nullptr;  ///< null before there are nodes, and if it has none
+  /// Of `keeper`. Null before there are nodes, and if there is no keeper.
+  ChangeFeed* change_feed = nullptr;
 
   /// One of them by itself.
   Upstream copy(std::uint32_t number) const;
@@ -83,6 +95,8 @@ struct ServiceView {
   /// State of an outside system that the model does not deploy, such as a lock store. All nodes see
   /// the same, and no crash touches it. The first node that needs it creates it.
   mutable std::shared_ptr<void> external_state{};
+  Monitor* monitor = nullptr;  ///< null before there are nodes, and if the model has none
+  const ChangeFeed* change_feed = nullptr;
 };
 
 class Context {

@@ -26,7 +26,7 @@ const Figures& figures_of_calls() {
 std::vector<std::pair<std::string_view, MetricStyle>> Figures::styles() const {
   std::vector<std::pair<std::string_view, MetricStyle>> all;
   for (const EventKind* kind : kinds_) {
-    if (kind->style) all.emplace_back(kind->figure, *kind->style);
+    if (kind->style && !kind->figure.empty()) all.emplace_back(kind->figure, *kind->style);
   }
   for (const Ratio& ratio : ratios_) {
     if (ratio.style) all.emplace_back(ratio.figure, *ratio.style);

@@ -36,6 +36,10 @@ struct MetricStyle {
   /// The title of its chart over time; empty: it has none. Gauges are drawn as they were sampled,
   /// counters and sums per second, ratios for each interval.
   std::string_view chart{};
+  /// Whether summaries and comparisons show it without --verbose, unless it is zero throughout.
+  bool headline = false;
+  /// Which direction is an improvement.
+  enum class Better : std::uint8_t { neither, less, more } better = Better::neither;
 };
 
 struct EventKind {
@@ -52,6 +56,8 @@ struct EventKind {
   bool level = false;
   /// None: it has no chart, and the end of its name tells its unit.
   std::optional<MetricStyle> style{};
+  /// Events after the last phase, while the run settles, count in that phase.
+  bool counts_while_settling = false;
 
   friend constexpr bool operator==(const EventKind& a, const EventKind& b) {
     return a.name == b.name;
@@ -123,6 +129,10 @@ constexpr EventKind counter_metric(std::string_view name, MetricStyle style = {}
 constexpr EventKind sum_metric(std::string_view name, MetricStyle style = {}) {
   return {.name = name, .figure = name, .adds = true, .style = style};
 }
+/// Events that results show only through ratios, rates and quantiles.
+constexpr EventKind samples_of(std::string_view name, Unit unit = Unit::none) {
+  return {.name = name, .adds = true, .style = MetricStyle{.unit = unit}};
+}
 /// A metric that nodes report in Node::gauges(). A sample is the sum over the nodes, or the maximum
 /// if it is a duration; a phase has its highest sample.
 constexpr EventKind gauge_metric(std::string_view name, MetricStyle style = {}) {
@@ -143,7 +153,19 @@ struct Ratio {
   std::vector<const EventKind*> of;
   std::vector<const EventKind*> among;
   std::optional<MetricStyle> style{};
+  std::optional<double> quantile{};  ///< see quantile_metric()
 };
+
+/// A metric that is a counter or a sum per second.
+inline Ratio rate_metric(std::string_view name, const EventKind& of, MetricStyle style) {
+  return {name, {&of}, {}, style};
+}
+/// A metric that is a quantile, from 0 to 1, of the numbers that `of` is emitted with. It is exact
+/// to 0.4 %.
+inline Ratio quantile_metric(std::string_view name, const EventKind& of, double quantile,
+                             MetricStyle style) {
+  return {name, {&of}, {}, style, quantile};
+}
 
 /// What results count at the nodes of a service, in this order.
 class Figures {

@@ -151,7 +151,12 @@ class Node {
   }
 
   /// It will be stopped soon, and wants no more requests.
-  void expect_stop() { stops_soon_ = true; }
+  void expect_stop() {
+    stops_soon_ = true;
+    begin_shutdown();
+  }
+  /// The notice of a graceful stop, as SIGTERM is.
+  virtual void begin_shutdown() {}
 
  protected:
   const OwnFirstRows& first_rows() const { return context_.service().first_rows; }

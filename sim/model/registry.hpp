@@ -25,7 +25,8 @@ const WorkloadType& workload_type();
 
 /// A check beside the built-in ones of consistency and isolation, declared as a class with these
 /// three static members. It runs once for each service that it applies to, on the operations of the
-/// workloads that reach the service (CheckOptions::workloads).
+/// workloads that reach the service (CheckOptions::workloads). Without check(), the service's
+/// monitor gives the result (monitor.hpp).
 struct Checker {
   std::string_view name;
   bool (*applies_to)(const Model& model);
@@ -45,8 +46,13 @@ class Registry {
   }
   template <class C>
   void add_checker() {
-    static constexpr Checker checker{C::name, C::applies_to, C::check};
-    add(checker);
+    if constexpr (requires { &C::check; }) {
+      static constexpr Checker checker{C::name, C::applies_to, C::check};
+      add(checker);
+    } else {
+      static constexpr Checker checker{C::name, C::applies_to, nullptr};
+      add(checker);
+    }
   }
   template <class R>
   void add_rules() {

@@ -48,6 +48,11 @@ Service::Service(World& world, const Topology& topology, Settings settings)
     view.running = view.nodes.size();
   }
   deployment_ = std::make_unique<Deployment>(*this);
+  monitor_ = settings_.model->make_monitor(settings_.parameters.get(), *this);
+  for (ServiceView& view : views_) {
+    view.monitor = monitor_.get();
+    view.change_feed = &change_feed_;
+  }
 }
 
 Service::~Service() { end(); }
@@ -144,11 +149,16 @@ void Service::settle_accounts() {
 bool Service::up(std::size_t number) const { return nodes_[number]->node != nullptr; }
 Endpoint& Service::endpoint(std::size_t number) const { return nodes_[number]->endpoint; }
 const Node* Service::node(std::size_t number) const { return nodes_[number]->node.get(); }
+const DurableState& Service::durable(std::size_t number) const { return *nodes_[number]->durable; }
 
 Upstream Service::as_upstream() {
   Upstream upstream;
   upstream.name = name();
   if (keeper_ != nullptr) upstream.keeper = keeper_->name();
+  if (keeper_ != nullptr) upstream.change_feed = &keeper_->change_feed_;
+  upstream.model = settings_.model;
+  upstream.parameters = settings_.parameters.get();
+  upstream.monitor = monitor_.get();
   upstream.contact = contact();
   upstream.copies = copies();
   if (copies() == 1) upstream.deployment = deployment_.get();

@@ -64,6 +64,7 @@ class Service {
       view.upstreams = upstreams;
       view.tokens = token_rules();
     }
+    if (monitor_) monitor_->connect();
   }
   /// What the services in front of this one know of it.
   Upstream as_upstream();
@@ -88,6 +89,11 @@ class Service {
   Endpoint& endpoint(std::size_t number) const;
   /// Null while the node is down.
   const Node* node(std::size_t number) const;
+  /// What is on the node's disk, whether it is up or not.
+  const DurableState& durable(std::size_t number) const;
+  /// Null if its model has none.
+  Monitor* monitor() const { return monitor_.get(); }
+  World& world() const { return world_; }
 
   /// Claims, rules for clients and replica placement of this deployment.
   Claims claims() const;
@@ -122,6 +128,8 @@ class Service {
   DividedRows first_rows_;          ///< of all copies
   std::set<Key> written_keys_;      ///< see Upstream
   const Service* keeper_ = this;
+  mutable ChangeFeed change_feed_;
+  std::unique_ptr<Monitor> monitor_;
   std::vector<std::unique_ptr<Instance>> nodes_;
   std::unique_ptr<Deployment> deployment_;
 };

@@ -35,7 +35,14 @@ struct ServiceSettings {
 /// behind it, and so on. Nothing if nobody there keeps data.
 std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
                                        std::uint32_t position);
-/// Whether requests to `services[from]` may come to `services[to]`.
+/// The position of the service that `service` pulls its work from, if it does (Model::consumes).
+inline std::optional<std::uint32_t> source_of(const ServiceSettings& service) {
+  if (service.model == nullptr || !service.model->consumes() || service.upstreams.empty()) {
+    return std::nullopt;
+  }
+  return service.upstreams.front();
+}
+/// Whether requests to `services[from]`, or work that they cause, may come to `services[to]`.
 bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to);
 
 }  // namespace faultline

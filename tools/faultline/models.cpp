@@ -31,7 +31,7 @@ std::string parameter_type(const ParameterInfo& info) {
     case ParameterKind::choice:
       return "choice";
     case ParameterKind::text:
-      return "string";
+      return info.list ? "string or list" : "string";
     case ParameterKind::distribution:
       return unit + " or distribution";
     case ParameterKind::integer:

@@ -75,7 +75,8 @@ enum class DataKind : std::uint8_t {
   registers,
   counter,
   set,
-  transactional  ///< registers of which clients read and write several at once
+  transactional,  ///< registers of which clients read and write several at once
+  opaque          ///< none of these: no built-in check or metric of replicas applies
 };
 
 /// How an operation ended, as its client knows it. A timed-out write is `unknown`: it may have

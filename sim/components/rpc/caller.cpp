@@ -66,6 +66,7 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
       budget_(budget_of(settings)),
       breaker_(breaker_of(settings)),
       hedging_(hedging_of(settings)) {
+  if (upstream.model != nullptr) driver_ = upstream.model->make_driver(client, upstream);
   if (settings.client == ClientMode::failover && !alone_) {
     health_ = std::make_shared<NodeHealth>(client, settings.timeout, replicas_);
   }
@@ -88,11 +89,16 @@ bool Caller::may_repeat(const Request& request) const {
 }
 
 Task<Response> Caller::call(Request request) {
+  if (driver_) return driver_->call(std::move(request), settings_.timeout);
   return resolver_ ? call_by_name(std::move(request))
                    : insist(std::move(request), nullptr, nullptr);
 }
 
 Task<Response> Caller::call(Request request, Candidates& candidates, Transport* by) {
+  if (driver_) {
+    candidates.next();  // counts the attempt
+    return driver_->call(std::move(request), settings_.timeout);
+  }
   return insist(std::move(request), &candidates, by);
 }
 

@@ -141,6 +141,7 @@ class Caller {
   std::optional<RetryBudget> budget_;
   std::optional<CircuitBreaker> breaker_;
   std::optional<HedgingDelay> hedging_;
+  std::unique_ptr<Driver> driver_;  ///< of an upstream that has one; it takes all calls
 };
 
 /// What a request has another service do besides: a small read, for the same client.

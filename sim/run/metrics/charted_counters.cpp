@@ -1,7 +1,5 @@
 #include "sim/run/metrics/charted_counters.hpp"
 
-#include <algorithm>
-
 namespace faultline {
 namespace {
 
@@ -15,6 +13,7 @@ ChartedCounters::ChartedCounters(const Figures& figures)
 void ChartedCounters::close_interval(Time at, Duration length, const std::string& service,
                                      Series& series) {
   if (!any_) return;
+  interval_.length = length;
   for (const EventKind* kind : interval_.figures->kinds()) {
     if (kind->level || !has_chart(kind->style)) continue;
     const double rate = in_base_unit(*kind, interval_.count(*kind)) / seconds(length);
@@ -24,7 +23,7 @@ void ChartedCounters::close_interval(Time at, Duration length, const std::string
     const auto value = has_chart(ratio.style) ? interval_.ratio(ratio.figure) : std::nullopt;
     if (value) series.push_back({at, "service", service, ratio.figure, *value});
   }
-  std::ranges::fill(interval_.counts, 0);
+  interval_ = EventTally(*interval_.figures);
 }
 
 }  // namespace faultline

@@ -16,7 +16,7 @@ class ChartedCounters {
   void count(const EventKind& kind, std::uint64_t number) {
     if (!any_) return;
     const std::size_t position = interval_.figures->position(kind);
-    if (position < interval_.counts.size()) interval_.counts[position] += kind.adds ? number : 1;
+    if (position < interval_.counts.size()) interval_.record(position, number);
   }
   /// Adds the rows of the interval that began `at`, and begins the next.
   void close_interval(Time at, Duration length, const std::string& service, Series& series);

@@ -74,15 +74,21 @@ ServiceTally* Recorder::current(std::size_t service) {
   return phase_ == phases_.size() ? nullptr : &tallies_[service][phase_];
 }
 
+std::size_t Recorder::nearest_phase(Time at) const {
+  return phase_at(phases_, std::clamp(at, phases_.front().from, phases_.back().to - closest))
+      .value_or(0);
+}
+
 void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint64_t number) {
   const Place place = places_[index_of(node)];
-  if (ServiceTally* tally = current(place.service)) {
+  ServiceTally* tally = current(place.service);
+  if (tally == nullptr && kind.counts_while_settling && at >= phases_.back().to) {
+    tally = &tallies_[place.service][phases_.size() - 1];
+  }
+  if (tally != nullptr) {
     const std::size_t position = position_in(*tally->figures, kind);
-    const std::uint64_t amount = kind.adds ? number : 1;
-    tally->counts[position] += amount;
-    if (tally->figures->tell_regions()) {
-      tally->regions.at(place.region).counts[position] += amount;
-    }
+    tally->record(position, number);
+    if (tally->figures->tell_regions()) tally->regions.at(place.region).record(position, number);
   }
   charted_[place.service].count(kind, number);
   if (!kind.listed) return;
@@ -240,6 +246,8 @@ void Recorder::enter_phase(std::size_t phase) {
     Traffic now = traffic(service);
     if (ServiceTally* tally = current(service)) {
       const Traffic& before = traffic_at_edge_[service];
+      tally->length = phases_[phase_].to - phases_[phase_].from;
+      for (auto& [region, of_region] : tally->regions) of_region.length = tally->length;
       tally->messages = now.messages - before.messages;
       tally->bytes = now.bytes - before.bytes;
       const Service& of = *services_[service];
@@ -263,6 +271,14 @@ void Recorder::enter_phase(std::size_t phase) {
 
 void Recorder::finish() {
   enter_phase(phases_.size());
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    Monitor* const monitor = services_[i]->monitor();
+    reports_.push_back(monitor != nullptr ? monitor->finish() : MonitorReport{});
+    for (const MonitorReport::Event& event : reports_.back().events) {
+      tallies_[i][nearest_phase(event.at)].record(position_in(figures_[i], *event.kind),
+                                                  event.number);
+    }
+  }
   for (auto& phases : tallies_) {
     for (std::size_t i = 0; i + 1 < phases.size(); ++i) phases.back().add_phase(phases[i]);
   }
@@ -296,9 +312,7 @@ void Recorder::count_lost_writes(const History& history, const std::vector<Fault
       if (lost.at < phases_.front().from) continue;
       const auto next = std::ranges::upper_bound(faults, lost.at, {}, &FaultSpan::from);
       const Time at = next == faults.begin() ? lost.at : std::prev(next)->from;
-      const auto phase =
-          phase_at(phases_, std::clamp(at, phases_.front().from, phases_.back().to - closest));
-      ++tallies_[i][phase.value_or(0)].counts[position];
+      ++tallies_[i][nearest_phase(at)].counts[position];
       ++tallies_[i].back().counts[position];
     }
   }
@@ -318,6 +332,7 @@ void Recorder::sample() {
   const Time now = simulation_.queue().now();
   const Time at = now - interval_;
   for (std::size_t i = 0; i < services_.size(); ++i) {
+    sample_monitor(i, at);
     sample_levels(i, at);
     charted_[i].close_interval(at, interval_, services_[i]->name(), series_);
     loads_[i].close_interval(at, interval_, series_);
@@ -333,7 +348,7 @@ void Recorder::sample() {
       if (gauges.replication_lag) lag = std::max(lag, seconds(*gauges.replication_lag));
     }
     const std::size_t leaders = leaders_[i].leaders_of_worst_group(leading);
-    if (!service.settings().model->keeps_data()) continue;
+    if (!has_replicas(*service.settings().model, service.settings().parameters.get())) continue;
     add(at, "service", service.name(), "diverged_keys",
         static_cast<double>(replicas_[i].diverged_keys()));
     add(at, "service", service.name(), "leaders", static_cast<double>(leaders));
@@ -351,6 +366,18 @@ void Recorder::sample() {
   if (now + interval_ <= end_) simulation_.queue().after(interval_, on_sample, this);
 }
 
+void Recorder::sample_monitor(std::size_t service, Time interval) {
+  Monitor* const monitor = services_[service]->monitor();
+  if (monitor == nullptr) return;
+  monitor->sample();
+  std::vector<ServicePart> parts = monitor->parts();
+  parts.resize(std::min(parts.size(), Monitor::max_parts_in_series));
+  for (const ServicePart& part : parts) {
+    const std::string name = services_[service]->name() + "@" + part.name;
+    for (const auto& [metric, value] : part.metrics) add(interval, "part", name, metric, value);
+  }
+}
+
 /// What the nodes of a service have now of what comes and goes. `interval`: of the time series, if
 /// it is to be told, too.
 void Recorder::sample_levels(std::size_t service, std::optional<Time> interval) {
@@ -359,15 +386,16 @@ void Recorder::sample_levels(std::size_t service, std::optional<Time> interval) 
   const auto is_level = [](const EventKind* kind) { return kind->level; };
   if (std::none_of(kinds.begin(), kinds.end(), is_level)) return;
   std::vector<std::uint64_t> sums(kinds.size());
-  for (std::size_t number = 0; number < services_[service]->size(); ++number) {
-    const Node* node = services_[service]->node(number);
-    if (node == nullptr) continue;
-    const Gauges gauges = node->gauges();
-    for (const auto& [kind, amount] : gauges.levels) {
+  const auto add_up = [&](const Monitor::Gauges& levels) {
+    for (const auto& [kind, amount] : levels) {
       std::uint64_t& sum = sums[position_in(figures, *kind)];
       sum = is_duration(*kind) ? std::max(sum, amount) : sum + amount;
     }
+  };
+  for (std::size_t number = 0; number < services_[service]->size(); ++number) {
+    if (const Node* node = services_[service]->node(number)) add_up(node->gauges().levels);
   }
+  if (const Monitor* monitor = services_[service]->monitor()) add_up(monitor->gauges());
   ServiceTally* tally = current(service);
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     if (!kinds[i]->level) continue;

@@ -75,6 +75,8 @@ class Recorder : public Observer {
   std::vector<Healing> healings() const;
   /// By service, then by phase; the last entry is the sum of the phases ("all").
   const std::vector<std::vector<ServiceTally>>& services() const { return tallies_; }
+  /// After finish(), by service; empty of one without a monitor.
+  const std::vector<MonitorReport>& reports() const { return reports_; }
   const Usage& usage() const { return usage_; }
   const ServiceUsage& service_usage() const { return service_usage_; }
   /// By number of the service, and of the workload.
@@ -103,7 +105,9 @@ class Recorder : public Observer {
   static void on_phase_edge(void* recorder, std::uint64_t phase);
   void sample();
   void sample_levels(std::size_t service, std::optional<Time> interval);
+  void sample_monitor(std::size_t service, Time interval);
   void sample_hosts();
+  std::size_t nearest_phase(Time at) const;
   void enter_phase(std::size_t phase);
   void account_leaderless(std::size_t service, Time now);
   void judge_detector(Place accuser, Time now, const EventKind& kind, std::uint64_t number);
@@ -128,6 +132,7 @@ class Recorder : public Observer {
   std::map<EndpointId, Time> noticed_;  ///< the latest crash of each node that somebody noticed
   std::vector<Figures> figures_;        ///< by service
   std::vector<std::vector<ServiceTally>> tallies_;
+  std::vector<MonitorReport> reports_;
   std::vector<NodeEvent> events_;
   std::uint64_t events_dropped_ = 0;
   std::vector<std::pair<std::size_t, std::size_t>>

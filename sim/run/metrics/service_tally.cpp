@@ -9,8 +9,17 @@ double in_base_unit(const EventKind& kind, std::uint64_t amount) {
                            : static_cast<double>(amount);
 }
 
+EventTally::EventTally(const Figures& counted)
+    : figures(&counted), counts(counted.kinds().size()), histograms(counts.size()) {
+  for (const Ratio& ratio : counted.ratios()) {
+    if (ratio.quantile) histograms.at(counted.position(*ratio.of.front())).emplace();
+  }
+}
+
 void EventTally::add(const EventTally& other) {
+  length += other.length;
   for (std::size_t kind = 0; kind < counts.size(); ++kind) {
+    if (histograms[kind]) histograms[kind]->add(*other.histograms[kind]);
     const bool level = figures->kinds()[kind]->level;
     counts[kind] =
         level ? std::max(counts[kind], other.counts[kind]) : counts[kind] + other.counts[kind];
@@ -21,6 +30,11 @@ std::optional<double> EventTally::ratio(std::string_view figure) const {
   const auto& ratios = figures->ratios();
   const auto ratio = std::find_if(ratios.begin(), ratios.end(),
                                   [&](const Ratio& each) { return each.figure == figure; });
+  if (ratio->quantile) {
+    const EventKind& kind = *ratio->of.front();
+    const auto value = histograms[figures->position(kind)]->quantile(*ratio->quantile);
+    return value ? std::optional(in_base_unit(kind, *value)) : std::nullopt;
+  }
   const auto sum = [&](const std::vector<const EventKind*>& kinds) {
     double total = 0;
     for (const EventKind* kind : kinds) {
@@ -28,7 +42,7 @@ std::optional<double> EventTally::ratio(std::string_view figure) const {
     }
     return total;
   };
-  const double among = sum(ratio->among);
+  const double among = ratio->among.empty() ? seconds(length) : sum(ratio->among);
   return among == 0 ? std::nullopt : std::optional(sum(ratio->of) / among);
 }
 

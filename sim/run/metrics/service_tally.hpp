@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/core/statistics/histogram.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/run/metrics/ledger.hpp"
 
@@ -28,11 +29,19 @@ double in_base_unit(const EventKind& kind, std::uint64_t amount);
 
 /// How often what a model counts has happened.
 struct EventTally {
-  explicit EventTally(const Figures& counted) : figures(&counted), counts(counted.kinds().size()) {}
+  explicit EventTally(const Figures& counted);
 
   const Figures* figures;             ///< of the model
   std::vector<std::uint64_t> counts;  ///< of figures->kinds(): events, or the sum of their numbers
+  /// Likewise: the numbers themselves, of the kinds that have a quantile_metric().
+  std::vector<std::optional<LogHistogram>> histograms;
+  Duration length{0};  ///< of the time in which it has counted
 
+  /// An event of the kind at this position among figures->kinds().
+  void record(std::size_t position, std::uint64_t number) {
+    counts[position] += figures->kinds()[position]->adds ? number : 1;
+    if (histograms[position]) histograms[position]->add(number);
+  }
   /// Of a kind that the model counts.
   std::uint64_t count(const EventKind& kind) const { return counts.at(figures->position(kind)); }
   /// One of figures->ratios(); none if nothing has happened of which it could be a share.

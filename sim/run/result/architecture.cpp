@@ -34,6 +34,7 @@ Json service_in_diagram(const Scenario& scenario, const ServiceSettings& service
   for (const auto upstream : service.upstreams) {
     json["upstream"].push_back(scenario.services[upstream].name);
   }
+  if (source_of(service)) json["consumes"] = json["upstream"][0];
   const Topology& topology = scenario.topology;
   for (std::size_t i = 0; i < service.hosts.size(); ++i) {
     const Host& host = topology.hosts[index_of(service.hosts[i])];

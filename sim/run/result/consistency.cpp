@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <stdexcept>
 #include <string>
 
 #include "sim/check/consistency/convergence.hpp"
@@ -156,6 +157,12 @@ ConsistencyReport report_transactions(const History& history, const CheckOptions
   return report;
 }
 
+CheckResult reported(const MonitorReport& report, std::string_view check) {
+  const auto found = std::ranges::find(report.checks, check, &CheckResult::check);
+  if (found != report.checks.end()) return *found;
+  throw std::logic_error(std::string(check) + ": the service's monitor must report this check");
+}
+
 std::string names_of(const History& history, const std::vector<std::uint16_t>& workloads) {
   std::string of;
   for (const std::uint16_t workload : workloads) {
@@ -204,7 +211,9 @@ Json run_checkers(const Run& run) {
     }
     if (options.workloads.empty()) continue;
     for (const Checker* checker : scenario.services[service].checkers) {
-      CheckResult result = checker->check(run.history(), options);
+      CheckResult result = checker->check != nullptr
+                               ? checker->check(run.history(), options)
+                               : reported(run.recorder().reports()[service], checker->name);
       if (result.checked == 0) leave_unknown(result, "There was no operation to check.");
       const auto uses = std::ranges::count_if(scenario.services, [&](const ServiceSettings& other) {
         return std::ranges::count(other.checkers, checker) > 0;
@@ -212,6 +221,9 @@ Json run_checkers(const Run& run) {
       const std::string suffix = uses > 1 ? " of " + scenario.services[service].name : "";
       checks[std::string(checker->name) + suffix] =
           check_json(run.history(), result, names_of(run.history(), options.workloads));
+      if (checker->check == nullptr) {
+        checks[std::string(checker->name) + suffix]["service"] = scenario.services[service].name;
+      }
     }
   }
   return checks;

@@ -16,6 +16,7 @@
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/expectations.hpp"
 #include "sim/run/result/measured_class.hpp"
+#include "sim/run/result/monitor_json.hpp"
 #include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/query_figures.hpp"
 #include "sim/run/result/usage_figures.hpp"
@@ -279,6 +280,11 @@ class Analyst {
     return keeper_of(scenario_.services, target_of(scenario_, workload));
   }
 
+  bool has_replicas(std::size_t index) const {
+    const ServiceSettings& service = scenario_.services[index];
+    return faultline::has_replicas(*service.model, service.parameters.get());
+  }
+
   std::string phase_name(std::size_t phase) const { return faultline::phase_name(run_, phase); }
 
   Duration late(std::uint16_t workload) const { return outages_[workload].late(); }
@@ -344,7 +350,7 @@ class Analyst {
     }
     json["notes"] = scenario_.services[index].notes;
     json["claims"] = nullptr;
-    if (service.settings().model->keeps_data()) {
+    if (has_replicas(index)) {
       json["claims"] = {{"partition", letter(service.claims().on_partition)},
                         {"else", letter(service.claims().otherwise)}};
     }
@@ -359,6 +365,10 @@ class Analyst {
     json["request_rate_by_node"] = load_.request_rates(index);
     json["calls"] = load_.call_rates(index);
     json["convergence"] = convergence(index);
+    if (source_of(scenario_.services[index])) json["consumes"] = json["upstream"][0];
+    if (service.monitor() != nullptr) {
+      json.update(monitor_json(*service.monitor(), run_.recorder().reports()[index]));
+    }
     return json;
   }
 
@@ -384,7 +394,7 @@ class Analyst {
                                                  std::uint64_t{0})},
                     {"imbalance", or_null(imbalance(tally.requests))}};
     figures.update(load_.metrics(index, phase));
-    if (run_.services()[index]->settings().model->keeps_data()) {
+    if (has_replicas(index)) {
       figures.update(figures_of_replicas(index, tally));
     }
     const ServiceSettings& settings = scenario_.services[index];
@@ -427,11 +437,16 @@ class Analyst {
   static Json declared_metrics(const Figures& figures) {
     Json all = Json::object();
     const auto add = [&](const auto& metric, const char* type) {
-      if (!metric.style) return;
+      if (!metric.style || metric.figure.empty()) return;
       const std::string chart(metric.style->chart);
       all[std::string(metric.figure)] = {{"type", type},
                                          {"unit", std::string(name_of(metric.style->unit))},
                                          {"chart", chart.empty() ? Json(nullptr) : Json(chart)}};
+      Json& declared = all[std::string(metric.figure)];
+      if (metric.style->headline) declared["headline"] = true;
+      if (metric.style->better != MetricStyle::Better::neither) {
+        declared["better"] = metric.style->better == MetricStyle::Better::less ? "less" : "more";
+      }
     };
     for (const EventKind* kind : figures.kinds()) add(*kind, kind->level ? "gauge" : "counter");
     for (const Ratio& ratio : figures.ratios()) add(ratio, "ratio");
@@ -479,7 +494,7 @@ class Analyst {
 
   Json convergence(std::size_t index) const {
     Json after = Json::array();
-    if (!run_.services()[index]->settings().model->keeps_data()) {
+    if (!has_replicas(index)) {
       return {{"diverged_keys_at_end", 0}, {"after", after}};
     }
     for (const Recorder::Healing& healing : run_.recorder().healings()) {
@@ -506,7 +521,8 @@ class Analyst {
     std::map<std::uint32_t, std::vector<std::uint16_t>> seen;
     for (std::uint16_t workload = 0; workload < history_.workloads.size(); ++workload) {
       if (!accesses_data(scenario_.workloads[workload])) continue;
-      if (const auto keeper = keeper_of_target(workload)) seen[*keeper].push_back(workload);
+      const auto keeper = keeper_of_target(workload);
+      if (keeper && has_replicas(*keeper)) seen[*keeper].push_back(workload);
     }
     return seen;
   }
@@ -591,7 +607,10 @@ Json reproducible_part(Json result) {
   result["engine"].erase("wall_seconds");
   result["engine"].erase("compiler");
   result.erase("warmup_detection");
-  for (auto& [name, service] : result["services"].items()) service.erase("notes");
+  for (auto& [name, service] : result["services"].items()) {
+    service.erase("notes");
+    service.erase("findings");
+  }
   return result;
 }
 

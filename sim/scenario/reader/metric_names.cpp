@@ -117,7 +117,7 @@ std::vector<std::string> service_metrics(const Model& model, const void* paramet
                                          const std::vector<std::string>& regions) {
   if (parameters == nullptr) return service_metrics(model, model.make_parameters().get(), regions);
   std::vector<std::string> all = paths_of(of_services);
-  if (model.keeps_data()) {
+  if (has_replicas(model, parameters)) {
     for (const Metric& metric : of_replicas) all.emplace_back(metric.path);
   }
   if (has_connections(model, parameters)) {
@@ -212,7 +212,7 @@ std::vector<std::string> checks_of(DataKind kind) {
 
 std::vector<std::string> checks_of(const ServiceSettings& service) {
   std::vector<std::string> names;
-  if (service.model->keeps_data())
+  if (has_replicas(*service.model, service.parameters.get()))
     names = checks_of(service.model->data_kind(service.parameters.get()));
   for (const Checker* checker : service.checkers) names.emplace_back(checker->name);
   return names;

@@ -433,6 +433,8 @@ ServiceView preview(const Reading& reading, const ServiceSettings& service) {
          behind.model->takes_bundles(behind.parameters.get()),
          behind.model->keeps_data() &&
              behind.model->data_kind(behind.parameters.get()) == DataKind::registers});
+    view.upstreams.back().model = behind.model;
+    view.upstreams.back().parameters = behind.parameters.get();
     if (behind.copies == 1 || reading.is_at_fault(pointer_to("/services", behind.name))) continue;
     const Claims claims = behind.model->claims(behind.parameters.get(), preview(reading, behind));
     view.upstreams.back().reads_lag = claims.otherwise == Claims::Else::latency;
@@ -525,6 +527,9 @@ bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std:
     if (reached[at]) continue;
     reached[at] = true;
     unvisited.insert(unvisited.end(), services[at].upstreams.begin(), services[at].upstreams.end());
+    for (std::uint32_t other = 0; other < services.size(); ++other) {
+      if (source_of(services[other]) == at) unvisited.push_back(other);
+    }
   }
   return reached[to];
 }

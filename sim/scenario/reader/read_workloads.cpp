@@ -45,6 +45,7 @@ class WorkloadReader {
     read_page(object);
     read_backoff(object, "retry", retry_parameters());
     read_connection(object);
+    defer_to_driver(object);
     read_start(object);
     read_stop(object);
   }
@@ -70,10 +71,55 @@ class WorkloadReader {
     }
     settings_.connection.protocol = traits.protocol;
     read_connection(object);
+    if (!traits.passive) defer_to_driver(object);
     read_start(object);
     settings_.stop = Time{reading_.scenario.duration};
     if (!traits.passive) read_stop(object);
     settle_typed(object, type);
+  }
+
+  /// Null if it is not known, or has a problem.
+  const ServiceSettings* settled_target() const {
+    if (!reading_.is_settled(settings_.target)) return nullptr;
+    return &*std::ranges::find(reading_.scenario.services, settings_.target,
+                               &ServiceSettings::name);
+  }
+
+  /// A target's own client library chooses nodes and retries, and has timeouts of its own.
+  void defer_to_driver(const ObjectReader& object) {
+    const ServiceSettings* target = settled_target();
+    if (target == nullptr || !target->model->has_driver()) return;
+    if (!object.has("timeout")) {
+      settings_.timeout = std::chrono::minutes(5);
+      reading_.fill(object.at("timeout"), print_duration(settings_.timeout));
+    }
+    const WorkloadSettings plain;
+    for (const auto& [key, changed] :
+         {std::pair{"retry", retry_parameters().first_changed(&settings_.retry).has_value()},
+          {"hedge_after", settings_.hedge_after != plain.hedge_after},
+          {"contact", settings_.contact != plain.contact},
+          {"client", settings_.client != plain.client},
+          {"connection", object.has("connection")}}) {
+      if (!changed) continue;
+      reading_.problem(
+          object.at(key),
+          fmt::format("has no effect: clients of \"{}\" use its own client library "
+                      "(remove it; `faultline models {}` lists the library's settings)",
+                      target->name, target->model->name()));
+    }
+  }
+
+  /// Of a service with opaque data, the default mix has only what it serves.
+  void narrow_default_mix() {
+    const ServiceSettings* target = settled_target();
+    if (target == nullptr) return;
+    for (const OperationKind kind : {OperationKind::get, OperationKind::put}) {
+      const ServiceSettings& asked = who_answers(reading_.scenario.services, *target, kind);
+      const bool opaque = asked.model->data_kind(asked.parameters.get()) == DataKind::opaque;
+      if (!opaque || serves(asked, kind)) continue;
+      settings_.mix[static_cast<std::size_t>(kind)] = 0;
+      return;
+    }
   }
 
   void refuse_unused_arrivals(const ObjectReader& object, const WorkloadType& type) {
@@ -119,7 +165,13 @@ class WorkloadReader {
       apply_rules(*target, kind, at_target);
     }
     Settlement settlement;
-    type.settle({settings_, model, reading_.catalog}, settlement);
+    WorkloadDraft draft{settings_, model, reading_.catalog};
+    if (settled_target() != nullptr && !type.traits.kinds.empty()) {
+      const ServiceSettings& asked = who_answers(services, *target, type.traits.kinds.front());
+      draft.answering = asked.model;
+      draft.answering_parameters = asked.parameters.get();
+    }
+    type.settle(draft, settlement);
     for (const Settlement::Problem& problem : settlement.problems) {
       const bool of_target = problem.parameter == "target";
       reading_.problem(of_target ? at_target : object.pointer() + "/" + problem.parameter,
@@ -339,6 +391,7 @@ class WorkloadReader {
 
   void read_mix(ObjectReader& object) {
     const auto at = object.take("mix");
+    if (!at && !object.has("preset")) narrow_default_mix();
     const auto weight = [this](OperationKind kind) -> double& {
       return settings_.mix[static_cast<std::size_t>(kind)];
     };

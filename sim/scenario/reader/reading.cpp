@@ -257,6 +257,20 @@ std::vector<std::string> files_of_distribution(std::string_view text) {
 }
 
 /// Reads {"us-east-1": 3, ...}. Reports each bad entry at its own place, and then gives nothing.
+/// See ParameterInfo::list.
+ParameterValue joined(const Json& items) {
+  std::string text;
+  for (const auto& [name, item] : items.items()) {
+    if (items.is_array() ? !item.is_string() : !item.is_number_integer()) {
+      throw BadValue(describe(item) +
+                     (items.is_array() ? " is not a name" : " is not a whole number"));
+    }
+    if (!text.empty()) text += ", ";
+    text += items.is_array() ? item.get<std::string>() : name + ": " + item.dump();
+  }
+  return without_control(text);
+}
+
 std::optional<CountsByRegion> counts_by_region(Reading& reading, const ParameterInfo& info,
                                                const Located& at) {
   CountsByRegion counts;
@@ -285,7 +299,8 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
            attempt(at.pointer, [&] { list.assign(settings, info.name, *counts, folder); });
   }
   return attempt(at.pointer, [&] {
-    const ParameterValue value = value_for(info, *at.value);
+    const ParameterValue value =
+        info.list && at.value->is_structured() ? joined(*at.value) : value_for(info, *at.value);
     list.assign(settings, info.name, value, folder);
     const auto* const written = std::get_if<std::string>(&value);
     if (info.kind != ParameterKind::distribution || written == nullptr) return;

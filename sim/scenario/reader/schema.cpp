@@ -97,6 +97,11 @@ Json schema_of_parameter(const ParameterInfo& info) {
       break;
     case ParameterKind::text:
       schema = {{"type", "string"}};
+      if (info.list) {
+        const Json names = {{"type", "array"}, {"items", schema}};
+        const Json counts = {{"type", "object"}, {"additionalProperties", {{"type", "integer"}}}};
+        schema = {{"anyOf", {schema, names, counts}}};
+      }
       break;
     case ParameterKind::choice:
       schema = choice_of(info, sentence);

@@ -41,6 +41,9 @@ Upstream called_by_clients(const Service& target, const Upstream& mapped) {
   called.nodes = target.view().nodes;
   called.nodes.insert(called.nodes.end(), mapped.nodes.begin(), mapped.nodes.end());
   called.resolver = target.resolver();
+  called.model = target.settings().model;
+  called.parameters = target.settings().parameters.get();
+  called.monitor = target.monitor();
   return called;
 }
 

@@ -84,6 +84,10 @@ struct WorkloadDraft {
   const WorkloadSettings& settings;
   const Model* target;  ///< null if it is not known
   const Catalog& models;
+  /// The service that answers the first of its kinds of requests, with its settled parameters.
+  /// Null if that is not known.
+  const Model* answering = nullptr;
+  const void* answering_parameters = nullptr;
 };
 
 /// The registry's entry for a class as above.

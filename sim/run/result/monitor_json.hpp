@@ -1,0 +1,11 @@
+// What a service's monitor adds to its entry in result.json: "guarantees", "findings" and "parts".
+#pragma once
+
+#include "sim/model/monitor.hpp"
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+Json monitor_json(const Monitor& monitor, const MonitorReport& report);
+
+}  // namespace faultline
