@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "models/messaging/records/metrics.hpp"
+
 namespace faultline::autoscaler {
 
 using namespace std::chrono_literals;
@@ -75,7 +77,7 @@ Task<> Autoscaler::measure() {
   }
 }
 
-/// Of two targets, what the harder one needs.
+/// Of several targets, what the hardest one needs.
 std::size_t Autoscaler::propose() const {
   std::size_t proposed = 0;
   if (const auto& target = parameters_.target_utilisation) {
@@ -87,6 +89,14 @@ std::size_t Autoscaler::propose() const {
   if (const auto& target = parameters_.target_requests) {
     proposed = std::max(
         proposed, propose(1, [&](const Meter::Rates& rates) { return rates.requests / *target; }));
+  }
+  if (const auto& target = parameters_.target_lag) {
+    // The broker knows the lag, whichever of the nodes answer.
+    for (const auto& [kind, amount] : service_.monitor->gauges()) {
+      if (*kind != messaging::consumer_lag) continue;
+      const MeasuredLoad lag{.total = static_cast<double>(amount) / *target, .measured = size()};
+      proposed = std::max(proposed, propose_size(size(), lag, parameters_.tolerance));
+    }
   }
   return std::min(std::max(proposed, static_cast<std::size_t>(parameters_.least)), most());
 }

@@ -51,6 +51,7 @@ struct Parameters {
   Scales scales = Scales::nodes;
   std::optional<double> target_utilisation{};
   std::optional<double> target_requests{};
+  std::optional<double> target_lag{};
   double tolerance = 0.1;
   std::int64_t least = 1;
   std::optional<std::int64_t> most{};

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "models/messaging/records/metrics.hpp"
 #include "models/serving/autoscaler/autoscaler.hpp"
 #include "sim/core/period.hpp"
 
@@ -21,6 +22,9 @@ const ParameterTable<Parameters>& Autoscaler::parameters() {
              "target request rate per node, or per core when cores are scaled; with both targets, "
              "the one that needs more capacity applies")
           .between(1e-6, 1e9),
+      number("target_lag", &Parameters::target_lag, Unit::none,
+             "target consumer lag in records per node of a worker (KEDA: lagThreshold)")
+          .between(1, 1e12),
       number("tolerance", &Parameters::tolerance, Unit::fraction,
              "relative deviation from the target below which nothing is scaled"),
       integer("least", &Parameters::least,
@@ -61,10 +65,17 @@ void Autoscaler::settle(Parameters& parameters, const ServiceView& service, Sett
     problem("nodes",
             "several autoscaler nodes would each scale the same service (set \"nodes\": 1)");
   }
-  if (!parameters.target_utilisation && !parameters.target_requests) {
+  if (!parameters.target_utilisation && !parameters.target_requests && !parameters.target_lag) {
     parameters.target_utilisation = 0.8;
   }
   const Upstream& behind = service.upstreams.front();
+  const Figures metrics = behind.model->figures(behind.parameters);
+  if (parameters.target_lag &&
+      metrics.position(messaging::consumer_lag) == metrics.kinds().size()) {
+    problem("target_lag", fmt::format("\"{}\" consumes from no broker, so it has no lag (use "
+                                      "target_utilisation or target_requests)",
+                                      behind.name));
+  }
   const auto hosts = static_cast<std::int64_t>(behind.nodes.size());
   if (parameters.scales == Scales::nodes) {
     if (behind.keeper == behind.name) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "models/messaging/records/publish.hpp"
 #include "models/serving/server_metrics.hpp"
 #include "sim/components/rpc/together.hpp"
 #include "sim/model/unheeded.hpp"
@@ -75,6 +76,13 @@ const ParameterTable<Parameters>& Microservice::parameters() {
               "first fails"),
       boolean("fallback", &Parameters::fallback,
               "respond to a read with a default value, not real data, when the upstreams fail"),
+      choice("publish", &Parameters::publish,
+             "how each write is published to the brokers among its upstreams; sync by default",
+             {{"sync", Publishing::sync, "the response waits for the broker's acknowledgement"},
+              {"async", Publishing::async,
+               "the response does not wait; a crash loses what the producer has buffered"}}),
+      text("output_topic", &Parameters::output_topic,
+           "the topic that writes are published to; the broker's first by default"),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -92,18 +100,24 @@ void Microservice::settle(Parameters& parameters, const ServiceView& service, Se
                     {"queue_discipline", "queue_target", "queue_interval"},
                     "has no effect without a queue (set queue above 0, or remove it)", out);
   }
-  if (parameters.calls == Calls::look_aside && service.upstreams.size() != 2) {
+  const auto is_broker = [](const Upstream& each) { return messaging::is_broker(*each.model); };
+  if (!std::ranges::is_sorted(service.upstreams, {}, is_broker)) {
+    out.problems.push_back({"upstream", "a broker is published to last (move it to the end)"});
+  }
+  const auto called =
+      std::ssize(service.upstreams) - std::ranges::count_if(service.upstreams, is_broker);
+  if (parameters.calls == Calls::look_aside && called != 2) {
     out.problems.push_back(
         {"calls", "look_aside needs exactly two upstreams (name the store, then its cache)"});
   }
-  if (service.upstreams.empty() && parameters.fan_out > 1) {
+  if (called == 0 && parameters.fan_out > 1) {
     out.problems.push_back({"fan_out", "there is no service to fan out to (set upstream)"});
   }
   if (parameters.call.bulkhead.value_or(parameters.fan_out) < parameters.fan_out) {
     out.problems.push_back(
         {"bulkhead", "is too small for the calls of one read (use at least fan_out)"});
   }
-  if (service.upstreams.empty() && parameters.fallback) {
+  if (called == 0 && parameters.fallback) {
     out.problems.push_back(
         {"fallback", "has no effect without a service that can fail (set upstream)"});
   }
@@ -134,7 +148,8 @@ Microservice::Microservice(Context& context, const Parameters& parameters)
       parameters_(parameters),
       threads_(context.endpoint(), threads_of(parameters)) {
   for (const Upstream& upstream : context.service().upstreams) {
-    behind_.push_back(std::make_unique<Caller>(context, upstream, parameters.call));
+    auto& callers = messaging::is_broker(*upstream.model) ? brokers_ : behind_;
+    callers.push_back(std::make_unique<Caller>(context, upstream, parameters.call));
   }
   if (parameters.calls == Calls::look_aside) {
     look_aside_.emplace(context, *behind_[0], *behind_[1]);
@@ -160,7 +175,10 @@ Task<Response> Microservice::serve(Request request) {
   }
   const Time begun = context_.elapsed();
   const std::int64_t at_work = threads_.busy();
-  const Response response = co_await work_on(request);
+  Response response = co_await work_on(request);
+  if (!brokers_.empty() && response.accepted() && !request.reads()) {
+    response = co_await publish(request, response);
+  }
   std::optional<ConcurrencyLimit::Sample> sample;  // none of a request that was not finished
   if (response.error != Error::cancelled) {
     sample = {context_.elapsed() - begun, at_work, !response.accepted()};
@@ -201,6 +219,23 @@ Task<Response> Microservice::work_on(Request request) {
   Response standard = answer_to(request);
   standard.quality = Quality::substitute;
   co_return standard;
+}
+
+Task<Response> Microservice::publish(Request request, Response answer) {
+  const auto* given = request.body().as<messaging::Publish>();
+  messaging::Publish event = given != nullptr ? *given : messaging::Publish{};
+  if (parameters_.output_topic) event.topic = parameters_.output_topic;
+  if (parameters_.publish) event.wait = *parameters_.publish == Publishing::sync;
+  request.kind = messaging::publish_kind();
+  request.set_body(Body::of(std::move(event)));
+  for (const auto& broker : brokers_) {
+    const Response published = co_await broker->call(request);
+    if (published.accepted()) continue;
+    // Nothing takes back what was written or published before.
+    const bool alone = behind_.empty() && brokers_.size() == 1;
+    co_return alone ? published : undecided(Error::indeterminate);
+  }
+  co_return answer;
 }
 
 /// In seconds.

@@ -51,12 +51,17 @@
 // 8. Cache-aside (`calls: look_aside`): the second service behind it is a cache, where it looks
 //    before it asks the first (components/rpc/look_aside.hpp).
 //
+// 9. Events. Upstreams that are brokers are not asked for data: after a write has succeeded, a
+//    record of it is published to each. If the broker is down or the node crashes in between, the
+//    store and the topic disagree (a dual write); the model `outbox` is the cure.
+//
 // Where to find it: threads.hpp threads and queue; recent_calls.hpp what was begun or cancelled;
 // microservice.cpp what becomes of a request.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -70,6 +75,7 @@
 namespace faultline::microservice {
 
 enum class Calls : std::uint8_t { in_turn, at_once, look_aside };
+enum class Publishing : std::uint8_t { sync, async };
 
 /// See parameters() for meanings, ranges and defaults in words.
 struct Parameters {
@@ -91,6 +97,8 @@ struct Parameters {
   std::int64_t fan_out = 1;
   bool degrades = false;
   bool fallback = false;
+  std::optional<Publishing> publish;
+  std::optional<std::string> output_topic;
   CallSettings call;
 };
 
@@ -116,6 +124,7 @@ class Microservice : public ModelNode<Microservice> {
 
  private:
   Task<Response> work_on(Request request);
+  Task<Response> publish(Request request, Response answer);
   Task<Response> ask_behind(Request request);
   Task<Response> ask_many(Request request);
   Task<Response> ask_for_data(Request request);
@@ -131,6 +140,7 @@ class Microservice : public ModelNode<Microservice> {
   RecentCalls begun_elsewhere_;                  ///< by the node that has the request's twin
   RecentCalls not_needed_;                       ///< whoever asked has an answer
   std::vector<std::unique_ptr<Caller>> behind_;  ///< the one with the data first
+  std::vector<std::unique_ptr<Caller>> brokers_;
   std::optional<LookAside> look_aside_;
   std::optional<Composition> page_;  ///< if several are asked
 };

@@ -1,0 +1,70 @@
+#include "models/messaging/records/broker_monitor.hpp"
+
+#include <fmt/format.h>
+
+#include "models/messaging/records/checks.hpp"
+#include "models/messaging/records/metrics.hpp"
+#include "models/messaging/records/topics.hpp"
+#include "sim/model/service.hpp"
+
+namespace faultline::messaging {
+
+BrokerMonitor::BrokerMonitor(const Service& service)
+    : Monitor(service),
+      topics_(topics_of(*service.settings().model, service.settings().parameters.get())) {}
+
+RecordId BrokerMonitor::create(Record record, std::optional<Time> origin) {
+  record.published = now();
+  record.origin = origin.value_or(record.published);
+  records_.push_back(record);
+  return size() - 1;
+}
+
+void BrokerMonitor::tell(std::span<const RecordId> records, Outcome outcome) {
+  std::uint64_t count = 0;
+  std::uint64_t bytes = 0;
+  for (const RecordId id : records) {
+    Record& told = records_[id];
+    if (told.outcome == Outcome::ok) continue;
+    told.outcome = outcome;
+    ++count;
+    bytes += told.size;
+  }
+  if (outcome != Outcome::ok || count == 0) return;
+  emit(records_published, count);
+  emit(bytes_published, bytes);
+}
+
+void BrokerMonitor::superseded(RecordId id) {
+  removed(id);
+  if (superseded_.size() <= id) superseded_.resize(size());
+  superseded_[id] = true;
+}
+
+MonitorReport BrokerMonitor::finish() {
+  std::vector<bool> stored(size());
+  for_each_stored([&](RecordId id) { stored[id] = true; });
+  MonitorReport report;
+  CheckResult& check = report.checks.emplace_back(check_named(no_lost_records));
+  for (RecordId id = 0; id < size(); ++id) {
+    const Record& each = records_[id];
+    if (each.outcome != Outcome::ok) continue;
+    ++check.checked;
+    if (stored[id] || each.removed || is_in_flight(each)) continue;
+    report.events.push_back({each.published, &lost_records});
+    add_violation(check, each, [&] {
+      return fmt::format(
+          "The publisher of {} was told that it had succeeded, but {} does not have "
+          "it at the end of the run.",
+          in_words(id, each), service().name());
+    });
+  }
+  if (check.violations > 0) {
+    report.findings.push_back(
+        {fmt::format("{} lost {{lost_records}} of the acknowledged records.", service().name()),
+         MonitorReport::Finding::Tone::bad, "publish_rate"});
+  }
+  return report;
+}
+
+}  // namespace faultline::messaging

@@ -1,0 +1,81 @@
+// The monitor of a broker: all records that were published to it, and what their publishers were
+// told. Each model of a broker derives its own, which can look at the disks of its nodes.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "models/messaging/records/record.hpp"
+#include "sim/model/context.hpp"
+#include "sim/model/monitor.hpp"
+
+namespace faultline::messaging {
+
+class GroupMonitor;
+
+/// What a group has still to process of one partition or queue.
+struct PartitionLag {
+  std::string name;  ///< as among the broker's parts: "orders-3"
+  std::uint64_t records = 0;
+  Time oldest = never;                   ///< when the first of them was published
+  std::optional<std::uint32_t> owner{};  ///< the number of the group's node that reads it
+  std::optional<std::uint64_t> committed_offset{};
+};
+
+class BrokerMonitor : public Monitor {
+ public:
+  explicit BrokerMonitor(const Service& service);
+  /// Precondition: `broker` is one, and the run has nodes.
+  static BrokerMonitor& of(const Upstream& broker) {
+    return static_cast<BrokerMonitor&>(*broker.monitor);
+  }
+
+  const std::vector<std::string>& topics() const { return topics_; }
+  const Record& record(RecordId id) const { return records_[id]; }
+  RecordId size() const { return static_cast<RecordId>(records_.size()); }
+  /// The services that consume from it, known before any node starts.
+  const std::vector<GroupMonitor*>& groups() const { return groups_; }
+  void add_group(GroupMonitor& group) { groups_.push_back(&group); }
+
+  /// A new record, published now. `origin`: see Record; now by default.
+  RecordId create(Record record, std::optional<Time> origin = std::nullopt);
+  /// The application is told the outcome. An acknowledgement is final.
+  void tell(std::span<const RecordId> records, Outcome outcome);
+  /// The broker has deleted it on purpose: by retention, by compaction, or after its delivery.
+  void removed(RecordId id) { records_[id].removed = true; }
+  /// A later record replaces it, so no group has to process it.
+  void superseded(RecordId id);
+  bool is_superseded(RecordId id) const { return id < superseded_.size() && superseded_[id]; }
+  /// Whether a running producer still tries to send it.
+  bool is_in_flight(const Record& record) const {
+    return record.in_producer && producer_runs_[record.producer];
+  }
+
+  // What the model of the broker knows.
+
+  /// What the settings of the broker and its producers allow to happen when a node fails.
+  virtual Semantics claims() const = 0;
+  /// The records that it has, or will have again when its nodes are back. Any may come twice.
+  virtual void for_each_stored(const RecordVisitor& visit) const = 0;
+  /// Those of them that it would still deliver to the group.
+  virtual void for_each_pending(const GroupMonitor& group, const RecordVisitor& visit) const = 0;
+  /// Called at every sample, so it must not go through the records.
+  virtual std::vector<PartitionLag> lag(const GroupMonitor& group) const = 0;
+
+  /// Reports lost records.
+  MonitorReport finish() override;
+
+ private:
+  friend class Producer;
+
+  std::vector<std::string> topics_;
+  std::deque<Record> records_;
+  std::vector<bool> superseded_;
+  std::vector<bool> producer_runs_;
+  std::vector<GroupMonitor*> groups_;
+};
+
+}  // namespace faultline::messaging

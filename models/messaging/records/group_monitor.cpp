@@ -1,0 +1,247 @@
+#include "models/messaging/records/group_monitor.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "models/messaging/records/consumer.hpp"
+#include "models/messaging/records/metrics.hpp"
+#include "models/messaging/records/topics.hpp"
+#include "sim/model/service.hpp"
+
+namespace faultline::messaging {
+
+using Tone = MonitorReport::Finding::Tone;
+
+void GroupMonitor::connect() {
+  broker_ = &BrokerMonitor::of(service().view().upstreams.front());
+  topics_ = find_topics(broker_->topics(), settings_.topics);
+  id_ = static_cast<std::uint32_t>(broker_->groups().size());
+  broker_->add_group(*this);
+}
+
+bool GroupMonitor::wants(const Record& record) const {
+  return std::ranges::count(topics_, record.topic) > 0 &&
+         (!settings_.wants || settings_.wants(record));
+}
+
+bool GroupMonitor::set(RecordId id, Mark mark) {
+  const bool had = has(id, mark);
+  if (marks_.size() <= id) marks_.resize(broker_->size());
+  marks_[id] |= static_cast<std::uint8_t>(1U << static_cast<unsigned>(mark));
+  return had;
+}
+
+void GroupMonitor::delivered(RecordId id) {
+  if (set(id, Mark::delivered)) emit(redeliveries);
+}
+
+void GroupMonitor::processed(Delivery delivery) {
+  const Record& record = broker_->record(delivery.record);
+  if (set(delivery.record, Mark::processed)) {
+    emit(duplicates);
+    add_violation(duplicates_, record, [&] {
+      return fmt::format("{} processed {} again at {:.3f} s.", service().name(),
+                         in_words(delivery.record, record), seconds(now()));
+    });
+    return;
+  }
+  ++duplicates_.checked;
+  emit(records_processed);
+  emit(bytes_processed, record.size);
+  emit(end_to_end, static_cast<std::uint64_t>((now() - record.origin).count()));
+  check_order(delivery, record);
+}
+
+/// Only the first processing of each record counts: a replay is a matter of duplicates.
+void GroupMonitor::check_order(Delivery delivery, const Record& record) {
+  if (next_offsets_.size() <= delivery.partition) next_offsets_.resize(delivery.partition + 1U);
+  std::uint64_t& next = next_offsets_[delivery.partition];
+  ++partition_order_.checked;
+  if (delivery.offset < next) {
+    add_violation(partition_order_, record, [&] {
+      return fmt::format(
+          "At {:.3f} s {} processed {} at offset {}, after offset {} of the same "
+          "partition.",
+          seconds(now()), service().name(), in_words(delivery.record, record), delivery.offset,
+          next - 1);
+    });
+  }
+  next = std::max(next, delivery.offset + 1);
+  if (!record.keyed) return;
+  ++key_order_.checked;
+  const std::uint64_t stream = std::uint64_t{record.producer} << 16U | record.topic;
+  RecordId& newest = newest_[scatter(scatter(stream) ^ record.key)];
+  if (delivery.record < newest) {
+    emit(out_of_order);
+    add_violation(key_order_, record, [&] {
+      return fmt::format("At {:.3f} s {} processed {} after {} of the same producer.",
+                         seconds(now()), service().name(), in_words(delivery.record, record),
+                         in_words(newest, broker_->record(newest)));
+    });
+  }
+  newest = std::max(newest, delivery.record);
+}
+
+void GroupMonitor::applied(RecordId id) {
+  if (!set(id, Mark::applied)) return;
+  emit(duplicate_effects);
+  ++duplicate_effects_;
+  add_violation(exactly_once_, broker_->record(id), [&] {
+    return fmt::format("{} applied the effect of {} again at {:.3f} s.", service().name(),
+                       in_words(id, broker_->record(id)), seconds(now()));
+  });
+}
+
+void GroupMonitor::dead_lettered(RecordId id) {
+  if (!set(id, Mark::dead)) emit(dead_letters);
+}
+
+LagHistory::Sample GroupMonitor::total_lag() const {
+  LagHistory::Sample total{now()};
+  for (const PartitionLag& lag : broker_->lag(*this)) {
+    total.records += lag.records;
+    if (lag.oldest != never) total.age = std::max(total.age, now() - lag.oldest);
+  }
+  return total;
+}
+
+void GroupMonitor::sample() { lags_.add(total_lag()); }
+
+Monitor::Gauges GroupMonitor::gauges() const {
+  const LagHistory::Sample total = total_lag();
+  return {{&consumer_lag, total.records},
+          {&consumer_lag_time, static_cast<std::uint64_t>(total.age.count())}};
+}
+
+std::vector<ServicePart> GroupMonitor::parts() const {
+  std::vector<ServicePart> all;
+  for (PartitionLag& lag : broker_->lag(*this)) {
+    ServicePart& part = all.emplace_back();
+    part.name = std::move(lag.name);
+    part.metrics = {
+        {consumer_lag.figure, static_cast<double>(lag.records)},
+        {consumer_lag_time.figure, lag.oldest == never ? 0 : seconds(now() - lag.oldest)}};
+    if (lag.owner) part.metrics.emplace_back("owner", *lag.owner);
+    if (lag.committed_offset) {
+      part.metrics.emplace_back("committed_offset", static_cast<double>(*lag.committed_offset));
+    }
+  }
+  return all;
+}
+
+Time GroupMonitor::check_outcomes(MonitorReport& report, CheckResult& lost, CheckResult& aborted) {
+  const RecordVisitor keep = [this](RecordId id) { set(id, Mark::pending); };
+  broker_->for_each_pending(*this, keep);
+  for (const Consumer* consumer : consumers_) consumer->for_each_buffered(keep);
+  Time last_published{};
+  for (RecordId id = 0; id < broker_->size(); ++id) {
+    const Record& record = broker_->record(id);
+    if (!wants(record)) continue;
+    last_published = record.published;
+    if (has(id, Mark::processed)) ++aborted.checked;
+    if (has(id, Mark::processed) && record.outcome == Outcome::failed) {
+      add_violation(aborted, record, [&] {
+        return fmt::format("{} processed {}, which was refused or whose transaction was aborted.",
+                           service().name(), in_words(id, record));
+      });
+    }
+    if (has(id, Mark::applied)) {
+      ++lost.checked;
+      continue;
+    }
+    const bool excused = has(id, Mark::pending) || has(id, Mark::dead) ||
+                         broker_->is_in_flight(record) || broker_->is_superseded(id);
+    if (record.outcome != Outcome::ok || excused) continue;
+    ++lost.checked;
+    report.events.push_back({record.published, &lost_records});
+    const auto explain = [&] {
+      return fmt::format(
+          "The publisher of {} was told that it had succeeded, but it has had no "
+          "effect at {}, and {} will not deliver it{}.",
+          in_words(id, record), service().name(), broker_->service().name(),
+          has(id, Mark::delivered) ? " again" : "");
+    };
+    add_violation(lost, record, explain);
+    add_violation(exactly_once_, record, explain);
+  }
+  exactly_once_.checked = lost.checked;
+  return last_published;
+}
+
+MonitorReport GroupMonitor::finish() {
+  MonitorReport report;
+  CheckResult lost = check_named(no_lost_records);
+  CheckResult aborted = check_named(no_aborted_reads);
+  const Time last_published = check_outcomes(report, lost, aborted);
+  const Semantics of_broker = broker_->claims();
+  const Semantics claimed{
+      settings_.claims.loses || of_broker.loses,
+      settings_.claims.duplicates || (of_broker.duplicates && !settings_.deduplicates)};
+  const Semantics measured{lost.violations > 0, duplicate_effects_ > 0};
+  report.guarantees = {
+      {"delivery", claimed.name(), lost.checked == 0 ? "unknown" : measured.name()}};
+  report.checks = {lost, duplicates_, partition_order_, key_order_, aborted, exactly_once_};
+  add_lag_finding(report, last_published);
+  if (aborted.violations > 0) {
+    report.findings.push_back({fmt::format("{} processed records of aborted transactions ({}).",
+                                           service().name(), aborted.violations),
+                               Tone::bad});
+  }
+  if (lost.checked > 0) add_delivery_finding(report, claimed, measured);
+  return report;
+}
+
+void GroupMonitor::add_delivery_finding(MonitorReport& report, Semantics claimed,
+                                        Semantics measured) const {
+  const std::string& name = service().name();
+  const char* const order =
+      key_order_.violations > 0 ? "; {out_of_order} came out of order for their key" : "";
+  if (!measured.loses && !measured.duplicates) {
+    report.findings.push_back(
+        {fmt::format(
+             "{} processes {{processing_rate}}, end to end in {{end_to_end_p50}} at the "
+             "median and {{end_to_end_p99}} at p99; each record took effect exactly once{}{}.",
+             name,
+             claimed.loses || claimed.duplicates
+                 ? fmt::format(" (its settings claim {})", claimed.name())
+                 : "",
+             order),
+         Tone::plain, "end_to_end_p99"});
+    return;
+  }
+  std::string what = measured.loses ? "missed {lost_records} of the acknowledged records" : "";
+  if (measured.loses && measured.duplicates) what += " and ";
+  if (measured.duplicates) what += "applied {duplicate_effects} of its records again";
+  report.findings.insert(report.findings.begin(),
+                         {fmt::format("{} {}: measured {}, claimed {}{}.", name, what,
+                                      measured.name(), claimed.name(), order),
+                          Tone::bad, measured.duplicates ? "redeliveries" : "consumer_lag"});
+}
+
+void GroupMonitor::add_lag_finding(MonitorReport& report, Time last_published) const {
+  const std::string& name = service().name();
+  if (const auto growth = lags_.growth(last_published)) {
+    report.findings.push_back(
+        {fmt::format("{} cannot keep up: it processes {{processing_rate}}, and its lag grows by "
+                     "{:.0f} records/s, to {{consumer_lag}} records and {{consumer_lag_time}}.",
+                     name, *growth),
+         Tone::bad, "consumer_lag"});
+    return;
+  }
+  const auto backlog = lags_.backlog();
+  if (!backlog) return;
+  if (backlog->drain) {
+    report.events.push_back({backlog->peak, &backlog_drained});
+    report.events.push_back(
+        {backlog->peak, &draining, static_cast<std::uint64_t>(backlog->drain->count())});
+  }
+  report.findings.push_back(
+      {fmt::format(
+           "{} fell behind by up to {{consumer_lag}} records and {{consumer_lag_time}}; {}.", name,
+           backlog->drain ? "the backlog drained in {drain_time}"
+                          : "the backlog had not drained when the run ended"),
+       Tone::bad, "consumer_lag"});
+}
+
+}  // namespace faultline::messaging

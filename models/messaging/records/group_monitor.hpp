@@ -1,0 +1,95 @@
+// The monitor of a service that consumes from its first upstream, a broker. The service is one
+// consumer group. The monitor measures its lag and latency, and checks each delivery as it happens.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "models/messaging/records/broker_monitor.hpp"
+#include "models/messaging/records/checks.hpp"
+#include "models/messaging/records/lag_history.hpp"
+#include "sim/core/flat_map.hpp"
+
+namespace faultline::messaging {
+
+class Consumer;
+
+class GroupMonitor : public Monitor {
+ public:
+  struct Settings {
+    std::optional<std::string> topics;  ///< as for find_topics()
+    Semantics claims;                   ///< of the consumer alone
+    bool deduplicates = false;          ///< also what the broker has stored twice
+    /// Its effects are its output records, which take effect when the broker commits their
+    /// transaction. The broker then calls applied().
+    bool effects_in_transaction = false;
+    /// Which records of its topics are meant for it; all by default.
+    std::function<bool(const Record&)> wants{};
+  };
+
+  GroupMonitor(const Service& service, Settings settings)
+      : Monitor(service), settings_(std::move(settings)) {}
+  static GroupMonitor& of(const Context& context) {
+    return static_cast<GroupMonitor&>(*context.service().monitor);
+  }
+
+  const Settings& settings() const { return settings_; }
+  BrokerMonitor& broker() const { return *broker_; }
+  /// Its position among the broker's groups.
+  std::uint32_t id() const { return id_; }
+  const std::vector<TopicId>& topics() const { return topics_; }
+  bool wants(const Record& record) const;
+  /// Those of the nodes that run.
+  const std::vector<Consumer*>& consumers() const { return consumers_; }
+
+  /// The application begins to process a record.
+  void delivered(RecordId id);
+  /// It has finished, successfully.
+  void processed(Delivery delivery);
+  /// The record's effect has become permanent.
+  void applied(RecordId id);
+  bool was_applied(RecordId id) const { return has(id, Mark::applied); }
+  /// The group has given it up, and says so.
+  void dead_lettered(RecordId id);
+
+  void connect() override;
+  void sample() override;
+  Gauges gauges() const override;
+  std::vector<ServicePart> parts() const override;
+  MonitorReport finish() override;
+
+ private:
+  friend class Consumer;
+  enum class Mark : std::uint8_t { delivered, processed, applied, dead, pending };
+
+  bool has(RecordId id, Mark mark) const {
+    return id < marks_.size() && (marks_[id] >> static_cast<unsigned>(mark) & 1U) != 0;
+  }
+  /// Returns whether it had the mark already.
+  bool set(RecordId id, Mark mark);
+  void check_order(Delivery delivery, const Record& record);
+  LagHistory::Sample total_lag() const;
+  /// Returns when the last record for the group was published.
+  Time check_outcomes(MonitorReport& report, CheckResult& lost, CheckResult& aborted);
+  void add_delivery_finding(MonitorReport& report, Semantics claimed, Semantics measured) const;
+  void add_lag_finding(MonitorReport& report, Time last_published) const;
+
+  Settings settings_;
+  BrokerMonitor* broker_ = nullptr;
+  std::uint32_t id_ = 0;
+  std::vector<TopicId> topics_;
+  std::vector<Consumer*> consumers_;
+  std::vector<std::uint8_t> marks_;          ///< by record
+  std::vector<std::uint64_t> next_offsets_;  ///< by partition: after the highest one processed
+  FlatMap<std::uint64_t, RecordId> newest_;  ///< processed, by a hash of producer, topic and key
+  LagHistory lags_;
+  std::uint64_t duplicate_effects_ = 0;
+  CheckResult duplicates_ = check_named(no_duplicates);
+  CheckResult partition_order_ = check_named(partition_order);
+  CheckResult key_order_ = check_named(key_order);
+  CheckResult exactly_once_ = check_named(exactly_once);
+};
+
+}  // namespace faultline::messaging

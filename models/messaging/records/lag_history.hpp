@@ -1,0 +1,65 @@
+// The lag of a consumer group over time: whether it grew without end, and how long it took to
+// drain.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "sim/core/time.hpp"
+
+namespace faultline::messaging {
+
+class LagHistory {
+ public:
+  struct Sample {
+    Time at{};
+    std::uint64_t records = 0;
+    Duration age{0};  ///< of the oldest of them
+  };
+  struct Backlog {
+    Time peak{};
+    std::optional<Duration> drain{};  ///< from the peak; none if it had not drained by the end
+  };
+
+  void add(Sample sample) { samples_.push_back(sample); }
+
+  /// Records per second, if the lag rose through each of the last three sixths of the time up to
+  /// `until`, and the oldest record had by then waited for a second.
+  std::optional<double> growth(Time until) const {
+    const auto count = static_cast<std::size_t>(
+        std::ranges::upper_bound(samples_, until, {}, &Sample::at) - samples_.begin());
+    if (count < 6) return std::nullopt;
+    const auto sixth = [&](std::size_t i) -> const Sample& { return samples_[count * i / 6 - 1]; };
+    for (std::size_t i = 3; i < 6; ++i) {
+      if (sixth(i + 1).records <= sixth(i).records) return std::nullopt;
+    }
+    if (sixth(6).age < noticeable) return std::nullopt;
+    return static_cast<double>(sixth(6).records - sixth(3).records) /
+           seconds(sixth(6).at - sixth(3).at);
+  }
+
+  /// The largest one in which a record had waited for a second. It has drained when the lag is
+  /// down to 1 % of the peak, or to twice what it was before.
+  std::optional<Backlog> backlog() const {
+    const auto size = [](const Sample& each) { return each.age >= noticeable ? each.records : 0; };
+    const auto peak = std::ranges::max_element(samples_, {}, size);
+    if (peak == samples_.end() || size(*peak) == 0) return std::nullopt;
+    auto before = peak;
+    while (before != samples_.begin() && (before - 1)->records < before->records) --before;
+    const std::uint64_t usual = before == samples_.begin() ? 0 : before->records;
+    const std::uint64_t low = std::max(peak->records / 100, std::min(2 * usual, peak->records / 4));
+    const auto drained =
+        std::find_if(peak, samples_.end(), [&](const Sample& each) { return each.records <= low; });
+    if (drained == samples_.end()) return Backlog{peak->at};
+    return Backlog{peak->at, drained->at - peak->at};
+  }
+
+ private:
+  static constexpr Duration noticeable = std::chrono::seconds(1);
+
+  std::vector<Sample> samples_;
+};
+
+}  // namespace faultline::messaging

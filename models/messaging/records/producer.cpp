@@ -1,0 +1,111 @@
+#include "models/messaging/records/producer.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "models/messaging/records/publish.hpp"
+#include "models/messaging/records/topics.hpp"
+
+namespace faultline::messaging {
+
+/// Somebody waits for some records. It lives in the frame of the task that waits.
+class Producer::Call {
+ public:
+  Call(Producer& producer, RecordId from, std::uint32_t count)
+      : first(from), left(count), done(producer.endpoint_), calls_(producer.calls_) {
+    place_ = calls_.emplace_hint(calls_.end(), from + count - 1, this);
+  }
+  Call(const Call&) = delete;
+  Call& operator=(const Call&) = delete;
+  ~Call() { calls_.erase(place_); }
+
+  RecordId first;
+  std::uint32_t left;
+  std::uint32_t refused = 0;
+  Error error = Error::none;
+  Signal done;
+
+ private:
+  std::map<RecordId, Call*>& calls_;
+  std::map<RecordId, Call*>::iterator place_;
+};
+
+Producer::Producer(Endpoint& endpoint, BrokerMonitor& broker)
+    : endpoint_(endpoint),
+      broker_(broker),
+      id_(static_cast<std::uint32_t>(broker.producer_runs_.size())) {
+  broker.producer_runs_.push_back(true);
+}
+
+Producer::~Producer() { broker_.producer_runs_[id_] = false; }
+
+std::unique_ptr<Producer> Producer::of(Endpoint& endpoint, const Upstream& broker) {
+  return std::unique_ptr<Producer>(
+      static_cast<Producer*>(broker.model->make_driver(endpoint, broker).release()));
+}
+
+Task<Response> Producer::call(Request request, Duration timeout) {
+  // A health check or a read that passes by has nothing to publish.
+  if (!publishes(request.kind)) co_return succeeded();
+  static const Publish plain;
+  const Publish* const given = request.body().as<Publish>();
+  const Publish& wanted = given != nullptr ? *given : plain;
+  const auto count = static_cast<std::uint32_t>(1 + wanted.more_keys.size());
+  Record record;
+  record.key = request.key;
+  record.size = static_cast<std::uint32_t>(
+      std::min<Bytes>(request.size / count, std::numeric_limits<std::uint32_t>::max()));
+  record.operation = request.operation;
+  record.keyed = wanted.keyed;
+  if (wanted.topic) record.topic = find_topic(broker_.topics(), wanted.topic);
+  const RecordId first = broker_.create(record);
+  for (const Key key : wanted.more_keys) {
+    record.key = key;
+    broker_.create(record);
+  }
+  if (wanted.wait) co_return co_await publish_and_wait(first, count, timeout);
+  for (RecordId id = first; id < first + count; ++id) {
+    broker_.tell({&id, 1}, Outcome::ok);
+    publish(id);
+  }
+  co_return succeeded();
+}
+
+void Producer::publish(RecordId id) {
+  Record& record = broker_.records_[id];
+  record.producer = id_;
+  record.in_producer = true;
+  // What the producer starts now will carry the records of other requests, too.
+  Cause& cause = endpoint_.world().cause;
+  const Cause caller = std::exchange(cause, {});
+  send(id);
+  cause = caller;
+}
+
+Task<Response> Producer::publish_and_wait(RecordId first, std::uint32_t count,
+                                          std::optional<Duration> timeout) {
+  Call call(*this, first, count);
+  for (RecordId id = first; id < first + count; ++id) publish(id);
+  if (call.left > 0) co_await call.done.wait(timeout);
+  if (call.left > 0) co_return undecided(Error::timeout);
+  if (call.error == Error::none) co_return succeeded();
+  co_return call.refused == count ? refused(call.error) : undecided(Error::indeterminate);
+}
+
+void Producer::complete(std::span<const RecordId> records, Outcome outcome, Error error) {
+  broker_.tell(records, outcome);
+  auto found = calls_.end();
+  for (const RecordId id : records) {
+    broker_.records_[id].in_producer = false;
+    if (found == calls_.end() || id > found->first || id < found->second->first) {
+      found = calls_.lower_bound(id);
+    }
+    if (found == calls_.end() || id < found->second->first) continue;
+    Call& call = *found->second;
+    if (outcome == Outcome::failed) ++call.refused;
+    if (outcome != Outcome::ok) call.error = error == Error::none ? Error::unavailable : error;
+    if (--call.left == 0) call.done.notify();
+  }
+}
+
+}  // namespace faultline::messaging

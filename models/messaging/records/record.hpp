@@ -1,0 +1,54 @@
+// Records, as all brokers and their clients know them. A record's content is kept once, by the
+// broker's monitor; logs, queues and messages hold its number and weigh its size.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+
+#include "sim/check/history/operation.hpp"
+
+namespace faultline::messaging {
+
+/// Numbers the records of one broker from 0, in the order of their creation.
+using RecordId = std::uint32_t;
+/// A position among a broker's topics.
+using TopicId = std::uint16_t;
+using RecordVisitor = std::function<void(RecordId)>;
+inline constexpr OperationId no_operation = ~OperationId{0};
+
+struct Record {
+  Key key = 0;
+  Time published{};  ///< when the application handed it to a producer
+  Time origin{};     ///< when the first record of its pipeline was published
+  std::uint32_t size = 0;
+  OperationId operation = no_operation;  ///< of the client's request that caused it
+  std::uint32_t producer = 0;
+  TopicId topic = 0;
+  /// What the application was told: `ok` is acknowledged, `failed` is refused or aborted.
+  Outcome outcome = Outcome::unknown;
+  bool keyed : 1 = true;
+  bool in_producer : 1 = false;  ///< its producer has not finished with it
+  bool removed : 1 = false;      ///< see BrokerMonitor::removed()
+};
+
+/// A record on its way to a consumer. Offsets ascend within a partition; a queue counts as one
+/// partition, or as one for each group of messages that it keeps in order.
+struct Delivery {
+  RecordId record = 0;
+  std::uint32_t partition = 0;  ///< numbered through all topics of the broker
+  std::uint64_t offset = 0;
+};
+
+/// Delivery semantics.
+struct Semantics {
+  bool loses = false;
+  bool duplicates = false;
+
+  std::string_view name() const {
+    if (loses) return duplicates ? "no guarantee" : "at-most-once";
+    return duplicates ? "at-least-once" : "exactly-once";
+  }
+};
+
+}  // namespace faultline::messaging

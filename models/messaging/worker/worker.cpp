@@ -1,0 +1,140 @@
+#include "models/messaging/worker/worker.hpp"
+
+#include <stdexcept>
+
+#include "models/messaging/records/topics.hpp"
+#include "sim/components/storage/lot.hpp"
+
+namespace faultline::worker {
+
+using messaging::Producer;
+using messaging::Record;
+using messaging::RecordId;
+
+Worker::Worker(Context& context, const Parameters& parameters)
+    : ModelNode(context),
+      parameters_(parameters),
+      group_(messaging::GroupMonitor::of(context)),
+      acknowledged_(context.endpoint()) {
+  const std::vector<Upstream>& upstreams = context.service().upstreams;
+  const auto add_output = [&](const Upstream& broker) {
+    const auto& topics = messaging::BrokerMonitor::of(broker).topics();
+    outputs_.push_back({Producer::of(context.endpoint(), broker),
+                        messaging::find_topic(topics, parameters.output_topic)});
+  };
+  for (const Upstream& upstream : std::span(upstreams).subspan(1)) {
+    if (messaging::is_broker(*upstream.model)) {
+      add_output(upstream);
+    } else {
+      callers_.push_back(std::make_unique<Caller>(context, upstream, parameters.call));
+    }
+  }
+  if (outputs_.empty() && parameters.output_topic) add_output(upstreams.front());
+  consumer_ = make_consumer();
+}
+
+std::unique_ptr<messaging::Consumer> Worker::make_consumer() {
+  [[maybe_unused]] const messaging::Subscription subscription{
+      context_,        context_.service().upstreams.front(),
+      group_,          *this,
+      parameters_.ack, parameters_.concurrency};
+  throw std::logic_error("a broker without a consumer");
+}
+
+void Worker::start() {
+  occupy(0);
+  consumer_->start();
+}
+
+Task<Response> Worker::serve(Request) { co_return refused(Error::unavailable); }
+
+void Worker::occupy(std::int64_t change) {
+  busy_ += change;
+  context_.endpoint().meter().set_threads(context_.elapsed(), busy_, parameters_.concurrency);
+}
+
+Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
+  const RecordId id = delivery.record;
+  context_.endpoint().take_request();
+  group_.delivered(id);
+  const auto is_repeat = [&] { return parameters_.idempotent && group_.was_applied(id); };
+  if (is_repeat()) {
+    group_.processed(delivery);
+    co_return true;
+  }
+  occupy(1);
+  co_await compute(parameters_.work);
+  const Duration wait = parameters_.wait.sample_duration(random());
+  if (wait > Duration::zero()) co_await sleep(wait);
+  bool good = lot(id, context_.endpoint().world().seed) >= parameters_.poison_fraction &&
+              !random().chance(parameters_.failure_fraction);
+  if (good && !callers_.empty()) good = co_await call_upstreams(id);
+  occupy(-1);
+  if (!good) co_return false;
+  group_.processed(delivery);
+  if (is_repeat()) co_return true;  // another node was faster
+  if (!group_.settings().effects_in_transaction) group_.applied(id);
+  if (!outputs_.empty() && random().chance(parameters_.output_fraction)) {
+    publish_outputs(group_.broker().record(id), transaction);
+  }
+  co_return true;
+}
+
+Task<bool> Worker::call_upstreams(RecordId id) {
+  // The history has no writes of workers, so these keep away from the keys and values in it.
+  constexpr std::uint64_t apart = std::uint64_t{1} << 62U;
+  const Record& record = group_.broker().record(id);
+  Request request;
+  request.key = record.key;
+  request.operation = id;
+  request.session = messaging::session_of(context_);
+  if (parameters_.calls == Calls::write) {
+    request.kind = OperationKind::put;
+    request.key |= apart;
+    request.value = apart | id;
+    request.size = record.size;
+  }
+  for (const auto& caller : callers_) {
+    const Response response = co_await caller->call(request);
+    if (!response.accepted()) co_return false;
+  }
+  co_return true;
+}
+
+void Worker::publish_outputs(const Record& input, Producer* transaction) {
+  for (const Output& output : outputs_) {
+    Record record = input;
+    record.topic = output.topic;
+    record.outcome = Outcome::unknown;
+    record.removed = false;
+    messaging::BrokerMonitor& broker = output.producer->broker();
+    if (transaction != nullptr && &transaction->broker() == &broker) {
+      transaction->publish(broker.create(record, record.origin));
+    } else {
+      spawn(publish(*output.producer, record));
+    }
+  }
+}
+
+/// Publishes again until it is acknowledged, which holds up the acknowledgement of its input.
+Task<> Worker::publish(Producer& producer, Record output) {
+  const std::uint64_t number = outputs_begun_++;
+  unacknowledged_.insert(unacknowledged_.end(), number);
+  for (;;) {
+    const RecordId id = producer.broker().create(output, output.origin);
+    const Response response = co_await producer.publish_and_wait(id, 1);
+    if (response.accepted()) break;
+    co_await sleep(parameters_.call.retry.cap);
+  }
+  unacknowledged_.erase(number);
+  acknowledged_.notify();
+}
+
+Task<> Worker::flush() {
+  const std::uint64_t end = outputs_begun_;
+  while (!unacknowledged_.empty() && *unacknowledged_.begin() < end) {
+    co_await acknowledged_.wait();
+  }
+}
+
+}  // namespace faultline::worker
