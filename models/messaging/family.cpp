@@ -1,6 +1,7 @@
 #include "models/messaging/notifier/notifier.hpp"
 #include "models/messaging/notifier/subscribers.hpp"
 #include "models/messaging/outbox/outbox.hpp"
+#include "models/messaging/queue/queue.hpp"
 #include "models/messaging/records/checks.hpp"
 #include "models/messaging/records/producers.hpp"
 #include "models/messaging/records/rules.hpp"
@@ -14,6 +15,7 @@ void register_messaging(Registry& registry) {
   registry.add_workload<Subscribers>();
 
   registry.add_model<outbox::Outbox>();
+  registry.add_model<queue::Queue>();
   registry.add_model<worker::Worker>();
   registry.add_workload<messaging::Producers>();
   registry.add_rules<messaging::TopicRules>();

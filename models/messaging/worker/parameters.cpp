@@ -37,6 +37,7 @@ const ParameterTable<Parameters>& Worker::parameters() {
            "upstreams, or else at its own"),
       number("output_fraction", &Parameters::output_fraction, Unit::fraction,
              "share of records that have an output"),
+      included(&Parameters::on_queue, queue::consumer_parameters()),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -48,6 +49,7 @@ void Worker::settle(Parameters& parameters, const ServiceView& service, Settleme
     return out.problems.push_back(
         {"upstream", "a worker consumes from a broker (name one as its first upstream)"});
   }
+  queue::settle_consumer(parameters.on_queue, service.upstreams.front(), out);
   bool has_output = parameters.output_topic.has_value();
   const auto kind = parameters.calls == Calls::write ? OperationKind::put : OperationKind::get;
   for (const Upstream& called : std::span(service.upstreams).subspan(1)) {
@@ -71,6 +73,7 @@ std::unique_ptr<Monitor> Worker::monitor(const Parameters& parameters, const Ser
   settings.topics = parameters.topic;
   settings.claims = {.loses = parameters.ack == Ack::early,
                      .duplicates = parameters.ack == Ack::late && !parameters.idempotent};
+  settings.wants = queue::binding_of(parameters.on_queue);
   settings.deduplicates = parameters.idempotent;
   return std::make_unique<messaging::GroupMonitor>(service, std::move(settings));
 }

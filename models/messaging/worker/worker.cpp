@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "models/messaging/queue/consumer.hpp"
 #include "models/messaging/records/topics.hpp"
 #include "sim/components/storage/lot.hpp"
 
@@ -38,6 +39,9 @@ std::unique_ptr<messaging::Consumer> Worker::make_consumer() {
       context_,        context_.service().upstreams.front(),
       group_,          *this,
       parameters_.ack, parameters_.concurrency};
+  if (queue::is_queue(*subscription.broker.model)) {
+    return std::make_unique<queue::QueueConsumer>(subscription, parameters_.on_queue);
+  }
   throw std::logic_error("a broker without a consumer");
 }
 

@@ -1,0 +1,77 @@
+#include "models/messaging/queue/dispatcher.hpp"
+
+#include <algorithm>
+
+namespace faultline::queue {
+
+Dispatcher::Message* Dispatcher::find(Offset offset) {
+  const auto found = messages_.find(offset);
+  return found == messages_.end() ? nullptr : &found->second;
+}
+
+std::optional<Offset> Dispatcher::next() const {
+  return ready_.empty() ? std::nullopt : std::optional(*ready_.begin());
+}
+
+std::vector<Offset> Dispatcher::held_by(SessionId session) const {
+  std::vector<Offset> offsets;
+  for (auto each = held_.lower_bound({session, 0}); each != held_.end() && each->first == session;
+       ++each) {
+    offsets.push_back(each->second);
+  }
+  return offsets;
+}
+
+std::pair<Time, Offset> Dispatcher::next_due() const {
+  return timers_.empty() ? std::pair<Time, Offset>(never, 0) : *timers_.begin();
+}
+
+void Dispatcher::add(Offset offset, Message message) {
+  messages_.emplace_hint(messages_.end(), offset, message);
+  if (message.group) {
+    std::list<Offset>& group = groups_[*message.group];
+    group.push_back(offset);
+    if (group.size() > 1) return;
+  }
+  ready_.insert(ready_.end(), offset);
+}
+
+Dispatcher::Message& Dispatcher::unlist(Offset offset) {
+  Message& message = messages_.at(offset);
+  if (message.due == never) {
+    ready_.erase(offset);
+  } else {
+    held_.erase({std::exchange(message.holder, 0), offset});
+    timers_.erase({std::exchange(message.due, never), offset});
+  }
+  return message;
+}
+
+void Dispatcher::hide(Offset offset, SessionId holder, Time due) {
+  Message& message = unlist(offset);
+  message.holder = holder;
+  message.due = due;
+  if (holder != 0) held_.emplace(holder, offset);
+  timers_.emplace_hint(timers_.end(), due, offset);
+}
+
+void Dispatcher::make_ready(Offset offset) {
+  unlist(offset);
+  ready_.insert(offset);
+}
+
+void Dispatcher::remove(Offset offset) {
+  if (const std::optional<Key> key = unlist(offset).group) {
+    std::list<Offset>& group = groups_.at(*key);
+    const bool was_first = group.front() == offset;
+    group.erase(std::ranges::find(group, offset));
+    if (group.empty()) {
+      groups_.erase(*key);
+    } else if (was_first) {
+      ready_.insert(group.front());
+    }
+  }
+  messages_.erase(offset);
+}
+
+}  // namespace faultline::queue

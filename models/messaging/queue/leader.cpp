@@ -1,0 +1,274 @@
+#include "models/messaging/queue/leader.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "models/messaging/queue/metrics.hpp"
+
+namespace faultline::queue {
+
+Leader::Leader(Context& context, const Parameters& parameters, const Store& store, Append append)
+    : context_(context),
+      parameters_(parameters),
+      monitor_(QueueMonitor::of(context)),
+      append_(std::move(append)),
+      queues_(monitor_.queue_count()),
+      proposed_(context.endpoint()),
+      timer_set_(context.endpoint()) {
+  for (QueueId queue = 0; queue < queues_.size(); ++queue) {
+    store.messages(queue).for_each([&](Offset offset, const Store::Message& message) {
+      enqueued(queue, offset, message.record, message.failures);
+    });
+  }
+  tasks_.spawn(append_proposals());
+  tasks_.spawn(expire_timers());
+}
+
+// ---- connections -------------------------------------------------------------------------------
+
+Socket::Address Leader::accept(Socket::Address client) {
+  Socket::Listener& listener = *this;
+  const auto socket = std::make_shared<Socket>(context_.endpoint(), listener,
+                                               parameters_.connection_timeout, ++last_session_);
+  sessions_[last_session_].socket = socket;
+  socket->connect(std::move(client));
+  return socket->address();
+}
+
+void Leader::close_connections() {
+  for (const auto& [id, session] : sessions_) session.socket->close();
+}
+
+void Leader::received(Socket& socket, std::span<const Frame> frames) {
+  const SessionId id = socket.id();
+  Session& session = sessions_.at(id);
+  for (const Frame& frame : frames) {
+    switch (frame.kind) {
+      case Frame::Kind::heartbeat:
+        break;
+      case Frame::Kind::publish:
+        context_.endpoint().take_request();
+        admit({Command::Kind::publish, frame.record, 0, frame.number, id});
+        break;
+      case Frame::Kind::consume:
+        session.queue = static_cast<QueueId>(frame.number);
+        break;
+      case Frame::Kind::credit:
+        if (session.credit == 0) queues_[session.queue].consumers.push_back(id);
+        session.credit += frame.number;
+        changed_.insert(session.queue);
+        break;
+      case Frame::Kind::cancel:
+        session.credit = 0;
+        std::erase(queues_[session.queue].consumers, id);
+        break;
+      default:
+        settle(id, session.queue, frame);
+    }
+  }
+  dispatch();
+}
+
+void Leader::closed(Socket& socket) {
+  const SessionId id = socket.id();
+  const QueueId queue = sessions_.at(id).queue;
+  sessions_.erase(id);
+  std::erase(queues_[queue].consumers, id);
+  std::erase_if(blocked_, [id](const Command& publish) { return publish.publisher == id; });
+  if (parameters_.delivery == Mode::push) {
+    for (const Offset offset : queues_[queue].messages.held_by(id)) {
+      if (parameters_.flaw == Flaw::deletes_unacknowledged) {
+        remove(queue, offset, Command::Kind::settle);
+      } else {
+        fail(queue, offset, false);
+      }
+    }
+  }
+  dispatch();
+}
+
+// ---- publishing --------------------------------------------------------------------------------
+
+void Leader::admit(const Command& publish) {
+  if (blocked_.empty() && has_room(publish.record)) return propose_publish(publish);
+  if (parameters_.overflow == Overflow::block) return blocked_.push_back(publish);
+  context_.emit(rejected);
+  answer(publish, Frame::Kind::refuse);
+}
+
+bool Leader::has_room(RecordId record) const {
+  if (!parameters_.max_length || parameters_.overflow == Overflow::drop_head) return true;
+  bool room = true;
+  monitor_.route(record, [&](QueueId id) {
+    const std::size_t length = queues_[id].messages.waiting() + queues_[id].uncommitted;
+    room &= std::cmp_less(length, *parameters_.max_length);
+  });
+  return room;
+}
+
+void Leader::propose_publish(const Command& publish) {
+  monitor_.route(publish.record, [&](QueueId id) { ++queues_[id].uncommitted; });
+  propose(publish);
+  if (parameters_.flaw == Flaw::confirms_before_commit) answer(publish, Frame::Kind::confirm);
+}
+
+void Leader::committed(const Command& publish) {
+  monitor_.route(publish.record, [&](QueueId id) { --queues_[id].uncommitted; });
+  answer(publish, Frame::Kind::confirm);
+}
+
+void Leader::answer(const Command& publish, Frame::Kind kind) {
+  const auto session = sessions_.find(publish.publisher);
+  if (!parameters_.confirms || session == sessions_.end()) return;
+  session->second.socket->send({kind, publish.record, publish.number});
+}
+
+void Leader::propose(const Command& command) {
+  proposals_.push_back(command);
+  proposed_.notify();
+}
+
+/// What was proposed while the last entry was prepared becomes the next one.
+Task<> Leader::append_proposals() {
+  constexpr std::size_t max_commands = 256;
+  for (;;) {
+    while (proposals_.empty()) co_await proposed_.wait();
+    auto entry = std::make_shared<Commands>();
+    Duration work{0};
+    while (!proposals_.empty() && entry->all.size() < max_commands) {
+      const Command& command = entry->all.emplace_back(proposals_.front());
+      proposals_.pop_front();
+      if (command.kind != Command::Kind::publish) continue;
+      entry->payload += monitor_.record(command.record).size;
+      work += parameters_.work.sample_duration(context_.random());
+    }
+    co_await context_.compute(work);
+    append_(std::move(entry));
+  }
+}
+
+// ---- delivering --------------------------------------------------------------------------------
+
+void Leader::enqueued(QueueId queue, Offset offset, RecordId record, std::uint32_t failures) {
+  Dispatcher::Message message{record, failures};
+  if (parameters_.fifo && parameters_.flaw != Flaw::ignores_message_groups) {
+    message.group = message_group(monitor_.record(record));
+  }
+  queues_[queue].messages.add(offset, message);
+  changed_.insert(queue);
+}
+
+void Leader::dispatch() {
+  while (!changed_.empty()) {
+    const QueueId id = *changed_.begin();
+    deliver(id);
+    const Dispatcher& messages = queues_[id].messages;
+    while (parameters_.bounded_by(Overflow::drop_head) && messages.next() &&
+           std::cmp_greater(messages.waiting(), *parameters_.max_length)) {
+      remove(id, *messages.next(), Command::Kind::drop);
+    }
+    changed_.erase(id);
+  }
+  while (!blocked_.empty() && has_room(blocked_.front().record)) {
+    propose_publish(blocked_.front());
+    blocked_.pop_front();
+  }
+}
+
+/// A poll gets as much as there is at once, and is over then.
+void Leader::deliver(QueueId id) {
+  QueueState& queue = queues_[id];
+  const bool polled = parameters_.delivery == Mode::pull;
+  while (queue.messages.next() && !queue.consumers.empty()) {
+    const SessionId consumer = queue.consumers.front();
+    queue.consumers.pop_front();
+    Session& session = sessions_.at(consumer);
+    do {
+      const Offset offset = *queue.messages.next();
+      const RecordId record = queue.messages.find(offset)->record;
+      hide(id, offset, consumer, parameters_.visibility_timeout);
+      session.socket->send({Frame::Kind::deliver, record, offset}, monitor_.record(record).size);
+      --session.credit;
+    } while (polled && session.credit > 0 && queue.messages.next());
+    if (polled) session.credit = 0;
+    if (session.credit > 0) queue.consumers.push_back(consumer);
+  }
+}
+
+/// An acknowledgement counts even after the visibility timeout; other answers only from the holder.
+void Leader::settle(SessionId from, QueueId queue, const Frame& frame) {
+  Dispatcher& messages = queues_[queue].messages;
+  const Offset offset = frame.number;
+  const Dispatcher::Message* const message = messages.find(offset);
+  if (message == nullptr || message->record != frame.record) return;
+  if (frame.kind == Frame::Kind::ack) return remove(queue, offset, Command::Kind::settle);
+  if (message->holder != from) return;
+  if (frame.kind == Frame::Kind::nack) return fail(queue, offset, true);
+  if (frame.kind == Frame::Kind::reject) return remove(queue, offset, Command::Kind::dead_letter);
+  messages.make_ready(offset);
+  changed_.insert(queue);
+}
+
+void Leader::fail(QueueId queue, Offset offset, bool back_off) {
+  Dispatcher& messages = queues_[queue].messages;
+  Dispatcher::Message& message = *messages.find(offset);
+  if (++message.failures == parameters_.max_deliveries) {
+    return remove(queue, offset, Command::Kind::dead_letter);
+  }
+  propose({Command::Kind::fail, message.record, queue, offset});
+  if (back_off && parameters_.redelivery_delay > Duration::zero()) {
+    const double delay =
+        std::ldexp(seconds(parameters_.redelivery_delay), static_cast<int>(message.failures - 1));
+    return hide(queue, offset, 0,
+                from_seconds(std::min(delay, seconds(parameters_.max_redelivery_delay))));
+  }
+  messages.make_ready(offset);
+  changed_.insert(queue);
+}
+
+/// A dead letter is published before its original is removed, so a failover cannot lose it.
+void Leader::remove(QueueId queue, Offset offset, Command::Kind why) {
+  Dispatcher& messages = queues_[queue].messages;
+  const RecordId record = messages.find(offset)->record;
+  messages.remove(offset);
+  changed_.insert(queue);
+  if (why != Command::Kind::settle) {
+    if (const auto letter = monitor_.make_dead_letter(record)) {
+      propose_publish({Command::Kind::publish, *letter});
+    }
+  }
+  propose({why, record, queue, offset});
+}
+
+void Leader::hide(QueueId queue, Offset offset, SessionId holder, Duration span) {
+  const Time due = context_.elapsed() + span;
+  queues_[queue].messages.hide(offset, holder, due);
+  if (due >= next_timer_) return;
+  next_timer_ = due;
+  timer_set_.notify();
+}
+
+Task<> Leader::expire_timers() {
+  for (;;) {
+    std::optional<Duration> left;
+    if (next_timer_ != never) left = next_timer_ - context_.elapsed();
+    co_await timer_set_.wait(left);
+    next_timer_ = never;
+    for (QueueId id = 0; id < queues_.size(); ++id) {
+      Dispatcher& messages = queues_[id].messages;
+      while (messages.next_due().first <= context_.elapsed()) {
+        const Offset offset = messages.next_due().second;
+        changed_.insert(id);
+        if (messages.find(offset)->holder == 0) {
+          messages.make_ready(offset);
+        } else {
+          fail(id, offset, false);
+        }
+      }
+      next_timer_ = std::min(next_timer_, messages.next_due().first);
+    }
+    dispatch();
+  }
+}
+
+}  // namespace faultline::queue

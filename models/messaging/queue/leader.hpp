@@ -1,0 +1,84 @@
+// What a node does while it leads: it admits what publishers send, proposes it to the log, confirms
+// it once it is committed, and hands messages to the consumers that have credit, round robin.
+//
+// All of this ends with the term. The next leader starts from the store, so it delivers again
+// whatever was not settled in the log.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "models/messaging/queue/dispatcher.hpp"
+#include "models/messaging/queue/monitor.hpp"
+
+namespace faultline::queue {
+
+class Leader final : private Socket::Listener {
+ public:
+  using Append = std::function<void(raft::RecordRef)>;
+
+  Leader(Context& context, const Parameters& parameters, const Store& store, Append append);
+
+  Socket::Address accept(Socket::Address client);
+  void close_connections();
+
+  // A committed entry is executed: each message that it adds, each publish, and then its end.
+  void enqueued(QueueId queue, Offset offset, RecordId record, std::uint32_t failures = 0);
+  void committed(const Command& publish);
+  void dispatch();
+
+  const Dispatcher& messages(QueueId queue) const { return queues_[queue].messages; }
+  std::size_t blocked() const { return blocked_.size(); }
+
+ private:
+  struct Session {
+    std::shared_ptr<Socket> socket;
+    QueueId queue = 0;  ///< of a consumer
+    std::uint64_t credit = 0;
+  };
+  struct QueueState {
+    Dispatcher messages;
+    std::deque<SessionId> consumers;  ///< those with credit
+    std::size_t uncommitted = 0;      ///< publishes on their way here
+  };
+
+  void received(Socket& socket, std::span<const Frame> frames) override;
+  void closed(Socket& socket) override;
+
+  // Publishing.
+  void admit(const Command& publish);
+  bool has_room(RecordId record) const;
+  void propose_publish(const Command& publish);
+  void answer(const Command& publish, Frame::Kind kind);
+  void propose(const Command& command);
+  Task<> append_proposals();
+
+  // Delivering.
+  void deliver(QueueId id);
+  void settle(SessionId from, QueueId queue, const Frame& frame);
+  void fail(QueueId queue, Offset offset, bool back_off);
+  void remove(QueueId queue, Offset offset, Command::Kind why);
+  void hide(QueueId queue, Offset offset, SessionId holder, Duration span);
+  Task<> expire_timers();
+
+  Context& context_;
+  const Parameters& parameters_;
+  QueueMonitor& monitor_;
+  Append append_;
+  SessionId last_session_ = 0;
+  std::map<SessionId, Session> sessions_;
+  std::vector<QueueState> queues_;
+  std::set<QueueId> changed_;  ///< since the last dispatch()
+  std::deque<Command> blocked_;
+  std::deque<Command> proposals_;
+  Time next_timer_ = never;
+  messaging::Signal proposed_;
+  messaging::Signal timer_set_;
+  TaskScope tasks_;
+};
+
+}  // namespace faultline::queue

@@ -1,0 +1,20 @@
+// The metrics of a message queue, beyond those of every broker.
+#pragma once
+
+#include "models/messaging/records/metrics.hpp"
+
+namespace faultline::queue {
+
+inline constexpr EventKind ready_messages =
+    gauge_metric("ready", {.chart = "Messages ready", .better = MetricStyle::Better::less});
+inline constexpr EventKind unacknowledged_messages =
+    gauge_metric("unacknowledged", {.chart = "Messages unacknowledged"});
+inline constexpr EventKind blocked_messages = gauge_metric(
+    "blocked",
+    {.chart = "Publishes blocked", .headline = true, .better = MetricStyle::Better::less});
+inline constexpr EventKind dropped = messaging::anomaly_metric("dropped", "Messages dropped");
+inline constexpr EventKind rejected = messaging::anomaly_metric("rejected", "Publishes rejected");
+inline constexpr EventKind unroutable = messaging::anomaly_metric("unroutable");
+inline constexpr EventKind deduplicated = counter_metric("deduplicated");
+
+}  // namespace faultline::queue
