@@ -86,7 +86,7 @@ class WorkloadReader {
   }
 
   /// A target's own client library chooses nodes and retries, and has timeouts of its own.
-  void defer_to_driver(const ObjectReader& object) {
+  void defer_to_driver(ObjectReader& object) {
     const ServiceSettings* target = settled_target();
     if (target == nullptr || !target->model->has_driver()) return;
     if (!object.has("timeout")) {
