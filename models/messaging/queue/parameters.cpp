@@ -117,7 +117,8 @@ void Queue::settle(Parameters& parameters, const ServiceView& service, Settlemen
 Figures Queue::figures(const Parameters&) {
   return messaging::broker_metrics() +
          Figures({&ready_messages, &unacknowledged_messages, &blocked_messages, &dropped, &rejected,
-                  &unroutable, &deduplicated});
+                  &unroutable, &deduplicated, &EventKind::leader_elected,
+                  &EventKind::leader_stepped_down, &EventKind::caught_up});
 }
 
 std::vector<EndpointId> Queue::replica_nodes(const Parameters& parameters,
