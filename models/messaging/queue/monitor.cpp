@@ -35,7 +35,7 @@ std::optional<RecordId> QueueMonitor::make_dead_letter(RecordId id) {
 }
 
 std::uint32_t QueueMonitor::ordered_stream(RecordId id) {
-  if (!parameters_.fifo) return 0;
+  if (!parameters_.fifo) return messaging::Delivery::unordered;
   const auto next = static_cast<std::uint32_t>(streams_.size());
   return streams_.try_emplace(message_group(record(id)), next).first->second;
 }

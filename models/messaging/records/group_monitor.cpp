@@ -50,11 +50,17 @@ void GroupMonitor::processed(Delivery delivery) {
   emit(records_processed);
   emit(bytes_processed, record.size);
   emit(end_to_end, static_cast<std::uint64_t>((now() - record.origin).count()));
-  check_order(delivery, record);
+  // Only the first processing of each record counts: a replay is a matter of duplicates.
+  check_partition_order(delivery, record);
+  if (record.keyed) check_key_order(delivery, record);
 }
 
-/// Only the first processing of each record counts: a replay is a matter of duplicates.
-void GroupMonitor::check_order(Delivery delivery, const Record& record) {
+void GroupMonitor::check_partition_order(Delivery delivery, const Record& record) {
+  if (delivery.partition == Delivery::unordered) {
+    partition_order_.verdict = Verdict::unknown;
+    partition_order_.reason = "a queue without FIFO groups has no partitions";
+    return;
+  }
   if (next_offsets_.size() <= delivery.partition) next_offsets_.resize(delivery.partition + 1U);
   std::uint64_t& next = next_offsets_[delivery.partition];
   ++partition_order_.checked;
@@ -68,7 +74,9 @@ void GroupMonitor::check_order(Delivery delivery, const Record& record) {
     });
   }
   next = std::max(next, delivery.offset + 1);
-  if (!record.keyed) return;
+}
+
+void GroupMonitor::check_key_order(Delivery delivery, const Record& record) {
   ++key_order_.checked;
   const std::uint64_t stream = std::uint64_t{record.producer} << 16U | record.topic;
   RecordId& newest = newest_[scatter(scatter(stream) ^ record.key)];

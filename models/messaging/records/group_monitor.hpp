@@ -69,7 +69,8 @@ class GroupMonitor : public Monitor {
   }
   /// Returns whether it had the mark already.
   bool set(RecordId id, Mark mark);
-  void check_order(Delivery delivery, const Record& record);
+  void check_partition_order(Delivery delivery, const Record& record);
+  void check_key_order(Delivery delivery, const Record& record);
   LagHistory::Sample total_lag() const;
   /// Returns when the last record for the group was published.
   Time check_outcomes(MonitorReport& report, CheckResult& lost, CheckResult& aborted);

@@ -32,9 +32,12 @@ struct Record {
   bool removed : 1 = false;      ///< see BrokerMonitor::removed()
 };
 
-/// A record on its way to a consumer. Offsets ascend within a partition; a queue counts as one
-/// partition, or as one for each group of messages that it keeps in order.
+/// A record on its way to a consumer. Offsets ascend within a partition; a FIFO queue counts as one
+/// partition for each group of messages.
 struct Delivery {
+  /// The partition of a broker that promises no order.
+  static constexpr std::uint32_t unordered = ~std::uint32_t{0};
+
   RecordId record = 0;
   std::uint32_t partition = 0;  ///< numbered through all topics of the broker
   std::uint64_t offset = 0;
