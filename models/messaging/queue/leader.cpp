@@ -215,6 +215,7 @@ void Leader::fail(QueueId queue, Offset offset, bool back_off) {
   if (++message.failures == parameters_.max_deliveries) {
     return remove(queue, offset, Command::Kind::dead_letter);
   }
+  context_.emit(requeued);
   propose({Command::Kind::fail, message.record, queue, offset});
   if (back_off && parameters_.redelivery_delay > Duration::zero()) {
     const double delay =

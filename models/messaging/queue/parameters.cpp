@@ -116,7 +116,7 @@ void Queue::settle(Parameters& parameters, const ServiceView& service, Settlemen
 
 Figures Queue::figures(const Parameters&) {
   return messaging::broker_metrics() +
-         Figures({&ready_messages, &unacknowledged_messages, &blocked_messages, &dropped, &rejected,
+         Figures({&ready_messages, &unacknowledged_messages, &blocked_messages, &requeued, &dropped, &rejected,
                   &unroutable, &deduplicated, &EventKind::leader_elected,
                   &EventKind::leader_stepped_down, &EventKind::caught_up});
 }
