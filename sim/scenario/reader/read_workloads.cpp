@@ -155,7 +155,7 @@ class WorkloadReader {
     const std::string at_target = object.has("target") ? object.at("target") : object.pointer();
     if (model != nullptr) reading_.require_interfaces(type.needs, *target, at_target);
     for (const OperationKind kind : type.traits.kinds) {
-      if (!reading_.is_settled(settings_.target)) break;
+      if (!reading_.is_settled(settings_.target) || target->model->consumes()) break;
       if (const auto& asked = who_answers(services, *target, kind); !serves(asked, kind)) {
         reading_.problem(at_target,
                          fmt::format("\"{}\" does not support {} (choose another target{})",
@@ -228,6 +228,11 @@ class WorkloadReader {
     if (target.copies > 1) reading_.problem(pointer, reading_.needs_a_map(target));
     if (target.model != nullptr && !target.model->answers()) {
       reading_.problem(pointer, reading_.answers_nobody(target));
+    }
+    if (target.model != nullptr && target.model->consumes()) {
+      reading_.problem(pointer, fmt::format("\"{}\" pulls its work from its upstream and serves no "
+                                            "requests (target that service instead)",
+                                            target.name));
     }
   }
 
@@ -514,7 +519,7 @@ class WorkloadReader {
     const auto target = std::find_if(services.begin(), services.end(), [this](const auto& service) {
       return service.name == settings_.target;
     });
-    if (!reading_.is_settled(settings_.target)) return;
+    if (!reading_.is_settled(settings_.target) || target->model->consumes()) return;
     const auto does = [&](OperationKind kind) {
       return serves(who_answers(services, *target, kind), kind);
     };
