@@ -104,6 +104,23 @@ void TopicRules::after_settle(ScenarioDraft& draft, ServiceSettings& service) co
         service, "copies",
         fmt::format("a {} service runs once (use more nodes instead)", service.model->name()));
   }
+  for (const std::uint32_t position : service.upstreams) {
+    const ServiceSettings& upstream = services[position];
+    if (is_broker(*upstream.model) &&
+        service.model->resolver(service.parameters.get()) != nullptr) {
+      draft.refuse(
+          service, "upstream",
+          fmt::format(R"(the clients of the broker "{}" find its nodes themselves (target )"
+                      "it directly)",
+                      upstream.name));
+    }
+    // A consumer says itself what its upstreams lack.
+    if (upstream.model->consumes() && service.model->answers() && !source) {
+      draft.refuse(
+          service, "upstream",
+          fmt::format(R"("{}" serves no requests (publish to its broker instead))", upstream.name));
+    }
+  }
   const auto check = [&](std::string_view key, const ServiceSettings& broker, auto find) {
     if (draft.has_problem(broker)) return;
     try {
