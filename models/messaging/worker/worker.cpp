@@ -64,6 +64,8 @@ Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
   const auto is_repeat = [&] { return parameters_.idempotent && group_.was_applied(id); };
   if (is_repeat()) {
     group_.processed(delivery);
+    // The first attempt may have crashed between its effect and its output.
+    if (!group_.settings().effects_in_transaction) publish_outputs(id, transaction);
     co_return true;
   }
   occupy(1);
@@ -76,11 +78,10 @@ Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
   occupy(-1);
   if (!good) co_return false;
   group_.processed(delivery);
-  if (is_repeat()) co_return true;  // another node was faster
-  if (!group_.settings().effects_in_transaction) group_.applied(id);
-  if (!outputs_.empty() && random().chance(parameters_.output_fraction)) {
-    publish_outputs(group_.broker().record(id), transaction);
-  }
+  const bool repeat = is_repeat();  // another node was faster
+  const bool in_transaction = group_.settings().effects_in_transaction;
+  if (!repeat && !in_transaction) group_.applied(id);
+  if (!repeat || !in_transaction) publish_outputs(id, transaction);
   co_return true;
 }
 
@@ -105,9 +106,12 @@ Task<bool> Worker::call_upstreams(RecordId id) {
   co_return true;
 }
 
-void Worker::publish_outputs(const Record& input, Producer* transaction) {
+void Worker::publish_outputs(RecordId id, Producer* transaction) {
+  // The same records have an output in every attempt.
+  const std::uint64_t salt = context_.endpoint().world().seed + 1 + group_.id();
+  if (outputs_.empty() || lot(id, scatter(salt)) >= parameters_.output_fraction) return;
   for (const Output& output : outputs_) {
-    Record record = input;
+    Record record = group_.broker().record(id);
     record.topic = output.topic;
     record.outcome = Outcome::unknown;
     record.removed = false;

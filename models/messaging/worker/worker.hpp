@@ -7,7 +7,7 @@
 //    had: at most once. Late, after it, repeats that: at least once.
 // 2. An idempotent consumer stores the record's id with its effect, and skips ids that it has. A
 //    record may then be processed twice, and takes effect once (Helland, "Idempotence Is Not a
-//    Medical Condition", 2012).
+//    Medical Condition", 2012). It publishes its output again, which may have been lost.
 // 3. A poison record fails every time. The consumer or the broker decides when it is given up.
 //
 // How records are fetched, shared among the nodes and acknowledged is the broker's consumer's job.
@@ -79,7 +79,7 @@ class Worker final : public ModelNode<Worker>, private messaging::Handler {
   Task<> flush() override;
   std::unique_ptr<messaging::Consumer> make_consumer();
   Task<bool> call_upstreams(messaging::RecordId id);
-  void publish_outputs(const messaging::Record& input, messaging::Producer* transaction);
+  void publish_outputs(messaging::RecordId id, messaging::Producer* transaction);
   Task<> publish(messaging::Producer& producer, messaging::Record output);
   void occupy(std::int64_t change);
 
