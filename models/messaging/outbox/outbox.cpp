@@ -84,7 +84,8 @@ Task<bool> Outbox::ask_store(OperationKind kind) {
   Request request;
   request.kind = kind;
   request.key = ~Key{0} >> 1U;
-  request.value = request.key;
+  // Stores take a value that they have seen for a retry.
+  request.value = Value{1} << 62U | static_cast<Value>((context_.elapsed() - Time{}).count());
   request.operation = ++requests_;
   request.session = messaging::session_of(context_);
   co_return (co_await store_.call(request)).accepted();
@@ -101,13 +102,11 @@ Task<> Outbox::relay() {
       sends.push_back(producer_->publish_and_wait(table_.unsent[i], 1));
     }
     const std::vector<Response> answers = co_await together(context_.endpoint(), std::move(sends));
-    bool sent = count > 0 && std::ranges::all_of(answers, &Response::accepted);
-    if (sent) sent = co_await ask_store(OperationKind::put);
-    if (sent) {
-      table_.unsent.erase(table_.unsent.begin(),
-                          table_.unsent.begin() + static_cast<std::ptrdiff_t>(count));
-    }
-    if (!sent || count < parameters_.batch) co_await sleep(parameters_.poll_interval);
+    const auto sent = std::ranges::find_if_not(answers, &Response::accepted) - answers.begin();
+    bool marked = sent > 0;
+    if (marked) marked = co_await ask_store(OperationKind::put);
+    if (marked) table_.unsent.erase(table_.unsent.begin(), table_.unsent.begin() + sent);
+    if (!marked || sent < parameters_.batch) co_await sleep(parameters_.poll_interval);
   }
 }
 
