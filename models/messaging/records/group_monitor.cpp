@@ -102,7 +102,9 @@ void GroupMonitor::applied(RecordId id) {
 }
 
 void GroupMonitor::dead_lettered(RecordId id) {
-  if (!set(id, Mark::dead)) emit(dead_letters);
+  if (set(id, Mark::dead)) return;
+  emit(dead_letters);
+  ++dead_letters_;
 }
 
 LagHistory::Sample GroupMonitor::total_lag() const {
@@ -196,6 +198,12 @@ MonitorReport GroupMonitor::finish() {
                                            service().name(), aborted.violations),
                                Tone::bad});
   }
+  if (dead_letters_ > 0) {
+    report.findings.push_back(
+        {fmt::format("{} gave up on {{dead_letters}} of its records (dead letters).",
+                     service().name()),
+         Tone::bad, "dead_letters"});
+  }
   if (lost.checked > 0) add_delivery_finding(report, claimed, measured);
   return report;
 }
@@ -209,8 +217,8 @@ void GroupMonitor::add_delivery_finding(MonitorReport& report, Semantics claimed
     report.findings.push_back(
         {fmt::format(
              "{} processes {{processing_rate}}, end to end in {{end_to_end_p50}} at the "
-             "median and {{end_to_end_p99}} at p99; each record took effect exactly once{}{}.",
-             name,
+             "median and {{end_to_end_p99}} at p99; each {}record took effect exactly once{}{}.",
+             name, dead_letters_ > 0 ? "other " : "",
              claimed.loses || claimed.duplicates
                  ? fmt::format(" (its settings claim {})", claimed.name())
                  : "",

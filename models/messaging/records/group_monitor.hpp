@@ -87,6 +87,7 @@ class GroupMonitor : public Monitor {
   FlatMap<std::uint64_t, RecordId> newest_;  ///< processed, by a hash of producer, topic and key
   LagHistory lags_;
   std::uint64_t duplicate_effects_ = 0;
+  std::uint64_t dead_letters_ = 0;
   CheckResult duplicates_ = check_named(no_duplicates);
   CheckResult partition_order_ = check_named(partition_order);
   CheckResult key_order_ = check_named(key_order);
