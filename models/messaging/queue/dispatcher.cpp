@@ -1,10 +1,12 @@
 #include "models/messaging/queue/dispatcher.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 namespace faultline::queue {
 
 Dispatcher::Message* Dispatcher::find(Offset offset) {
+  while (!backlog_.empty() && backlog_.front().first <= offset) take_from_backlog();
   const auto found = messages_.find(offset);
   return found == messages_.end() ? nullptr : &found->second;
 }
@@ -27,6 +29,12 @@ std::pair<Time, Offset> Dispatcher::next_due() const {
 }
 
 void Dispatcher::add(Offset offset, Message message) {
+  if (!messages_.empty() && offset <= messages_.rbegin()->first) {
+    throw std::logic_error("a queue has used an offset twice");
+  }
+  if (!message.group && !ready_.empty()) {
+    return backlog_.push_back({offset, {message.record, message.failures}});
+  }
   messages_.emplace_hint(messages_.end(), offset, message);
   if (message.group) {
     std::list<Offset>& group = groups_[*message.group];
@@ -36,10 +44,18 @@ void Dispatcher::add(Offset offset, Message message) {
   ready_.insert(ready_.end(), offset);
 }
 
+void Dispatcher::take_from_backlog() {
+  const auto [offset, stored] = backlog_.front();
+  backlog_.pop_front();
+  messages_.emplace_hint(messages_.end(), offset, Message{stored.record, stored.failures});
+  ready_.insert(ready_.end(), offset);
+}
+
 Dispatcher::Message& Dispatcher::unlist(Offset offset) {
   Message& message = messages_.at(offset);
   if (message.due == never) {
     ready_.erase(offset);
+    if (ready_.empty() && !backlog_.empty()) take_from_backlog();
   } else {
     held_.erase({std::exchange(message.holder, 0), offset});
     timers_.erase({std::exchange(message.due, never), offset});
@@ -49,6 +65,9 @@ Dispatcher::Message& Dispatcher::unlist(Offset offset) {
 
 void Dispatcher::hide(Offset offset, SessionId holder, Time due) {
   Message& message = unlist(offset);
+  if (message.group && groups_.at(*message.group).front() != offset) {
+    throw std::logic_error("a message has overtaken another of its group");
+  }
   message.holder = holder;
   message.due = due;
   if (holder != 0) held_.emplace(holder, offset);

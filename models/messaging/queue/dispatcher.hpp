@@ -4,6 +4,7 @@
 //                                        ^------- delayed <-----'
 #pragma once
 
+#include <deque>
 #include <list>
 #include <map>
 #include <optional>
@@ -29,7 +30,7 @@ class Dispatcher {
   Message* find(Offset offset);
   std::size_t unacknowledged() const { return held_.size(); }
   /// All that no consumer holds.
-  std::size_t waiting() const { return messages_.size() - held_.size(); }
+  std::size_t waiting() const { return backlog_.size() + messages_.size() - held_.size(); }
   /// The oldest message that may be delivered.
   std::optional<Offset> next() const;
   std::vector<Offset> held_by(SessionId session) const;
@@ -46,7 +47,10 @@ class Dispatcher {
 
  private:
   Message& unlist(Offset offset);
+  void take_from_backlog();
 
+  /// Compactly, the messages without a group that come after all others. Empty if none is ready.
+  std::deque<std::pair<Offset, Store::Message>> backlog_;
   std::map<Offset, Message> messages_;
   std::set<Offset> ready_;
   std::set<std::pair<SessionId, Offset>> held_;

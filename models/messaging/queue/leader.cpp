@@ -91,6 +91,7 @@ void Leader::closed(Socket& socket) {
 
 void Leader::admit(const Command& publish) {
   if (blocked_.empty() && has_room(publish.record)) return propose_publish(publish);
+  monitor_.overflowed();
   if (parameters_.overflow == Overflow::block) return blocked_.push_back(publish);
   context_.emit(rejected);
   answer(publish, Frame::Kind::refuse);
@@ -165,6 +166,7 @@ void Leader::dispatch() {
     const Dispatcher& messages = queues_[id].messages;
     while (parameters_.bounded_by(Overflow::drop_head) && messages.next() &&
            std::cmp_greater(messages.waiting(), *parameters_.max_length)) {
+      monitor_.overflowed();
       remove(id, *messages.next(), Command::Kind::drop);
     }
     changed_.erase(id);

@@ -1,5 +1,7 @@
 #include "models/messaging/queue/monitor.hpp"
 
+#include <fmt/format.h>
+
 #include "models/messaging/queue/metrics.hpp"
 #include "models/messaging/queue/queue.hpp"
 #include "sim/model/service.hpp"
@@ -141,6 +143,21 @@ std::vector<ServicePart> QueueMonitor::parts() const {
                               static_cast<double>(depth(queue).unacknowledged));
   }
   return all;
+}
+
+MonitorReport QueueMonitor::finish() {
+  MonitorReport report = BrokerMonitor::finish();
+  if (!overflowed_) return report;
+  const bool blocks = parameters_.overflow == Overflow::block;
+  const bool drops = parameters_.overflow == Overflow::drop_head;
+  const char* const outcome = blocks  ? "held back publishers"
+                              : drops ? "dropped {dropped} of the oldest messages"
+                                      : "rejected {rejected} of the publishes";
+  report.findings.push_back(
+      {fmt::format("A queue of {} reached its max_length of {} and {}.", service().name(),
+                   parameters_.max_length.value_or(0), outcome),
+       MonitorReport::Finding::Tone::bad, blocks ? "blocked" : "ready"});
+  return report;
 }
 
 }  // namespace faultline::queue

@@ -45,6 +45,8 @@ class QueueMonitor final : public messaging::BrokerMonitor {
   std::uint32_t ordered_stream(RecordId id);
 
   void took_office(std::uint32_t node, std::shared_ptr<const Store> store);
+  /// A queue at its max_length has dropped, rejected or blocked a message.
+  void overflowed() { overflowed_ = true; }
   /// A replica has executed a command that takes a message out of its queue.
   void left_queue(const Command& command);
 
@@ -55,6 +57,7 @@ class QueueMonitor final : public messaging::BrokerMonitor {
   std::vector<messaging::PartitionLag> lag(const messaging::GroupMonitor& group) const override;
   Gauges gauges() const override;
   std::vector<ServicePart> parts() const override;
+  MonitorReport finish() override;
 
  private:
   struct Depth {
@@ -71,6 +74,7 @@ class QueueMonitor final : public messaging::BrokerMonitor {
   std::vector<std::string> names_;           ///< by queue
   std::vector<std::vector<QueueId>> bound_;  ///< by topic
   FlatMap<Key, std::uint32_t> streams_;      ///< by message group
+  bool overflowed_ = false;
   std::uint32_t leader_node_ = 0;
   std::shared_ptr<const Store> store_;  ///< of the latest leader, even if that has died
 };

@@ -2,7 +2,6 @@
 // ones again, in order, on a new connection. The broker may then have a message twice.
 #pragma once
 
-#include <deque>
 #include <map>
 
 #include "models/messaging/queue/client.hpp"
