@@ -1,6 +1,7 @@
 #include "sim/experiment/sweep/executors/slurm.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
@@ -37,6 +38,33 @@ std::uint64_t setting(const std::string& config, const std::string& name) {
                     name));
   }
   return std::strtoull(config.c_str() + equals + 1, nullptr, 10);
+}
+
+/// The most tasks of one job array. Their indices stay below MaxArraySize, and max_array_tasks of
+/// SchedulerParameters may limit their number further.
+std::uint64_t max_array_tasks(std::string config) {
+  std::uint64_t limit = setting(config, "MaxArraySize");
+  for (char& c : config) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  constexpr std::string_view option = "max_array_tasks=";
+  if (const std::size_t at = config.find(option); at != std::string::npos) {
+    const std::uint64_t tasks = std::strtoull(config.c_str() + at + option.size(), nullptr, 10);
+    if (tasks > 0) limit = std::min(limit, tasks);
+  }
+  return std::max<std::uint64_t>(limit, 1);
+}
+
+/// Calls a command of Slurm without the user's variables that would hide the job from squeue
+/// (SQUEUE_*), replace its array, or keep sbatch from returning.
+CommandResult call_slurm(const std::vector<std::string>& command) {
+  std::vector<std::string> words{"env", "-u", "SBATCH_ARRAY_INX", "-u", "SBATCH_WAIT"};
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view variable(*entry);
+    if (!variable.starts_with("SQUEUE_")) continue;
+    words.emplace_back("-u");
+    words.emplace_back(variable.substr(0, variable.find('=')));
+  }
+  words.insert(words.end(), command.begin(), command.end());
+  return call_command(words, patience_seconds);
 }
 
 /// The options by which squeue finds what sbatch was told to send to another cluster.
@@ -77,10 +105,11 @@ struct Look {
 Look look_for_job(const std::string& tasks) {
   std::string clusters;
   std::getline(std::ifstream(job_file(tasks)), clusters);
-  std::vector<std::string> command{"squeue", "--noheader", fmt::format("--user={}", geteuid()),
-                                   "--format=%F|%T|%r|%Z"};
+  // --all: also in hidden partitions
+  std::vector<std::string> command{"squeue", "--all", "--noheader",
+                                   fmt::format("--user={}", geteuid()), "--format=%F|%T|%r|%Z"};
   if (!clusters.empty()) command.push_back("--clusters=" + clusters);
-  const CommandResult answer = call_command(command, patience_seconds);
+  const CommandResult answer = call_slurm(command);
   Look look;
   look.answered = answer.status == 0;
   std::istringstream lines(answer.said);
@@ -144,8 +173,7 @@ SlurmExecutor::SlurmExecutor(const ExecutorOptions& options, const std::string& 
                        "SLURM_CONF, if set, must name its slurm.conf)",
                        config.said.substr(config.said.rfind('\n') + 1)));
   }
-  // Array tasks are numbered from 0 to MaxArraySize - 1.
-  most_workers_ = std::max<std::uint64_t>(setting(config.said, "MaxArraySize"), 1);
+  most_workers_ = max_array_tasks(config.said);
 }
 
 void SlurmExecutor::finish_earlier(const std::function<void()>& poll) {
@@ -171,7 +199,7 @@ bool SlurmExecutor::run(std::uint64_t pending, const std::function<void()>& poll
   // Before there is a job, or it could be there and nobody know.
   SweepFolder(folder_).write_task_file(
       job_name, [&](std::ostream& out) { out << clusters_in(words_) << "\n"; });
-  const CommandResult answer = call_command(command, patience_seconds);
+  const CommandResult answer = call_slurm(command);
   if (answer.status != 0) {
     progress_.warn(fmt::format("--executor slurm: {}", answer.said));
     return false;
