@@ -19,6 +19,11 @@ Json described(Json schema, const std::string& sentence) {
   return schema;
 }
 
+/// Requires a property that the enclosing schema describes. Strict validators want it listed here.
+Json requiring(const std::string& key) {
+  return {{"properties", {{key, Json::object()}}}, {"required", Json::array({key})}};
+}
+
 /// A text that is a quantity of this unit.
 Json quantity(Unit unit) {
   std::string units;
@@ -194,7 +199,7 @@ Json definitions() {
   const Json name = {{"type", "string"},
                      {"minLength", 1},
                      {"maxLength", 100},
-                     {"pattern", R"(^[^/@,"\\\u0000-\u001f]*$)"}};
+                     {"pattern", R"(^[^/@,"\\\u0000-\u001f\u007f-\u009f]*$)"}};
   const Json texts = {{"type", "array"}, {"minItems", 1}, {"items", {{"type", "string"}}}};
   const Json text = {{"type", "string"}};
   const Json distribution = {{"anyOf", {text, reference("distribution_object"), {{"const", 0}}}},
@@ -206,7 +211,7 @@ Json definitions() {
   return {{"name", name},
           {"names", {{"anyOf", {text, texts}}}},
           {"duration", duration},
-          {"amount", {{"type", {"number", "string"}}}},
+          {"amount", {{"anyOf", {{{"type", "number"}}, text}}}},
           {"distribution", distribution},
           {"plain_distribution", plain},
           {"distribution_object", distribution_object()}};
@@ -234,7 +239,7 @@ Json topology_schema() {
                           "availability zones by name, each a number of hosts or an object")},
         {"host", host}}},
       {"additionalProperties", false},
-      {"oneOf", {{{"required", {"hosts"}}}, {{"required", {"zones"}}}}}};
+      {"oneOf", {requiring("hosts"), requiring("zones")}}};
   const Json two_names = {
       {"type", "array"}, {"minItems", 2}, {"maxItems", 2}, {"items", {{"type", "string"}}}};
   const Json link = object_of(tables::path(), {{"between", two_names}}, {"between", "latency"});
@@ -265,7 +270,7 @@ Json topology_schema() {
              {{"type", "string"},
               {"description", "a SimGrid platform file, instead of regions and links"}}}}},
           {"additionalProperties", false},
-          {"oneOf", {{{"required", {"regions"}}}, {{"required", {"platform"}}}}}};
+          {"oneOf", {requiring("regions"), requiring("platform")}}};
 }
 
 /// What a service with this preset may contain: the parameters of its model, which show the
@@ -306,7 +311,7 @@ Json service_schema(const Catalog& catalog) {
   }
   Json schema = {
       {"type", "object"},
-      {"anyOf", {{{"required", {"model"}}}, {{"required", {"preset"}}}}},
+      {"anyOf", {requiring("model"), requiring("preset")}},
       {"properties",
        {{"model", {{"enum", models}, {"description", sentences}}},
         {"preset", {{"enum", preset_names()}, {"description", systems}}},
@@ -429,14 +434,14 @@ Json fault_schema() {
   Json schema = object_of(tables::fault(), more);
   schema["oneOf"] = Json::array();
   for (const auto& [kind, of_kind] : kinds.items()) {
-    schema["oneOf"].push_back({{"required", {kind}}});
+    schema["oneOf"].push_back(requiring(kind));
   }
   return schema;
 }
 
 Json expectation_schema() {
   const Json text = {{"type", "string"}};
-  const Json bound = {{"type", {"number", "string"}}};
+  const Json bound = reference("amount");
   return {
       {"type", "object"},
       {"properties",
@@ -452,7 +457,7 @@ Json expectation_schema() {
         {"within", described(text, "bounded_staleness: maximum time by which a read may be stale")},
         {"verdict", {{"enum", {"valid", "invalid", "unknown"}}, {"default", "valid"}}}}},
       {"additionalProperties", false},
-      {"oneOf", {{{"required", {"metric"}}}, {{"required", {"check"}}}}}};
+      {"oneOf", {requiring("metric"), requiring("check")}}};
 }
 
 Json sweep_schema() {

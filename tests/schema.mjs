@@ -1,0 +1,36 @@
+// Compiles the scenario schema in ajv's strict mode, and holds it to scenarios that are valid and
+// to some that are not.
+//
+//   node tests/schema.mjs SCHEMA SCENARIO...
+import assert from 'node:assert/strict';
+import {readFileSync} from 'node:fs';
+import {createRequire} from 'node:module';
+
+const Ajv = createRequire(new URL('../tools/linters/', import.meta.url))('ajv/dist/2020');
+
+const [schema, ...scenarios] = process.argv.slice(2);
+const read = (/** @type {string} */ path) => JSON.parse(readFileSync(path, 'utf8'));
+const validate = new Ajv({strict: true, code: {optimize: false}}).compile(read(schema));
+
+assert.ok(scenarios.length > 0);
+for (const path of scenarios) {
+  assert.ok(validate(read(path)), `${path}: ${JSON.stringify(validate.errors)}`);
+}
+
+const good = {
+  topology: {regions: {lab: 3}},
+  services: {store: {model: 'quorum'}},
+  workloads: {clients: {target: 'store'}},
+};
+assert.ok(validate(good));
+for (const change of [
+  {topology: {}},
+  {topology: {regions: {lab: 3}, platform: 'lab.xml'}},
+  {topology: {regions: {'lab\u009b': 3}}},
+  {services: {store: {}}},
+  {services: {store: {model: 'quorum', read_qorum: 2}}},
+  {faults: [{at: '1s'}]},
+  {expect: [{metric: 'goodput', above: true}]},
+]) {
+  assert.ok(!validate({...good, ...change}), `accepted: ${JSON.stringify(change)}`);
+}
