@@ -1,8 +1,20 @@
 // The program as a whole: what it leaves in a folder, and that it leaves nothing when its input is
 // broken: one message, exit status 2.
 import assert from 'node:assert/strict';
-import {spawnSync} from 'node:child_process';
-import {mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
+import {execFileSync, spawnSync} from 'node:child_process';
+import {
+  closeSync,
+  constants,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {basename, join} from 'node:path';
 import test from 'node:test';
@@ -375,6 +387,31 @@ test('a page has a figure for each picture in its folder, and one diagram for eq
     const drawn = join(folder, 'drawn.svg');
     assert.equal(run('--draw', join(folders[0], 'architecture.json'), drawn).status, 0);
     assert.equal(readFileSync(drawn, 'utf8'), readFileSync(join(folder, 'architecture.svg'), 'utf8'));
+  }));
+
+test('a link or a pipe given as output is written into, not replaced', () =>
+  inFolder((folder) => {
+    const [input, plain, target, link, pipe] = ['in.json', 'plain', 'target', 'link', 'pipe'].map(
+      (name) => join(folder, name),
+    );
+    write(input, withArchitecture(madeUp('one')).architecture);
+    write(target, 'old');
+    symlinkSync(target, link);
+    execFileSync('mkfifo', [pipe]);
+    const reader = openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK);
+    for (const out of [plain, link, pipe]) assert.equal(run('--draw', input, out).status, 0);
+    const picture = readFileSync(plain, 'utf8');
+    assert.ok(lstatSync(link).isSymbolicLink() && lstatSync(pipe).isFIFO());
+    assert.equal(readFileSync(target, 'utf8'), picture);
+    assert.equal(readFileSync(reader, 'utf8'), picture);
+    closeSync(reader);
+    assertRefused(folder, ['--draw', input, folder], /cannot be written: EISDIR/);
+    assertRefused(folder, ['--draw', input, join(plain, 'below')], /cannot be written: E/);
+  }));
+
+test('a message has no control characters', () =>
+  inFolder((folder) => {
+    assertRefused(folder, [join(folder, 'a\x1b\x9b')], /a\\u001b\\u009b: there is no such folder/);
   }));
 
 test('of several folders none is drawn if one is broken', () =>

@@ -14,6 +14,9 @@ function bare(value) {
   return Array.isArray(value) ? value : Object.setPrototypeOf(value, null);
 }
 
+/** Object.fromEntries for such names. */
+export const byName = (entries) => Object.setPrototypeOf(Object.fromEntries(entries), null);
+
 export function readJson(path) {
   let text;
   try {

@@ -1,6 +1,6 @@
 // The phases of a run: in which of them something was wrong, and in which it was worst;
 // what tables show of very many.
-import {isObject} from './json.mjs';
+import {byName, isObject} from './json.mjs';
 import {range} from './words.mjs';
 
 /** "during partition", "during crash + slow": the phases in which something was wrong. */
@@ -55,9 +55,9 @@ function picked(all, pick) {
   const members = new Set(known.flatMap(Object.keys));
   const of = (name) => {
     const values = known.map((each) => each[name]);
-    return ['low', 'high'].includes(name) ? null : picked(values, pick);
+    return ['low', 'high'].includes(name) && !values.some(isObject) ? null : picked(values, pick);
   };
-  return Object.fromEntries([...members].map((name) => [name, of(name)]));
+  return byName([...members].map((name) => [name, of(name)]));
 }
 
 /** What `text` says of a row's phases: of several from the least to the most, "70.0 to 80.0 %". */
@@ -70,7 +70,7 @@ export function textOfRow({names}, phases, text) {
 
 /** Charts have no room for a fault again and again: `phases` with the first time of each. */
 export const firstTimes = (phases, faults) =>
-  Object.fromEntries(
+  byName(
     rowsOf(Object.keys(phases), faults).map(({names: [name]}) => [name, phases[name]]),
   );
 
@@ -80,7 +80,7 @@ export function summaryOfFirstTimes(summary, faults) {
     name,
     {...workload, phases: firstTimes(workload.phases, faults)},
   ]);
-  return {...summary, workloads: Object.fromEntries(workloads)};
+  return {...summary, workloads: byName(workloads)};
 }
 
 /** And of a comparison of trials. */

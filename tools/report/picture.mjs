@@ -3,6 +3,7 @@ import {escape} from './html.mjs';
 import {rounded} from './rounding.mjs';
 import {libraries} from './vega.mjs';
 
+const wordJoiner = '\u2060';
 const narrow = /[fijlrt .,:;'|()[\]-]/g;
 const wide = /[mwMW%±–]/g;
 
@@ -11,7 +12,7 @@ const wide = /[mwMW%±–]/g;
  * measure it by, and Vega's own guess leaves a third of a picture empty.
  */
 function widthOf({fontSize = 11, fontWeight, limit}, text) {
-  const letters = String(text ?? '').replaceAll('\u00a0', ' ');
+  const letters = String(text ?? '').replaceAll('\u00a0', ' ').replaceAll(wordJoiner, '');
   const count = (kind) => letters.match(kind)?.length ?? 0;
   const width = 0.63 * letters.length - 0.28 * count(narrow) + 0.27 * count(wide);
   return Math.min((fontWeight >= 600 ? 1.1 : 1) * width * fontSize, limit || Infinity);
@@ -61,6 +62,20 @@ function compact(svg, {name, spec}) {
     );
 }
 
+const inherited = Object.getOwnPropertyNames(Object.prototype).join('|');
+/** Such a name as a whole string of JSON, or of an expression inside one. */
+const inheritedName = new RegExp(`"(?:${inherited})(?=\\\\?")`, 'g');
+
+/**
+ * Vega keeps labels as keys of plain objects, and fails on those that every object has, such as
+ * `constructor`. They get an invisible character at their end.
+ */
+export function withSafeLabels(spec) {
+  const text = JSON.stringify(spec);
+  const safe = text.replace(inheritedName, `$&${wordJoiner}`);
+  return safe === text ? spec : JSON.parse(safe);
+}
+
 /** The SVG of a chart ({name, spec}); what Vega warns of is an error. */
 export async function pictured(chart) {
   const {vega, vegaLite} = libraries();
@@ -74,7 +89,8 @@ export async function pictured(chart) {
     debug: () => logger,
     error: (...m) => (warnings.push(m.join(' ')), logger),
   };
-  const {spec} = vegaLite.compile(still(chart.spec), {logger});
+  const {spec} = vegaLite.compile(withSafeLabels(still(chart.spec)), {logger});
   if (warnings.length > 0) throw new Error(`chart ${chart.name}: ${warnings.join('; ')}`);
-  return compact(await new vega.View(vega.parse(spec), {renderer: 'none'}).toSVG(), chart);
+  const svg = await new vega.View(vega.parse(spec), {renderer: 'none'}).toSVG();
+  return compact(svg.replaceAll(wordJoiner, ''), chart);
 }

@@ -11,6 +11,14 @@ const withInterval = [...columns, 'low', 'high', 'trials'];
 /** A bound that there is not is empty. */
 const numberIn = (cell) => (cell === '' ? null : Number(cell));
 
+/** The cells of a line, without the quotes and apostrophes that csv_field() of sim/core adds. */
+function cellsOf(line) {
+  if (!/["']/.test(line)) return line.split(',');
+  return [...`${line},`.matchAll(/(?:"((?:[^"]|"")*)"|([^,]*)),/g)].map(([, quoted, plain]) =>
+    (plain ?? quoted.replaceAll('""', '"')).replace(/^'(?=[' ]*[-=+@\t\r\n])/, ''),
+  );
+}
+
 /** The rows of a time series as objects with these columns. */
 function readSeries(path, columns) {
   if (!existsSync(path)) return [];
@@ -21,7 +29,7 @@ function readSeries(path, columns) {
   const rows = [];
   lines.forEach((line, index) => {
     if (line === '') return;
-    const cells = line.split(',');
+    const cells = cellsOf(line);
     const [time, scope, name, metric, value, low, high] = cells;
     const row = {time: Number(time), scope, name, metric, value: Number(value)};
     if (columns === withInterval) Object.assign(row, {low: numberIn(low), high: numberIn(high)});

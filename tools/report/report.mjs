@@ -7,8 +7,8 @@
 //   node report.mjs --verdict DIR               the witness of DIR/verdict.json as a picture
 //   node report.mjs --draw ARCHITECTURE OUT     the diagram of an architecture.json, as SVG
 // Exit status: 0 drawn, 2 bad input, 3 internal fault.
-import {existsSync, mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
-import {basename, dirname, join, relative} from 'node:path';
+import {existsSync, rmSync} from 'node:fs';
+import {basename, join, relative} from 'node:path';
 import {setFlagsFromString} from 'node:v8';
 
 import {architectureSection, drawArchitecture} from './architecture/index.mjs';
@@ -22,30 +22,16 @@ import {BadInput, readJson} from './json.mjs';
 import {comparisonPage} from './pages/comparison.mjs';
 import {runPage} from './pages/run.mjs';
 import {sweepPage} from './pages/sweep.mjs';
-import {pictured} from './picture.mjs';
+import {pictured, withSafeLabels} from './picture.mjs';
 import {readArchitecture, readFindings, readRun, requireFolder, toldApart} from './read.mjs';
 import {readComparison, readSweep} from './summaries.mjs';
 import {runtimeSources} from './vega.mjs';
+import {printError, writeAll} from './write.mjs';
 
 // The process ends before optimised code has paid for its compilation, or a small heap for its
 // many collections.
 setFlagsFromString('--no-opt');
 setFlagsFromString('--semi-space-growth-factor=16');
-
-/** Writes all of {path, text} beside their places, then renames them: all of them or none. */
-function writeAll(files) {
-  const beside = ({path}) => `${path}.partial`;
-  for (const file of files) {
-    try {
-      mkdirSync(dirname(file.path), {recursive: true});
-      writeFileSync(beside(file), file.text);
-    } catch (error) {
-      files.forEach((each) => rmSync(beside(each), {force: true}));
-      throw new BadInput(`${file.path}: cannot be written: ${error.code}`);
-    }
-  }
-  files.forEach((file) => renameSync(beside(file), file.path));
-}
 
 function sweepIn(directory) {
   requireFolder(directory);
@@ -68,6 +54,7 @@ class Drawing {
         files.forEach((file) => this.add(file, null));
         continue;
       }
+      chart.spec = withSafeLabels(chart.spec); // the page draws it again
       chart.svg = await pictured(chart);
       this.add(files[0], `${JSON.stringify(chart.spec)}\n`);
       this.add(files[1], `${chart.svg}\n`);
@@ -166,8 +153,6 @@ async function main(words) {
 try {
   await main(process.argv.slice(2));
 } catch (error) {
-  console.error(
-    error instanceof BadInput ? error.message : `report: internal error: ${error.stack}`,
-  );
+  printError(error instanceof BadInput ? error.message : `report: internal error: ${error.stack}`);
   process.exitCode = error instanceof BadInput ? 2 : 3;
 }

@@ -22,7 +22,7 @@ function checkEstimate(path, pointer, estimate) {
 /** Estimates, under any names. */
 function checkFigures(path, pointer, figures) {
   if (!isObject(figures)) refuse(path, pointer, 'not figures');
-  if ('value' in figures) return checkEstimate(path, pointer, figures);
+  if ('value' in figures && !isObject(figures.value)) return checkEstimate(path, pointer, figures);
   for (const [name, value] of Object.entries(figures)) {
     checkFigures(path, `${pointer}/${name}`, value);
   }

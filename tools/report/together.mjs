@@ -1,12 +1,12 @@
 // All trials of a run as if they were one: each figure is its estimate; rows over time and
 // quantiles of latencies have their intervals. What has no estimate stays that of the first trial.
-import {isObject} from './json.mjs';
+import {byName, isObject} from './json.mjs';
 
 /** Estimates, under any names, replaced by one of their members: "value", "low" or "high". */
 function only(member, estimates) {
   if (!isObject(estimates)) return estimates;
-  if ('low' in estimates) return estimates[member];
-  return Object.fromEntries(
+  if ('low' in estimates && !isObject(estimates.low)) return estimates[member];
+  return byName(
     Object.entries(estimates).map(([name, below]) => [name, only(member, below)]),
   );
 }
@@ -19,7 +19,7 @@ function usual({classes}) {
 }
 
 const inEach = (subjects, change) =>
-  Object.fromEntries(Object.entries(subjects).map(([name, its]) => [name, change(its, name)]));
+  byName(Object.entries(subjects).map(([name, its]) => [name, change(its, name)]));
 
 /** The run itself if it is alone. */
 export function together(run) {
