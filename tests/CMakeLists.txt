@@ -75,6 +75,9 @@ add_test(NAME cli COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli.sh $<TARGET_FILE:fault
 add_test(NAME usability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usability.sh $<TARGET_FILE:faultline>)
 add_test(NAME summaries COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/summaries.sh $<TARGET_FILE:faultline>)
 add_test(NAME output COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/output.sh $<TARGET_FILE:faultline>)
+add_test(NAME names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/names.sh $<TARGET_FILE:faultline>)
+add_test(NAME other_tools
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_tools.sh $<TARGET_FILE:faultline>)
 add_test(NAME bad_input COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_input.sh $<TARGET_FILE:faultline>)
 # A sample of scenarios, each twice: random faults, sessions that wait, data types that merge,
 # chains, entries that expire at random.

@@ -6,6 +6,8 @@
 
 #include <unistd.h>
 
+#include "sim/core/escape.hpp"
+
 namespace faultline {
 namespace {
 
@@ -35,7 +37,9 @@ void listen_to(int signal) {
 
 LastWord::LastWord(const std::string& words) {
   static std::set<std::string> all;
-  const std::string line = (isatty(STDERR_FILENO) != 0 ? "\n" : "") + words + "\n";  // below a bar
+  // A signal handler cannot print through the output filter.
+  const std::string text = escape_controls(words, "\n\t");
+  const std::string line = (isatty(STDERR_FILENO) != 0 ? "\n" : "") + text + "\n";  // below a bar
   before_ = spoken.exchange(&*all.insert(line).first);
   speaker = getpid();
   for (const int signal : {SIGINT, SIGTERM}) listen_to(signal);

@@ -33,6 +33,7 @@
 #include "tools/faultline/man_page.hpp"
 #include "tools/faultline/models.hpp"
 #include "tools/faultline/output.hpp"
+#include "tools/faultline/output_filter.hpp"
 #include "tools/faultline/placement.hpp"
 #include "tools/faultline/plugins.hpp"
 #include "tools/faultline/report.hpp"
@@ -247,7 +248,8 @@ void add_output_options(CLI::App& command, RunOptions& options) {
   command.add_flag("--json", options.json, "print result.json and the scenario instead of text");
   command
       .add_flag("--trace", options.trace,
-                "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
+                "record every message in messages.jsonl, trace.json (Perfetto), and otlp.json and "
+                "spans.jsonl (OpenTelemetry)")
       ->needs(out);
   command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
 }
@@ -476,5 +478,6 @@ int run_guarded(int argc, char** argv) {
 }  // namespace faultline
 
 int main(int argc, char** argv) {
+  faultline::install_output_filter();
   return faultline::finish_output(faultline::run_guarded(argc, argv));
 }

@@ -10,6 +10,7 @@
 #include "sim/experiment/findings/wording.hpp"
 
 #include "tools/faultline/layout.hpp"
+#include "tools/faultline/output_filter.hpp"
 
 namespace faultline::terminal {
 namespace {
@@ -49,7 +50,7 @@ std::string tinted(const std::string& text, Tone tone) {
     case Tone::plain:
       break;
   }
-  return fmt::format("\x1b[{}m{}\x1b[0m", code, text);
+  return fmt::format("{0}[{1}m{2}{0}[0m", unfiltered('\x1b'), code, text);
 }
 
 std::string filled(const std::vector<std::string>& parts, const std::string& separator,
@@ -156,7 +157,8 @@ Progress::Progress(std::string label)
     : label_(std::move(label)), visible_(isatty(STDERR_FILENO) != 0) {}
 
 Progress::~Progress() {
-  if (visible_ && last_percent_ >= 0) fmt::print(stderr, "\r\x1b[K");
+  if (!visible_ || last_percent_ < 0) return;
+  fmt::print(stderr, "{}{}[K", unfiltered('\r'), unfiltered('\x1b'));
 }
 
 void Progress::show(double share) {
@@ -165,7 +167,7 @@ void Progress::show(double share) {
   last_percent_ = now;
   constexpr int cells = 30;
   const int full = now * cells / 100;
-  fmt::print(stderr, "\r{} [{}{}] {:3d} %", label_,
+  fmt::print(stderr, "{}{} [{}{}] {:3d} %", unfiltered('\r'), label_,
              std::string(static_cast<std::size_t>(full), '#'),
              std::string(static_cast<std::size_t>(cells - full), '.'), now);
   std::fflush(stderr);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/escape.hpp"
 #include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
@@ -116,6 +117,14 @@ std::pair<std::string_view, std::string_view> series_in(std::string_view line) {
   return {scope, field()};
 }
 
+/// A line of a time series of release 0.1, which did not escape names, as it is written today.
+std::string with_escaped_name(std::string_view line) {
+  const std::size_t from = line.find(',', line.find(',') + 1) + 1;
+  const std::size_t to = std::min(line.find(',', from), line.size());
+  return fmt::format("{}{}{}", line.substr(0, from), csv_field(line.substr(from, to - from)),
+                     line.substr(to));
+}
+
 }  // namespace
 
 Changes changes_in_json(const Json& stored, const Json& now) {
@@ -139,8 +148,11 @@ Changes changes_in_series(const std::string& stored, const std::string& now) {
   for (const std::string_view line : stored_lines) known.insert(series_in(line));
   std::vector<std::string_view> lines = split_lines(now);
   std::erase_if(lines, [&](std::string_view line) { return !known.contains(series_in(line)); });
-  return first_changed_line(stored_lines, lines, [](std::string_view a, std::string_view b) {
+  const auto extends = [](std::string_view a, std::string_view b) {
     return a == b || (b.starts_with(a) && b[a.size()] == ',');
+  };
+  return first_changed_line(stored_lines, lines, [&](std::string_view a, std::string_view b) {
+    return extends(a, b) || extends(with_escaped_name(a), b);
   });
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ostream.h>
 
+#include "sim/core/escape.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/write.hpp"
 
@@ -136,13 +137,6 @@ Json values_by_pointer(const SweepPlan& plan, std::uint64_t point) {
     by_pointer[plan.settings().axes[i].pointer()] = values[i];
   }
   return by_pointer;
-}
-
-std::string csv_field(const std::string& text) {
-  if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
-  std::string field = "\"";
-  for (const char c : text) field += c == '"' ? std::string("\"\"") : std::string(1, c);
-  return field + "\"";
 }
 
 void write_sweep_csv(const SweepPlan& plan, const SweepTables& tables, std::ostream& out) {

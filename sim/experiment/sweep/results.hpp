@@ -21,7 +21,4 @@ Json values_by_pointer(const SweepPlan& plan, std::uint64_t point);
 /// point,NAME OF PARAMETER...,status,kind,subject,phase,metric,value,low,high,trials
 void write_sweep_csv(const SweepPlan& plan, const SweepTables& tables, std::ostream& out);
 
-/// A field of CSV, in quotation marks where it needs them.
-std::string csv_field(const std::string& text);
-
 }  // namespace faultline

@@ -39,7 +39,7 @@ void SeriesOfTrials::add(const std::string& path) {
   while (std::getline(in, line)) {
     const std::size_t end = line.rfind(',');
     std::string subject = line.substr(0, end);
-    if (subject.find(",host,") != std::string::npos) continue;
+    if (subject.find(",host,") == subject.find(',')) continue;
     const auto [known, is_new] = positions_.try_emplace(subject, rows_.size());
     if (is_new) rows_.push_back({std::stod(subject), std::move(subject), {}});
     rows_[known->second].values.push_back(std::stod(line.substr(end + 1)));

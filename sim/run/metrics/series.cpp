@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ostream.h>
 
+#include "sim/core/escape.hpp"
+
 namespace faultline {
 namespace {
 
@@ -113,8 +115,8 @@ void write_series(Series series, std::ostream& out) {
                    [](const SeriesRow& a, const SeriesRow& b) { return a.at < b.at; });
   out << "time,scope,name,metric,value\n";
   for (const SeriesRow& row : series) {
-    fmt::print(out, "{},{},{},{},{}\n", seconds(row.at), row.scope, row.name, row.metric,
-               row.value);
+    fmt::print(out, "{},{},{},{},{}\n", seconds(row.at), row.scope, csv_field(row.name),
+               csv_field(row.metric), row.value);
   }
 }
 

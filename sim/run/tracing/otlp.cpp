@@ -1,5 +1,8 @@
+#include <limits>
+
 #include <fmt/format.h>
 
+#include "sim/run/result/digest.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/tracing/spans.hpp"
 #include "sim/run/tracing/trace_files.hpp"
@@ -27,29 +30,52 @@ std::string nanoseconds(Time at) {
   return fmt::format("{}", (otlp_epoch + at.time_since_epoch()).count());
 }
 
+/// Differs between runs, and is the same for the same scenario and seed wherever its file is.
+std::string run_identity(const Run& run) {
+  Json scenario = run.scenario().as_run;
+  scenario.erase("folder");
+  return digest_of(fmt::format("{} {} {}", scenario.dump(), run.scenario().seed,
+                               digest_of(run.stream_digests())));
+}
+
 class OtlpWriter {
  public:
-  explicit OtlpWriter(const Run& run) : run_(run), spans_(spans_of(run)) {}
+  explicit OtlpWriter(const Run& run)
+      : run_(run), spans_(spans_of(run)), identity_(run_identity(run)) {}
 
-  void write(std::ostream& out) const {
+  /// One request on each line. A line ends with the span that takes it beyond `line_bytes`.
+  void write(std::ostream& out, std::size_t line_bytes) const {
     std::vector<std::vector<const Span*>> by_endpoint(run_.world().endpoints.size());
     for (const Span& span : spans_) {
       if (span.for_client) by_endpoint[index_of(span.at)].push_back(&span);
     }
+    std::size_t bytes = 0;  // of the resources on this line
+    const auto put = [&](const std::string& text) {
+      out << text;
+      bytes += text.size();
+    };
     out << R"({"resourceSpans":[)";
-    const char* separator = "";
     for (std::size_t endpoint = 0; endpoint < by_endpoint.size(); ++endpoint) {
-      if (by_endpoint[endpoint].empty()) continue;
-      out << separator << "\n";
-      write_resource(out, *run_.world().endpoints[endpoint], by_endpoint[endpoint]);
-      separator = ",";
+      const std::vector<const Span*>& spans = by_endpoint[endpoint];
+      for (auto next = spans.begin(); next != spans.end();) {
+        if (bytes > line_bytes) {
+          out << "]}\n"
+              << R"({"resourceSpans":[)";
+          bytes = 0;
+        }
+        if (bytes > 0) put(",");
+        put(resource_head(*run_.world().endpoints[endpoint]));
+        put(span_json(**next++).dump());
+        while (next != spans.end() && bytes <= line_bytes) put("," + span_json(**next++).dump());
+        put("]}]}");
+      }
     }
-    out << "\n]}\n";
+    out << "]}\n";
   }
 
  private:
-  void write_resource(std::ostream& out, const Endpoint& endpoint,
-                      const std::vector<const Span*>& spans) const {
+  /// An element of resourceSpans, up to its first span.
+  std::string resource_head(const Endpoint& endpoint) const {
     const std::string& name = endpoint.name();
     const Topology& topology = run_.simulation().topology();
     const Host& host = topology.hosts[index_of(endpoint.host())];
@@ -58,18 +84,13 @@ class OtlpWriter {
          {attribute("service.name", name.substr(0, name.find_first_of("/@"))),
           attribute("service.instance.id", name), attribute("host.name", host.name),
           attribute("cloud.region", topology.regions[host.region])}}};
-    out << R"({"resource":)" << resource.dump() << R"(,"scopeSpans":[{"scope":)"
-        << Json{{"name", "faultline"}, {"version", version}}.dump() << R"(,"spans":[)";
-    const char* separator = "";
-    for (const Span* span : spans) {
-      out << separator << "\n" << span_json(*span).dump();
-      separator = ",";
-    }
-    out << "]}]}";
+    const Json scope = {{"name", "faultline"}, {"version", version}};
+    return fmt::format(R"({{"resource":{},"scopeSpans":[{{"scope":{},"spans":[)", resource.dump(),
+                       scope.dump());
   }
 
   Json span_json(const Span& span) const {
-    Json json = {{"traceId", fmt::format("{:032x}", span.root)},
+    Json json = {{"traceId", digest_of(fmt::format("{} {}", identity_, span.root))},
                  {"spanId", fmt::format("{:016x}", span.id)},
                  {"name", span_name(run_, span)},
                  {"kind", number_of(span.kind)},
@@ -101,10 +122,18 @@ class OtlpWriter {
 
   const Run& run_;
   const std::vector<Span> spans_;
+  const std::string identity_;
 };
 
 }  // namespace
 
-void write_otlp(const Run& run, std::ostream& out) { OtlpWriter(run).write(out); }
+void write_otlp(const Run& run, std::ostream& out) {
+  OtlpWriter(run).write(out, std::numeric_limits<std::size_t>::max());
+}
+
+void write_otlp_batches(const Run& run, std::ostream& out) {
+  constexpr std::size_t batch_bytes = 500'000;
+  OtlpWriter(run).write(out, batch_bytes);
+}
 
 }  // namespace faultline

@@ -22,7 +22,12 @@ void write_chrome_trace(const Run& run, std::ostream& out);
 inline constexpr Duration otlp_epoch = std::chrono::seconds(946'684'800);
 
 /// OTLP/JSON, one ExportTraceServiceRequest (opentelemetry-proto 1.0): the trees whose root is an
-/// operation of a client. A resource for each client region and each node.
+/// operation of a client. A resource for each client region and each node. It is one line, and so
+/// also a file of JSON Lines.
 void write_otlp(const Run& run, std::ostream& out);
+
+/// The same spans as JSON Lines, in requests below the 1 MiB that an OpenTelemetry Collector reads
+/// as one line by default.
+void write_otlp_batches(const Run& run, std::ostream& out);
 
 }  // namespace faultline

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/escape.hpp"
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
@@ -31,11 +32,9 @@ std::string shortened(std::string_view text) {
 
 std::string printable(std::string_view text) {
   std::string result;
-  for (const char c : shortened(text)) {
+  for (const char c : escape_controls(shortened(text), "\n")) {
     if (c == '\n') {
       result += "\\n";
-    } else if (static_cast<unsigned char>(c) < 0x20 || c == 0x7F) {
-      result += fmt::format("\\u{:04x}", static_cast<unsigned char>(c));
     } else {
       result += c;
     }

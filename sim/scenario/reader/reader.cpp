@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/escape.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
@@ -95,6 +96,7 @@ void read_all(Reading& reading, const Located& whole) {
     std::replace_if(
         scenario.name.begin(), scenario.name.end(),
         [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }, '?');
+    scenario.name = escape_controls(scenario.name);  // C1
     reading.fill("/name", scenario.name);
   }
   read_length(reading);

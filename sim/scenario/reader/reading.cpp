@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/escape.hpp"
 #include "sim/core/trimmed.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -20,10 +21,7 @@ constexpr std::size_t longest_name = 100;
 
 /// Terminals take orders from control characters, and texts are shown there.
 const std::string& without_control(const std::string& text) {
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    const bool is_c1 = c == 0xC2 && static_cast<unsigned char>(text[i + 1]) < 0xA0;  // in UTF-8
-    if ((c >= 0x20 && c != 0x7F && !is_c1) || c == '\n' || c == '\t') continue;
+  if (has_control(text, "\n\t")) {
     throw BadValue("control character in a string (only \\n and \\t are allowed)");
   }
   return text;
@@ -380,10 +378,12 @@ bool Reading::is_list(const Located& at, const char* what) {
 }
 
 void Reading::check_name(const char* whose, const std::string& name, const std::string& object) {
-  const bool sound = std::none_of(name.begin(), name.end(), [](char c) {
-    return std::string_view("/@,\"\\").find(c) != std::string_view::npos ||
-           static_cast<unsigned char>(c) < 0x20 || c == 0x7F;
-  });
+  if (has_control(name)) {
+    problem_at_key(object, name,
+                   fmt::format("the name of a {} has a control character (remove it)", whose));
+    return;
+  }
+  const bool sound = name.find_first_of("/@,\"\\") == std::string::npos;
   if (sound && !name.empty() && name.size() <= longest_name) return;
   problem_at_key(
       object, name,

@@ -7,10 +7,11 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/core/escape.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/folder.hpp"
-#include "sim/experiment/sweep/results.hpp"
+#include "sim/experiment/sweep/tables.hpp"
 
 #include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"

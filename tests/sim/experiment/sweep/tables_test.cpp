@@ -164,7 +164,6 @@ TEST_CASE("sweep.csv has a line for each figure of each point") {
       text.starts_with("point,read_quorum,status,kind,subject,phase,metric,value,low,high,"
                        "trials\n1,1,done,workload,clients,all,goodput,15.0,0.0,"));
   CHECK(text.find("\n2,2,left out,,,,,,,,\n") != std::string::npos);
-  CHECK(csv_field("a,b\"c\"") == "\"a,b\"\"c\"\"\"");
 }
 
 TEST_CASE("sweep.json describes parameters and their units") {
