@@ -92,5 +92,5 @@ export async function pictured(chart) {
   const {spec} = vegaLite.compile(withSafeLabels(still(chart.spec)), {logger});
   if (warnings.length > 0) throw new Error(`chart ${chart.name}: ${warnings.join('; ')}`);
   const svg = await new vega.View(vega.parse(spec), {renderer: 'none'}).toSVG();
-  return compact(svg.replaceAll(wordJoiner, ''), chart);
+  return compact(svg, chart).replaceAll(wordJoiner, '');
 }
