@@ -18,6 +18,7 @@
 #include "sim/check/history/export.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/check/isolation/isolation.hpp"
+#include "sim/core/encoding.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -42,7 +43,7 @@ std::string read_file(const std::string& path) {
   std::stringstream text;
   text << in.rdbuf();
   if (!in) refuse(path, "cannot be read (does it exist?)");
-  return std::move(text).str();
+  return decoded_text(std::move(text).str());
 }
 
 /// What an object holds at the beginning is one value.

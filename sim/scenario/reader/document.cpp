@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/encoding.hpp"
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
@@ -124,7 +125,7 @@ Document Document::read(const std::string& path) {
   if (!fs::exists(path, error)) throw cannot_read(path, "no such file");
   std::ifstream in(path, std::ios::binary);
   if (!in) throw cannot_read(path, "cannot be opened (check its permissions)");
-  return parse(read_bytes(in, path), path);
+  return parse(decoded_text(read_bytes(in, path)), path);
 }
 
 Document Document::parse(std::string text, const std::string& name) {
