@@ -28,7 +28,7 @@ if(FAULTLINE_HAS_LLD)
 endif()
 
 # What is fuzzed is also tested, on the corpus that fuzzing has left behind.
-add_library(faultline_fuzzed STATIC fuzz/reader_properties.cpp)
+add_library(faultline_fuzzed STATIC fuzz/reader_properties.cpp fuzz/csv_properties.cpp)
 target_link_libraries(faultline_fuzzed PUBLIC faultline_scenario faultline_models)
 faultline_compile_as(faultline_fuzzed cold)
 if(FAULTLINE_FUZZ)
@@ -76,6 +76,7 @@ add_test(NAME usability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usability.sh $<TARGE
 add_test(NAME summaries COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/summaries.sh $<TARGET_FILE:faultline>)
 add_test(NAME output COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/output.sh $<TARGET_FILE:faultline>)
 add_test(NAME bad_input COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_input.sh $<TARGET_FILE:faultline>)
+add_test(NAME csv COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/csv.sh $<TARGET_FILE:faultline>)
 # A sample of scenarios, each twice: random faults, sessions that wait, data types that merge,
 # chains, entries that expire at random.
 foreach(scenario cap/quorum-ap replication/old-leader multi_leader/merging chain_replication/craq

@@ -1,23 +1,22 @@
 // Reads the text form of distributions: a sum of terms, each a quantity or NAME(ARGUMENTS).
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
-#include <fstream>
 #include <optional>
 #include <type_traits>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/csv.hpp"
 #include "sim/core/distribution.hpp"
+#include "sim/core/empirical.hpp"
 #include "sim/core/trimmed.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr int deepest = 16;                      // levels of mixtures within mixtures
-constexpr std::size_t most_values = 10'000'000;  // of an empirical distribution
+constexpr int deepest = 16;  // levels of mixtures within mixtures
 
 /// An argument of a family: a quantity in the unit of what is drawn, or a plain number.
 struct Argument {
@@ -117,48 +116,11 @@ void check_brackets(std::string_view text) {
       open[0]);
 }
 
-/// A column of a CSV file, by its heading; the first column of a file without headings if `column`
-/// is empty. Cells are read by `read`.
-template <class Read>
-std::vector<double> read_column(const std::string& path, std::string_view column, Read read) {
-  std::ifstream in(path);
-  if (!in) throw BadValue(fmt::format("cannot open {} (paths are relative to the scenario)", path));
-  std::vector<double> values;
-  std::optional<std::size_t> place;
-  if (column.empty()) place = 0;
-  std::string line;
-  for (std::size_t number = 1; std::getline(in, line); ++number) {
-    if (line.ends_with('\r')) line.pop_back();
-    const auto cells = split_outside(line, ',');
-    if (!place) {
-      const auto heading = std::find(cells.begin(), cells.end(), column);
-      if (heading == cells.end()) {
-        throw BadValue(fmt::format("{} has no column \"{}\" (it has {})", path, column,
-                                   fmt::join(cells, ", ")));
-      }
-      place = static_cast<std::size_t>(heading - cells.begin());
-      continue;
-    }
-    if (line.empty()) continue;
-    try {
-      if (*place >= cells.size()) throw BadValue("the line has too few columns");
-      values.push_back(read(cells[*place]));
-    } catch (const BadValue& error) {
-      throw BadValue(fmt::format("{}:{}: {}", path, number, error.what()));
-    }
-    if (values.size() > most_values) {
-      throw BadValue(fmt::format("{} has more than {} values", path, most_values));
-    }
-  }
-  if (values.empty())
-    throw BadValue(fmt::format("{} has no values (at least one is needed)", path));
-  return values;
-}
-
 class Parser {
  public:
-  Parser(std::string_view whole, Unit unit, const std::string& folder)
-      : whole_(whole), unit_(unit), folder_(folder) {}
+  Parser(std::string_view whole, Unit unit, const std::string& folder,
+         std::vector<EmpiricalFile>& files)
+      : whole_(whole), unit_(unit), folder_(folder), files_(files) {}
 
   Distribution parse() const {
     check_brackets(whole_);
@@ -288,48 +250,31 @@ class Parser {
     std::string source(arguments[0]);
     const std::string path = source.starts_with('/') ? source : folder_ + "/" + source;
     const std::string_view column = arguments.size() == 2 ? arguments[1] : "";
-    const std::string_view unit = unit_in(column);
-    auto values = at(arguments[0], [&] {
-      return read_column(path, column, [&](std::string_view text) { return cell(text, unit); });
-    });
+    EmpiricalColumn found =
+        at(arguments[0], [&] { return read_empirical(read_csv_file(path), path, column, unit_); });
+    files_.push_back({source, std::move(found.notes)});
     if (!column.empty()) source += fmt::format(", {}", column);
-    return Distribution::empirical(std::move(values), std::move(source));
-  }
-
-  /// The unit that a heading ends with: "ms" of "ms", "rtt_ms", "rtt (ms)"; "" if it names none.
-  std::string_view unit_in(std::string_view heading) const {
-    while (heading.ends_with(')') || heading.ends_with(']')) heading.remove_suffix(1);
-    const std::string_view last = heading.substr(heading.find_last_of("_ ([") + 1);
-    const auto names = unit_names(unit_);
-    return std::find(names.begin(), names.end(), last) == names.end() ? "" : last;
-  }
-
-  /// A quantity with its unit, or a plain number in the unit of the heading.
-  double cell(std::string_view text, std::string_view unit) const {
-    double value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    const bool plain =
-        error == std::errc{} && end == text.data() + text.size() && std::isfinite(value);
-    if (plain && unit_ == Unit::none) return value;
-    if (plain && unit.empty() && unit_ != Unit::fraction) {
-      const auto names = unit_names(unit_);
-      throw BadValue(
-          fmt::format("\"{0}\" has no unit (add one, as in {0}{1}, or end the column's name with "
-                      "it, as in x_{1})",
-                      text, names[names.size() / 2]));
-    }
-    return parse_quantity(plain ? fmt::format("{}{}", text, unit) : std::string(text), unit_);
+    return Distribution::empirical(std::move(found.values), std::move(source));
   }
 
   std::string_view whole_;
   Unit unit_;
   const std::string& folder_;
+  std::vector<EmpiricalFile>& files_;
 };
 
 }  // namespace
 
 Distribution Distribution::parse(std::string_view text, Unit unit, const std::string& folder) {
-  return Parser(text, unit, folder).parse();
+  std::vector<EmpiricalFile> files;
+  return Parser(text, unit, folder, files).parse();
+}
+
+std::vector<EmpiricalFile> empirical_files(std::string_view text, Unit unit,
+                                           const std::string& folder) {
+  std::vector<EmpiricalFile> files;
+  if (text.find("empirical") != std::string_view::npos) Parser(text, unit, folder, files).parse();
+  return files;
 }
 
 std::vector<DistributionFamily> distribution_families() {

@@ -209,6 +209,7 @@ int compare_command(RunOptions options) {
   std::vector<Scenario> scenarios = read_all(options);
   tell_apart(scenarios, names_of(folders_for(options, "", true)));
   check_trial_options(options, scenarios);
+  warn_of_files(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, true, console());
   if (settled != exit_ok) return settled;
   return options.repeats() ? compare_trials_of(options, scenarios)

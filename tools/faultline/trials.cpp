@@ -12,6 +12,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 
 #include "tools/faultline/console.hpp"
@@ -72,9 +73,17 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
   }
 }
 
+void warn_of_files(const std::vector<Scenario>& scenarios) {
+  for (const Scenario& scenario : scenarios) {
+    const std::string whose = scenarios.size() > 1 ? scenario.name + ": " : "";
+    for (const std::string& note : file_notes(scenario)) console().warn(whose + note);
+  }
+}
+
 int trials_command(const RunOptions& options) {
   std::vector<Scenario> scenarios = read_all(options);
   check_trial_options(options, scenarios);
+  warn_of_files(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
   if (settled != exit_ok) return settled;
   std::vector<std::string> folders(scenarios.size());

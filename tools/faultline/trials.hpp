@@ -13,6 +13,9 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
 /// The options for run_trials_of(). Throws BadInput.
 TrialOptions trial_options(const RunOptions& options);
 
+/// Says on standard error what was skipped, shifted or assumed in the files of these scenarios.
+void warn_of_files(const std::vector<Scenario>& scenarios);
+
 /// The command. The exit status.
 int trials_command(const RunOptions& options);
 

@@ -10,6 +10,7 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
@@ -68,6 +69,7 @@ class Hunt {
       refuse(options.scenario,
              "none of the faults applies to this scenario (choose others with --faults)");
     }
+    for (const std::string& note : file_notes(*scenario_)) progress_.warn(note);
   }
 
   HuntResult run(const HuntFound& found) {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/csv.hpp"
 #include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
@@ -104,16 +105,14 @@ Changes first_changed_line(const std::vector<std::string_view>& stored,
 }
 
 /// The scope and the metric of a line of a time series.
-std::pair<std::string_view, std::string_view> series_in(std::string_view line) {
-  const auto field = [&] {
-    const std::string_view first = line.substr(0, line.find(','));
-    line.remove_prefix(std::min(first.size() + 1, line.size()));
-    return first;
-  };
-  field();
-  const std::string_view scope = field();
-  field();
-  return {scope, field()};
+std::pair<std::string, std::string> series_in(std::string_view line) {
+  CsvRow row;
+  try {
+    CsvScanner(line).next(row);
+  } catch (const CsvError&) {  // a damaged line differs from every line of today
+  }
+  row.cells.resize(4);
+  return {row.cells[1].text, row.cells[3].text};
 }
 
 }  // namespace
@@ -135,7 +134,7 @@ Changes changes_in_history(const std::string& stored, const std::string& now) {
 
 Changes changes_in_series(const std::string& stored, const std::string& now) {
   const std::vector<std::string_view> stored_lines = split_lines(stored);
-  std::set<std::pair<std::string_view, std::string_view>> known{{"scope", "metric"}};
+  std::set<std::pair<std::string, std::string>> known{{"scope", "metric"}};
   for (const std::string_view line : stored_lines) known.insert(series_in(line));
   std::vector<std::string_view> lines = split_lines(now);
   std::erase_if(lines, [&](std::string_view line) { return !known.contains(series_in(line)); });

@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/trials/pilots.hpp"
+#include "sim/scenario/reader/file_notes.hpp"
 
 namespace faultline {
 namespace {
@@ -38,8 +39,14 @@ class Flaws {
           problem.text());
     }
   }
+  /// What a valid point has skipped or assumed in its files: "notes", with how many points have it.
+  void add_note(const std::string& note, std::uint64_t points) {
+    const auto before = found_["notes"].value(note, std::uint64_t{0});
+    found_["notes"][note] = before + points;
+  }
   /// Those of points behind these.
   void add(const Json& others) {
+    for (const auto& [note, points] : others["notes"].items()) add_note(note, points);
     for (const Json& point : others["points"]) found_["points"].push_back(point);
     for (const auto& [text, flaw] : others["problems"].items()) add(flaw, text);
   }
@@ -55,7 +62,8 @@ class Flaws {
     }
   }
 
-  Json found_ = {{"points", Json::array()}, {"problems", Json::object()}};
+  Json found_ = {
+      {"points", Json::array()}, {"problems", Json::object()}, {"notes", Json::object()}};
 };
 
 /// Memory in which a process leaves something for the one that has started it.
@@ -85,7 +93,7 @@ Flaws flaws_among(std::uint64_t first, std::uint64_t last, const SweepPlan& plan
   Flaws flaws;
   for (std::uint64_t point = first; point <= last; ++point) {
     try {
-      plan.scenario(point);
+      for (const std::string& note : file_notes(plan.scenario(point))) flaws.add_note(note, 1);
     } catch (const BadInput& error) {
       std::vector<Problem> problems;
       for (const Problem& problem : error.problems()) {
@@ -141,6 +149,23 @@ std::string who_has(const Json& flaw, const SweepPlan& plan) {
                      first, plan.words(first));
 }
 
+void warn_of_notes(const Json& notes, const SweepPlan& plan, Progress& progress) {
+  constexpr std::size_t max_listed = 10;
+  std::size_t listed = 0;
+  for (const auto& [note, points] : notes.items()) {
+    if (listed++ == max_listed) {
+      return progress.warn(
+          fmt::format("{} more notes on files (faultline validate --set ... shows "
+                      "those of a point)",
+                      notes.size() - max_listed));
+    }
+    const auto many = points.get<std::uint64_t>();
+    progress.warn(many == plan.points()
+                      ? note
+                      : fmt::format("{} [{} of {} points]", note, many, plan.points()));
+  }
+}
+
 }  // namespace
 
 std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const PointChecks& checks,
@@ -148,7 +173,10 @@ std::set<std::uint64_t> invalid_points(const SweepPlan& plan, const PointChecks&
   const Flaws flaws = flaws_of(plan, checks, progress);
   const auto invalid = flaws.found()["points"].get<std::set<std::uint64_t>>();
   const bool none_left = invalid.size() == plan.points();
-  if (invalid.empty() || (checks.skip_invalid && !none_left)) return invalid;
+  if (invalid.empty() || (checks.skip_invalid && !none_left)) {
+    warn_of_notes(flaws.found()["notes"], plan, progress);
+    return invalid;
+  }
   std::vector<Problem> problems;
   for (const Json& flaw : flaws.found()["problems"]) {
     if (problems.size() == most_problems) break;

@@ -4,12 +4,14 @@
 #include <cmath>
 #include <fstream>
 #include <ostream>
+#include <sstream>
 #include <stdexcept>
 #include <string_view>
 
 #include <fmt/format.h>
 #include <fmt/ostream.h>
 
+#include "sim/core/csv.hpp"
 #include "sim/experiment/trials/trials.hpp"
 
 namespace faultline {
@@ -33,16 +35,17 @@ std::string written(double bound) {
 }  // namespace
 
 void SeriesOfTrials::add(const std::string& path) {
-  std::ifstream in(path);
-  std::string line;
-  if (!std::getline(in, line)) throw std::runtime_error(path + ": a trial left no time series");
-  while (std::getline(in, line)) {
-    const std::size_t end = line.rfind(',');
-    std::string subject = line.substr(0, end);
-    if (subject.find(",host,") != std::string::npos) continue;
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  CsvScanner rows(text.view());
+  CsvRow row;
+  if (!rows.next(row)) throw std::runtime_error(path + ": a trial left no time series");
+  while (rows.next(row)) {
+    if (row.cells.at(1).text == "host") continue;
+    std::string subject(row.raw.substr(0, row.raw.rfind(',')));
     const auto [known, is_new] = positions_.try_emplace(subject, rows_.size());
     if (is_new) rows_.push_back({std::stod(subject), std::move(subject), {}});
-    rows_[known->second].values.push_back(std::stod(line.substr(end + 1)));
+    rows_[known->second].values.push_back(std::stod(row.cells.back().text));
   }
   ++trials_;
 }

@@ -1,15 +1,13 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <numeric>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/scenario/reader/client_sites.hpp"
+#include "sim/scenario/reader/read_trace.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/tables.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
@@ -21,7 +19,6 @@ namespace {
 
 constexpr double lowest_rate = 1e-9;  // per second; at most one arrival in a run
 constexpr double highest_rate = 1e9;
-constexpr std::uintmax_t most_trace_bytes = 512U << 20U;
 
 class WorkloadReader {
  public:
@@ -89,7 +86,8 @@ class WorkloadReader {
       reading_.problem(
           trace_pointer_,
           fmt::format(
-              "a {} workload takes only times from a trace (remove the columns kind and key)",
+              "a {} workload takes only times from a trace (remove the columns kind and key, or "
+              "set \"kind\" and \"key\" of the trace to false)",
               type.name));
     }
   }
@@ -245,30 +243,7 @@ class WorkloadReader {
   }
 
   void read_trace(const Located& at) {
-    const auto name = reading_.text(at);
-    if (!name) return;
-    const std::string path = reading_.path_of(*name);
-    std::error_code error;
-    const auto bytes = std::filesystem::file_size(path, error);
-    std::ifstream in(path, std::ios::binary);
-    if (!in || error) {
-      reading_.problem(at.pointer,
-                       fmt::format("cannot open {} (paths are relative to the scenario)", path));
-      return;
-    }
-    if (bytes > most_trace_bytes) {
-      reading_.problem(at.pointer,
-                       fmt::format("{} is larger than {} MiB", path, most_trace_bytes >> 20U));
-      return;
-    }
-    const std::string text{std::istreambuf_iterator<char>(in), {}};
-    std::vector<TraceProblem> problems;
-    TraceArrivals trace{*name, parse_trace(text, problems)};
-    for (const TraceProblem& problem : problems) {
-      reading_.problem(at.pointer, fmt::format("{}:{}:{}: {}", path, problem.line, problem.column,
-                                               problem.message));
-    }
-    settings_.arrivals = std::move(trace);
+    settings_.arrivals = read_trace_arrivals(reading_, at);
     trace_pointer_ = at.pointer;
   }
 
@@ -553,6 +528,7 @@ class WorkloadReader {
       }
     }
     settings_.stop = std::min(settings_.stop, end);
+    check_trace_span(reading_, settings_, trace_pointer_);
   }
 
   Reading& reading_;

@@ -134,6 +134,7 @@ Scenario read_scenario(const Document& document, const Registry& registry,
   if (!reading.clean()) throw BadInput(reading.take_problems());
   reading.finish();
   announce_demand(scenario);
+  add_file_notes(scenario, reading.notes_on_files);
   note_shared_hosts(scenario);
   return scenario;
 }

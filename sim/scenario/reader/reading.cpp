@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/core/trimmed.hpp"
+#include "sim/core/empirical.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
@@ -244,18 +244,6 @@ bool has_unread(const Json& value) {
          (value.is_structured() && std::any_of(value.begin(), value.end(), has_unread));
 }
 
-/// FILE of each "empirical(FILE, COLUMN)" in it.
-std::vector<std::string> files_of_distribution(std::string_view text) {
-  constexpr std::string_view family = "empirical";
-  std::vector<std::string> names;
-  for (std::size_t at = text.find(family); at != text.npos; at = text.find(family, at)) {
-    const std::size_t begin = std::min(text.find('(', at), text.size() - 1) + 1;
-    at = std::min(text.find_first_of(",)", begin), text.size());
-    names.emplace_back(trimmed(text.substr(begin, at - begin)));
-  }
-  return names;
-}
-
 /// Reads {"us-east-1": 3, ...}. Reports each bad entry at its own place, and then gives nothing.
 std::optional<CountsByRegion> counts_by_region(Reading& reading, const ParameterInfo& info,
                                                const Located& at) {
@@ -289,7 +277,10 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
     list.assign(settings, info.name, value, folder);
     const auto* const written = std::get_if<std::string>(&value);
     if (info.kind != ParameterKind::distribution || written == nullptr) return;
-    for (const std::string& name : files_of_distribution(*written)) path_of(name);
+    for (EmpiricalFile& file : empirical_files(*written, info.unit, folder)) {
+      path_of(file.name);
+      notes_on_files.push_back({at.pointer, std::move(file.name), std::move(file.notes)});
+    }
   });
 }
 

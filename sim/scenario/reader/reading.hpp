@@ -13,8 +13,10 @@
 
 #include "sim/core/parameters.hpp"
 #include "sim/scenario/reader/document.hpp"
+#include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/reader/scenario.hpp"
 #include "sim/scenario/rules.hpp"
+#include "sim/scenario/workload/trace.hpp"
 
 namespace faultline {
 
@@ -38,6 +40,8 @@ class Reading {
   const Catalog& catalog = registry.models();
   std::string folder;
   Scenario& scenario;
+  std::vector<FileNotes> notes_on_files;
+  TextKeys text_keys;
 
   void problem(const std::string& pointer, std::string message,
                std::optional<std::size_t> offset = std::nullopt);

@@ -1,11 +1,12 @@
 #include "sim/scenario/reader/region_latency.hpp"
 
 #include <array>
-#include <charconv>
 #include <map>
 #include <string>
 #include <utility>
 #include <vector>
+
+#include "sim/core/csv_values.hpp"
 
 namespace faultline {
 namespace latency_tables {
@@ -18,32 +19,12 @@ namespace {
 
 using Table = std::map<std::pair<std::string, std::string>, Duration, std::less<>>;
 
-std::vector<std::string> cells_of(std::string_view line) {
-  std::vector<std::string> cells;
-  for (;;) {
-    const std::size_t comma = line.find(',');
-    cells.emplace_back(line.substr(0, comma));
-    if (comma == std::string_view::npos) return cells;
-    line.remove_prefix(comma + 1);
-  }
-}
-
 void add(Table& table, std::string_view csv) {
-  std::vector<std::string> columns;
-  while (!csv.empty()) {
-    const std::size_t newline = csv.find('\n');
-    const std::string_view line = csv.substr(0, newline);
-    csv.remove_prefix(newline == std::string_view::npos ? csv.size() : newline + 1);
-    if (line.empty() || line.front() == '#') continue;
-    const std::vector<std::string> cells = cells_of(line);
-    if (columns.empty()) {
-      columns = cells;
-      continue;
-    }
-    for (std::size_t i = 1; i < cells.size(); ++i) {
-      double milliseconds = 0;
-      std::from_chars(cells[i].data(), cells[i].data() + cells[i].size(), milliseconds);
-      table[{cells[0], columns[i]}] = from_seconds(milliseconds * 1e-3);
+  CsvTable rows(std::string(csv), [](std::string_view heading) { return heading == "region"; });
+  for (CsvRow row; rows.next(row);) {
+    for (std::size_t i = 1; i < row.cells.size(); ++i) {
+      const double milliseconds = finite_number(row.cells[i].text).value();
+      table[{row.cells[0].text, rows.header()[i].text}] = from_seconds(milliseconds * 1e-3);
     }
   }
 }

@@ -329,6 +329,31 @@ Json service_schema(const Catalog& catalog) {
   return schema;
 }
 
+Json trace_schema() {
+  const Json text = {{"type", "string"}};
+  const Json flag = {{"type", "boolean"}};
+  const Json position = {{"type", "integer"}, {"minimum", 1}};
+  const Json none = {{"const", false}};
+  const Json column = {{"anyOf", Json::array({text, position, none})}};
+  const Json format = {
+      {"type", "object"},
+      {"properties",
+       {{"file", described(text, "a CSV file")},
+        {"time", described({{"anyOf", Json::array({text, position})}},
+                           "column of the time, by name or number")},
+        {"kind", described(column, "column of the kind of operation; false: none")},
+        {"key", described(column, "column of the key; false: none")},
+        {"writes", described(column, "column of a transaction's number of writes; false: none")},
+        {"time_unit",
+         described({{"enum", unit_names(Unit::duration)}}, "unit of times that are plain numbers")},
+        {"shift", described(flag, "whether the earliest row is replayed at 0s")},
+        {"spread", described(flag, "whether rows of one whole second are spread over it")}}},
+      {"required", Json::array({"file"})},
+      {"additionalProperties", false}};
+  return {{"description", "a CSV file of recorded arrivals"},
+          {"anyOf", Json::array({text, format})}};
+}
+
 Json arrivals_schema() {
   const Json rate = quantity(Unit::rate);
   return {{"description", "arrival process of the requests"},
@@ -338,7 +363,7 @@ Json arrivals_schema() {
             {"constant", described(rate, "open loop: evenly spaced arrivals at this rate")},
             {"bursts", object_of(tables::bursts())},
             {"diurnal", object_of(tables::diurnal())},
-            {"trace", {{"type", "string"}, {"description", "a CSV file of recorded arrivals"}}},
+            {"trace", trace_schema()},
             {"closed", object_of(tables::closed_loop())}}},
           {"additionalProperties", false},
           {"minProperties", 1},

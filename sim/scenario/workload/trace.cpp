@@ -1,49 +1,20 @@
+#include "sim/scenario/workload/trace.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <optional>
+#include <numeric>
+#include <unordered_map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/core/text.hpp"
 #include "sim/model/request.hpp"
-#include "sim/scenario/workload/arrivals.hpp"
+#include "sim/scenario/workload/trace_times.hpp"
 
 namespace faultline {
 namespace {
-
-struct Field {
-  std::string_view text;
-  std::size_t column;
-};
-
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t\r");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r") - first + 1);
-}
-
-std::vector<Field> split(std::string_view line) {
-  std::vector<Field> fields;
-  for (std::size_t from = 0;;) {
-    const std::size_t comma = std::min(line.find(',', from), line.size());
-    const std::string_view raw = line.substr(from, comma - from);
-    const std::string_view text = trimmed(raw);
-    const std::size_t skipped =
-        text.empty() ? 0 : static_cast<std::size_t>(text.data() - raw.data());
-    fields.push_back({text, from + skipped + 1});
-    if (comma == line.size()) return fields;
-    from = comma + 1;
-  }
-}
-
-template <class Number>
-std::optional<Number> number_in(std::string_view text) {
-  Number number{};
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || rest != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 constexpr OperationKind kinds_of_traces[] = {OperationKind::get,
                                              OperationKind::put,
@@ -52,199 +23,339 @@ constexpr OperationKind kinds_of_traces[] = {OperationKind::get,
                                              OperationKind::read_modify_write,
                                              OperationKind::transaction};
 
-std::optional<OperationKind> kind_named(std::string_view text) {
-  for (const OperationKind kind : kinds_of_traces) {
-    if (name_of(kind) == text) return kind;
-  }
+/// What HTTP, SQL and memcached call a read or a write; in a block trace, SCSI's READ(10) and
+/// WRITE(10).
+std::optional<OperationKind> kind_of_synonym(std::string_view name, bool scsi) {
+  constexpr std::string_view reads[] = {"read", "gets", "head", "options", "select"};
+  constexpr std::string_view updates[] = {"write",  "set",     "update", "post",   "patch",
+                                          "delete", "replace", "add",    "append", "prepend",
+                                          "cas",    "incr",    "decr"};
+  if (std::ranges::count(reads, name) > 0 || (scsi && name == "28")) return OperationKind::get;
+  if (std::ranges::count(updates, name) > 0 || (scsi && name == "2a")) return OperationKind::put;
   return std::nullopt;
 }
 
-/// Goes through the lines of a trace; one object reads one trace.
-class TraceReader {
- public:
-  explicit TraceReader(std::vector<TraceProblem>& problems) : problems_(problems) {}
+/// "12", and what spreadsheets and data frames make of it: "12.0", "1.2E+01".
+std::optional<std::uint64_t> whole_number_in(const CsvCell& cell) {
+  constexpr double max_exact = 1e11;  // a spreadsheet shows larger ones rounded
+  std::string_view text = cell.text;
+  if (text.ends_with(".0") || text.ends_with(",0")) text.remove_suffix(2);
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error == std::errc{} && end == text.data() + text.size()) return number;
+  if (cell.text.find('+') == std::string::npos) return std::nullopt;
+  std::string pointed = cell.text;
+  std::ranges::replace(pointed, ',', '.');
+  const auto value = finite_number(pointed);
+  if (!value || *value < 0 || *value != std::floor(*value)) return std::nullopt;
+  if (*value < max_exact) return static_cast<std::uint64_t>(*value);
+  throw CsvError(cell, fmt::format("\"{}\" has lost digits in a spreadsheet (export the column as "
+                                   "text)",
+                                   shown_cell(cell.text)));
+}
 
-  std::vector<TraceArrivals::Entry> read(std::string_view text) {
-    while (!text.empty() && listed_ < most_trace_problems) {
-      ++line_;
-      const std::size_t end = std::min(text.find('\n'), text.size());
-      const std::string_view line = text.substr(0, end);
-      text.remove_prefix(std::min(end + 1, text.size()));
-      const std::string_view content = trimmed(line);
-      if (content.empty() || content.front() == '#') continue;
-      if (columns_.empty()) {
-        if (!read_header(split(line))) return {};
-      } else if (entries_.size() == most_trace_entries) {
-        problem(1, fmt::format("too many entries (at most {})", most_trace_entries));
-        return {};
-      } else {
-        read_entry(split(line));
-      }
+void add_trace_problem(RecordedTrace& trace, const CsvError& error) {
+  if (trace.problems.size() == most_trace_problems) return;
+  trace.problems.push_back({error.line, error.column, error.what()});
+  if (trace.problems.size() == most_trace_problems) {
+    trace.problems.back().message += "; further problems are not listed";
+  }
+}
+
+/// The keys of one trace. Until all rows are read, it is not known whether all are numbers, so
+/// entries hold positions in a list of the distinct keys.
+class TraceKeys {
+ public:
+  Key position_of(const CsvCell& cell) {
+    if (is_spreadsheet_error(cell.text)) {
+      throw CsvError(cell, fmt::format("\"{}\" is an error of a spreadsheet, not a key (mend or "
+                                       "remove the row)",
+                                       shown_cell(cell.text)));
     }
-    if (columns_.empty())
-      problem(1, "the trace is empty (the first line names the columns: time,kind,key)");
-    return std::move(entries_);
+    const auto number = whole_number_in(cell);
+    if (!number && !example_) example_ = fmt::format("\"{}\"", shown_cell(cell.text));
+    const auto [found, is_new] =
+        positions_.try_emplace(number ? std::to_string(*number) : cell.text, keys_.size());
+    if (is_new) keys_.push_back({&found->first, number});
+    return found->second;
+  }
+
+  /// Replaces the positions. If any key is text, all are numbered in the order of their first use.
+  void resolve(RecordedTrace& trace, TextKeys& text_keys) {
+    for (Distinct& key : keys_) {
+      if (example_) key.number.reset();
+    }
+    const auto number_of = [&](Key position) {
+      Distinct& key = keys_[position];
+      if (!key.number)
+        key.number = text_keys.try_emplace(*key.text, text_keys.size()).first->second;
+      return *key.number;
+    };
+    for (TraceArrivals::Entry& entry : trace.entries) {
+      if (entry.has_key) entry.key = number_of(entry.key);
+      if (!entry.more_keys) continue;
+      std::vector<Key> more = *entry.more_keys;
+      for (Key& key : more) key = number_of(key);
+      entry.more_keys = Shared<std::vector<Key>>::make(std::move(more));
+    }
+    if (!example_) return;
+    trace.notes.push_back(fmt::format("numbered {} (such as {}) in order of first use",
+                                      with_count(keys_.size(), "text key"), *example_));
   }
 
  private:
-  void problem(std::size_t column, std::string message) {
-    problems_.push_back({std::max<std::size_t>(line_, 1), column, std::move(message)});
-    if (++listed_ == most_trace_problems) {
-      problems_.back().message += "; further problems are not listed";
-    }
+  struct Distinct {
+    const std::string* text;
+    std::optional<Key> number;
+  };
+  std::unordered_map<std::string, Key> positions_;
+  std::vector<Distinct> keys_;
+  std::optional<std::string> example_;  ///< of a key that is text
+};
+
+/// Goes through the rows of a trace; one object reads one trace.
+class TraceReader {
+ public:
+  TraceReader(CsvTable& table, const TraceFormat& format, RecordedTrace& trace)
+      : table_(table), layout_(table, format), trace_(trace), times_(table, layout_, format) {
+    keep_hash_rows();
   }
 
-  bool read_header(const std::vector<Field>& fields) {
-    static const std::vector<std::string> known{"time", "kind", "key", "writes"};
-    const std::size_t before = listed_;
-    for (const Field& field : fields) {
-      if (std::find(known.begin(), known.end(), field.text) == known.end()) {
-        problem(field.column, fmt::format("unknown column \"{}\" ({})", field.text,
-                                          suggestion(field.text, known)));
-      } else if (std::find(columns_.begin(), columns_.end(), field.text) != columns_.end()) {
-        problem(field.column, fmt::format("column \"{}\" appears twice", field.text));
+  void read(TextKeys& text_keys) {
+    CsvRow row;
+    for (bool more = true; more && trace_.problems.size() < most_trace_problems;) {
+      attempt([&] {
+        more = table_.next(row);
+        if (more) read_row(row.cells);
+      });
+      if (stamps_.size() > most_trace_entries) {
+        throw CsvError(row.cells[0],
+                       fmt::format("too many entries (at most {})", most_trace_entries));
       }
-      columns_.emplace_back(field.text);
     }
-    if (listed_ == before &&
-        std::find(columns_.begin(), columns_.end(), "time") == columns_.end()) {
-      problem(1, "missing column \"time\" (the first line names the columns: time,kind,key)");
+    if (!trace_.problems.empty()) return;
+    if (stamps_.empty()) {
+      throw CsvError({}, layout_.metric_column
+                             ? "the export of k6 has no samples of http_reqs (export all metrics)"
+                             : "the trace has no rows (at least one is needed)");
     }
-    return listed_ == before;
+    write_notes();
+    sort_rows();
+    const std::vector<Time> instants = times_.instants(stamps_, trace_.notes);
+    for (std::size_t i = 0; i < instants.size(); ++i) trace_.entries[i].at = instants[i];
+    keys_.resolve(trace_, text_keys);
   }
 
-  void read_entry(const std::vector<Field>& fields) {
-    if (fields.size() != columns_.size()) {
-      problem(1, fmt::format("{} values, but the first line names {} columns", fields.size(),
-                             columns_.size()));
+ private:
+  template <class Read>
+  void attempt(Read read_part) {
+    try {
+      read_part();
+    } catch (const CsvError& error) {
+      add_trace_problem(trace_, error);
+    }
+  }
+
+  /// "#tag" may be a key or a label, but "#5" under `key` is a row that was commented out.
+  void keep_hash_rows() {
+    const auto is_first = [&](std::size_t role) { return layout_.columns[role] == 0U; };
+    if (is_first(TraceFormat::time) || is_first(TraceFormat::kind) ||
+        is_first(TraceFormat::writes)) {
+      return;
+    }
+    table_.keep_hash_rows([keys = is_first(TraceFormat::key)](std::string_view cell) {
+      return !keys || (cell.size() > 1 && !starts_like_number(cell.substr(1)));
+    });
+  }
+
+  void check_width(const std::vector<CsvCell>& cells) {
+    if (width_ == 0) width_ = table_.header().empty() ? cells.size() : table_.header().size();
+    if (cells.size() != width_) {
+      throw CsvError(cells[0],
+                     fmt::format("{}, but the {} {}", with_count(cells.size(), "value"),
+                                 table_.header().empty() ? "first row has" : "header names",
+                                 with_count(width_, "column")));
+    }
+    for (const auto& column : layout_.columns) {
+      if (!column || *column < width_) continue;
+      throw CsvError(cells[0],
+                     fmt::format("there is no column {} (the row has {})", *column + 1, width_));
+    }
+  }
+
+  void read_row(const std::vector<CsvCell>& cells) {
+    static const CsvCell absent;
+    const bool first_row = width_ == 0;
+    check_width(cells);
+    const auto cell = [&](std::size_t role) -> const CsvCell& {
+      const auto& column = layout_.columns[role];
+      return column ? cells[*column] : absent;
+    };
+    if (layout_.metric_column && cells[*layout_.metric_column].text != "http_reqs") {
+      ++other_metrics_;
+      return;
+    }
+    const CsvCell& time = cell(TraceFormat::time);
+    if (first_row && table_.header().empty() && !starts_like_number(time.text) &&
+        !is_spreadsheet_error(time.text)) {
+      skipped_header_ = true;
       return;
     }
     TraceArrivals::Entry entry{};
-    bool good = true;
-    // What stands under `key` and `writes` means something only with the kind.
-    Field keys{};
-    Field writes{};
-    for (std::size_t i = 0; i < fields.size(); ++i) {
-      if (columns_[i] == "time") good = read_time(fields[i], entry) && good;
-      if (columns_[i] == "kind") good = read_kind(fields[i], entry) && good;
-      if (columns_[i] == "key") keys = fields[i];
-      if (columns_[i] == "writes") writes = fields[i];
-    }
-    const bool transaction = entry.has_kind && entry.kind == OperationKind::transaction;
-    const bool good_keys = transaction ? read_keys(keys, entry) : read_key(keys, entry);
-    good = good_keys && read_writes(writes, entry) && good;
-    if (good) entries_.push_back(entry);
+    TraceStamp stamp;
+    attempt([&] { stamp = times_.read(time); });
+    attempt([&] { read_kind(cell(TraceFormat::kind), entry); });
+    attempt([&] {
+      read_keys(cell(TraceFormat::key), entry);
+      read_writes(cell(TraceFormat::writes), entry);
+    });
+    stamps_.push_back(stamp);
+    trace_.entries.push_back(std::move(entry));
   }
 
-  bool read_time(const Field& field, TraceArrivals::Entry& entry) {
-    constexpr double longest = 9e9;  // what fits into nanoseconds
-    const auto value = number_in<double>(field.text);
-    if (!value || !(*value >= 0) || *value > longest) {
-      problem(
-          field.column,
-          fmt::format("\"{}\" is not a time (seconds since the start, such as 12.5)", field.text));
-      return false;
-    }
-    entry.at = Time{from_seconds(*value)};
-    if (entry.at < latest_) {
-      problem(field.column,
-              fmt::format("{} is earlier than the previous entry (sort by time)", field.text));
-      return false;
-    }
-    latest_ = entry.at;
-    return true;
-  }
-
-  bool read_kind(const Field& field, TraceArrivals::Entry& entry) {
-    if (field.text.empty()) return true;
-    const auto kind = kind_named(field.text);
-    if (!kind) {
-      std::vector<std::string> known;
-      for (const OperationKind each : kinds_of_traces) known.emplace_back(name_of(each));
-      problem(field.column,
-              fmt::format("unknown kind \"{}\" ({})", field.text, suggestion(field.text, known)));
-      return false;
-    }
-    entry.kind = *kind;
+  void read_kind(const CsvCell& cell, TraceArrivals::Entry& entry) {
+    if (cell.text.empty()) return;
+    const std::string name = folded_case(cell.text);
     entry.has_kind = true;
-    return true;
-  }
-
-  bool read_key(const Field& field, TraceArrivals::Entry& entry) {
-    if (field.text.empty()) return true;
-    const auto key = number_in<Key>(field.text);
-    if (!key) {
-      problem(field.column, fmt::format("\"{}\" is not a key (an integer from 0)", field.text));
-      return false;
+    for (const OperationKind kind : kinds_of_traces) {
+      entry.kind = kind;
+      if (name_of(kind) == name) return;
     }
-    entry.key = *key;
-    entry.has_key = true;
-    return true;
+    if (const auto kind = kind_of_synonym(name, layout_.tool == TraceLayout::Tool::libcachesim)) {
+      entry.kind = *kind;
+      ++synonyms_[{name, *kind}];
+      return;
+    }
+    entry.has_kind = false;
+    std::vector<std::string> known;
+    for (const OperationKind each : kinds_of_traces) known.emplace_back(name_of(each));
+    throw CsvError(cell, fmt::format("unknown kind \"{}\" ({})", shown_cell(cell.text),
+                                     suggestion(shown_cell(name), known)));
   }
 
-  /// Those of a transaction, with blanks between them.
-  bool read_keys(const Field& field, TraceArrivals::Entry& entry) {
-    std::vector<Key> more;
-    for (std::size_t from = 0; from < field.text.size();) {
-      const std::size_t blank = std::min(field.text.find(' ', from), field.text.size());
-      const Field word{field.text.substr(from, blank - from), field.column + from};
+  /// One key; those of a transaction, with blanks between them.
+  void read_keys(const CsvCell& cell, TraceArrivals::Entry& entry) {
+    if (cell.text.empty()) return;
+    entry.has_key = true;
+    if (!entry.has_kind || entry.kind != OperationKind::transaction) {
+      entry.key = keys_.position_of(cell);
+      return;
+    }
+    std::vector<Key> keys;
+    for (std::size_t from = 0; from < cell.text.size();) {
+      const std::size_t blank = std::min(cell.text.find(' ', from), cell.text.size());
+      const CsvCell word{cell.text.substr(from, blank - from), cell.line, cell.column + from};
       from = blank + 1;
       if (word.text.empty()) continue;
-      TraceArrivals::Entry another;
-      if (!read_key(word, another)) return false;
-      const Key key = another.key;
-      if (entry.has_key && (key == entry.key || contains(more, key))) {
-        problem(word.column, fmt::format("duplicate key {} (remove one)", key));
-        return false;
+      const Key key = keys_.position_of(word);
+      if (std::ranges::count(keys, key) > 0) {
+        throw CsvError(word, fmt::format("duplicate key {} (remove one)", shown_cell(word.text)));
       }
-      if (more.size() + 1 == Statements::most_keys) {
-        problem(word.column,
-                fmt::format("too many keys (a transaction has at most {})", Statements::most_keys));
-        return false;
+      if (keys.size() == Statements::most_keys) {
+        throw CsvError(word, fmt::format("too many keys (a transaction has at most {})",
+                                         Statements::most_keys));
       }
-      if (entry.has_key) {
-        more.push_back(key);
-      } else {
-        entry.key = key;
-        entry.has_key = true;
-      }
+      keys.push_back(key);
     }
-    if (entry.has_key) entry.more_keys = Shared<std::vector<Key>>::make(std::move(more));
-    return true;
-  }
-  static bool contains(const std::vector<Key>& keys, Key key) {
-    return std::find(keys.begin(), keys.end(), key) != keys.end();
+    entry.key = keys.front();
+    entry.more_keys =
+        Shared<std::vector<Key>>::make(std::vector<Key>(keys.begin() + 1, keys.end()));
   }
 
-  bool read_writes(const Field& field, TraceArrivals::Entry& entry) {
-    if (field.text.empty()) return true;
-    const auto writes = number_in<std::uint32_t>(field.text);
-    const std::size_t keys = entry.more_keys ? 1 + entry.more_keys->size() : 0;
-    if (writes && keys > 0 && *writes <= keys) {
-      entry.writes = writes;
-      return true;
+  static void read_writes(const CsvCell& cell, TraceArrivals::Entry& entry) {
+    if (cell.text.empty()) return;
+    if (!entry.more_keys) {
+      throw CsvError(
+          cell, "\"writes\" applies only to a transaction that lists its keys (leave it empty)");
     }
-    problem(field.column,
-            keys > 0
-                ? fmt::format("\"{}\" is not a valid number of writes for {} keys (0 to {})",
-                              field.text, keys, keys)
-                : "\"writes\" applies only to a transaction that lists its keys (leave it empty)");
-    return false;
+    const auto writes = whole_number_in(cell);
+    const std::size_t keys = 1 + entry.more_keys->size();
+    if (!writes || *writes > keys) {
+      throw CsvError(cell,
+                     fmt::format("\"{}\" is not a valid number of writes for {} keys (0 to {})",
+                                 shown_cell(cell.text), keys, keys));
+    }
+    entry.writes = static_cast<std::uint32_t>(*writes);
   }
 
-  std::vector<TraceProblem>& problems_;
-  std::size_t listed_ = 0;
-  std::size_t line_ = 0;
-  std::vector<std::string> columns_;
-  std::vector<TraceArrivals::Entry> entries_;
-  Time latest_{};
+  void write_notes() {
+    std::vector<std::string>& notes = trace_.notes;
+    notes = table_.notes();
+    if (skipped_header_) notes.emplace_back("skipped 1 header row");
+    if (other_metrics_ > 0) {
+      notes.push_back(fmt::format("skipped {} of k6 metrics other than http_reqs",
+                                  with_count(other_metrics_, "row")));
+    }
+    notes.insert(notes.end(), layout_.notes.begin(), layout_.notes.end());
+    std::size_t used = 0;
+    for (std::size_t i = 0; i < width_; ++i) {
+      if (std::ranges::count(layout_.columns, std::optional(i)) > 0) ++used;
+    }
+    if (table_.header().empty() && used < width_) {
+      notes.push_back("ignored " + with_count(width_ - used, "column"));
+    }
+    std::vector<std::string> read_as;
+    read_as.reserve(synonyms_.size());
+    for (const auto& [synonym, rows] : synonyms_) {
+      read_as.push_back(fmt::format("\"{}\" as {} ({})", synonym.first, name_of(synonym.second),
+                                    with_count(rows, "row")));
+    }
+    if (!read_as.empty()) notes.push_back(fmt::format("replayed {}", fmt::join(read_as, ", ")));
+  }
+
+  /// Rows of one instant keep their order.
+  void sort_rows() {
+    std::size_t early = 0;
+    for (std::size_t i = 1; i < stamps_.size(); ++i) early += stamps_[i] < stamps_[i - 1] ? 1U : 0U;
+    if (early == 0) return;
+    std::vector<std::size_t> order(stamps_.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::ranges::stable_sort(order, [&](auto a, auto b) { return stamps_[a] < stamps_[b]; });
+    const auto reorder = [&](auto& values) {
+      std::remove_reference_t<decltype(values)> sorted;
+      sorted.reserve(values.size());
+      for (const std::size_t i : order) sorted.push_back(std::move(values[i]));
+      values = std::move(sorted);
+    };
+    reorder(stamps_);
+    reorder(trace_.entries);
+    trace_.notes.push_back(
+        fmt::format("sorted by time ({} out of order)", with_count(early, "row")));
+  }
+
+  CsvTable& table_;
+  TraceLayout layout_;
+  RecordedTrace& trace_;
+  TraceTimes times_;
+  TraceKeys keys_;
+  std::vector<TraceStamp> stamps_;  ///< of the entries
+  std::map<std::pair<std::string, OperationKind>, std::size_t> synonyms_;
+  std::size_t width_ = 0;
+  std::size_t other_metrics_ = 0;
+  bool skipped_header_ = false;
 };
 
 }  // namespace
 
+RecordedTrace read_recorded_trace(std::string bytes, const TraceFormat& format,
+                                  TextKeys& text_keys) {
+  RecordedTrace trace;
+  try {
+    CsvTable table(std::move(bytes), TraceLayout::heading_test(format));
+    TraceReader(table, format, trace).read(text_keys);
+  } catch (const CsvError& error) {
+    add_trace_problem(trace, error);
+  }
+  if (!trace.problems.empty()) trace.entries.clear();
+  return trace;
+}
+
 std::vector<TraceArrivals::Entry> parse_trace(std::string_view text,
                                               std::vector<TraceProblem>& problems) {
-  return TraceReader(problems).read(text);
+  TextKeys text_keys;
+  RecordedTrace trace = read_recorded_trace(std::string(text), {}, text_keys);
+  problems.insert(problems.end(), trace.problems.begin(), trace.problems.end());
+  return std::move(trace.entries);
 }
 
 }  // namespace faultline

@@ -1,0 +1,403 @@
+#include "sim/core/csv.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+
+#include <boost/locale/utf.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/encoding.hpp"
+#include "sim/core/text.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr std::size_t rows_searched = 100;  // for the header and the separator
+constexpr std::array csv_separators{',', ';', '\t', '|'};
+
+bool ends_line(char c) { return c == '\n' || c == '\r'; }
+
+std::string_view without_padding(std::string_view text) {
+  constexpr std::string_view no_break_space = "\xC2\xA0";
+  for (;;) {
+    if (text.starts_with(' ') || text.starts_with('\t')) {
+      text.remove_prefix(1);
+    } else if (text.ends_with(' ') || text.ends_with('\t')) {
+      text.remove_suffix(1);
+    } else if (text.starts_with(no_break_space)) {
+      text.remove_prefix(2);
+    } else if (text.ends_with(no_break_space)) {
+      text.remove_suffix(2);
+    } else {
+      return text;
+    }
+  }
+}
+
+bool is_utf8(std::string_view text) {
+  namespace utf = boost::locale::utf;
+  for (auto next = text.begin(); next != text.end();) {
+    if (!utf::is_valid_codepoint(utf::utf_traits<char>::decode(next, text.end()))) return false;
+  }
+  return true;
+}
+
+std::string from_latin1(std::string_view bytes) {
+  std::string text;
+  for (const char c : bytes) {
+    boost::locale::utf::utf_traits<char>::encode(static_cast<unsigned char>(c),
+                                                 std::back_inserter(text));
+  }
+  return text;
+}
+
+void refuse_binary(std::string_view bytes) {
+  if (bytes.starts_with("\x1F\x8B") || bytes.starts_with("\x28\xB5\x2F\xFD")) {
+    throw CsvError({}, "the file is compressed (unpack it first)");
+  }
+  if (bytes.starts_with("PK\x03\x04") || bytes.starts_with("\xD0\xCF\x11\xE0")) {
+    throw CsvError({}, "the file is a workbook or a ZIP archive (save the table as CSV)");
+  }
+}
+
+bool is_empty_row(const CsvRow& row) {
+  return std::ranges::all_of(row.cells, [](const CsvCell& cell) { return cell.text.empty(); });
+}
+
+/// False if the row is malformed.
+bool try_next(CsvScanner& scanner, CsvRow& row) {
+  try {
+    return scanner.next(row);
+  } catch (const CsvError&) {
+    return false;
+  }
+}
+
+/// The cells of the next line alone, so that a quote in a comment takes no further lines with it.
+bool peek_cells(const CsvScanner& scanner, CsvRow& row) {
+  CsvScanner line(scanner.peek_line(), scanner.separator());
+  return try_next(line, row);
+}
+
+}  // namespace
+
+std::string_view CsvScanner::peek_line() const {
+  const std::string_view rest = text_.substr(at_);
+  std::string_view line(rest.begin(), std::ranges::find_if(rest, ends_line));
+  while (line.starts_with(' ') || (line.starts_with('\t') && separator_ != '\t')) {
+    line.remove_prefix(1);
+  }
+  return line;
+}
+
+void CsvScanner::skip_line() {
+  while (!at_end() && !ends_line(text_[at_])) ++at_;
+  if (!at_end()) at_ += text_.substr(at_).starts_with("\r\n") ? 2U : 1U;
+  ++line_;
+  line_begin_ = at_;
+}
+
+void CsvScanner::skip_blanks() {
+  while (!at_end_of_cell() && (text_[at_] == ' ' || text_[at_] == '\t')) ++at_;
+}
+
+bool CsvScanner::at_end_of_cell() const {
+  return at_end() || text_[at_] == separator_ || ends_line(text_[at_]);
+}
+
+void CsvScanner::read_quoted(CsvCell& cell) {
+  std::string text;
+  for (++at_;;) {
+    if (at_end()) throw CsvError(cell, "this quote is never closed (add the closing \")");
+    const std::size_t from = at_;
+    if (ends_line(text_[at_])) {
+      skip_line();
+      text += '\n';
+    } else if (text_[at_++] != '"') {
+      text += text_[from];
+    } else if (!at_end() && text_[at_] == '"') {
+      text += text_[at_++];
+    } else {
+      break;
+    }
+  }
+  cell.text = without_padding(text);
+  skip_blanks();
+  if (at_end_of_cell()) return;
+  skip_line();
+  throw CsvError(cell, "text follows the closing quote (write a quote inside quotes as \"\")");
+}
+
+void CsvScanner::read_cell(CsvCell& cell) {
+  skip_blanks();
+  cell.line = line_;
+  cell.column = at_ - line_begin_ + 1;
+  if (!at_end() && text_[at_] == '"') return read_quoted(cell);
+  const std::size_t from = at_;
+  while (!at_end_of_cell()) ++at_;
+  cell.text = without_padding(text_.substr(from, at_ - from));
+}
+
+bool CsvScanner::next(CsvRow& row) {
+  if (at_end()) return false;
+  const std::size_t from = at_;
+  std::size_t count = 0;
+  for (;; ++at_) {
+    if (count == max_csv_columns) {
+      skip_line();
+      throw CsvError(row.cells[0], fmt::format("too many columns (at most {})", max_csv_columns));
+    }
+    if (count == row.cells.size()) row.cells.emplace_back();
+    read_cell(row.cells[count++]);
+    if (at_end() || ends_line(text_[at_])) break;
+  }
+  row.cells.resize(count);
+  row.raw = text_.substr(from, at_ - from);
+  skip_line();
+  return true;
+}
+
+CsvTable::CsvTable(std::string bytes, const HeadingTest& is_heading) {
+  refuse_binary(bytes);
+  text_ = decoded_text(std::move(bytes));
+  latin1_ = !is_utf8(text_);
+  if (latin1_) text_ = from_latin1(text_);
+  if (is_heading && (find_header(is_heading, false) || find_header(is_heading, true))) return;
+  guess_separator();
+}
+
+/// Of all rows that could be the header, under any separator, the first with the most names: a
+/// title such as "Time,10:00" has fewer. libCacheSim and NumPy write theirs `in_comment`.
+bool CsvTable::find_header(const HeadingTest& is_heading, bool in_comment) {
+  const auto is_name = [](const CsvCell& cell) {
+    return !cell.text.empty() && !starts_like_number(cell.text);
+  };
+  std::ptrdiff_t most_names = -1;
+  CsvRow row;
+  for (const char separator : csv_separators) {
+    CsvScanner scanner(text_, separator);
+    Skipped above;
+    while (above.titles < rows_searched && !scanner.at_end()) {
+      const std::size_t line = scanner.line();
+      const bool comment = scanner.peek_line().starts_with('#');
+      const bool sound = comment ? peek_cells(scanner, row) : try_next(scanner, row);
+      if (comment) scanner.skip_line();
+      if (sound && comment && in_comment) {
+        for (CsvCell& cell : row.cells) cell.line = line;
+        std::string& first = row.cells[0].text;
+        if (!is_heading(first)) first = std::string(without_padding(first.substr(1)));
+      }
+      const bool fits = sound && comment == in_comment &&
+                        std::ranges::any_of(row.cells, is_heading, &CsvCell::text);
+      if (fits && std::ranges::count_if(row.cells, is_name) > most_names) {
+        most_names = std::ranges::count_if(row.cells, is_name);
+        header_ = row.cells;
+        scanner_ = scanner;
+        skipped_ = above;
+      }
+      ++(comment ? above.comments : sound && is_empty_row(row) ? above.empty : above.titles);
+    }
+  }
+  // In a table of one column, a comma belongs to a number.
+  if (header_.size() == 1) {
+    const std::size_t line = scanner_.line();
+    scanner_ = CsvScanner(text_, '\t');
+    while (scanner_.line() < line) scanner_.skip_line();
+  }
+  while (header_.size() > 1 && header_.back().text.empty()) header_.pop_back();
+  return !header_.empty();
+}
+
+/// A comma, unless another separator cuts each of the first rows into several cells.
+void CsvTable::guess_separator() {
+  scanner_ = CsvScanner(text_);
+  for (const char separator : {'\t', ';', '|'}) {
+    CsvScanner scanner(text_, separator);
+    CsvRow row;
+    bool cuts = true;
+    for (std::size_t i = 0; cuts && i < rows_searched && !scanner.at_end(); ++i) {
+      if (scanner.peek_line().starts_with('#')) {
+        scanner.skip_line();
+      } else {
+        cuts = try_next(scanner, row) && (row.cells.size() > 1 || is_empty_row(row));
+      }
+    }
+    if (!cuts) continue;
+    scanner_ = CsvScanner(text_, separator);
+    return;
+  }
+}
+
+std::optional<std::size_t> CsvTable::column(std::string_view heading) const {
+  const bool exact = std::ranges::find(header_, heading, &CsvCell::text) != header_.end();
+  const std::string folded = folded_case(heading);
+  std::optional<std::size_t> found;
+  for (std::size_t i = 0; i < header_.size(); ++i) {
+    if (exact ? header_[i].text != heading : folded_case(header_[i].text) != folded) continue;
+    if (found) {
+      throw CsvError(header_[i],
+                     fmt::format("column \"{}\" appears twice (rename one)", shown_cell(heading)));
+    }
+    found = i;
+  }
+  return found;
+}
+
+std::string CsvTable::shown_header() const {
+  CsvRow row{header_, {}};
+  if (header_.empty()) {
+    CsvScanner scanner = scanner_;
+    Skipped skipped;
+    try {
+      if (!next(scanner, row, skipped)) return "";
+    } catch (const CsvError& error) {
+      return fmt::format("a malformed line {}: {}", error.line, error.what());
+    }
+  }
+  std::vector<std::string> names;
+  names.reserve(row.cells.size());
+  for (const CsvCell& cell : row.cells) names.push_back(shown_cell(cell.text));
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+bool CsvTable::may_have_commas() const {
+  return text_.find(separator() == ',' ? '"' : ',') != std::string::npos;
+}
+
+bool CsvTable::is_comment(const CsvScanner& scanner) const {
+  if (!scanner.peek_line().starts_with('#')) return false;
+  CsvRow row;
+  if (!peek_cells(scanner, row)) return true;
+  const std::string& first = row.cells[0].text;
+  const bool whole = row.cells.size() >= header_.size();
+  if (first.find_first_not_of('#') == std::string::npos && row.cells.size() == 1) return true;
+  if (is_spreadsheet_error(first)) return false;
+  return !whole || !is_value_ || first.starts_with("# ") || !is_value_(first);
+}
+
+bool CsvTable::next(CsvScanner& scanner, CsvRow& row, Skipped& skipped) const {
+  while (!scanner.at_end()) {
+    if (is_comment(scanner)) {
+      scanner.skip_line();
+      ++skipped.comments;
+      continue;
+    }
+    const std::size_t line = scanner.line();
+    scanner.next(row);
+    std::vector<CsvCell>& cells = row.cells;
+    if (is_empty_row(row)) {
+      ++skipped.empty;
+      continue;
+    }
+    if (scanner.line() > line + 1) ++skipped.multiline;
+    if (header_.empty()) return true;
+    while (cells.size() > header_.size() && cells.back().text.empty()) cells.pop_back();
+    if (cells.size() > header_.size()) {
+      throw CsvError(cells[0], fmt::format("{} values, but the header names {} (put a value that "
+                                           "has the separator in it in quotes)",
+                                           cells.size(), with_count(header_.size(), "column")));
+    }
+    if (!std::ranges::equal(cells, header_, {}, &CsvCell::text, &CsvCell::text)) return true;
+    ++skipped.headers;
+  }
+  return false;
+}
+
+void CsvTable::preview(const std::function<void(const CsvRow&)>& visit) const {
+  constexpr std::size_t max_errors = 1000;  // no reader goes on for longer
+  CsvScanner scanner = scanner_;
+  Skipped skipped;
+  CsvRow row;
+  for (std::size_t errors = 0; errors < max_errors;) {
+    try {
+      if (!next(scanner, row, skipped)) return;
+    } catch (const CsvError&) {
+      ++errors;
+      continue;
+    }
+    visit(row);
+  }
+}
+
+std::vector<std::string> CsvTable::notes() const {
+  std::vector<std::string> notes;
+  if (latin1_) notes.emplace_back("not UTF-8, so read as Latin-1");
+  std::vector<std::string> skipped;
+  if (skipped_.titles > 0) skipped.push_back(with_count(skipped_.titles, "title row"));
+  if (skipped_.comments > 0) skipped.push_back(with_count(skipped_.comments, "comment"));
+  if (skipped_.empty > 0) skipped.push_back(with_count(skipped_.empty, "empty row"));
+  if (skipped_.headers > 0) skipped.push_back(with_count(skipped_.headers, "repeated header"));
+  if (!skipped.empty()) notes.push_back(fmt::format("skipped {}", fmt::join(skipped, ", ")));
+  if (skipped_.multiline > 0) {
+    notes.push_back(with_count(skipped_.multiline, "row") + " with line breaks inside quotes");
+  }
+  return notes;
+}
+
+std::string read_csv_file(const std::string& path) {
+  std::error_code error;
+  std::ifstream in(path, std::ios::binary);
+  if (!in || std::filesystem::is_directory(path, error)) {
+    throw BadValue(fmt::format("cannot open {} (paths are relative to the scenario)", path));
+  }
+  // A file is read more than once: for its values, its notes and its digest.
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) throw BadValue(fmt::format("{} is not a regular file (save it as one)", path));
+  if (size > max_csv_bytes) {
+    throw BadValue(fmt::format("{} is larger than {} MiB (keep only the rows that the run needs)",
+                               path, max_csv_bytes >> 20U));
+  }
+  std::string bytes(size, '\0');
+  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) {
+    throw BadValue(fmt::format("{} cannot be read completely", path));
+  }
+  return bytes;
+}
+
+bool is_spreadsheet_error(std::string_view cell) {
+  if (!cell.starts_with('#') || cell.size() < 3) return false;
+  if (cell.find_first_not_of('#') == std::string_view::npos) return true;
+  const auto is_prose = [](char c) { return c == ' ' || (c >= 'a' && c <= 'z'); };
+  if (std::ranges::any_of(cell, is_prose)) return false;
+  return cell.ends_with('!') || cell.ends_with('?') || cell.starts_with("#N/") || cell == "#NV" ||
+         cell == "#NA" || cell == "#GETTING_DATA";
+}
+
+bool starts_like_number(std::string_view cell) {
+  const std::size_t digit = cell.find_first_not_of("+-.,");
+  return digit <= 2 && cell[digit] >= '0' && cell[digit] <= '9';
+}
+
+std::string folded_case(std::string_view text) {
+  std::string folded(text);
+  for (char& c : folded) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return folded;
+}
+
+std::string shown_cell(std::string_view text) {
+  namespace utf = boost::locale::utf;
+  constexpr std::size_t max_characters = 60;
+  std::string shown;
+  auto next = text.begin();
+  for (std::size_t i = 0; i < max_characters && next != text.end(); ++i) {
+    utf::code_point point = utf::utf_traits<char>::decode(next, text.end());
+    if (!utf::is_valid_codepoint(point)) point = 0xFFFD;
+    if (point < 0x20 || (point >= 0x7F && point < 0xA0)) {
+      shown += fmt::format("\\u{:04x}", point);
+    } else {
+      utf::utf_traits<char>::encode(point, std::back_inserter(shown));
+    }
+  }
+  return next == text.end() ? shown : shown + "...";
+}
+
+std::string with_count(std::size_t number, std::string_view noun) {
+  return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
+}
+
+}  // namespace faultline

@@ -1,0 +1,136 @@
+// The reader of CSV: rows and cells (RFC 4180), and tables as people and their tools save them.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace faultline {
+
+inline constexpr std::size_t max_csv_bytes = 512U << 20U;
+inline constexpr std::size_t max_csv_columns = 10'000;
+
+/// Its text has no quotes and no blanks around it. Lines and columns (bytes) count from 1.
+struct CsvCell {
+  std::string text;
+  std::size_t line = 1;
+  std::size_t column = 1;
+};
+
+/// Something wrong at a place in a CSV file.
+class CsvError : public std::runtime_error {
+ public:
+  CsvError(const CsvCell& at, const std::string& message)
+      : std::runtime_error(message), line(at.line), column(at.column) {}
+
+  std::size_t line;
+  std::size_t column;
+};
+
+struct CsvRow {
+  std::vector<CsvCell> cells;  ///< at least one
+  std::string_view raw;        ///< as written, without the line end
+};
+
+/// Cuts a text into rows. Lines end with LF, CRLF or CR.
+class CsvScanner {
+ public:
+  explicit CsvScanner(std::string_view text, char separator = ',')
+      : text_(text), separator_(separator) {}
+
+  /// False at the end. Throws CsvError for a malformed row, and can then go on after it.
+  bool next(CsvRow& row);
+  /// The line with which the next row begins, without leading blanks.
+  std::string_view peek_line() const;
+  void skip_line();
+  bool at_end() const { return at_ == text_.size(); }
+  std::size_t line() const { return line_; }
+  char separator() const { return separator_; }
+
+ private:
+  void read_cell(CsvCell& cell);
+  void read_quoted(CsvCell& cell);
+  void skip_blanks();
+  bool at_end_of_cell() const;
+
+  std::string_view text_;
+  char separator_;
+  std::size_t at_ = 0;
+  std::size_t line_ = 1;
+  std::size_t line_begin_ = 0;
+};
+
+/// A file's table. Finds the encoding, the separator and the header, and counts what it skips.
+class CsvTable {
+ public:
+  using HeadingTest = std::function<bool(std::string_view heading)>;
+
+  /// The header is a row among the first hundred with a cell that passes `is_heading`. Without a
+  /// test, or without such a row, all rows are data. Throws CsvError if the bytes are not text.
+  explicit CsvTable(std::string bytes, const HeadingTest& is_heading = {});
+  CsvTable(const CsvTable&) = delete;
+  CsvTable& operator=(const CsvTable&) = delete;
+
+  /// Empty if there is none.
+  const std::vector<CsvCell>& header() const { return header_; }
+  /// The column with this heading, in any letter case unless one has exactly this spelling. Throws
+  /// CsvError if there are several.
+  std::optional<std::size_t> column(std::string_view heading) const;
+  /// The headings, or else the first row, for a message.
+  std::string shown_header() const;
+  char separator() const { return scanner_.separator(); }
+  /// Whether any cell may have a comma in it.
+  bool may_have_commas() const;
+
+  /// A line that begins with # is a comment, unless its first cell is an error of a spreadsheet
+  /// (#N/A), or it has all columns and that cell passes this test.
+  void keep_hash_rows(HeadingTest is_value) { is_value_ = std::move(is_value); }
+  /// The next row of data; false at the end. It may have fewer cells than the header, but not more.
+  /// Throws CsvError for a malformed row, and can then go on after it.
+  bool next(CsvRow& row) { return next(scanner_, row, skipped_); }
+  /// Shows each well-formed row that next() is yet to give.
+  void preview(const std::function<void(const CsvRow&)>& visit) const;
+
+  /// What was skipped or assumed so far: "skipped 2 title rows".
+  std::vector<std::string> notes() const;
+
+ private:
+  struct Skipped {
+    std::size_t titles = 0;
+    std::size_t comments = 0;
+    std::size_t empty = 0;
+    std::size_t headers = 0;
+    std::size_t multiline = 0;
+  };
+  bool find_header(const HeadingTest& is_heading, bool in_comment);
+  void guess_separator();
+  bool is_comment(const CsvScanner& scanner) const;
+  bool next(CsvScanner& scanner, CsvRow& row, Skipped& skipped) const;
+
+  std::string text_;
+  bool latin1_ = false;
+  CsvScanner scanner_{""};
+  std::vector<CsvCell> header_;
+  HeadingTest is_value_;
+  Skipped skipped_;
+};
+
+/// The bytes of a file that a scenario names. Throws BadValue.
+std::string read_csv_file(const std::string& path);
+
+/// #N/A, #DIV/0!, #### and their kin, in any language.
+bool is_spreadsheet_error(std::string_view cell);
+/// Whether it begins as a number or a date does.
+bool starts_like_number(std::string_view cell);
+/// With ASCII letters in lower case.
+std::string folded_case(std::string_view text);
+/// For a message: cut short, with control characters escaped.
+std::string shown_cell(std::string_view text);
+/// "1 row", "2 rows".
+std::string with_count(std::size_t number, std::string_view noun);
+
+}  // namespace faultline

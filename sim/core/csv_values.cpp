@@ -1,0 +1,223 @@
+#include "sim/core/csv_values.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace faultline {
+namespace {
+
+constexpr std::string_view decimal_digits = "0123456789";
+
+/// The digits and marks with which a cell begins, after its sign.
+std::string_view numeral_of(std::string_view cell) {
+  if (cell.starts_with('-') || cell.starts_with('+')) cell.remove_prefix(1);
+  return cell.substr(0, cell.find_first_not_of("0123456789.,"));
+}
+
+char other_mark(char mark) { return mark == '.' ? ',' : '.'; }
+
+/// Whether `whole` is written as "12,345,678" is.
+bool is_grouped(std::string_view whole, char mark) {
+  const std::size_t first = whole.find(mark);
+  if (first == 0 || first > 3 || whole[0] == '0' || (whole.size() - first) % 4 != 0) return false;
+  for (std::size_t i = first; i < whole.size(); ++i) {
+    if ((whole[i] == mark) != ((i - first) % 4 == 0)) return false;
+  }
+  return true;
+}
+
+/// The decimal mark that a numeral shows by itself; 0 for "12" and for "1,234".
+char decimal_mark_of(std::string_view numeral) {
+  const std::size_t last = numeral.find_last_of(".,");
+  if (last == std::string_view::npos) return 0;
+  const char mark = numeral[last];
+  if (numeral.find(other_mark(mark)) != std::string_view::npos) return mark;
+  if (numeral.find(mark) != last) return is_grouped(numeral, mark) ? other_mark(mark) : '\0';
+  return is_grouped(numeral, mark) ? '\0' : mark;
+}
+
+std::string unit_named(std::string_view word, Unit unit) {
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 23> words{
+      {{"nanos", "ns"},  {"nanoseconds", "ns"},  {"µs", "us"},           {"μs", "us"},
+       {"usec", "us"},   {"micros", "us"},       {"microseconds", "us"}, {"msec", "ms"},
+       {"millis", "ms"}, {"milliseconds", "ms"}, {"sec", "s"},           {"secs", "s"},
+       {"seconds", "s"}, {"minutes", "min"},     {"hours", "h"},         {"bytes", "B"},
+       {"kb", "kB"},     {"mb", "MB"},           {"gb", "GB"},           {"kib", "KiB"},
+       {"mib", "MiB"},   {"gib", "GiB"},         {"percent", "%"}}};
+  const auto names = unit_names(unit);
+  const auto is_known = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
+  if (is_known(word)) return std::string(word);
+  std::string folded = folded_case(word);
+  if (unit == Unit::duration && is_known(folded)) return folded;
+  for (const auto& [long_name, name] : words) {
+    if (long_name == folded && is_known(name)) return std::string(name);
+  }
+  return "";
+}
+
+bool names_statistic(std::string_view word) {
+  const bool percentile = word.starts_with('p') && starts_like_number(word.substr(1));
+  return percentile || word == "min" || word == "max" || word == "avg" || word == "mean" ||
+         word == "median";
+}
+
+/// Takes a date apart from left to right.
+class DateText {
+ public:
+  explicit DateText(std::string_view text) : rest_(text) {}
+
+  bool take(std::string_view word) {
+    if (!rest_.starts_with(word)) return false;
+    rest_.remove_prefix(word.size());
+    return true;
+  }
+  /// A number of so many digits, up to `highest`. If there is none, the text is no date.
+  int number(std::size_t min_digits, std::size_t max_digits, int highest) {
+    const std::size_t digits = std::min(leading_digits(), max_digits);
+    int value = 0;
+    std::from_chars(rest_.data(), rest_.data() + digits, value);
+    rest_.remove_prefix(digits);
+    require(digits >= min_digits && value <= highest);
+    return value;
+  }
+  double fraction() {
+    const std::string_view digits = rest_.substr(0, leading_digits());
+    rest_.remove_prefix(digits.size());
+    require(!digits.empty());
+    return finite_number(fmt::format("0.{}", digits)).value_or(0);
+  }
+  void require(bool condition) { sound_ = sound_ && condition; }
+  bool is_whole_date() const { return sound_ && rest_.empty(); }
+
+ private:
+  std::size_t leading_digits() const {
+    return std::min(rest_.find_first_not_of(decimal_digits), rest_.size());
+  }
+
+  std::string_view rest_;
+  bool sound_ = true;
+};
+
+/// Seconds east of UTC.
+std::optional<int> zone_of(DateText& text) {
+  text.take(" ");
+  const bool utc = text.take("Z") || text.take("z") || text.take("UTC") || text.take("GMT");
+  const int sign = text.take("+") ? 1 : text.take("-") ? -1 : 0;
+  if (sign == 0) return utc ? std::optional(0) : std::nullopt;
+  const int hours = text.number(2, 2, 23);
+  const int minutes = text.number(text.take(":") ? 2 : 0, 2, 59);
+  return sign * (hours * 3600 + minutes * 60);
+}
+
+}  // namespace
+
+NumberStyle::NumberStyle(const CsvTable& table, std::size_t column) {
+  if (!table.may_have_commas()) return;
+  bool commas = false;
+  table.preview([&](const CsvRow& row) {
+    if (decimal_mark_ != 0 || column >= row.cells.size()) return;
+    const std::string_view numeral = numeral_of(row.cells[column].text);
+    decimal_mark_ = decimal_mark_of(numeral);
+    commas = commas || numeral.find(',') != std::string_view::npos;
+  });
+  // Spreadsheets separate by semicolons where the comma is the decimal mark.
+  if (decimal_mark_ == 0 && commas && table.separator() == ';') decimal_mark_ = ',';
+}
+
+std::string NumberStyle::plain(const CsvCell& cell) const {
+  std::string_view text = cell.text;
+  if (!starts_like_number(text)) return cell.text;
+  if (text.starts_with('+') && !numeral_of(text).empty()) text.remove_prefix(1);
+  const std::string_view numeral = numeral_of(text);
+  const char decimal = decimal_mark_ == 0 ? '.' : decimal_mark_;
+  const char grouping = other_mark(decimal);
+  if (numeral.find(grouping) != std::string_view::npos) {
+    const std::size_t mark = std::min(numeral.find(decimal), numeral.size());
+    if (numeral.find(grouping, mark) != std::string_view::npos ||
+        !is_grouped(numeral.substr(0, mark), grouping)) {
+      throw CsvError(cell, fmt::format("\"{}\" is not a number with a decimal {} (write all values "
+                                       "of a column alike)",
+                                       shown_cell(text), decimal == '.' ? "point" : "comma"));
+    }
+    if (decimal_mark_ == 0) {
+      throw CsvError(cell, fmt::format("the comma in \"{}\" may mark decimals or thousands (write "
+                                       "a decimal point, and no thousands separator)",
+                                       shown_cell(text)));
+    }
+  }
+  const auto begin = static_cast<std::size_t>(numeral.data() - text.data());
+  std::string result(text.substr(0, begin));
+  for (const char c : numeral) {
+    if (c != grouping) result += c == decimal ? '.' : c;
+  }
+  return result.append(text.substr(begin + numeral.size()));
+}
+
+std::optional<double> finite_number(std::string_view text) {
+  double value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size() || !std::isfinite(value)) return {};
+  return value;
+}
+
+Heading split_heading(std::string_view heading, Unit unit) {
+  constexpr std::string_view breaks = "_ ([])";
+  const auto without_breaks = [&](std::string_view text) {
+    return text.substr(0, text.find_last_not_of(breaks) + 1);
+  };
+  Heading whole{folded_case(heading), ""};
+  for (std::string_view rest = without_breaks(heading); !rest.empty();) {
+    const std::size_t begin = rest.find_last_of(breaks) + 1;
+    const std::string_view word = rest.substr(begin);
+    const bool in_brackets = begin > 0 && (rest[begin - 1] == '(' || rest[begin - 1] == '[');
+    rest = without_breaks(rest.substr(0, begin));
+    Heading split{folded_case(rest), unit_named(word, unit)};
+    if (!names_statistic(folded_case(word))) return split.unit.empty() ? whole : split;
+    if (in_brackets && !split.unit.empty()) whole = split;  // unless a unit stands before it
+  }
+  return whole;
+}
+
+std::optional<CalendarTime> parse_calendar_time(std::string_view text) {
+  namespace chrono = std::chrono;
+  DateText date(text);
+  const chrono::year year(date.number(4, 4, 9999));
+  const std::string_view dash = date.take("/") ? "/" : "-";
+  date.require(dash == "/" || date.take(dash));
+  const chrono::month month(static_cast<unsigned>(date.number(1, 2, 12)));
+  date.require(date.take(dash));
+  const chrono::day day(static_cast<unsigned>(date.number(1, 2, 31)));
+  const chrono::year_month_day midnight(year, month, day);
+  if (!midnight.ok()) return std::nullopt;
+  CalendarTime time{chrono::sys_seconds(chrono::sys_days(midnight)).time_since_epoch().count(), 0,
+                    false};
+  if (date.take("T") || date.take("t") || date.take(" ")) {
+    int seconds = 3600 * date.number(1, 2, 23);
+    date.require(date.take(":"));
+    seconds += 60 * date.number(2, 2, 59);
+    if (date.take(":")) {
+      seconds += date.number(2, 2, 60);
+      if (date.take(".") || date.take(",")) time.fraction = date.fraction();
+    }
+    const auto zone = zone_of(date);
+    time.has_zone = zone.has_value();
+    time.seconds += seconds - zone.value_or(0);
+  }
+  return date.is_whole_date() ? std::optional(time) : std::nullopt;
+}
+
+bool is_k6_export(const CsvTable& table) {
+  return table.column("metric_name") && table.column("timestamp") && table.column("metric_value");
+}
+
+bool is_jmeter_export(const CsvTable& table) {
+  return table.column("timeStamp") && table.column("elapsed") && table.column("label");
+}
+
+}  // namespace faultline

@@ -1,0 +1,54 @@
+// What the cells of a CSV file mean: numbers of any locale, units in headings, dates.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/core/csv.hpp"
+#include "sim/core/units.hpp"
+
+namespace faultline {
+
+/// How one column writes its numbers. "1,234" means what the column's other values show.
+class NumberStyle {
+ public:
+  /// Of the rows that the table is yet to give.
+  NumberStyle(const CsvTable& table, std::size_t column);
+
+  /// The cell with a decimal point and without thousands separators; what follows the number stays.
+  /// Throws CsvError if it is ambiguous, or unlike the others.
+  std::string plain(const CsvCell& cell) const;
+  bool has_decimal_commas() const { return decimal_mark_ == ','; }
+
+ private:
+  char decimal_mark_ = 0;  ///< 0 if nothing shows it
+};
+
+/// The finite number that is all of `text`.
+std::optional<double> finite_number(std::string_view text);
+
+/// A heading cut into its name and its unit: "rtt_ms", "RTT (ms)", "rtt_ms_p99".
+struct Heading {
+  std::string name;  ///< in lower case
+  std::string unit;  ///< as parse_quantity() knows it; empty if there is none
+};
+/// "rtt_min" has no unit, since it may be a minimum; "wait (min)" and "wait_minutes" have.
+Heading split_heading(std::string_view heading, Unit unit);
+
+struct CalendarTime {
+  std::int64_t seconds;  ///< since 1970 in UTC; without a zone, as if it were UTC
+  double fraction;
+  bool has_zone;
+};
+/// "2026-03-01T10:00:00.1Z", "2026/03/01 10:00:00,100 +0100", "2026-03-01".
+std::optional<CalendarTime> parse_calendar_time(std::string_view text);
+
+/// Whether the table is what `k6 run --out csv` writes: a row for each sample of each metric.
+bool is_k6_export(const CsvTable& table);
+/// Whether the table is a results file (JTL) of JMeter.
+bool is_jmeter_export(const CsvTable& table);
+
+}  // namespace faultline

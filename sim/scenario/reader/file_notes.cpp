@@ -1,0 +1,51 @@
+#include "sim/scenario/reader/file_notes.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/scenario/reader/document.hpp"
+
+namespace faultline {
+namespace {
+
+ServiceSettings& service_concerned(Scenario& scenario, const std::string& pointer) {
+  const auto steps = steps_of(pointer).value_or(std::vector<std::string>{});
+  std::string name = steps.size() > 1 && steps[0] == "services" ? steps[1] : "";
+  for (const WorkloadSettings& workload : scenario.workloads) {
+    if (steps.size() > 1 && steps[0] == "workloads" && steps[1] == workload.name) {
+      name = workload.target;
+    }
+  }
+  const auto found = std::ranges::find(scenario.services, name, &ServiceSettings::name);
+  return found == scenario.services.end() ? scenario.services.front() : *found;
+}
+
+void add_note_once(std::vector<std::string>& notes, const std::string& note) {
+  if (std::ranges::find(notes, note) == notes.end()) notes.push_back(note);
+}
+
+}  // namespace
+
+void add_file_notes(Scenario& scenario, const std::vector<FileNotes>& all) {
+  for (const FileNotes& each : all) {
+    if (each.notes.empty()) continue;
+    add_note_once(service_concerned(scenario, each.pointer).notes,
+                  fmt::format("{}: {}", each.file, fmt::join(each.notes, "; ")));
+  }
+}
+
+std::vector<std::string> file_notes(const Scenario& scenario) {
+  std::vector<std::string> found;
+  for (const auto& [file, path] : scenario.files) {
+    for (const ServiceSettings& service : scenario.services) {
+      for (const std::string& note : service.notes) {
+        if (note.starts_with(file + ": ")) add_note_once(found, note);
+      }
+    }
+  }
+  return found;
+}
+
+}  // namespace faultline

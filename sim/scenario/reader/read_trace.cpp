@@ -1,0 +1,99 @@
+#include "sim/scenario/reader/read_trace.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/core/csv.hpp"
+
+namespace faultline {
+namespace {
+
+std::optional<TraceFormat::Column> read_trace_column(Reading& reading, const Located& at,
+                                                     bool required) {
+  if (!required && *at.value == false) return std::size_t{0};
+  if (at.value->is_string()) {
+    if (auto heading = reading.text(at)) return std::move(*heading);
+  } else if (at.value->is_number()) {
+    if (const auto position = reading.whole_number(at, 1, max_csv_columns)) return *position;
+  } else {
+    reading.problem(at.pointer,
+                    fmt::format("{} is not a column (give its name, or its number from 1{})",
+                                describe(*at.value), required ? "" : ", or false for none"));
+  }
+  return std::nullopt;
+}
+
+std::optional<Duration> read_time_unit(Reading& reading, const Located& at) {
+  const auto name = reading.text(at);
+  if (!name) return std::nullopt;
+  if (std::ranges::count(unit_names(Unit::duration), *name) > 0) return parse_duration("1" + *name);
+  reading.problem(at.pointer, fmt::format("{} is not a unit of time (ns, us, ms, s, min or h)",
+                                          describe(*at.value)));
+  return std::nullopt;
+}
+
+/// Returns the name of the file.
+std::optional<std::string> read_trace_format(Reading& reading, const Located& at,
+                                             TraceFormat& format) {
+  ObjectReader object(reading, at);
+  for (std::size_t role = 0; role < format.columns.size(); ++role) {
+    if (const auto column = object.take(TraceFormat::roles[role])) {
+      format.columns[role] = read_trace_column(reading, *column, role == TraceFormat::time);
+    }
+  }
+  if (const auto unit = object.take("time_unit")) format.time_unit = read_time_unit(reading, *unit);
+  if (const auto shift = object.take("shift")) format.shift = reading.boolean(*shift);
+  if (const auto spread = object.take("spread")) format.spread = reading.boolean(*spread);
+  if (const auto file = object.take("file")) return reading.text(*file);
+  reading.problem(at.pointer, "the trace needs \"file\" (the name of a CSV file)");
+  return std::nullopt;
+}
+
+}  // namespace
+
+TraceArrivals read_trace_arrivals(Reading& reading, const Located& at) {
+  const std::size_t problems_before = reading.count();
+  TraceFormat format;
+  const auto name =
+      at.value->is_object() ? read_trace_format(reading, at, format) : reading.text(at);
+  if (!name || reading.count() > problems_before) return {};
+  const std::string path = reading.path_of(*name);
+  std::string bytes;
+  if (!reading.attempt(at.pointer, [&] { bytes = read_csv_file(path); })) return {};
+  RecordedTrace trace = read_recorded_trace(std::move(bytes), format, reading.text_keys);
+  for (const TraceProblem& problem : trace.problems) {
+    reading.problem(at.pointer, fmt::format("{}:{}:{}: {}", path, problem.line, problem.column,
+                                            problem.message));
+  }
+  reading.notes_on_files.push_back({at.pointer, *name, std::move(trace.notes)});
+  return {*name, std::move(trace.entries)};
+}
+
+void check_trace_span(Reading& reading, const WorkloadSettings& workload,
+                      const std::string& pointer) {
+  const auto* trace = std::get_if<TraceArrivals>(&workload.arrivals);
+  if (trace == nullptr || trace->entries.empty() || workload.stop <= workload.start) return;
+  const auto& entries = trace->entries;
+  const auto outside =
+      static_cast<std::size_t>(std::ranges::count_if(entries, [&](const auto& entry) {
+        return entry.at < workload.start || entry.at >= workload.stop;
+      }));
+  if (outside == 0) return;
+  const auto shown = [](Time at) { return fmt::format("{:.10g}s", seconds(at - Time{})); };
+  const std::string spans = fmt::format("the trace spans {} to {}, \"{}\" runs from {} until {}",
+                                        shown(entries.front().at), shown(entries.back().at),
+                                        workload.name, shown(workload.start), shown(workload.stop));
+  if (outside == entries.size()) {
+    return reading.problem(
+        pointer, fmt::format("no row of {} falls inside the run: {} (change \"duration\" or "
+                             "\"start\", or give \"trace\": {{\"file\": ...}} a \"time_unit\" or "
+                             "\"shift\": true)",
+                             trace->file, spans));
+  }
+  const auto own = std::ranges::find(reading.notes_on_files, pointer, &FileNotes::pointer);
+  own->notes.push_back(
+      fmt::format("{} of {} not replayed ({})", outside, with_count(entries.size(), "row"), spans));
+}
+
+}  // namespace faultline

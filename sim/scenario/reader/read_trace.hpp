@@ -1,0 +1,15 @@
+// "arrivals": {"trace": ...}. Private to sim/scenario/reader.
+#pragma once
+
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+
+/// From the name of a file, or from an object with the name and the file's format.
+TraceArrivals read_trace_arrivals(Reading& reading, const Located& at);
+
+/// Notes how many rows fall outside the time in which the workload asks. All of them: a problem.
+void check_trace_span(Reading& reading, const WorkloadSettings& workload,
+                      const std::string& pointer);
+
+}  // namespace faultline

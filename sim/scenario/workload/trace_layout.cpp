@@ -1,0 +1,152 @@
+#include "sim/scenario/workload/trace_layout.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/csv_values.hpp"
+
+namespace faultline {
+namespace {
+
+/// The headings that a role is found by, the best first.
+const std::vector<std::string_view>& usual_headings(std::size_t role) {
+  static const std::array<std::vector<std::string_view>, TraceFormat::roles.size()> headings{{
+      {"time", "timestamp", "@timestamp", "datetime", "ts"},
+      {"kind", "op", "operation", "method"},
+      {"key", "object", "obj_id", "object_id", "lbn", "url"},
+      {"writes"},
+  }};
+  return headings.at(role);
+}
+
+bool is_time_heading(std::string_view heading) {
+  const std::string name = split_heading(heading, Unit::duration).name;
+  return std::ranges::count(usual_headings(TraceFormat::time), name) > 0;
+}
+
+std::optional<std::size_t> usual_column(const CsvTable& table, std::size_t role) {
+  for (const std::string_view heading : usual_headings(role)) {
+    if (const auto column = table.column(heading)) return column;
+  }
+  if (role != TraceFormat::time) return std::nullopt;
+  std::optional<std::size_t> found;  // with a unit: "time_ms"
+  for (std::size_t i = 0; i < table.header().size(); ++i) {
+    if (!is_time_heading(table.header()[i].text)) continue;
+    if (found) {
+      throw CsvError(table.header()[i],
+                     "several columns may be the time (name one, as in \"trace\": {\"file\": ..., "
+                     "\"time\": \"COLUMN\"})");
+    }
+    found = i;
+  }
+  return found;
+}
+
+std::optional<std::size_t> named_column(const CsvTable& table, const TraceFormat::Column& column) {
+  const std::vector<CsvCell>& header = table.header();
+  const CsvCell place = header.empty() ? CsvCell{} : header.front();
+  if (const auto* position = std::get_if<std::size_t>(&column)) {
+    if (!header.empty() && *position > header.size()) {
+      throw CsvError(place, fmt::format("there is no column {} (the header has {})", *position,
+                                        header.size()));
+    }
+    return *position == 0 ? std::nullopt : std::optional(*position - 1);
+  }
+  const auto& heading = std::get<std::string>(column);
+  if (const auto found = table.column(heading)) return found;
+  throw CsvError(place, fmt::format("missing column \"{}\" (the file has {})", shown_cell(heading),
+                                    table.shown_header()));
+}
+
+TraceLayout::Tool tool_of(const CsvTable& table) {
+  using enum TraceLayout::Tool;
+  if (is_k6_export(table)) return k6;
+  if (is_jmeter_export(table)) return jmeter;
+  const auto header_starts = [&](std::initializer_list<std::string_view> names) {
+    return table.header().size() >= names.size() &&
+           std::equal(names.begin(), names.end(), table.header().begin(),
+                      [](std::string_view name, const CsvCell& cell) {
+                        return folded_case(cell.text) == name;
+                      });
+  };
+  return header_starts({"time", "object", "size"}) ||
+                 header_starts({"version", "time", "op", "size", "lbn"})
+             ? libcachesim
+             : other;
+}
+
+/// Says which columns were taken by another name than their role's, and which are ignored.
+std::vector<std::string> column_notes(const CsvTable& table, const TraceFormat& format,
+                                      const TraceLayout& layout) {
+  constexpr std::size_t max_listed = 4;
+  const std::vector<CsvCell>& header = table.header();
+  std::vector<std::string> notes;
+  std::vector<std::string> taken;
+  for (std::size_t role = 0; role < layout.columns.size(); ++role) {
+    const auto& column = layout.columns[role];
+    if (format.columns[role] || !column) continue;
+    const std::string& heading = header[*column].text;
+    if (folded_case(heading) == TraceFormat::roles[role]) continue;
+    taken.push_back(fmt::format("{} from \"{}\"", TraceFormat::roles[role], shown_cell(heading)));
+  }
+  if (!taken.empty()) notes.push_back(fmt::format("took {}", fmt::join(taken, ", ")));
+  std::vector<std::string> ignored;
+  for (std::size_t i = 0; i < header.size(); ++i) {
+    if (std::ranges::count(layout.columns, std::optional(i)) > 0 || layout.metric_column == i) {
+      continue;
+    }
+    ignored.push_back(header[i].text.empty() ? "unnamed" : shown_cell(header[i].text));
+  }
+  if (const std::size_t count = ignored.size(); count > 0) {
+    ignored.resize(std::min(count, max_listed));
+    notes.push_back(fmt::format("ignored {} ({}{})", with_count(count, "column"),
+                                fmt::join(ignored, ", "), count > max_listed ? ", ..." : ""));
+  }
+  return notes;
+}
+
+}  // namespace
+
+CsvTable::HeadingTest TraceLayout::heading_test(const TraceFormat& format) {
+  if (!format.columns[TraceFormat::time]) return is_time_heading;
+  for (const auto& column : format.columns) {
+    if (!column || !std::holds_alternative<std::string>(*column)) continue;
+    return [wanted = folded_case(std::get<std::string>(*column))](std::string_view heading) {
+      return folded_case(heading) == wanted;
+    };
+  }
+  return {};
+}
+
+TraceLayout::TraceLayout(const CsvTable& table, const TraceFormat& format)
+    : tool(tool_of(table)), time_unit(format.time_unit) {
+  if (table.header().empty() && table.shown_header().empty()) {
+    throw CsvError({}, "the trace is empty (the first line names the columns: time,kind,key)");
+  }
+  for (std::size_t role = 0; role < columns.size(); ++role) {
+    if (const auto& named = format.columns[role]) columns[role] = named_column(table, *named);
+  }
+  for (std::size_t role = 0; role < columns.size(); ++role) {
+    if (format.columns[role]) continue;
+    auto column = usual_column(table, role);
+    if (!column && role == TraceFormat::key && tool == Tool::jmeter) column = table.column("label");
+    if (std::ranges::count(columns, column) == 0) columns[role] = column;
+  }
+  const auto time = columns[TraceFormat::time];
+  if (!time) {
+    throw CsvError({}, fmt::format("missing column \"time\" (the file has {}; say which it is, as "
+                                   "in \"trace\": {{\"file\": ..., \"time\": NAME or NUMBER}})",
+                                   table.shown_header()));
+  }
+  if (tool == Tool::k6) metric_column = table.column("metric_name");
+  if (!time_unit && !table.header().empty()) {
+    const std::string unit = split_heading(table.header()[*time].text, Unit::duration).unit;
+    if (!unit.empty()) time_unit = parse_duration("1" + unit);
+    if (!time_unit && tool == Tool::jmeter) time_unit = std::chrono::milliseconds(1);
+  }
+  notes = column_notes(table, format, *this);
+}
+
+}  // namespace faultline

@@ -1,0 +1,149 @@
+#include "sim/scenario/workload/trace_times.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include <fmt/format.h>
+
+namespace faultline {
+namespace {
+
+constexpr double min_unix_seconds = 1e8;   // 1973, and three years: longer than any run
+constexpr double max_trace_seconds = 9e9;  // what fits into nanoseconds
+
+/// Unix times between 1973 and 5138 show their unit by their number of digits.
+Duration unit_by_magnitude(double value) {
+  Duration unit = std::chrono::seconds(1);
+  while (unit > Duration(1) && value * seconds(unit) >= 1000 * min_unix_seconds) unit /= 1000;
+  return unit;
+}
+
+TraceStamp stamp_of(double value) {
+  return {static_cast<std::int64_t>(value), value - std::floor(value), value};
+}
+
+/// With all digits of `text`, unless it has an exponent.
+TraceStamp stamp_of_number(std::string_view text, double value) {
+  TraceStamp stamp = stamp_of(value);
+  if (text.find_first_not_of("0123456789.") != std::string_view::npos) return stamp;
+  const std::size_t point = std::min(text.find('.'), text.size());
+  stamp.whole = 0;
+  std::from_chars(text.data(), text.data() + point, stamp.whole);
+  stamp.fraction = finite_number(text.substr(point)).value_or(0);
+  return stamp;
+}
+
+/// Spaces the instants of each whole second evenly over it. Returns how many have moved.
+std::size_t spread_over_seconds(std::vector<Time>& instants) {
+  constexpr Duration second = std::chrono::seconds(1);
+  const auto is_whole = [&](Time at) { return (at - Time{}) % second == Duration::zero(); };
+  if (!std::ranges::all_of(instants, is_whole)) return 0;
+  std::size_t moved = 0;
+  for (auto first = instants.begin(); first != instants.end();) {
+    const auto last = std::upper_bound(first, instants.end(), *first);
+    for (auto each = first + 1; each != last; ++each, ++moved) {
+      *each += second * (each - first) / (last - first);
+    }
+    first = last;
+  }
+  return moved;
+}
+
+}  // namespace
+
+TraceTimes::TraceTimes(const CsvTable& table, const TraceLayout& layout, const TraceFormat& format)
+    : layout_(layout),
+      format_(format),
+      style_(table, layout.columns[TraceFormat::time].value_or(0)) {}
+
+TraceStamp TraceTimes::parse(const CsvCell& cell, Form& form) const {
+  const auto refusal = [&] {
+    return CsvError(cell, fmt::format("\"{}\" is not a time (seconds since the start such as 12.5, "
+                                      "a Unix time, or a date such as 2026-03-01T10:00:00Z)",
+                                      shown_cell(cell.text)));
+  };
+  if (const auto date = parse_calendar_time(cell.text)) {
+    form = date->has_zone ? Form::zoned_date : Form::local_date;
+    return {date->seconds, date->fraction, static_cast<double>(date->seconds) + date->fraction};
+  }
+  if (cell.text.find_first_of(":/") != std::string::npos) throw refusal();
+  const std::string text = style_.plain(cell);
+  if (const auto value = finite_number(text)) {
+    if (*value < 0 || *value > 9e18) throw refusal();
+    form = Form::number;
+    return stamp_of_number(text, *value);
+  }
+  try {
+    const double value = parse_quantity(text, Unit::duration);
+    if (value < 0 || value > max_trace_seconds) throw refusal();
+    form = Form::duration;
+    return stamp_of(value);
+  } catch (const BadValue&) {
+    throw refusal();
+  }
+}
+
+TraceStamp TraceTimes::read(const CsvCell& cell) {
+  Form form{};
+  TraceStamp stamp = parse(cell, form);
+  stamp.line = cell.line;
+  stamp.column = cell.column;
+  if (form_ && form != *form_) {
+    throw CsvError(cell, fmt::format("\"{}\" is not written like \"{}\" in line {} (give all times "
+                                     "or none a date, a time zone or a unit)",
+                                     shown_cell(cell.text), earliest_text_, earliest_.line));
+  }
+  if (!form_ || stamp < earliest_) {
+    earliest_ = stamp;
+    earliest_text_ = shown_cell(cell.text);
+  }
+  form_ = form;
+  return stamp;
+}
+
+std::vector<Time> TraceTimes::instants(const std::vector<TraceStamp>& stamps,
+                                       std::vector<std::string>& notes) const {
+  using enum TraceLayout::Tool;
+  const bool numbers = form_ == Form::number;
+  const bool dates = form_ == Form::local_date || form_ == Form::zoned_date;
+  const Duration unit = numbers ? layout_.time_unit.value_or(unit_by_magnitude(earliest_.value))
+                                : std::chrono::seconds(1);
+  const bool unix_times = numbers && earliest_.value * seconds(unit) >= min_unix_seconds;
+  const bool shift = format_.shift.value_or(dates || unix_times || layout_.tool != other);
+  std::vector<Time> instants;
+  instants.reserve(stamps.size());
+  for (const TraceStamp& stamp : stamps) {
+    const std::int64_t whole = stamp.whole - earliest_.whole;
+    const double offset = (shift ? static_cast<double>(whole) : stamp.value) * seconds(unit);
+    if (offset < 0 || offset > max_trace_seconds) {
+      throw CsvError({"", stamp.line, stamp.column},
+                     fmt::format("this time is centuries away from {} (write all times in the "
+                                 "same unit)",
+                                 shift || &stamp != stamps.data() ? earliest_text_ : "the start"));
+    }
+    const double fraction = (stamp.fraction - earliest_.fraction) * seconds(unit);
+    instants.emplace_back(shift ? unit * whole + from_seconds(fraction) : from_seconds(offset));
+  }
+  // Rounding must not undo the order.
+  for (std::size_t i = 1; i < instants.size(); ++i) {
+    instants[i] = std::max(instants[i], instants[i - 1]);
+  }
+  if (style_.has_decimal_commas()) notes.emplace_back("read commas as decimal marks");
+  if (shift && earliest_.value != 0) {
+    const std::string unit_name = print_duration(unit).substr(1);
+    notes.push_back(fmt::format("shifted all times so that {}{} is at 0s", earliest_text_,
+                                unix_times ? " (Unix time in " + unit_name + ")" : ""));
+  }
+  if (format_.spread.value_or(layout_.tool == k6 || layout_.tool == libcachesim)) {
+    if (const std::size_t moved = spread_over_seconds(instants); moved > 0) {
+      notes.push_back(fmt::format("times are whole seconds: moved {} to fill each second evenly",
+                                  with_count(moved, "row")));
+    } else if (format_.spread) {
+      notes.emplace_back("\"spread\" moved no row: it needs whole seconds that several rows share");
+    }
+  }
+  return instants;
+}
+
+}  // namespace faultline

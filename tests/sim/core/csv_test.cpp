@@ -1,0 +1,154 @@
+#include "sim/core/csv.hpp"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/csv_values.hpp"
+#include "sim/core/empirical.hpp"
+#include "sim/core/encoding.hpp"
+
+#include "tests/csv_dialects.hpp"
+
+namespace faultline::testing {
+namespace {
+
+TextRows rows_under_id(const std::string& bytes) {
+  CsvTable table(bytes, [](std::string_view heading) { return heading == "id"; });
+  TextRows rows;
+  CsvRow row{table.header(), {}};
+  do {
+    rows.emplace_back();
+    for (const CsvCell& cell : row.cells) rows.back().push_back(cell.text);
+  } while (table.next(row));
+  return rows;
+}
+
+/// "VALUES | NOTES", or the message. Durations are in milliseconds.
+std::string column_of(const std::string& bytes, std::string_view heading,
+                      Unit unit = Unit::duration) {
+  try {
+    EmpiricalColumn column = read_empirical(bytes, "f", heading, unit);
+    for (double& value : column.values) value *= unit == Unit::duration ? 1000 : 1;
+    return fmt::format("{:.9g}{}{}", fmt::join(column.values, " "),
+                       column.notes.empty() ? "" : " | ", fmt::join(column.notes, "; "));
+  } catch (const BadValue& error) {
+    return error.what();
+  }
+}
+
+TEST_CASE("text is decoded from UTF-16 and UTF-32, and loses its byte order mark") {
+  using namespace std::string_literals;
+  const std::string text = "{\"name\": \"Zürich 東京 🚀\"}\n";
+  for (const std::string mark : {"", "\xEF\xBB\xBF"}) {
+    CHECK(decoded_text(mark + text) == text);
+    CHECK(decoded_text(in_utf16(mark + text, false)) == text);
+    CHECK(decoded_text(in_utf16(mark + text, true)) == text);
+  }
+  CHECK(decoded_text("\xFF\xFE\0\0x\0\0\0"s) == "x");
+  CHECK(decoded_text("\xFF\xFE\0\xD8x\0y"s) == "\uFFFDx\uFFFD");  // a lone surrogate, half a unit
+  CHECK(decoded_text("a zero\0 in UTF-8"s) == "a zero\0 in UTF-8"s);
+}
+
+TEST_CASE("a random table reads the same in any dialect") {
+  const std::vector<std::string> pieces{"a", "7",   ",", ";",  "|",    "\"",
+                                        "#", "x y", "é", "東", "x\ty", "x\ny"};
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+    CAPTURE(seed);
+    RandomStream random(seed, "table");
+    const std::size_t width = 2 + random.below(5);
+    TextRows rows(2 + random.below(8), std::vector<std::string>(width));
+    for (auto& row : rows) {
+      for (std::string& cell : row) {
+        for (auto n = random.below(4); n > 0; --n) cell += pieces[random.below(pieces.size())];
+      }
+      row[random.below(width)] += "z";  // an empty row would be skipped
+    }
+    for (std::size_t i = 0; i < width; ++i) rows[0][i] = fmt::format("name {}", i);
+    rows[0][random.below(width)] = "id";
+    REQUIRE(rows_under_id(in_random_dialect(rows, random)) == rows);
+  }
+}
+
+TEST_CASE("a separator in quotes is text, and without quotes an error") {
+  CHECK(column_of("site,n,rtt_ms\n\"Paris, FR\",900,12.5\n", "rtt_ms") == "12.5");
+  CHECK(column_of("site,n,rtt_ms\nParis, FR,900,12.5\n", "rtt_ms")
+            .starts_with("f:2: 4 values, but the header names 3 columns"));
+  CHECK(column_of("a,ms\n\"x\ny\",1\n\"z,2\nw,3\n", "ms").starts_with("f:4: this quote is never"));
+  CHECK(column_of("a,ms\n\"x\"y,1\n", "ms").starts_with("f:2: text follows the closing quote"));
+}
+
+TEST_CASE("all that is skipped in a column is counted") {
+  CHECK(column_of("Ping\nms,yes\n\nhost,RTT_MS\n# down\na,1\n,\nb,\nhost,RTT_MS\n#c,3\nTotal,4\n",
+                  "rtt_ms") ==
+        "1 3 | skipped 2 title rows, 1 comment, 2 empty rows, 1 repeated header; skipped 1 row of "
+        "totals; skipped 1 row without a value");
+  CHECK(column_of("ms,remark\n1\n2,slow\n", "ms") ==
+        "1 2 | used 1 row with fewer values than the header has columns");
+  CHECK(column_of("1ms;a\n2,5ms;b\n", "") ==
+        "1 2.5 | used only the first column of 2 rows with several; read commas as decimal marks");
+  CHECK(column_of("t (\xB5s)\n500\n", "t (µs)") == "0.5 | not UTF-8, so read as Latin-1");
+}
+
+TEST_CASE("errors of spreadsheets are neither comments nor values") {
+  for (const std::string error : {"#N/A", "#DIV/0!", "#NAME?", "#WERT!"}) {
+    CHECK(column_of("ms\n1\n" + error + "\n", "ms").starts_with("f:3: \"" + error + "\" is not"));
+  }
+  CHECK(column_of("ms,n\n#####,1\n", "ms").starts_with("f:2: "));
+  CHECK(column_of("\x1F\x8B\x08", "ms") == "f:1: the file is compressed (unpack it first)");
+}
+
+TEST_CASE("the other values of a column tell decimals from thousands") {
+  CHECK(column_of("ms\n12,5\n1,250\n", "ms") == "12.5 1.25 | read commas as decimal marks");
+  CHECK(column_of("a,ms\nx,\"1,250\"\ny,12.5\n", "ms") == "1250 12.5");
+  CHECK(column_of("a;ms\nx;1.250\ny;2.000,5\n", "ms") ==
+        "1250 2000.5 | read commas as decimal marks");
+  CHECK(column_of("a;ms\nx;1,250\n", "ms") == "1.25 | read commas as decimal marks");
+  CHECK(column_of("a;ms\nx;1.250\n", "ms") == "1.25");
+  CHECK(column_of("a,ms\nx,\"1,250\"\n", "ms").starts_with("f:2: the comma in \"1,250\" may mark"));
+  CHECK(column_of("a;ms\nx;1.5\ny;2,5\n", "ms").starts_with("f:3: \"2,5\" is not a number with"));
+}
+
+TEST_CASE("min in a heading is not minutes") {
+  const auto two_under = [](const std::string& heading) {
+    return column_of(heading + "\n2\n", heading);
+  };
+  for (const char* heading : {"rtt_min", "RTT Min", "min"}) {
+    CHECK(two_under(heading).find("\"min\" may mean minimum") != std::string::npos);
+  }
+  for (const char* heading : {"rtt_min_ms", "rtt_ms_min", "RTT [ms] (min)", "rtt_millis"}) {
+    CHECK(two_under(heading) == "2");
+  }
+  CHECK(two_under("wait (min)") == "120000");
+  CHECK(two_under("wait_minutes") == "120000");
+  CHECK(column_of("rtt (min),rtt (max)\n1,2\n", "rtt (min)").starts_with("f:2: \"1\" has no unit"));
+}
+
+TEST_CASE("timings of k6 and JMeter are milliseconds") {
+  const std::string k6 =
+      "metric_name,timestamp,metric_value,check\nhttp_reqs,1772359200,1.000000,\n"
+      "http_req_duration,1772359200,80.500000,\ndata_sent,1772359200,300.000000,\n";
+  CHECK(column_of(k6, "http_req_duration") == "80.5 | skipped 2 rows of other k6 metrics");
+  CHECK(column_of(k6, "data_sent", Unit::size).starts_with("300 |"));
+  CHECK(column_of(k6, "metric_value").starts_with("metric_value of f mixes all k6 metrics"));
+  CHECK(column_of(k6, "latency").starts_with("f has no column or k6 metric \"latency\""));
+  CHECK(column_of("timeStamp,elapsed,label\n1772359200000,80,cart\n", "elapsed") == "80");
+}
+
+TEST_CASE("dates are seconds since 1970") {
+  // 2026-03-01 is day 56 * 365 + 14 + 31 + 28 = 20513.
+  constexpr std::int64_t ten_o_clock = 20513LL * 86400 + 36000;
+  for (const char* text : {"2026-03-01T10:00:00.25Z", "2026/03/01 10:00:00,250",
+                           "2026-03-01T15:30:00.25+05:30", "2026-02-28 23:00:00.25 -1100"}) {
+    const CalendarTime time = parse_calendar_time(text).value_or(CalendarTime{});
+    CHECK(time.seconds == ten_o_clock);
+    CHECK(time.fraction == 0.25);
+  }
+  for (const char* text : {"01/02/2026 10:00", "2026-02-29", "2026-03-01T24:00", "10:00:00", "2026",
+                           "2026-03-01 10:00 CET", "2026-03-01 10:00:00 PM"}) {
+    CHECK_FALSE(parse_calendar_time(text));
+  }
+}
+
+}  // namespace
+}  // namespace faultline::testing
