@@ -63,7 +63,7 @@ TEST_CASE("a random trace is replayed the same in any dialect, order and form of
       wanted.push_back(fmt::format("{} {} {}", at, reads ? "get" : "put", key));
       rows.push_back({time_in_form(form, at), reads ? "GET" : "put", std::to_string(key), "a, b"});
     }
-    random.shuffle(std::span(rows));
+    random.shuffle(rows);
     rows.insert(rows.begin(), {"Time", "KIND", "key", "client"});
     const auto first = static_cast<std::ptrdiff_t>(random.below(4));
     for (auto& row : rows) std::rotate(row.begin(), row.begin() + first, row.end());
