@@ -51,12 +51,12 @@ struct TraceProblem {
 inline constexpr std::size_t most_trace_entries = 10'000'000;
 inline constexpr std::size_t most_trace_problems = 100;
 
-/// Reads a trace: comma-separated values with the columns `time` (seconds since the start of the
-/// run, ascending), and optionally `kind` (get, put, insert, scan, read_modify_write, transaction),
-/// `key` (a number) and `writes`, in any order, named in the first line. A transaction names all
-/// its keys, with blanks between them, and `writes` says how many of them it writes, from the first
-/// on. What is left empty, the workload chooses. Empty lines and lines that begin with # are
-/// skipped. All problems are appended to `problems`.
+/// Reads a trace: CSV with the column `time`, and optionally `kind` (get, put, insert, scan,
+/// read_modify_write, transaction), `key` and `writes`. A transaction names all its keys, with
+/// blanks between them, and `writes` says how many of them it writes, from the first on. What is
+/// left empty, the workload chooses. All problems are appended to `problems`.
+/// This is read_recorded_trace() of trace.hpp with the default format, and without its notes on
+/// what was skipped or shifted.
 std::vector<TraceArrivals::Entry> parse_trace(std::string_view text,
                                               std::vector<TraceProblem>& problems);
 
