@@ -11,7 +11,6 @@
 
 #include "sim/core/empirical.hpp"
 #include "sim/core/escape.hpp"
-#include "sim/core/trimmed.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
