@@ -50,6 +50,7 @@ endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 find_package(SimGrid 3.32...<4.1 REQUIRED)  # sim/engine/simgrid/versions.hpp has the differences
+find_package(EXPAT 2.4 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(CLI11 2.1 REQUIRED)
 find_package(fmt 9 REQUIRED)

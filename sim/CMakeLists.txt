@@ -2,7 +2,7 @@
 faultline_library(core SOURCES core/*.cpp core/statistics/*.cpp)
 
 faultline_library(engine SOURCES engine/*.cpp engine/simgrid/*.cpp
-                  LINKS faultline_core SimGrid::SimGrid)
+                  LINKS faultline_core SimGrid::SimGrid EXPAT::EXPAT)
 
 faultline_library(history SOURCES check/history/*.cpp LINKS faultline_core)
 faultline_library(consistency SOURCES check/consistency/*.cpp LINKS faultline_history)

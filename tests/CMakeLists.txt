@@ -76,6 +76,11 @@ add_test(NAME usability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usability.sh $<TARGE
 add_test(NAME summaries COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/summaries.sh $<TARGET_FILE:faultline>)
 add_test(NAME output COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/output.sh $<TARGET_FILE:faultline>)
 add_test(NAME bad_input COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_input.sh $<TARGET_FILE:faultline>)
+add_test(NAME platforms
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/platforms/platforms.sh $<TARGET_FILE:faultline>)
+add_test(NAME platform_examples
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/platforms/examples.sh $<TARGET_FILE:faultline>)
+set_tests_properties(platform_examples PROPERTIES SKIP_RETURN_CODE 77)
 # A sample of scenarios, each twice: random faults, sessions that wait, data types that merge,
 # chains, entries that expire at random.
 foreach(scenario cap/quorum-ap replication/old-leader multi_leader/merging chain_replication/craq

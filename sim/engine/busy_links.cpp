@@ -1,32 +1,41 @@
 #include "sim/engine/busy_links.hpp"
 
-#include <algorithm>
-
 namespace faultline {
+
+template <class Visit>
+void BusyLinks::for_each_link(HostId from, HostId to, Visit visit) const {
+  if (const PlatformRoute* route = paths_.route(from, to)) {
+    for (const PlatformLink* link : route->links) {
+      if (link->shared) visit(link->number);
+    }
+  } else {
+    for (const std::size_t link : links_between(from, to)) visit(link);
+  }
+}
 
 void BusyLinks::occupy(HostId from, HostId to) {
   ++transfers_;
-  for (const std::size_t link : links_between(from, to)) {
+  for_each_link(from, to, [this](std::size_t link) {
     if (link >= users_.size()) users_.resize(link + 1);
     ++users_[link];
-  }
+  });
 }
 
 void BusyLinks::release(HostId from, HostId to) {
   --transfers_;
-  for (const std::size_t link : links_between(from, to)) --users_[link];
+  for_each_link(from, to, [this](std::size_t link) { --users_[link]; });
 }
 
 // Rarely needed, so kept out of the code that every message goes through.
 [[gnu::noinline]] bool BusyLinks::look_up(HostId from, HostId to) const {
-  return std::ranges::any_of(links_between(from, to), [this](std::size_t link) {
-    return link < users_.size() && users_[link] > 0;
-  });
+  bool busy = false;
+  for_each_link(from, to,
+                [&](std::size_t link) { busy |= link < users_.size() && users_[link] > 0; });
+  return busy;
 }
 
 /// Numbered: up and down of each host, then of each zone, then each ordered pair of regions.
 std::array<std::size_t, 4> BusyLinks::links_between(HostId from, HostId to) const {
-  if (topology_.platform_file) return {};  // as if there were one
   const Host& here = topology_.hosts[index_of(from)];
   const Host& there = topology_.hosts[index_of(to)];
   const std::size_t up = 2 * index_of(from);

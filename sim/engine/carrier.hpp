@@ -5,8 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "sim/core/event_queue.hpp"
@@ -30,6 +28,21 @@ struct TransferPath {
   double bandwidth_factor = 1;  ///< what impairments multiply its bandwidth by
 };
 
+/// A link of a platform file, or one direction of a split-duplex link, as it is at this instant.
+struct PlatformLink {
+  std::size_t number = 0;  ///< from 0, without gaps
+  Bandwidth bandwidth = 0;
+  bool shared = true;  ///< false for a fat pipe, which bounds each message by itself
+};
+
+/// What a message meets between two hosts of a platform file at this instant.
+struct PlatformRoute {
+  PathSettings path;
+  std::vector<const PlatformLink*> links;
+  bool exists = true;
+  bool up = true;  ///< it exists, and none of its links is down
+};
+
 class Carrier {
  public:
   virtual ~Carrier() = default;
@@ -45,7 +58,7 @@ class Carrier {
   /// left for them.
   virtual Simulation::Route route(HostId from, HostId to) = 0;
   /// With a platform file: what a message between two different hosts meets.
-  virtual const PathSettings& path(HostId from, HostId to) const = 0;
+  virtual const PlatformRoute& platform_route(HostId from, HostId to) = 0;
 
   /// Runs all events up to and including `end`, with SimGrid's clock beside them.
   virtual void run(Time end) = 0;
@@ -57,9 +70,6 @@ struct CarrierSettings {
   const Topology& topology;
   const std::vector<const PathSettings*>& paths;  ///< by pair of zones; none with a platform file
 };
-
-/// How the answer about a platform file begins if all is well. Three lines a host follow.
-inline constexpr std::string_view hosts_follow = "faultline: hosts follow\n";
 
 /// Starts SimGrid's engine. Throws std::invalid_argument if the platform file has not the
 /// topology's hosts.

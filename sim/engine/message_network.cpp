@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
+#include "sim/engine/platform_file.hpp"
+
 namespace faultline {
 namespace {
 
@@ -17,11 +21,13 @@ double either(double a, double b) { return 1 - (1 - a) * (1 - b); }
 MessageNetwork::MessageNetwork(EventQueue& queue, const Topology& topology, const Paths& paths,
                                HostsAtWork& at_work, Bulk bulk)
     : queue_(queue),
+      topology_(topology),
       settings_(topology.network),
       paths_(paths),
       at_work_(at_work),
       bulk_(std::move(bulk)),
-      busy_(topology),
+      busy_(topology, paths),
+      cuts_(topology.platform_file ? 1 : 0),
       regions_(topology.regions.size()),
       sent_(regions_ * regions_),
       links_(topology.platform_file ? 0 : sent_.size()) {
@@ -56,7 +62,7 @@ MessageNetwork::~MessageNetwork() {
     return;
   }
   if (cuts_ > 0 && cut(packet.from, packet.to)) {
-    lose(packet);
+    lose_to_cut(packet);
     return;
   }
   sent_[regions_of(packet)] += size;
@@ -96,6 +102,8 @@ MessageNetwork::~MessageNetwork() {
   if (!packet.bulk && !links_.empty()) {  // events that come later find the link taken, too
     links_[regions_of(packet)].pass(queue_.now(), static_cast<double>(size), path.bandwidth,
                                     path.bandwidth * now.bandwidth_factor);
+  } else if (!packet.bulk) {
+    cross(*paths_.route(packet.from, packet.to), static_cast<double>(size), now.bandwidth_factor);
   }
   if (random.chance(now.loss)) {
     lose(packet);
@@ -167,6 +175,25 @@ void MessageNetwork::lose(Packet& packet) {
   let_go(packet);
 }
 
+/// A missing route ends the run, from an event of its own: the sender is in the middle of a task.
+[[gnu::noinline]] void MessageNetwork::lose_to_cut(Packet& packet) {
+  const PlatformRoute* const route = paths_.route(packet.from, packet.to);
+  if (route != nullptr && !route->exists) {
+    queue_.at(queue_.now(), on_missing_route, this,
+              index_of(packet.from) * uplinks_.size() + index_of(packet.to));
+  }
+  lose(packet);
+}
+
+void MessageNetwork::on_missing_route(void* network, std::uint64_t hosts) {
+  const Topology& topology = static_cast<MessageNetwork*>(network)->topology_;
+  throw MissingRoute(fmt::format(
+      "{}: no route from {} to {}, which the run needs (add one, or place the services with "
+      "\"on\")",
+      topology.platform_file.value_or(""), topology.hosts[hosts / topology.hosts.size()].name,
+      topology.hosts[hosts % topology.hosts.size()].name));
+}
+
 MessageNetwork::Conditions MessageNetwork::conditions(HostId from, HostId to,
                                                       const PathSettings& path) const {
   Conditions result{1, Duration::zero(), path.loss, path.duplication, path.reordering, 1};
@@ -200,7 +227,9 @@ Time MessageNetwork::transmit(const Packet& packet, Bytes size, const PathSettin
   const Bandwidth rate = std::min(uplink.bandwidth, path.bandwidth) * factor;
   const bool abroad =
       region_[index_of(packet.from)] != region_[index_of(packet.to)] && !links_.empty();
-  const Bandwidth at_sender = abroad ? uplink.bandwidth * factor : rate;
+  const PlatformRoute* const route = paths_.route(packet.from, packet.to);
+  const bool has_links = route != nullptr && !route->links.empty();
+  const Bandwidth at_sender = abroad || has_links ? uplink.bandwidth * factor : rate;
   const Time free = std::max(uplink.line.free, queue_.now());
   Time sent = uplink.line.pass(queue_.now(), bytes, uplink.bandwidth, at_sender);
   uplink.busy += uplink.line.free - free;
@@ -208,9 +237,24 @@ Time MessageNetwork::transmit(const Packet& packet, Bytes size, const PathSettin
     Line& link = links_[regions_of(packet)];
     sent = std::max(sent, link.pass(queue_.now(), bytes, path.bandwidth, path.bandwidth * factor));
   }
+  if (has_links) sent = std::max(sent, cross(*route, bytes, factor));
   const Bandwidth at_receiver = uplinks_[index_of(packet.to)].bandwidth;
   if (at_receiver >= rate) return sent;
   return sent + from_seconds(bytes / at_receiver - bytes / rate);
+}
+
+/// When the last byte is through all links of the route.
+[[gnu::noinline]] Time MessageNetwork::cross(const PlatformRoute& route, double bytes,
+                                             double factor) {
+  Time through = queue_.now();
+  for (const PlatformLink* link : route.links) {
+    if (link->number >= platform_lines_.size()) platform_lines_.resize(link->number + 1);
+    Line fat_pipe;
+    Line& line = link->shared ? platform_lines_[link->number] : fat_pipe;
+    through = std::max(through,
+                       line.pass(queue_.now(), bytes, link->bandwidth, link->bandwidth * factor));
+  }
+  return through;
 }
 
 Time MessageNetwork::arrival(Time sent, const PathSettings& path, const Conditions& conditions,
@@ -257,6 +301,8 @@ void MessageNetwork::repair(ImpairmentId id) {
 
 bool MessageNetwork::cut(HostId from, HostId to) const {
   if (from == to) return false;
+  const PlatformRoute* const route = paths_.route(from, to);
+  if (route != nullptr && !route->up) return true;
   return std::any_of(impairments_.begin(), impairments_.end(), [&](const Active& active) {
     return active.impairment.cut && active.impairment.from.contains(from) &&
            active.impairment.to.contains(to);

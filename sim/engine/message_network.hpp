@@ -1,7 +1,8 @@
 // The message-level carrier: every small message is one event. Private to sim/engine.
 //
 // On its way a message waits for the sender's uplink and the link between two regions, each first
-// come first served; then for one sample of its path's latency. Samples are independent, so
+// come first served (with a platform file: for every shared link of its route); then for one sample
+// of its path's latency. Samples are independent, so
 // messages between two hosts may overtake each other, as datagrams do; those of one flow only if
 // the path reorders. A cut path loses what is sent into it and what is still under way when it
 // would arrive.
@@ -93,12 +94,16 @@ class MessageNetwork final : public Network {
   void let_follow(const Packet& through);
   void set_out(const PendingTransfer& transfer);
   Time transmit(const Packet& packet, Bytes size, const PathSettings& path, double factor);
+  Time cross(const PlatformRoute& route, double bytes, double factor);
+  void lose_to_cut(Packet& packet);
+  static void on_missing_route(void* network, std::uint64_t hosts);
   static Time arrival(Time sent, const PathSettings& path, const Conditions& conditions,
                       RandomStream& random, Time* last);
   static void on_event(void* packet, std::uint64_t network);
   static void on_arrival(MessageNetwork* network, Packet& packet);
 
   EventQueue& queue_;
+  const Topology& topology_;
   const NetworkSettings settings_;
   const Paths& paths_;
   HostsAtWork& at_work_;
@@ -112,13 +117,14 @@ class MessageNetwork final : public Network {
     Impairment impairment;
   };
   std::vector<Active> impairments_;
-  std::size_t cuts_ = 0;
+  std::size_t cuts_;  ///< a platform file counts as one: its routes may be down
   std::uint32_t next_impairment_ = 0;
   TrafficCounters traffic_;
   const std::size_t regions_;
   std::vector<std::uint32_t> region_;  ///< by host
   std::vector<Bytes> sent_;            ///< by region of the sender, then of the receiver
   std::vector<Line> links_;            ///< likewise; none where a platform file has the links
+  std::vector<Line> platform_lines_;   ///< by PlatformLink::number, as far as used
 };
 
 }  // namespace faultline

@@ -14,12 +14,16 @@ class Paths {
   /// is not finite.
   explicit Paths(const Topology& topology);
   /// With a platform file: its routes.
-  void follow(const Carrier& carrier) { carrier_ = &carrier; }
+  void follow(Carrier& carrier) { carrier_ = &carrier; }
 
   /// Between two different hosts.
   const PathSettings& between(HostId from, HostId to) const {
-    if (carrier_ != nullptr) return carrier_->path(from, to);
+    if (carrier_ != nullptr) return carrier_->platform_route(from, to).path;
     return *by_zones_[zone_of_[index_of(from)] * zones_ + zone_of_[index_of(to)]];
+  }
+  /// Between two different hosts; null without a platform file.
+  const PlatformRoute* route(HostId from, HostId to) const {
+    return carrier_ == nullptr ? nullptr : &carrier_->platform_route(from, to);
   }
   /// By pair of zones.
   const std::vector<const PathSettings*>& by_zones() const { return by_zones_; }
@@ -28,7 +32,7 @@ class Paths {
   std::vector<std::uint32_t> zone_of_;  ///< by host
   std::size_t zones_;
   std::vector<const PathSettings*> by_zones_;
-  const Carrier* carrier_ = nullptr;
+  Carrier* carrier_ = nullptr;
 };
 
 }  // namespace faultline

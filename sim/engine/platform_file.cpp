@@ -2,16 +2,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdint>
-#include <filesystem>
-#include <new>
+#include <sstream>
 #include <string_view>
 
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/core/text.hpp"
-#include "sim/engine/carrier.hpp"
 #include "sim/engine/simgrid/answer.hpp"
 
 namespace faultline {
@@ -34,38 +31,20 @@ std::string first_line(std::string_view text) {
   return std::string(text.substr(0, text.find('\n')));
 }
 
-std::vector<PlatformHost> hosts_in(std::string_view text) {
-  std::vector<std::string> lines;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    lines.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  std::vector<PlatformHost> hosts;
-  for (std::size_t i = 0; i + 2 < lines.size(); i += 3) {
-    hosts.push_back({lines[i], lines[i + 1], std::stoi(lines[i + 2])});
-  }
-  return hosts;
-}
+/// What a child process has written, and whether it came to its end.
+struct ChildAnswer {
+  std::string text;
+  bool complete = false;
+};
 
-}  // namespace
-
-std::vector<PlatformHost> hosts_of_platform_file(const std::string& path) {
-  std::error_code unknown;
-  if (!std::filesystem::is_regular_file(path, unknown) || ::access(path.c_str(), R_OK) != 0) {
-    throw BadValue("cannot read the platform file " + path +
-                   " (paths are relative to the scenario)");
-  }
-  // SimGrid would load, and run, a shared library.
-  if (!path.ends_with(".xml")) {
-    throw BadValue("the platform file " + path + " is not an XML file (its name must end in .xml)");
-  }
+/// Returns what follows `platform_loaded`; throws BadValue if the child did not get that far.
+ChildAnswer ask_child(const PlatformXml& xml, const std::vector<HostPair>* pairs) {
   int ends[2];
-  if (::pipe(ends) != 0) throw BadValue("cannot start reading the platform file " + path);
+  if (::pipe(ends) != 0) throw BadValue("cannot start reading the platform file " + xml.path);
   const pid_t child = ::fork();
   if (child == 0) {
     ::close(ends[0]);
-    answer_platform(ends[1], path);
+    answer_platform(ends[1], xml, pairs);
   }
   ::close(ends[1]);
   std::string text = child < 0 ? "cannot start a process" : read_all(ends[0]);
@@ -73,14 +52,49 @@ std::vector<PlatformHost> hosts_of_platform_file(const std::string& path) {
   int status = -1;
   while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
-  const std::size_t begin = text.find(hosts_follow);
-  if (begin == std::string::npos || status != 0) {
-    if (text.empty()) text = "timed out";
-    throw BadValue("SimGrid cannot read the platform file " + path + ": " + first_line(text));
+  const std::size_t begin = text.find(platform_loaded);
+  if (begin != std::string::npos && (status == 0 || pairs != nullptr)) {
+    return {text.substr(begin + platform_loaded.size()), status == 0};
   }
-  auto hosts = hosts_in(std::string_view(text).substr(begin + hosts_follow.size()));
+  if (text.starts_with(xml.path + ":")) throw BadValue(first_line(text));
+  if (text.empty()) text = "it crashes, or takes more than a minute";
+  throw BadValue("SimGrid cannot read the platform file " + xml.path + ": " + first_line(text));
+}
+
+}  // namespace
+
+std::vector<PlatformHost> hosts_of_platform_file(const std::string& path) {
+  std::istringstream lines(ask_child(read_platform_xml(path), nullptr).text);
+  std::vector<PlatformHost> hosts;
+  for (PlatformHost host; std::getline(lines, host.name) && std::getline(lines, host.zone);) {
+    (lines >> host.cores >> host.speed >> host.disk_bandwidth).ignore();
+    hosts.push_back(host);
+  }
   if (hosts.empty()) throw BadValue("the platform file " + path + " has no host");
   return hosts;
+}
+
+RouteProbe probe_routes(const PlatformXml& xml, const std::vector<HostPair>& pairs) {
+  const ChildAnswer answer = ask_child(xml, &pairs);
+  RouteProbe probe;
+  for (const char mark : answer.text) {
+    if (mark != route_found && mark != route_missing) break;
+    probe.found.push_back(mark == route_found);
+  }
+  const std::string rest = answer.text.substr(probe.found.size());
+  if (!answer.complete) {
+    if (probe.found.size() == pairs.size()) {
+      throw BadValue("SimGrid cannot read the platform file " + xml.path + ": " + first_line(rest));
+    }
+    probe.failure = first_line(rest);
+    return probe;
+  }
+  std::istringstream lines(rest);
+  for (std::string name; std::getline(lines, name);) {
+    RouteProbe::Link& link = probe.links[name];
+    (lines >> link.bandwidth >> link.latency >> link.crossed).ignore();
+  }
+  return probe;
 }
 
 void add_hosts(Topology& topology, const std::vector<PlatformHost>& hosts,
@@ -91,7 +105,9 @@ void add_hosts(Topology& topology, const std::vector<PlatformHost>& hosts,
       topology.regions.push_back(host.zone);
     }
     HostSettings own = settings;
-    own.cores = host.cores;
+    if (host.cores > 1) own.cores = host.cores;  // SimGrid says 1 where the file says nothing
+    own.speed *= host.speed;
+    if (host.disk_bandwidth > 0) own.disk.bandwidth = host.disk_bandwidth;
     topology.hosts.push_back({host.name, static_cast<std::uint32_t>(topology.regions.size() - 1),
                               static_cast<std::uint32_t>(topology.zones.size() - 1), own});
   }

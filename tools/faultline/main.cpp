@@ -11,6 +11,7 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
+#include "sim/engine/platform_file.hpp"
 #include "sim/experiment/hunt/hunt.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
@@ -461,6 +462,9 @@ int run_guarded(int argc, char** argv) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_bad_input;
   } catch (const CannotWrite& error) {
+    fmt::print(stderr, "{}\n", error.what());
+    return exit_bad_input;
+  } catch (const MissingRoute& error) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_bad_input;
   } catch (const NotDrawn& error) {

@@ -3,17 +3,21 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cmath>
+#include <csignal>
 #include <cstdint>
 #include <new>
+#include <set>
 #include <string_view>
 
+#include <fmt/format.h>
 #include <simgrid/s4u.hpp>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "sim/core/text.hpp"
-#include "sim/engine/carrier.hpp"
-#include "sim/engine/platform_file.hpp"
+#include "sim/engine/simgrid/platform_routes.hpp"
 #include "sim/engine/simgrid/versions.hpp"
 
 namespace faultline {
@@ -37,22 +41,60 @@ void write_all(int file, std::string_view text) {
   }
 }
 
-/// SimGrid's own answer to a missing route comes with the first communication and ends the process.
-/// All pairs of hosts are tried as long as they are not many, else each host with the next.
-void demand_routes(const std::vector<sg::Host*>& hosts) {
-  const std::size_t reach = hosts.size() <= 200 ? hosts.size() : 1;
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
-    for (std::size_t step = 1; step <= reach; ++step) {
-      const sg::Host* const from = hosts[i];
-      const sg::Host* const to = hosts[(i + step) % hosts.size()];
-      if (from == to) continue;
-      std::vector<sg::Link*> links;
-      double latency = 0;
-      from->route_to(to, links, &latency);
-      if (links.empty() && latency <= 0) {
-        throw BadValue("no route from " + from->get_name() + " to " + to->get_name());
-      }
+/// Refuses what SimGrid takes, but a run could not use.
+void check_resources(const sg::Engine& engine, const PlatformXml& xml) {
+  const auto expect = [&](bool holds, const char* what, const std::string& name, const char* need) {
+    if (!holds) throw BadValue(fmt::format("{}: {} \"{}\" needs {}", xml.path, what, name, need));
+  };
+  for (const sg::Host* host : engine.get_all_hosts()) {
+    expect(host->get_speed() >= 1 && std::isfinite(host->get_speed()), "host", host->get_name(),
+           "a speed of at least 1f");
+    expect(host->get_core_count() >= 1, "host", host->get_name(), "at least one core");
+    for (const sg::Disk* disk : host->get_disks()) {
+      expect(disk->get_write_bandwidth() >= 1 && std::isfinite(disk->get_write_bandwidth()), "disk",
+             disk->get_name(), "a write_bw of at least 1Bps");
     }
+  }
+  for (const sg::Link* link : engine.get_all_links()) {
+    expect(link->get_bandwidth() >= min_link_bandwidth && std::isfinite(link->get_bandwidth()),
+           "link", link->get_name(), "a bandwidth of at least 1Bps");
+    expect(link->get_latency() >= 0 && link->get_latency() <= max_link_latency, "link",
+           link->get_name(), "a latency between 0 and 1h");
+  }
+  const LinksByName links(engine);
+  for (const PlatformProfile& profile : xml.profiles) {
+    const bool of_link = is_of_link(profile.kind);
+    if (of_link ? links.named(profile.resource).empty()
+                : sg::Host::by_name_or_null(profile.resource) == nullptr) {
+      throw BadValue(fmt::format("{}: the platform has no {} \"{}\"", profile.place,
+                                 of_link ? "link" : "host", profile.resource));
+    }
+  }
+}
+
+/// Writes a mark for each pair as soon as it is known, since SimGrid may not survive the next.
+void answer_routes(int pipe, const sg::Engine& engine, const PlatformXml& xml,
+                   const std::vector<HostPair>& pairs) {
+  std::set<const sg::Link*> crossed;
+  static_cast<void>(std::signal(SIGSEGV, SIG_DFL));  // SimGrid's handler blames the stack
+  for (const auto& [from, to] : pairs) {
+    // Dijkstra routing never returns between hosts that are not connected.
+    const itimerval processor_time{{0, 0}, {2, 0}};
+    ::setitimer(ITIMER_VIRTUAL, &processor_time, nullptr);
+    const auto route =
+        find_route(*sg::Host::by_name(std::string(from)), *sg::Host::by_name(std::string(to)));
+    if (route) crossed.insert(route->links.begin(), route->links.end());
+    write_all(pipe, {route ? &route_found : &route_missing, 1});
+  }
+  const itimerval off{};
+  ::setitimer(ITIMER_VIRTUAL, &off, nullptr);
+  const LinksByName links(engine);
+  for (const PlatformProfile& profile : xml.profiles) {
+    if (!is_of_link(profile.kind)) continue;
+    const std::vector<sg::Link*> ways = links.named(profile.resource);
+    const bool used = std::ranges::any_of(ways, [&](auto* way) { return crossed.contains(way); });
+    write_all(pipe, fmt::format("{}\n{} {} {:d}\n", profile.resource, ways[0]->get_bandwidth(),
+                                ways[0]->get_latency(), used));
   }
 }
 
@@ -75,7 +117,12 @@ std::vector<PlatformHost> hosts_of_platform(const sg::Engine& engine) {
     while (!portable::is_outermost(*zone) && !portable::is_outermost(*zone->get_parent())) {
       zone = zone->get_parent();
     }
-    hosts.push_back({host->get_name(), zone->get_name(), host->get_core_count()});
+    Bandwidth disk_bandwidth = 0;
+    for (const sg::Disk* disk : host->get_disks()) {
+      disk_bandwidth = std::max(disk_bandwidth, disk->get_write_bandwidth());
+    }
+    hosts.push_back({host->get_name(), zone->get_name(), host->get_core_count(),
+                     host->get_speed() / 1e9, disk_bandwidth});
   }
   std::stable_sort(hosts.begin(), hosts.end(), [](const PlatformHost& a, const PlatformHost& b) {
     return a.zone != b.zone ? a.zone < b.zone : a.name < b.name;
@@ -85,10 +132,9 @@ std::vector<PlatformHost> hosts_of_platform(const sg::Engine& engine) {
 
 }  // namespace
 
-void answer_platform(int pipe, const std::string& path) {
+void answer_platform(int pipe, const PlatformXml& xml, const std::vector<HostPair>* pairs) {
   limit_resources();
   ::dup2(pipe, STDERR_FILENO);
-  std::string text;
   try {
     static char name[] = "faultline";
     static char words_only[] = "--log=root.fmt:%m%n";
@@ -96,14 +142,19 @@ void answer_platform(int pipe, const std::string& path) {
     char* arguments[] = {name, words_only, serious_only, nullptr};
     int count = 3;
     sg::Engine engine(&count, arguments);
-    engine.load_platform(path);
-    engine.seal_platform();
-    demand_routes(engine.get_all_hosts());
-    text = hosts_follow;
-    for (const PlatformHost& host : hosts_of_platform(engine)) {
-      text += host.name + "\n" + host.zone + "\n" + std::to_string(host.cores) + "\n";
+    load_platform_xml(engine, xml);
+    check_resources(engine, xml);
+    write_all(pipe, platform_loaded);
+    if (pairs != nullptr) {
+      answer_routes(pipe, engine, xml, *pairs);
+    } else {
+      std::string text;
+      for (const PlatformHost& host : hosts_of_platform(engine)) {
+        text += fmt::format("{}\n{}\n{} {} {}\n", host.name, host.zone, host.cores, host.speed,
+                            host.disk_bandwidth);
+      }
+      write_all(pipe, text);
     }
-    write_all(pipe, text);
     ::_exit(0);
   } catch (const std::bad_alloc&) {
     write_all(pipe, "it has too many hosts");

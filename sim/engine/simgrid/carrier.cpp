@@ -46,7 +46,7 @@ class SimGridCarrier final : public Carrier {
   explicit SimGridCarrier(CarrierSettings settings)
       : settings_(std::move(settings)),
         engine_(make_engine()),
-        platform_(*engine_, settings_.topology, settings_.paths),
+        platform_(*engine_, settings_.queue, settings_.topology, settings_.paths),
         transfers_(settings_.queue, platform_) {
     portable::set_bandwidth_factor(*engine_, [this] { return transfers_.bandwidth_factor(); });
   }
@@ -58,8 +58,8 @@ class SimGridCarrier final : public Carrier {
     transfers_.for_each_pending(done, visit);
   }
   Simulation::Route route(HostId from, HostId to) override { return platform_.route(from, to); }
-  const PathSettings& path(HostId from, HostId to) const override {
-    return platform_.path(from, to);
+  const PlatformRoute& platform_route(HostId from, HostId to) override {
+    return platform_.file_route(from, to);
   }
 
   void run(Time end) override {

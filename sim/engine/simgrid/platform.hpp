@@ -5,13 +5,13 @@
 // the means of the topology's paths, whichever of them is the longest.
 #pragma once
 
+#include <memory>
 #include <optional>
-#include <string>
-#include <unordered_map>
 #include <vector>
 
 #include <simgrid/s4u.hpp>
 
+#include "sim/engine/simgrid/platform_routes.hpp"
 #include "sim/engine/simgrid/ports.hpp"
 #include "sim/engine/simulation.hpp"
 
@@ -21,7 +21,7 @@ class Platform {
  public:
   /// Builds the platform in `engine`, with `paths` by pair of the topology's zones, or loads the
   /// topology's platform file. Throws std::invalid_argument if that has not all hosts.
-  Platform(simgrid::s4u::Engine& engine, const Topology& topology,
+  Platform(simgrid::s4u::Engine& engine, EventQueue& queue, const Topology& topology,
            const std::vector<const PathSettings*>& paths);
 
   /// The SimGrid hosts that a transfer runs between.
@@ -33,8 +33,8 @@ class Platform {
   /// ports. Precondition: apart().
   std::optional<Ends> connect(HostId from, HostId to);
   void disconnect(HostId from, HostId to);
-  /// Whether the two do not stand on the same host.
-  bool apart(HostId from, HostId to) const;
+  /// Whether the two have a link between them.
+  bool apart(HostId from, HostId to);
   /// Some host of SimGrid's.
   simgrid::s4u::Host* any_host() const;
 
@@ -42,18 +42,14 @@ class Platform {
   /// left for them.
   Simulation::Route route(HostId from, HostId to);
   /// With a platform file: what a message between two different hosts meets.
-  const PathSettings& path(HostId from, HostId to) const;
+  const PlatformRoute& file_route(HostId from, HostId to) { return file_->between(from, to); }
 
  private:
-  void load(simgrid::s4u::Engine& engine, const Topology& topology);
   Simulation::Route route_between(Ends ends) const;
 
   Ports* ports_ = nullptr;  ///< SimGrid's engine owns them; null with a platform file
   PathSettings within_;
-
-  // With a platform file.
-  std::vector<simgrid::s4u::Host*> hosts_;
-  mutable std::unordered_map<std::uint64_t, PathSettings> routes_;  ///< as far as used
+  std::unique_ptr<PlatformRoutes> file_;  ///< null without a platform file
 };
 
 }  // namespace faultline

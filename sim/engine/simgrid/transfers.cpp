@@ -16,8 +16,9 @@ void Transfers::begin(const Cargo& cargo, TransferPath path) {
   Transfer* const transfer = pending_.back().get();
   ++begun_;
   if (!platform_.apart(cargo.from, cargo.to)) {
-    // Neighbours on one host of a platform file: it has no link for them to share.
-    const Bandwidth rate = platform_.path(cargo.from, cargo.to).bandwidth * path.bandwidth_factor;
+    // The platform file has no link for them to share.
+    const Bandwidth rate =
+        platform_.file_route(cargo.from, cargo.to).path.bandwidth * path.bandwidth_factor;
     queue_.after(path.latency + from_seconds(static_cast<double>(cargo.size) / rate), on_done,
                  transfer);
   } else {

@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/engine/platform_file.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
 #include "sim/run/result/write.hpp"
 
@@ -50,6 +51,9 @@ pid_t start_child(const std::function<int()>& work, Progress& progress) {
   int status = exit_internal;
   try {
     if (!try_to_write([&] { status = work(); }, progress)) status = exit_bad_input;
+  } catch (const MissingRoute& error) {
+    progress.warn(error.what());
+    status = exit_bad_input;
   } catch (const std::exception& error) {
     progress.warn(fmt::format("faultline: internal error: {}", error.what()));
   }

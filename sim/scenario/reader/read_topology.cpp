@@ -43,6 +43,10 @@ class TopologyReader {
       : reading_(reading), topology_(reading.scenario.topology) {}
 
   void read(ObjectReader& object) {
+    if (object.has("platform")) {
+      defaults_.cores = 1;      // as in SimGrid
+      defaults_.uplink = 1e12;  // the file's links are the limit
+    }
     read_host_settings(object, defaults_);
     if (!object.has("host")) reading_.fill(object.at("host"), written_host());
     if (const auto jitter = object.take("jitter")) {
@@ -106,6 +110,12 @@ class TopologyReader {
       const auto hosts = hosts_of_platform_file(*topology_.platform_file);
       if (hosts.size() > most_hosts) {
         throw BadValue(fmt::format("the file has more than {} hosts", most_hosts));
+      }
+      std::set<std::string_view> zones;
+      for (const PlatformHost& host : hosts) zones.insert(host.zone);
+      if (zones.size() > most_zones) {
+        throw BadValue(fmt::format(
+            "the file has more than {} top-level zones (nest them in fewer zones)", most_zones));
       }
       faultline::add_hosts(topology_, hosts, defaults_);
     });

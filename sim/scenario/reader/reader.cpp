@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/platform_use.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
 #include "sim/scenario/reader/tables.hpp"
@@ -104,6 +105,7 @@ void read_all(Reading& reading, const Located& whole) {
   read_workloads(reading, root);
   check_detection(reading);
   read_faults(reading, root);
+  read_platform_use(reading);
   read_expectations(reading, root);
   read_sweep(reading, root);
 }

@@ -214,6 +214,50 @@ TEST_CASE("the hosts of a platform file need not be given") {
   CHECK(simulation.topology().regions.size() == 2);
 }
 
+TEST_CASE("messages queue on a platform's link, and bulk data delays only those that share it") {
+  const TemporaryFile file("queue-", two_sites);
+  Topology topology;
+  topology.platform_file = file.path();
+  topology.network.overhead = 0;
+  Simulation simulation(std::move(topology));
+  // 25 kB take 1 ms on the cable, whose two directions share its bandwidth.
+  NotedPacket first(simulation.queue(), host(0), host(2), 25'000);
+  NotedPacket second(simulation.queue(), host(1), host(2), 25'000);
+  NotedPacket back(simulation.queue(), host(2), host(0), 25'000);
+  for (NotedPacket* packet : {&first, &second, &back}) simulation.network().send(*packet, chance);
+  NotedPacket bulk(simulation.queue(), host(0), host(2), 25'000'000);
+  NotedPacket beside(simulation.queue(), host(1), host(2), 25'000);
+  NotedPacket elsewhere(simulation.queue(), host(2), host(3), 10'000);
+  const Action start(simulation.queue(), 1s, [&] { simulation.network().send(bulk, chance); });
+  const Action meet(simulation.queue(), 1500ms, [&] {
+    simulation.network().send(beside, chance);
+    simulation.network().send(elsewhere, chance);
+  });
+  simulation.run(Time{3s});
+  CHECK(first.arrivals.at(0) == Time{20050us + 1ms});
+  CHECK(second.arrivals.at(0) == Time{20050us + 2ms});
+  CHECK(back.arrivals.at(0) == Time{20050us + 3ms});
+  CHECK(seconds(beside.arrivals.at(0)) == close_to(1.5 + 0.02005 + 0.002, 1e-6));
+  CHECK(elsewhere.arrivals.at(0) == Time{1500ms + 300us + 1ms});
+  CHECK(simulation.transfers() == 2);
+}
+
+TEST_CASE("a bandwidth profile slows a transfer that is in flight") {
+  const TemporaryFile file("slowed-", R"(<platform version="4.1">
+<trace id="halved" periodicity="-1">1 5e6</trace>
+<zone id="lab" routing="Full"><host id="g" speed="1Gf"/><host id="h" speed="1Gf"/>
+<link id="wire" bandwidth="10MBps" latency="0s" sharing_policy="SPLITDUPLEX"/>
+<route src="g" dst="h"><link_ctn id="wire" direction="UP"/></route></zone>
+<trace_connect kind="BANDWIDTH" trace="halved" element="wire"/></platform>)");
+  Topology topology;
+  topology.platform_file = file.path();
+  Simulation simulation(std::move(topology));
+  Instants done(simulation.queue());
+  transfer(simulation, host(1), host(0), 20'000'000, Instants::note, &done);
+  simulation.run(Time{5s});
+  CHECK(seconds(done.at.at(0)) == close_to(3, 1e-6));  // 10 MB in 1 s, and 10 MB in 2 s
+}
+
 TEST_CASE("faulty platform files are refused in words, again and again") {
   const auto refused = [](const std::string& path, const std::string& words) {
     CHECK_THROWS_WITH_AS(hosts_of_platform_file(path), doctest::Contains(words.c_str()), BadValue);
@@ -234,16 +278,11 @@ TEST_CASE("faulty platform files are refused in words, again and again") {
 <platform version="4.1"><zone id="world" routing="Full">
 <host id="g" speed="1Gf"/><host id="h" speed="1Gf"/>
 <route src="g" dst="h"><link_ctn id="nothing"/></route></zone></platform>)");
-  const TemporaryFile apart("apart-", R"(<?xml version='1.0'?>
-<!DOCTYPE platform SYSTEM "https://simgrid.org/simgrid.dtd">
-<platform version="4.1"><zone id="world" routing="Full">
-<host id="g" speed="1Gf"/><host id="h" speed="1Gf"/></zone></platform>)");
-  refused(nonsense.path(), "SimGrid cannot read");
-  refused(empty.path(), "SimGrid cannot read");
+  refused(nonsense.path(), ".xml:1: malformed XML");
+  refused(empty.path(), ".xml:1: malformed XML");
   refused(hostless.path(), "has no host");
   refused(twice.path(), "SimGrid cannot read");
   refused(unknown_link.path(), "nothing");
-  refused(apart.path(), "no route from g to h");
   refused(std::string(FAULTLINE_TEST_DIR) + "/platform_test.cpp", "must end in .xml");
 }
 

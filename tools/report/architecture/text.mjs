@@ -54,6 +54,9 @@ export function faultText({kind, what, struck}) {
     ['region_outage', 'outage of'],
     ['slow', 'slow CPU on'],
     ['link', 'degraded link between'],
+    ['link_outage', 'outage of link'],
+    ['link_bandwidth', 'changed bandwidth of link'],
+    ['link_latency', 'changed latency of link'],
     ['clock', 'clock fault on'],
     ['disk', 'disk fault on'],
   ]).get(kind);
