@@ -86,7 +86,8 @@ RouteProbe probe_routes(const PlatformXml& xml, const std::vector<HostPair>& pai
     if (probe.found.size() == pairs.size()) {
       throw BadValue("SimGrid cannot read the platform file " + xml.path + ": " + first_line(rest));
     }
-    probe.failure = first_line(rest);
+    probe.failure = rest.empty() ? "SimGrid crashes or hangs while it looks for one"
+                                 : "SimGrid says: " + first_line(rest);
     return probe;
   }
   std::istringstream lines(rest);

@@ -50,7 +50,7 @@ struct RouteProbe {
     bool crossed = false;  ///< by one of the routes
   };
   /// For each pair in order, whether it has a route. Shorter than the pairs if SimGrid crashed or
-  /// hung at the next one; `failure` then has its last words.
+  /// hung at the next one; `failure` then says how.
   std::vector<bool> found;
   std::string failure;
   std::map<std::string, Link> links;  ///< those that have a profile, as the file declares them

@@ -103,7 +103,7 @@ class ProfileParser {
     } else if (profile_.kind == ProfileKind::bandwidth) {
       expect(value == 0 || value >= min_link_bandwidth, "0, or at least 1 byte per second");
     } else if (profile_.kind == ProfileKind::latency) {
-      expect(value >= 0 && value <= max_link_latency, "0 to 3600 seconds");
+      expect(value >= 0 && value <= max_link_latency, "0 to 1e7 seconds");
     }
     return value;
   }

@@ -45,7 +45,7 @@ PlatformProfile parse_profile(ProfileKind kind, const ProfileSource& source);
 std::optional<double> plain_number(std::string_view word);
 
 /// Bounds of a link, whether declared or set by a profile.
-inline constexpr double min_link_bandwidth = 1;   // bytes per second
-inline constexpr double max_link_latency = 3600;  // seconds
+inline constexpr double min_link_bandwidth = 1;  // bytes per second
+inline constexpr double max_link_latency = 1e7;  // seconds
 
 }  // namespace faultline

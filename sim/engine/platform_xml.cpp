@@ -146,6 +146,7 @@ class PlatformSplitter {
   }
 
   void close(const char* name) {
+    if (vivaldi_depth_ == open_.size()) vivaldi_depth_ = 0;
     open_.pop_back();
     trace_ = nullptr;
     if (withheld_ > 0) {
@@ -185,8 +186,13 @@ class PlatformSplitter {
                          id));
       }
       if (value == "none" && xml_.unrouted_zone.empty()) {
-        xml_.unrouted_zone = fmt::format("zone \"{}\" at {}", id, place());
+        xml_.unrouted_zone = fmt::format("zone \"{}\" at {} has routing=\"None\"", id, place());
       }
+      if (value == "vivaldi") vivaldi_depth_ = open_.size() + 1;
+    }
+    if (vivaldi_depth_ == open_.size() && (tag == "zone" || tag == "AS" || tag == "cluster")) {
+      xml_.unrouted_zone = fmt::format(
+          "Vivaldi routing between zones, such as \"{}\" at {}, is not supported", id, place());
     }
     if (tag == "include") fail("<include> is not supported (paste the file in)");
     if (tag == "actor" || tag == "process") {
@@ -285,6 +291,7 @@ class PlatformSplitter {
   std::vector<std::string> open_;  ///< elements, the outermost first
   std::size_t withheld_ = 0;       ///< how many of them SimGrid does not get
   bool in_tag_ = false;            ///< the last start tag written still lacks its ">"
+  std::size_t vivaldi_depth_ = 0;  ///< the size of `open_` directly inside a Vivaldi zone
   std::size_t skipped_lines_ = 0;
   std::size_t written_lines_ = 1;
   std::size_t properties_ = 0;

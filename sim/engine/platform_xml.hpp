@@ -19,7 +19,7 @@ struct PlatformXml {
   std::vector<PlatformProfile> profiles;
   std::map<std::string, std::string> files;  ///< paths of the profiles, by their names in the file
   std::vector<std::string> notes;            ///< what the file says to no effect
-  std::string unrouted_zone;                 ///< the first with routing="None", for messages
+  std::string unrouted_zone;  ///< describes one in which SimGrid cannot route, for messages
 };
 
 /// Throws BadValue, with file and line, if the file or one of its profiles is malformed or uses a

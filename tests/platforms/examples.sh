@@ -19,7 +19,13 @@ refusal_of() {
   case $1 in
     wifi*) echo "$1:[0-9]+: wifi is not supported" ;;
     small_platform_routing_none.xml) echo "$1:[0-9]+ has routing=\"None\"" ;;
-    config_tracing.xml) echo "$1 has no host" ;;
+    cloud.xml) echo "Vivaldi routing between zones, .*$1:[0-9]+, is not supported" ;;
+    # These have no route between two of their first three hosts.
+    dogbone.xml) echo "no route from C1 to C2" ;;
+    faulty_host.xml) echo "no route from Faulty Host to Safe Host" ;;
+    model_checker_platform.xml) echo "no route from HostB to HostC" ;;
+    prop.xml) echo "no route from host1 to node-0" ;;
+    small_platform_fatpipe.xml) echo "no route from Java to Perl" ;;
   esac
 }
 
@@ -28,7 +34,7 @@ for file in "$examples"/*.xml; do
   name=${file##*/}
   refusal=$(refusal_of "$name")
   for fidelity in message flow; do
-    # Some examples have one host, and some compute 10 flops a second.
+    # Some examples have fewer than three hosts.
     for nodes in 3 2 1; do
       cat > scenario.json <<END
 {"duration": "4s", "settle": "2s", "topology": {"platform": "$file"},

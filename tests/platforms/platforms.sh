@@ -29,6 +29,8 @@ between() {
   printf '{"metric": "%s", "above": "%s", "below": "%s", "phase": "%s"}' "$1" "$2" "$3" "${4:-all}"
 }
 
+all_fail() { printf '{"metric": "availability", "below": "1%%", "phase": "%s"}' "$1"; }
+
 fail() {
   echo "FAILED: $1"
   cat output
@@ -89,7 +91,8 @@ shape_has 'topology="FAT_TREE" topo_parameters="2;2,2;1,1;1,1"' 8 # two levels u
 far_zone() {
   platform "$(zone Full "$(cluster home 'radical="0" lat="0s" router_id="h"')
     $(cluster far 'radical="0-7" lat="0s" router_id="f"')$(link l 1ms 2MBps "$1")
-    <zoneRoute src=\"home\" dst=\"far\" gw_src=\"h\" gw_dst=\"f\"><link_ctn id=\"l\"/></zoneRoute>")"
+    <zoneRoute src=\"home\" dst=\"far\" gw_src=\"h\" gw_dst=\"f\">
+    <link_ctn id=\"l\"/></zoneRoute>")"
   service='"on": "far", "work": "0s", "answer_size": "10kB"' \
     workload='"from": "home", "contact": "round_robin", "mix": {"get": 1},
               "arrivals": {"constant": "400/s"}' holds "link between zones $1" "$2"
@@ -114,13 +117,13 @@ unset service
 
 # ---- profiles
 printf '# down for a second in every two\r\n0.5 0\r\n1.5\t1\r\nLOOPAFTER 0.5\r\n' > state.txt
-workload='"arrivals": {"constant": "20/s"}, "timeout": "20ms", "retries": 0'
+workload='"arrivals": {"constant": "20/s"}, "timeout": "20ms"'
 platform "$(pair "$(host b 1Gf 'state_file="state.txt"')")"
 holds "state of a host" "$(between availability 47% 53%),
-  $(between availability 0% 6% 'during crash b 2')"
+  $(all_fail 'during crash b 2')"
 platform "$(pair '' "$(link l 1ms 1GBps 'state_file="state.txt"')")"
 holds "state of a link" "$(between availability 47% 53%),
-  $(between availability 0% 6% 'during link_outage l')"
+  $(all_fail 'during link_outage l')"
 unset workload
 traced() {
   platform "<trace id=\"t\" periodicity=\"$3\">$4</trace>$(pair)
@@ -165,6 +168,10 @@ for mode in Full Floyd Dijkstra None; do
   platform "$(zone $mode "$(host a)$(host b)")"
   service='"on": "lab"' answers 2 "p.xml: no route from a to b"
 done
+
+apart=$(host a)$(host b)$(host c)$(host d)$(link l 1ms)$(route a c l)$(route b d l)
+platform "$(zone Dijkstra "$apart")"
+service='"on": "lab"' answers 2 "p.xml: no route from a to b"
 
 # ---- what is not supported, or has no effect
 platform "$(zone Wifi "$(host b)")"

@@ -59,7 +59,7 @@ void check_resources(const sg::Engine& engine, const PlatformXml& xml) {
     expect(link->get_bandwidth() >= min_link_bandwidth && std::isfinite(link->get_bandwidth()),
            "link", link->get_name(), "a bandwidth of at least 1Bps");
     expect(link->get_latency() >= 0 && link->get_latency() <= max_link_latency, "link",
-           link->get_name(), "a latency between 0 and 1h");
+           link->get_name(), "a latency between 0 and 1e7s");
   }
   const LinksByName links(engine);
   for (const PlatformProfile& profile : xml.profiles) {

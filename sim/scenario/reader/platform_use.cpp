@@ -127,17 +127,15 @@ class RouteCheck {
     return true;
   }
 
-  [[noreturn]] void refuse(const Pair& pair, const std::string& last_words) const {
+  [[noreturn]] void refuse(const Pair& pair, const std::string& failure) const {
     std::string message =
         fmt::format("{}: no route from {} to {} (add one, or {})", xml_.path, name_of(pair.from),
                     name_of(pair.to),
                     is_client(pair.from) || is_client(pair.to)
                         ? "place the clients with \"from\" and the services with \"on\""
                         : "place the services with \"on\"");
-    if (!xml_.unrouted_zone.empty()) {
-      message += fmt::format("; {} has routing=\"None\"", xml_.unrouted_zone);
-    } else if (!last_words.empty()) {
-      message += "; SimGrid says: " + last_words;
+    if (!failure.empty()) {
+      message += "; " + (xml_.unrouted_zone.empty() ? failure : xml_.unrouted_zone);
     }
     throw BadValue(message);
   }

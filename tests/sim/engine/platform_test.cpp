@@ -258,6 +258,18 @@ TEST_CASE("a bandwidth profile slows a transfer that is in flight") {
   CHECK(seconds(done.at.at(0)) == close_to(3, 1e-6));  // 10 MB in 1 s, and 10 MB in 2 s
 }
 
+TEST_CASE("a message that needs a missing route ends the run with the names of both hosts") {
+  const TemporaryFile file("apart-", R"(<platform version="4.1"><zone id="lab" routing="Floyd">
+<host id="g" speed="1Gf"/><host id="h" speed="1Gf"/></zone></platform>)");
+  Topology topology;
+  topology.platform_file = file.path();
+  Simulation simulation(std::move(topology));
+  NotedPacket packet(simulation.queue(), host(1), host(0), 1);
+  simulation.network().send(packet, chance);
+  CHECK_THROWS_WITH_AS(simulation.run(Time{1s}), doctest::Contains("no route from h to g"),
+                       MissingRoute);
+}
+
 TEST_CASE("faulty platform files are refused in words, again and again") {
   const auto refused = [](const std::string& path, const std::string& words) {
     CHECK_THROWS_WITH_AS(hosts_of_platform_file(path), doctest::Contains(words.c_str()), BadValue);
