@@ -33,6 +33,8 @@ ran=0 refused=0 failed=0
 for file in "$examples"/*.xml; do
   name=${file##*/}
   refusal=$(refusal_of "$name")
+  bound='"above": 0.2'
+  if [[ $name == ptask_L07.xml ]]; then bound='"below": 0.01'; fi  # its links carry 1 byte a second
   for fidelity in message flow; do
     # Some examples have fewer than three hosts.
     for nodes in 3 2 1; do
@@ -41,7 +43,7 @@ for file in "$examples"/*.xml; do
  "network": {"fidelity": "$fidelity"},
  "services": {"store": {"model": "quorum", "nodes": $nodes, "replicas": $nodes}},
  "workloads": {"users": {"arrivals": {"constant": "10/s"}}},
- "expect": [{"metric": "availability", "above": 0.2}]}
+ "expect": [{"metric": "availability", $bound}]}
 END
       status=0
       "$program" run scenario.json --no-report --out results > output 2>&1 || status=$?

@@ -155,7 +155,7 @@ TEST_CASE("a platform file gives regions, hosts, cores and routes") {
   CHECK(topology.hosts[1].settings.cores == 8);
   CHECK(topology.hosts[2].name == "s0");
   CHECK(topology.hosts[2].region == 1);
-  CHECK(topology.hosts[3].settings.cores == 1);
+  CHECK(topology.hosts[3].settings.cores == HostSettings{}.cores);  // the file does not say
   // The clients of a region stand beside its first host.
   topology.hosts.push_back({"clients@south", 1, 1, HostSettings{}});
   topology.network.overhead = 0;
