@@ -56,7 +56,7 @@ inline std::string in_child(const std::function<std::string()>& work) {
   close(ends[1]);
   std::string text;
   char buffer[65536];
-  for (ssize_t got = 0; (got = read(ends[0], buffer, sizeof buffer)) > 0;) {
+  for (ssize_t got = 0; (got = ::read(ends[0], buffer, sizeof buffer)) > 0;) {
     text.append(buffer, static_cast<std::size_t>(got));
   }
   close(ends[0]);

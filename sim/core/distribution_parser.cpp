@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/distribution.hpp"
+#include "sim/core/same_word.hpp"
 #include "sim/core/trimmed.hpp"
 
 namespace faultline {
@@ -206,7 +207,8 @@ class Parser {
   Distribution term(std::string_view text, int depth) const {
     const std::size_t open = text.find('(');
     if (open == std::string_view::npos) return Distribution::constant(parse_quantity(text, unit_));
-    const std::string name(trimmed(text.substr(0, open)));
+    const std::string_view written = trimmed(text.substr(0, open));
+    const std::string name = word_meant(written, names()).value_or(std::string(written));
     const std::size_t close = closing(text, open);
     if (close + 1 != text.size()) {
       throw BadValue(

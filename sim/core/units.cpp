@@ -13,6 +13,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/trimmed.hpp"
+#include "sim/core/unit_spellings.hpp"
 
 namespace faultline {
 namespace {
@@ -67,7 +68,7 @@ const Suffix& base_of(Unit unit) {
 }
 
 struct Quantity {
-  std::string_view digits;
+  std::string digits;
   double number;
   const Suffix* suffix;
 };
@@ -82,8 +83,9 @@ Quantity split(std::string_view text, Unit unit) {
   const auto length = static_cast<std::size_t>(end - all.data());
   const std::string_view suffix = trimmed(all.substr(length));
   for (const Suffix& candidate : suffixes_of(unit)) {
-    if (candidate.name == suffix) return {all.substr(0, length), number, &candidate};
+    if (candidate.name == suffix) return {std::string(all.substr(0, length)), number, &candidate};
   }
+  if (const auto standard = in_standard_unit(all, unit)) return split(*standard, unit);
   std::vector<std::string> known;
   for (const Suffix& candidate : suffixes_of(unit)) {
     if (!candidate.name.empty()) known.emplace_back(candidate.name);

@@ -23,6 +23,7 @@ std::string broken_json(const std::string& text) {
   const auto reference = nlohmann::ordered_json::parse(text, nullptr, false);
   const ParsedJson parsed = parse_json(text);
   if (parsed.problems.empty()) {
+    if (!parsed.strict) return reference.is_discarded() ? "" : "takes JSON for more than JSON";
     if (reference.is_discarded()) return "takes what is not JSON";
     if (parsed.root == reference) return "";
     return "reads " + parsed.root.dump() + ", not " + reference.dump();

@@ -82,6 +82,13 @@ test('a workload that ended before its time says so', () => {
   assert.match(runPage(run, [], []), /Cut short:<\/span> shoppers reached max_operations/);
 });
 
+test('a run with estimated latencies says so', () => {
+  const run = madeUp('one');
+  assert.doesNotMatch(runPage(run, [], []), /estimated from/);
+  Object.values(run.result.services)[0].notes = ['latency estimated from distance: a to b'];
+  assert.match(runPage(run, [], []), /Latency estimated from distance: a to b/);
+});
+
 test('a fault that strikes again and again has one row, from the least to the most', () => {
   const run = withManyCuts(madeUp('one'));
   const page = runPage(run, [], []);

@@ -21,6 +21,7 @@
 
 #include "tools/faultline/comparison_summary.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/estimates.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
@@ -209,6 +210,7 @@ int compare_command(RunOptions options) {
   std::vector<Scenario> scenarios = read_all(options);
   tell_apart(scenarios, names_of(folders_for(options, "", true)));
   check_trial_options(options, scenarios);
+  warn_of_estimates(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, true, console());
   if (settled != exit_ok) return settled;
   return options.repeats() ? compare_trials_of(options, scenarios)

@@ -15,6 +15,7 @@
 #include "sim/scenario/reader/metric_names.hpp"
 
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/estimates.hpp"
 #include "tools/faultline/trial_summary.hpp"
 
 namespace faultline {
@@ -75,6 +76,7 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
 int trials_command(const RunOptions& options) {
   std::vector<Scenario> scenarios = read_all(options);
   check_trial_options(options, scenarios);
+  warn_of_estimates(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
   if (settled != exit_ok) return settled;
   std::vector<std::string> folders(scenarios.size());

@@ -32,3 +32,14 @@ export const cutShortInTrials = ({scenario, trials, workloads}) =>
       return cutShortNote(name, `in ${many} of ${trials} trials of "${scenario}"`);
     })
     .join('\n');
+
+/**
+ * The note of a result on latencies that are estimates, if it has one.
+ * @param {{services?: Record<string, {notes?: unknown}>}} result
+ */
+export const estimateNotes = ({services = {}}) =>
+  Object.values(services)
+    .flatMap(({notes}) => notes)
+    .filter((note) => String(note).startsWith('latency estimated'))
+    .map((note) => `<p class="dim">${escape(`L${String(note).slice(1)}`)}.</p>`)
+    .join('');

@@ -14,6 +14,7 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/reader/spelling.hpp"
+#include "sim/scenario/reader/standardized.hpp"
 
 namespace faultline {
 namespace {
@@ -59,11 +60,11 @@ Json base_value(const Json& as_run, const std::string& pointer, const Json& valu
 }  // namespace
 
 SweepPlan::SweepPlan(const Document& document, const Registry& registry, const std::string& folder)
-    : document_(document),
+    : document_(standardized(document, registry, folder)),
       bare_(document),
       registry_(&registry),
       folder_(std::filesystem::absolute(folder).lexically_normal().string()),
-      base_(read_scenario(document, registry, folder)) {
+      base_(read_scenario(document_, registry, folder)) {
   if (!base_.sweep) {
     throw bad(document.name(),
               "does not say what to vary (--vary /services/store/read_quorum=1..3, or \"sweep\" in "

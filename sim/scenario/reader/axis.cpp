@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/trimmed.hpp"
+#include "sim/core/unit_spellings.hpp"
 #include "sim/scenario/reader/json_parser.hpp"
 
 namespace faultline {
@@ -42,15 +43,15 @@ Amount needed(std::string_view text) {
   throw BadValue(fmt::format("\"{}\" is not a number with or without a unit", trimmed(text)));
 }
 
+bool measures(const std::string& unit, Unit dimension) {
+  return !unit.empty() && unit.front() != ',' && in_standard_unit("1" + unit, dimension);
+}
+
 /// What one `unit` is in another; throws BadValue if they do not measure the same.
 double unit_in(const std::string& unit, const std::string& other) {
   if (unit == other) return 1;
   for (const Unit dimension : dimensions) {
-    const auto names = unit_names(dimension);
-    const auto known = [&](const std::string& name) {
-      return !name.empty() && std::find(names.begin(), names.end(), name) != names.end();
-    };
-    if (!known(unit) || !known(other)) continue;
+    if (!measures(unit, dimension) || !measures(other, dimension)) continue;
     return parse_quantity("1" + unit, dimension) / parse_quantity("1" + other, dimension);
   }
   throw BadValue(
@@ -191,9 +192,7 @@ Unit common_unit(const std::vector<std::string>& texts) {
   for (const Unit dimension : dimensions) {
     const auto fits = [&](const std::string& text) {
       const auto amount = amount_of(text);
-      if (!amount || amount->unit.empty()) return false;
-      const auto names = unit_names(dimension);
-      return std::find(names.begin(), names.end(), amount->unit) != names.end();
+      return amount && measures(amount->unit, dimension);
     };
     if (std::all_of(texts.begin(), texts.end(), fits)) return dimension;
   }

@@ -36,6 +36,7 @@ std::optional<std::uint32_t> site_named(Reading& reading, WorkloadSettings& sett
     known.push_back(zones[zone].name);
   }
   if (!reading.hosts_in_doubt(name)) {
+    reading.note_spelling(pointer, name, known);
     reading.problem(pointer, fmt::format("unknown region or zone \"{}\" ({})", name,
                                          reading.hint(name, known)));
   }

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/distribution.hpp"
+#include "sim/core/same_word.hpp"
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/json_parser.hpp"
 
@@ -85,7 +86,7 @@ std::string distribution_text(const Json& object) {
     throw BadValue(fmt::format("a distribution object must have exactly one key (one of {})",
                                fmt::join(known, ", ")));
   }
-  const std::string& name = object.begin().key();
+  const std::string name = word_meant(object.begin().key(), known).value_or(object.begin().key());
   const Json& value = object.begin().value();
   if (name == "mixture") return mixture(value);
   if (name == "sum") return sum(value);

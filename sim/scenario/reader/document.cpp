@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/same_word.hpp"
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
@@ -250,7 +251,47 @@ Json& step_into(Json& from, const std::string& step, const std::string& pointer)
   return from[*position];
 }
 
+/// The key of `object` that `step` spells, or else `step`.
+std::string key_meant(const Json& object, const std::string& step) {
+  if (!object.is_object() || object.contains(step)) return step;
+  std::vector<std::string> keys;
+  for (const auto& [key, value] : object.items()) keys.push_back(key);
+  return word_meant(step, keys).value_or(step);
+}
+
+/// Whether the keys of the object at `pointer` are names that the user chooses.
+bool holds_names(const std::string& pointer) {
+  const std::string last = in_lower_case(pointer.substr(pointer.rfind('/') + 1));
+  return last == "services" || last == "workloads" || last == "regions" || last == "zones";
+}
+
 }  // namespace
+
+bool Document::standardize(std::vector<Respelling> respellings) {
+  // What is deeper comes first, while its pointer is still valid; a text before its own key.
+  std::ranges::stable_sort(respellings, std::greater<>(), [](const Respelling& each) {
+    return std::pair(each.pointer.size(), !each.of_key);
+  });
+  bool changed = false;
+  for (const Respelling& each : respellings) {
+    const Json::json_pointer at(each.pointer);
+    if (!root_.contains(at)) continue;  // noted twice
+    if (!each.of_key) {
+      changed |= std::exchange(root_[at], each.standard) != each.standard;
+      continue;
+    }
+    Json& object = root_[at.parent_pointer()];
+    if (object.contains(each.standard)) continue;
+    rename_key(object, at.back(), each.standard);
+    const std::string renamed = pointer_to(at.parent_pointer().to_string(), each.standard);
+    for (auto& [pointer, text] : overrides_) {
+      if (!(pointer + "/").starts_with(each.pointer + "/")) continue;
+      pointer.replace(0, each.pointer.size(), renamed);
+    }
+    changed = true;
+  }
+  return changed;
+}
 
 void Document::set(const std::string& pointer, const std::string& text) {
   try {
@@ -265,9 +306,11 @@ void Document::set(const std::string& pointer, const std::string& text) {
     Json changed = root_;
     Json* at = &changed;
     std::string reached;
-    for (const std::string& step : *steps) {
+    for (const std::string& given : *steps) {
+      const bool last = &given == &steps->back();
+      const std::string step = last && holds_names(reached) ? given : key_meant(*at, given);
       // Names of services and workloads, on the second level, have only one spelling.
-      if (steps->size() > 2 && &step == &steps->back()) respell(*at, step);
+      if (steps->size() > 2 && last) respell(*at, step);
       Json* const next = &step_into(*at, step, reached);
       reached = at->is_array() ? pointer_to(reached, static_cast<std::size_t>(next - &(*at)[0]))
                                : pointer_to(reached, step);

@@ -43,6 +43,13 @@ class BadInput : public std::runtime_error {
   std::vector<Problem> problems_;
 };
 
+/// A key or a text that spells a known word in another way (sim/core/same_word.hpp).
+struct Respelling {
+  std::string pointer;
+  std::string standard;
+  bool of_key = false;
+};
+
 /// A JSON file as read, with values put over it from the command line. Files may have
 /// `most_json_bytes`, be nested `most_json_depth` deep and have `most_json_members` in one object.
 class Document {
@@ -72,6 +79,10 @@ class Document {
   /// too). It replaces a value under the key's other spelling. Throws BadInput; the document is
   /// then unchanged.
   void set(const std::string& pointer, const std::string& text);
+
+  /// Replaces keys and texts where they stand, so that they keep their places. A key stays if its
+  /// object has the standard one, too. Whether anything has changed.
+  bool standardize(std::vector<Respelling> respellings);
 
   /// A problem at what stands at `pointer`, or at the nearest thing above it that stands in the
   /// file. `offset`: the problem is so many characters into a text.

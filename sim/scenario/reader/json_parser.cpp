@@ -101,7 +101,7 @@ class Parser {
 
   char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
 
-  /// Skips comments, too, which JSON does not have.
+  /// Skips comments, too.
   void skip_space() {
     for (;;) {
       while (at_ < text_.size() && is_one_of(text_[at_], " \t\r\n")) ++at_;
@@ -109,8 +109,9 @@ class Parser {
       const std::string_view rest = text_.substr(at_);
       const bool several_lines = rest.starts_with("/*");
       if (!several_lines && !rest.starts_with("//") && !rest.starts_with('#')) return;
-      note(at_, "JSON does not allow comments (remove it)");
-      const std::size_t length = several_lines ? rest.find("*/", 2) : rest.find('\n');
+      parsed_.strict = false;
+      const std::size_t length = several_lines ? rest.find("*/", 2) : rest.find_first_of("\r\n");
+      if (several_lines && length == rest.npos) give_up(at_, "unterminated comment (add */)");
       at_ += length == rest.npos ? rest.size() : length + (several_lines ? 2 : 0);
     }
   }
@@ -183,10 +184,10 @@ class Parser {
     skip_space();
     expect_more();
     if (!first && peek() == ',') {
-      const std::size_t comma = at_++;
+      ++at_;
       skip_space();
       expect_more();
-      if (is_one_of(peek(), "]}")) note(comma, "trailing comma (remove it)");
+      if (is_one_of(peek(), "]}")) parsed_.strict = false;
     } else if (!first && !is_one_of(peek(), "]}")) {
       const Open& in = open_.back();
       std::string message =
@@ -394,8 +395,9 @@ ParsedJson parse_json(std::string_view text, std::size_t counting) {
 
 Json json_or_text(std::string_view text) {
   ParsedJson parsed = parse_json(text);
-  if (parsed.problems.empty()) return std::move(parsed.root);
-  if (text.find_first_of("{[\"") != 0) return std::string(text);
+  const bool begins_as_json = text.find_first_of("{[\"") == 0;  // else "5#a" has no comment
+  if (parsed.problems.empty() && (parsed.strict || begins_as_json)) return std::move(parsed.root);
+  if (!begins_as_json) return std::string(text);
   const JsonProblem& first = parsed.problems.front();
   throw BadValue(first.pointer.empty() ? first.message : first.pointer + ": " + first.message);
 }

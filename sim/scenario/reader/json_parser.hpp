@@ -1,4 +1,5 @@
-// Reads JSON (RFC 8259) and remembers where everything stands. Private to sim/scenario/reader.
+// Reads JSON (RFC 8259), with comments and trailing commas, and remembers where everything stands.
+// Private to sim/scenario/reader.
 //
 // Structure is read here, so that every message can say what is wrong in a scenario's terms and
 // where the bracket was opened that is not closed; what is wrong with one value does not keep the
@@ -36,6 +37,7 @@ struct ParsedJson {
   std::vector<JsonPlace> places;      ///< the last is the root's
   std::vector<JsonProblem> problems;  ///< in order; not more than `most_json_problems`
   bool complete = true;               ///< whether reading could go on behind all of them
+  bool strict = true;                 ///< whether it has no comment and no trailing comma
   std::size_t most_repeats = 0;       ///< how often a key stands in its object beside the first
 };
 

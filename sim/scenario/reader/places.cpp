@@ -53,6 +53,7 @@ bool Reading::hosts_in_doubt(const std::string& place) const {
 std::optional<std::uint32_t> Reading::region(const std::string& name, const std::string& pointer) {
   if (const auto found = regions_.find(name); found != regions_.end()) return found->second;
   if (hosts_in_doubt(name)) return std::nullopt;
+  note_spelling(pointer, name, scenario.topology.regions);
   problem(pointer,
           fmt::format("unknown region \"{}\" ({})", name, hint(name, scenario.topology.regions)));
   return std::nullopt;
@@ -126,6 +127,7 @@ std::vector<HostId> Reading::hosts(const std::string& place, const std::string& 
     return {};
   }
   if (hosts_in_doubt(place)) return {};
+  note_place_spelling(place, pointer);
   std::vector<std::string> known = scenario.topology.regions;
   if (!full()) {
     for (const Zone& zone : scenario.topology.zones) known.push_back(zone.name);

@@ -35,6 +35,7 @@ std::optional<double> bound(Reading& reading, const Located& at, const Expectati
 bool check_known(Reading& reading, const char* what, const std::string& name,
                  const std::vector<std::string>& known, const std::string& pointer) {
   if (std::find(known.begin(), known.end(), name) != known.end()) return true;
+  reading.note_spelling(pointer, name, known);
   reading.problem(
       pointer, fmt::format("unknown {} {} ({})", what, describe(name), reading.hint(name, known)));
   return false;
@@ -180,6 +181,7 @@ class ExpectationReader {
                                    : service_metrics(*service->model, service->parameters.get(),
                                                      scenario.topology.regions);
     if (std::find(known.begin(), known.end(), expectation.metric) != known.end()) return true;
+    reading_.note_spelling(object.at("metric"), expectation.metric, known);
     reading_.problem(
         object.at("metric"),
         fmt::format("a {} has no metric {} ({})",

@@ -69,6 +69,7 @@ const Preset* read_preset(Reading& reading, const Located& at) {
   if (!name) return nullptr;
   const Preset* preset = find_preset(*name);
   if (preset == nullptr) {
+    reading.note_spelling(pointer, *name, preset_names());
     const bool is_model = std::any_of(reading.catalog.begin(), reading.catalog.end(),
                                       [&](const Model* model) { return model->name() == *name; });
     reading.problem(pointer,
@@ -79,6 +80,10 @@ const Preset* read_preset(Reading& reading, const Located& at) {
   }
   const auto model = at.value->find("model");
   if (model != at.value->end() && *model != preset->model) {
+    if (model->is_string()) {
+      reading.note_spelling(pointer_to(at.pointer, "model"), model->get<std::string>(),
+                            {&preset->model, 1});
+    }
     reading.problem(pointer_to(at.pointer, "model"),
                     fmt::format(R"(the preset "{}" uses the model "{}", not {} (remove "model" )"
                                 R"(or "preset"))",

@@ -102,6 +102,7 @@ void read_role(Reading& reading, const std::string& name, const std::string& poi
   }
   const ServiceSettings* named = service_before_slash(reading, name);
   if (named == nullptr) {
+    reading.note_place_spelling(name, pointer);
     static_cast<void>(reading.service(deployment, pointer));  // reports it, with the nearest name
     return;
   }
@@ -109,6 +110,11 @@ void read_role(Reading& reading, const std::string& name, const std::string& poi
   const std::string word = name.substr(deployment.size() + 1);
   const RoleWord* known = role_word(word);
   if (known == nullptr) {
+    std::vector<std::string> names;
+    for (const RoleWord& each : role_words) {
+      names.push_back(fmt::format("{}/{}", deployment, each.word));
+    }
+    reading.note_spelling(pointer, name, names);
     return reading.problem(pointer, fmt::format("unknown role \"{}\" (write leader, leaders, "
                                                 "follower, followers, random, rest, or a number)",
                                                 word));

@@ -20,6 +20,7 @@ const Model* find_model(Reading& reading, const Located& at) {
     if (model->name() == *name) return model;
     names.emplace_back(model->name());
   }
+  reading.note_spelling(at.pointer, *name, names);
   std::string hint = find_preset(*name) != nullptr
                          ? fmt::format(R"(it is a preset: "preset": "{}")", *name)
                          : reading.hint(*name, names);
@@ -252,6 +253,10 @@ std::string without_model(const Reading& reading, const std::string& service) {
 /// Reads all but what is behind the service. What cannot be read keeps its default.
 void read_service(Reading& reading, ServiceSettings& service, const Located& at) {
   if (!reading.is_object(at, "a service (an object with a \"model\")")) return;
+  const std::vector<std::string> deciding{"model", "preset"};  // which other keys there are
+  for (const auto& [key, value] : at.value->items()) {
+    reading.note_key_spelling(at.pointer, key, deciding);
+  }
   const Preset* preset = nullptr;
   if (at.value->contains("preset")) {
     preset = read_preset(reading, at);

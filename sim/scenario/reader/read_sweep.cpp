@@ -96,6 +96,13 @@ void read_axes(Reading& reading, const Located& at, SweepSettings& sweep) {
   const std::vector<std::string> known = reading.known_pointers();
   for (const auto& [pointer, values] : at.value->items()) {
     const std::string here = pointer_to(at.pointer, pointer);
+    const auto meant = reading.note_key_spelling(at.pointer, pointer, known);
+    if (meant && *meant != pointer && at.value->contains(*meant)) {
+      reading.problem_at_key(
+          at.pointer, pointer,
+          fmt::format("is the same key as {}, which is also varied (remove one)", *meant));
+      continue;
+    }
     if (const auto wrong = wrong_with(reading, pointer, known, sweep.axes); !wrong.empty()) {
       reading.problem_at_key(at.pointer, pointer, wrong);
       continue;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/same_word.hpp"
 #include "sim/core/text.hpp"
 #include "sim/engine/platform_file.hpp"
 #include "sim/scenario/reader/reading.hpp"
@@ -221,7 +222,7 @@ class TopologyReader {
     }
   }
 
-  /// Reads the links; pairs of regions without one take theirs from the measured latencies.
+  /// Reads the links; pairs of regions without one take a measured or estimated latency.
   void check_links(ObjectReader& object) {
     if (topology_.platform_file) return;
     const std::size_t regions = topology_.regions.size();
@@ -245,6 +246,7 @@ class TopologyReader {
       if (!object.has("latency")) {
         reading_.problem(at.pointer, "the link needs \"latency\" (such as \"40ms\")");
       }
+      if (const auto estimated = object.take("estimated")) reading_.boolean(*estimated);
       if (read_ends(object, link)) topology_.links.push_back(link);
     }
   }
@@ -288,32 +290,38 @@ class TopologyReader {
 
   void fill_links(ObjectReader& object, bool judge) {
     const auto& regions = topology_.regions;
+    std::vector<std::string> cloud;  // as the provider spells it
+    for (const std::string& name : regions) {
+      cloud.push_back(regions.size() > 1 ? word_meant(name, cloud_regions()).value_or(name) : name);
+    }
     for (std::uint32_t a = 0; a < regions.size(); ++a) {
       for (std::uint32_t b = a + 1; b < regions.size(); ++b) {
         if (linked(a, b)) continue;
-        const auto there = measured_round_trip(regions[a], regions[b]);
+        const auto measured = measured_round_trip(cloud[a], cloud[b]);
+        const auto there = measured ? measured : estimated_round_trip(cloud[a], cloud[b]);
         if (there) {
           RegionLink link{a, b, {}};
           link.path.latency = one_way(*there);
           link.path.bandwidth = 0.625e9;
           topology_.links.push_back(link);
-          note_link(object, link);
+          note_link(object, link, !measured);
         } else if (judge) {
           reading_.problem(object.has("links") ? object.at("links") : object.pointer(),
                            fmt::format("no link between {} and {}, and no measured latency for "
                                        "them ({}add one to \"links\")",
-                                       regions[a], regions[b], misspelt(regions[a], regions[b])));
+                                       regions[a], regions[b],
+                                       reading_.full() ? "" : misspelt(cloud[a], cloud[b])));
         }
       }
     }
   }
 
-  /// "did you mean "eu-west-1"? else " if one of two regions is nearly one with measured latencies.
+  /// "did you mean "eu-west-1"? else " if one of two regions is nearly that of a cloud.
   static std::string misspelt(const std::string& a, const std::string& b) {
     for (const auto& [name, other] : {std::pair(a, b), std::pair(b, a)}) {
-      if (measured_round_trip(name, name)) continue;
-      const auto meant = nearest(name, regions_measured_from(other));
-      if (meant && *meant != other) return fmt::format("did you mean \"{}\"? otherwise ", *meant);
+      const auto meant = nearest(name, cloud_regions());
+      if (meant && *meant != name && *meant != other)
+        return fmt::format("did you mean \"{}\"? otherwise ", *meant);
     }
     return "";
   }
@@ -325,9 +333,10 @@ class TopologyReader {
     return Distribution::lognormal(mean / std::exp(jitter_ * jitter_ / 2), jitter_);
   }
 
-  void note_link(ObjectReader& object, const RegionLink& link) {
+  void note_link(ObjectReader& object, const RegionLink& link, bool estimated) {
     Json note = {{"between", {topology_.regions[link.from], topology_.regions[link.to]}}};
     note.update(written(tables::path(), &link.path));
+    if (estimated) note["estimated"] = true;
     reading_.fill(object.at("links") + "/-", std::move(note));
   }
 

@@ -150,6 +150,9 @@ class WorkloadReader {
     const auto name = reading_.text(*at);
     if (!name) return;
     if (name->starts_with("ycsb-") && apply_ycsb(name->substr(5), settings_)) return;
+    const std::vector<std::string> names{"ycsb-a", "ycsb-b", "ycsb-c",
+                                         "ycsb-d", "ycsb-e", "ycsb-f"};
+    reading_.note_spelling(at->pointer, *name, names);
     reading_.problem(at->pointer,
                      fmt::format("unknown preset {} (ycsb-a to ycsb-f)", describe(*at->value)));
   }

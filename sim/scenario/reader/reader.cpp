@@ -7,8 +7,11 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/reader/region_latency.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
+#include "sim/scenario/reader/standardized.hpp"
 #include "sim/scenario/reader/tables.hpp"
 
 namespace faultline {
@@ -16,6 +19,7 @@ namespace {
 
 constexpr Duration::rep most_points = 100'000;  // of a time series
 constexpr std::size_t most_readings = 8;        // beside the first
+constexpr int max_respelling_rounds = 16;       // each corrects one level of keys
 
 /// Of the time series: a readable span near a 120th of the duration, 1, 2 or 5 times a power of
 /// ten.
@@ -64,6 +68,10 @@ void read_warmup(Reading& reading, ObjectReader& root) {
   if (!at) return reading.fill(root.at("warmup"), print_duration(scenario.warmup));
   scenario.detect_warmup = *at->value == "detect";
   if (scenario.detect_warmup) return;
+  if (at->value->is_string()) {
+    reading.note_spelling(at->pointer, at->value->get<std::string>(),
+                          std::vector<std::string>{"detect"});
+  }
   const auto span = reading.span(*at);
   if (span && *span < scenario.duration) {
     scenario.warmup = *span;
@@ -97,6 +105,7 @@ void read_all(Reading& reading, const Located& whole) {
         [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }, '?');
     reading.fill("/name", scenario.name);
   }
+  if (const auto at = root.take(max_events_key)) reading.whole_number(*at, 1, largest_max_events);
   read_length(reading);
   read_warmup(reading, root);
   read_topology(reading, root);
@@ -115,19 +124,18 @@ void read_whole(Reading& reading) {
   }
 }
 
-}  // namespace
-
-Scenario read_scenario(const Document& document, const Registry& registry,
-                       const std::string& folder) {
-  Scenario scenario;
-  Reading reading(document, registry, folder, scenario);
-  read_whole(reading);
+/// Judges the other values of repeated keys, and completes the scenario. Throws BadInput.
+void conclude(Reading& reading, const std::string& folder) {
+  const Document& document = reading.document;
+  const Registry& registry = reading.registry;
+  Scenario& scenario = reading.scenario;
   // All values of a key that stands several times are judged, not the last alone.
   for (std::size_t counting = 0; counting < most_readings; ++counting) {
     const auto other = document.other_reading(counting);
     if (!other) break;
+    const Document standard = standardized(*other, registry, folder);
     Scenario its_scenario;
-    Reading its(*other, registry, folder, its_scenario);
+    Reading its(standard, registry, folder, its_scenario);
     read_whole(its);
     reading.compare_problems(its);
   }
@@ -135,6 +143,37 @@ Scenario read_scenario(const Document& document, const Registry& registry,
   reading.finish();
   announce_demand(scenario);
   note_shared_hosts(scenario);
+  if (std::string note = estimates_note(scenario.as_run); !note.empty()) {
+    scenario.services.front().notes.push_back(std::move(note));
+  }
+}
+
+}  // namespace
+
+Document standardized(Document document, const Registry& registry, const std::string& folder) {
+  for (int round = 0; round < max_respelling_rounds; ++round) {
+    Scenario scenario;
+    Reading reading(document, registry, folder, scenario);
+    read_whole(reading);
+    if (!document.standardize(std::move(reading.respellings))) break;
+  }
+  return document;
+}
+
+Scenario read_scenario(const Document& document, const Registry& registry,
+                       const std::string& folder) {
+  Scenario scenario;
+  Reading reading(document, registry, folder, scenario);
+  read_whole(reading);
+  if (reading.respellings.empty()) {
+    conclude(reading, folder);
+    return scenario;
+  }
+  const Document standard = standardized(document, registry, folder);
+  scenario = {};
+  Reading again(standard, registry, folder, scenario);
+  read_whole(again);
+  conclude(again, folder);
   return scenario;
 }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/same_word.hpp"
 #include "sim/core/trimmed.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -247,8 +248,9 @@ bool has_unread(const Json& value) {
 /// FILE of each "empirical(FILE, COLUMN)" in it.
 std::vector<std::string> files_of_distribution(std::string_view text) {
   constexpr std::string_view family = "empirical";
+  const std::string lower = in_lower_case(text);
   std::vector<std::string> names;
-  for (std::size_t at = text.find(family); at != text.npos; at = text.find(family, at)) {
+  for (std::size_t at = lower.find(family); at != text.npos; at = lower.find(family, at)) {
     const std::size_t begin = std::min(text.find('(', at), text.size() - 1) + 1;
     at = std::min(text.find_first_of(",)", begin), text.size());
     names.emplace_back(trimmed(text.substr(begin, at - begin)));
@@ -284,13 +286,17 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
     return counts &&
            attempt(at.pointer, [&] { list.assign(settings, info.name, *counts, folder); });
   }
-  return attempt(at.pointer, [&] {
+  const bool assigned = attempt(at.pointer, [&] {
     const ParameterValue value = value_for(info, *at.value);
     list.assign(settings, info.name, value, folder);
     const auto* const written = std::get_if<std::string>(&value);
     if (info.kind != ParameterKind::distribution || written == nullptr) return;
     for (const std::string& name : files_of_distribution(*written)) path_of(name);
   });
+  if (!assigned && at.value->is_string()) {
+    note_spelling(at.pointer, at.value->get<std::string>(), spellings_of_choices(info));
+  }
+  return assigned;
 }
 
 std::optional<std::string> Reading::text(const Located& at) {
@@ -474,6 +480,7 @@ std::optional<std::uint32_t> Reading::service(const std::string& name, const std
   }
   std::vector<std::string> names;
   for (const ServiceSettings& known : services) names.push_back(known.name);
+  note_spelling(pointer, name, names);
   problem(pointer, fmt::format("unknown service \"{}\" ({})", name, hint(name, names)));
   return std::nullopt;
 }
@@ -483,12 +490,16 @@ ObjectReader::ObjectReader(Reading& reading, Located at)
 
 ObjectReader::~ObjectReader() {
   std::vector<std::string> names(known_.begin(), known_.end());
+  const std::vector<std::string> with_old_names = names;
   std::erase_if(names, [](const std::string& name) { return standard_key(name) != name; });
   for (const auto& [key, value] : object_.items()) {
     if (known_.count(key) > 0) continue;
+    const auto meant = reading_.note_key_spelling(at_.pointer, key, with_old_names);
     reading_.problem_at_key(
         at_.pointer, key,
-        fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
+        meant && object_.contains(*meant)
+            ? fmt::format(R"({} means "{}", which is also set (remove one))", describe(key), *meant)
+            : fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
   }
 }
 

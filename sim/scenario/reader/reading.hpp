@@ -58,6 +58,17 @@ class Reading {
   /// "did you mean ...", "known: ..." for a message.
   std::string hint(std::string_view word, std::span<const std::string> candidates) const;
 
+  /// Call where `word`, which the text or else the key at `pointer` begins with, is none of the
+  /// `candidates`. If it spells one of them, read_scenario() corrects it and reads again.
+  void note_spelling(const std::string& pointer, const std::string& word,
+                     std::span<const std::string> candidates);
+  /// The same for a key of the object at `object`. The candidate that it spells, if any.
+  std::optional<std::string> note_key_spelling(const std::string& object, const std::string& key,
+                                               std::span<const std::string> candidates);
+  /// The same for a region, a zone, a host, a node or a role.
+  void note_place_spelling(const std::string& place, const std::string& pointer);
+  std::vector<Respelling> respellings;
+
   /// Notes a value that the file leaves out, for the scenario as run. A pointer that ends in "/-"
   /// adds to a list.
   void fill(std::string pointer, Json value) {

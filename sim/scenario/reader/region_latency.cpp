@@ -2,16 +2,21 @@
 
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <map>
+#include <numbers>
 #include <string>
 #include <utility>
 #include <vector>
+
+#include <fmt/format.h>
 
 namespace faultline {
 namespace latency_tables {
 // Generated from latency/*.csv by the build.
 extern const std::string_view aws;
 extern const std::string_view gcp;
+extern const std::string_view locations;
 }  // namespace latency_tables
 
 namespace {
@@ -28,24 +33,65 @@ std::vector<std::string> cells_of(std::string_view line) {
   }
 }
 
-void add(Table& table, std::string_view csv) {
-  std::vector<std::string> columns;
+/// The rows of an embedded table, its heading first.
+std::vector<std::vector<std::string>> embedded_rows(std::string_view csv) {
+  std::vector<std::vector<std::string>> rows;
   while (!csv.empty()) {
     const std::size_t newline = csv.find('\n');
     const std::string_view line = csv.substr(0, newline);
     csv.remove_prefix(newline == std::string_view::npos ? csv.size() : newline + 1);
-    if (line.empty() || line.front() == '#') continue;
-    const std::vector<std::string> cells = cells_of(line);
-    if (columns.empty()) {
-      columns = cells;
-      continue;
-    }
-    for (std::size_t i = 1; i < cells.size(); ++i) {
-      double milliseconds = 0;
-      std::from_chars(cells[i].data(), cells[i].data() + cells[i].size(), milliseconds);
-      table[{cells[0], columns[i]}] = from_seconds(milliseconds * 1e-3);
+    if (!line.empty() && line.front() != '#') rows.push_back(cells_of(line));
+  }
+  return rows;
+}
+
+double embedded_number(const std::string& cell) {
+  double number = 0;
+  std::from_chars(cell.data(), cell.data() + cell.size(), number);
+  return number;
+}
+
+void add(Table& table, std::string_view csv) {
+  const auto rows = embedded_rows(csv);
+  for (std::size_t row = 1; row < rows.size(); ++row) {
+    for (std::size_t i = 1; i < rows[row].size(); ++i) {
+      table[{rows[row][0], rows[0][i]}] = from_seconds(embedded_number(rows[row][i]) * 1e-3);
     }
   }
+}
+
+// The line with the least mean relative error over the 361 measured pairs of regions.
+constexpr double fit_base_ms = 3;
+constexpr double fit_ms_per_km = 0.0155;
+
+/// In radians.
+struct RegionLocation {
+  double latitude;
+  double longitude;
+};
+
+const std::map<std::string, RegionLocation, std::less<>>& locations() {
+  static const auto all = [] {
+    constexpr double degree = std::numbers::pi / 180;
+    std::map<std::string, RegionLocation, std::less<>> result;
+    const auto rows = embedded_rows(latency_tables::locations);
+    for (std::size_t row = 1; row < rows.size(); ++row) {
+      result[rows[row][0]] = {embedded_number(rows[row][1]) * degree,
+                              embedded_number(rows[row][2]) * degree};
+    }
+    return result;
+  }();
+  return all;
+}
+
+/// By the haversine formula.
+double great_circle_km(RegionLocation a, RegionLocation b) {
+  constexpr double earth_radius_km = 6371;
+  const double north = std::sin((a.latitude - b.latitude) / 2);
+  const double east = std::sin((a.longitude - b.longitude) / 2);
+  const double haversine =
+      north * north + std::cos(a.latitude) * std::cos(b.latitude) * east * east;
+  return 2 * earth_radius_km * std::asin(std::sqrt(haversine));
 }
 
 const Table& table() {
@@ -66,14 +112,42 @@ std::optional<Duration> measured_round_trip(std::string_view from, std::string_v
   return found->second;
 }
 
-std::vector<std::string> regions_measured_from(std::string_view region) {
-  const bool is_known = measured_round_trip(region, region).has_value();
-  std::vector<std::string> regions;
-  for (const auto& [ends, round_trip] : table()) {
-    const auto& [from, to] = ends;
-    if (is_known ? from == region : from == to) regions.push_back(to);
+const std::vector<std::string>& cloud_regions() {
+  static const std::vector<std::string> names = [] {
+    std::vector<std::string> all;
+    for (const auto& [name, location] : locations()) all.push_back(name);
+    return all;
+  }();
+  return names;
+}
+
+std::optional<Duration> estimated_round_trip(std::string_view from, std::string_view to) {
+  const auto a = locations().find(from);
+  const auto b = locations().find(to);
+  if (a == locations().end() || b == locations().end()) return std::nullopt;
+  const double milliseconds = fit_base_ms + fit_ms_per_km * great_circle_km(a->second, b->second);
+  // Rounded, so that the last bits of sin() and cos() do not change a run.
+  return std::chrono::microseconds(100 * std::llround(milliseconds * 10));
+}
+
+std::string estimates_note(const Json& as_run) {
+  constexpr std::size_t max_listed = 3;
+  const Json::json_pointer links("/topology/links");
+  if (!as_run.contains(links)) return "";
+  std::size_t count = 0;
+  std::string listed;
+  for (const Json& link : as_run[links]) {
+    if (!link.value("estimated", false) || ++count > max_listed) continue;
+    const auto from = link["between"][0].get<std::string>();
+    const auto to = link["between"][1].get<std::string>();
+    listed += fmt::format("{}{} to {}", count > 1 ? ", " : "", from, to);
   }
-  return regions;
+  if (count == 0) return "";
+  if (count > max_listed) listed += fmt::format(" and {} more", count - max_listed);
+  return fmt::format(
+      "latency estimated from distance, not measured (median error 15 %): {}; set your own in "
+      "\"links\"",
+      listed);
 }
 
 }  // namespace faultline

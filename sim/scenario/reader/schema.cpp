@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/presets.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 #include "sim/scenario/reader/tables.hpp"
@@ -237,7 +238,9 @@ Json topology_schema() {
       {"oneOf", {{{"required", {"hosts"}}}, {{"required", {"zones"}}}}}};
   const Json two_names = {
       {"type", "array"}, {"minItems", 2}, {"maxItems", 2}, {"items", {{"type", "string"}}}};
-  const Json link = object_of(tables::path(), {{"between", two_names}}, {"between", "latency"});
+  const Json estimated = described({{"type", "boolean"}}, "the latency is estimated from distance");
+  const Json link = object_of(tables::path(), {{"between", two_names}, {"estimated", estimated}},
+                              {"between", "latency"});
   Json jitter = number_of({.name = "jitter",
                            .unit = Unit::fraction,
                            .sentence = "",
@@ -251,7 +254,7 @@ Json topology_schema() {
            {{"regions", by_name({{"anyOf", {count, region}}},
                                 "regions by name, each a number of hosts or an object")},
             {"links",
-             {{"description", "links between regions; AWS and GCP regions have measured defaults"},
+             {{"description", "links between regions; AWS, GCP and Azure regions have defaults"},
               {"type", "array"},
               {"items", link}}},
             {"host", host},
@@ -493,6 +496,9 @@ Json schema_of(const Registry& registry) {
        {"folder",
         described(text, "base folder of relative paths; default: the folder of this file")},
        {"warmup", warmup_schema()},
+       {max_events_key,
+        described({{"type", "integer"}, {"minimum", 1}},
+                  "stop the run after this many events; default: stop it if it will not end")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",

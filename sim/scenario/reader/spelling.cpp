@@ -49,15 +49,27 @@ bool has_key(const Json& object, std::string_view key) {
   return object.contains(std::string(key)) || object.contains(std::string(other_spelling(key)));
 }
 
+void rename_key(Json& object, const std::string& from, const std::string& to) {
+  Json renamed = Json::object();
+  for (const auto& [name, value] : object.items()) {
+    renamed[name == from ? to : name] = std::move(value);
+  }
+  object = std::move(renamed);
+}
+
 void respell(Json& object, std::string_view key) {
   const std::string wanted(key);
   const std::string other(other_spelling(key));
-  if (object.contains(wanted) || !object.contains(other)) return;
-  Json respelled = Json::object();
-  for (const auto& [name, value] : object.items()) {
-    respelled[name == other ? wanted : name] = std::move(value);
+  if (!object.contains(wanted) && object.contains(other)) rename_key(object, other, wanted);
+}
+
+std::vector<std::string> spellings_of_choices(const ParameterInfo& info) {
+  std::vector<std::string> names;
+  for (const auto& choice : info.choices) {
+    names.push_back(choice.name);
+    names.emplace_back(standard_choice(info.name, choice.name));
   }
-  object = std::move(respelled);
+  return names;
 }
 
 Json standard_value(std::string_view key, const Json& value) {

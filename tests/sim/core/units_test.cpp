@@ -85,6 +85,29 @@ TEST_CASE("a quantity that cannot be used is refused with what would be right") 
                        "\"9223372036854775808ns\" is too long (at most 292 years)", BadValue);
 }
 
+TEST_CASE("units are read in other spellings, unless these are ambiguous") {
+  for (const char* text : {"10k/s", "10K/s", "10000rps", "10 kRPS", "0.01M/s", "10_000 req/sec",
+                           "10 000/s", "600k per minute"}) {
+    CAPTURE(text);
+    CHECK(parse_quantity(text, Unit::rate) == 10'000);
+  }
+  CHECK(parse_quantity("1.1k/s", Unit::rate) == 1100);
+  CHECK(parse_duration("250\u00b5s") == Duration{250'000});
+  CHECK(parse_duration("2 Minutes") == Duration{120'000'000'000});
+  CHECK(parse_quantity("8Mb/s", Unit::bandwidth) == 1e6);
+  CHECK(parse_quantity("8mbps", Unit::bandwidth) == 1e6);
+  CHECK(parse_quantity("8MB/s", Unit::bandwidth) == 8e6);
+  CHECK(parse_quantity("2Mi", Unit::size) == 2'097'152);
+  CHECK(complaint_about("10,000/s", Unit::rate) ==
+        R"("10,000/s" has a comma (write "10000/s" without a thousands separator, or "10.000/s" )"
+        "with a decimal point)");
+  CHECK(complaint_about("0,5ms", Unit::duration) ==
+        R"("0,5ms" has a decimal comma (write "0.5ms"))");
+  CHECK_THROWS_AS(parse_quantity("10Mb", Unit::size), BadValue);
+  CHECK_THROWS_AS(parse_quantity("10m/s", Unit::rate), BadValue);
+  CHECK_THROWS_AS(parse_quantity("10k", Unit::rate), BadValue);
+}
+
 TEST_CASE("quantities are printed as people write them") {
   CHECK(print_quantity(0.2, Unit::duration) == "200ms");
   CHECK(print_quantity(0.25e-3, Unit::duration) == "250us");

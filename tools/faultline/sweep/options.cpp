@@ -13,6 +13,7 @@
 #include "sim/experiment/sweep/points.hpp"
 
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/estimates.hpp"
 #include "tools/faultline/help.hpp"
 #include "tools/faultline/plugins.hpp"
 #include "tools/faultline/run_options.hpp"
@@ -127,6 +128,7 @@ SweepPlan plan_from(Document document, const std::string& folder, const SweepOpt
       refuse(fmt::format("--points {}", *options.points),
              "applies only to a Latin hypercube (add --plan latin_hypercube)");
     }
+    warn_of_estimates({&plan.base(), 1});
     return plan;
   } catch (const BadInput& error) {
     std::vector<Problem> problems;

@@ -142,7 +142,7 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
       {"{\"a\":", "1:6: /a: the file ends before the object opened at 1:1 is closed (add })"},
       {"{\"a\": 1]", "1:8: ] cannot close the object opened at 1:1 (close that with })"},
       {"[1}", "1:3: } cannot close the list opened at 1:1 (close that with ])"},
-      {"{\"a\": 1,}", "1:8: trailing comma (remove it)"},
+      {"[1,,]", "1:4: /1: expected a value"},
       {"[1 2]", "1:4: expected a comma or the closing ] of the list"},
       {"[,1]", "1:2: /0: expected a value"},
       {"{\"a\" 1}", "1:6: /a: expected a colon after the key \"a\""},
@@ -166,8 +166,7 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
       {"[-Infinity]", "1:2: /0: -Infinity is not a JSON number (numbers must be finite)"},
       {"[1e400]", "1:2: /0: 1e400 is too large for a number"},
       {"[True]", "1:2: /0: True must be lower case (true)"},
-      {"[1] // so", "1:5: JSON does not allow comments (remove it)"},
-      {"[ // so\n1]", "1:3: JSON does not allow comments (remove it)"},
+      {"[1] /* so", "1:5: unterminated comment (add */)"},
       {"\xff\xfe{", "1:1: expected a value"},
   };
   for (const auto& [text, message] : cases) {
@@ -176,21 +175,25 @@ TEST_CASE("what is not JSON is told with its place and what to do") {
   }
 }
 
+TEST_CASE("a value on the command line has comments only if it begins as JSON") {
+  CHECK(json_or_text("[1, /* two */ 3,]") == Json::array({1, 3}));
+  CHECK(json_or_text("5#a") == "5#a");
+}
+
 TEST_CASE("what is wrong with one value does not hide what is wrong with others") {
-  CHECK(
-      fault_of("{\"a\": NaN, // so\n"
-               " \"b\": [10ms, \"\\x\", , 60 s, 9/s, {\"c\": 5%,}],\n"
-               " d: hello world\n"
-               " \"e\": 1e999}") ==
-      "x.json:1:7: /a: NaN is not a JSON number (numbers must be finite)\nx.json:1:12: JSON does "
-      "not allow comments (remove it)\nx.json:2:8: /b/0: a number with a unit needs quotes "
-      "(\"10ms\")\nx.json:2:16: /b/1: invalid escape sequence (valid ones include \\n, \\\" and "
-      "\\u00e4)\nx.json:2:20: /b/2: expected a value\nx.json:2:22: /b/3: a number with a unit "
-      "needs quotes (\"60 s\")\nx.json:2:28: /b/4: a number with a unit needs quotes "
-      "(\"9/s\")\nx.json:2:39: /b/5/c: a number with a unit needs quotes (\"5%\")\nx.json:2:41: "
-      "/b/5: trailing comma (remove it)\nx.json:3:2: keys need double quotes (\"d\")\nx.json:3:5: "
-      "/d: strings need double quotes (\"hello world\")\nx.json:4:2: expected a comma or the "
-      "closing } of the object\nx.json:4:7: /e: 1e999 is too large for a number");
+  CHECK(fault_of("{\"a\": NaN, // so\n"
+                 " \"b\": [10ms, \"\\x\", , 60 s, 9/s, {\"c\": 5%,}],\n"
+                 " d: hello world\n"
+                 " \"e\": 1e999}") ==
+        "x.json:1:7: /a: NaN is not a JSON number (numbers must be finite)\nx.json:2:8: /b/0: a "
+        "number with a unit needs quotes "
+        "(\"10ms\")\nx.json:2:16: /b/1: invalid escape sequence (valid ones include \\n, \\\" and "
+        "\\u00e4)\nx.json:2:20: /b/2: expected a value\nx.json:2:22: /b/3: a number with a unit "
+        "needs quotes (\"60 s\")\nx.json:2:28: /b/4: a number with a unit needs quotes "
+        "(\"9/s\")\nx.json:2:39: /b/5/c: a number with a unit needs quotes (\"5%\")"
+        "\nx.json:3:2: keys need double quotes (\"d\")\nx.json:3:5: "
+        "/d: strings need double quotes (\"hello world\")\nx.json:4:2: expected a comma or the "
+        "closing } of the object\nx.json:4:7: /e: 1e999 is too large for a number");
   const std::string deep = std::string(70, '[') + "\"]\"" + std::string(70, ']');
   CHECK(fault_of("{\"a\": " + deep + ", \"b\": nan}")
             .ends_with("x.json:1:157: /b: nan is not a JSON number (numbers must be finite)"));

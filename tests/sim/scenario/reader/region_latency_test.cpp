@@ -1,6 +1,8 @@
 // The measured latencies between regions, against the published tables where they are at hand.
 #include "sim/scenario/reader/region_latency.hpp"
 
+#include <algorithm>
+#include <cmath>
 #include <cstdlib>
 #include <fstream>
 #include <optional>
@@ -10,6 +12,9 @@
 #include <vector>
 
 #include <doctest/doctest.h>
+
+#include "models/catalog.hpp"
+#include "sim/scenario/reader/reader.hpp"
 
 #include "tests/close_to.hpp"
 
@@ -87,6 +92,43 @@ TEST_CASE("regions of different providers, and unknown ones, have no measured la
   CHECK_FALSE(measured_round_trip("us-east-1", "us-east1").has_value());
   CHECK_FALSE(measured_round_trip("us-east-1", "moon").has_value());
   CHECK_FALSE(measured_round_trip("", "").has_value());
+}
+
+TEST_CASE("an estimate follows from the distance") {
+  // Tokyo to Seoul is 1,151.6 km, Virginia to Amsterdam 6,479 km; Dublin has two providers.
+  CHECK(estimated_round_trip("ap-northeast-1", "ap-northeast-2") == 20'800us);
+  CHECK(estimated_round_trip("eastus", "westeurope") == 103'400us);
+  CHECK(estimated_round_trip("eu-west-1", "northeurope") == 3ms);
+  CHECK_FALSE(estimated_round_trip("eastus", "moon").has_value());
+}
+
+TEST_CASE("estimates have the error that the manual states") {
+  std::vector<double> errors;
+  for (const std::string& from : cloud_regions()) {
+    for (const std::string& to : cloud_regions()) {
+      const auto measured = measured_round_trip(from, to);
+      if (!measured || from >= to) continue;
+      errors.push_back(std::abs(seconds(*estimated_round_trip(from, to)) / seconds(*measured) - 1));
+    }
+  }
+  REQUIRE(errors.size() == 361);
+  std::ranges::sort(errors);
+  CHECK(std::lround(errors[180] * 100) == 15);
+  CHECK(errors[324] < 0.42);
+}
+
+TEST_CASE("only estimated links are marked, also when the scenario as run is read again") {
+  const auto read = [](const std::string& text) {
+    return read_scenario(Document::parse(text, "x.json"), registry(), ".");
+  };
+  const Scenario first = read(R"({"services": {"s": {"model": "quorum"}}, "workloads": {"w": {}},
+      "topology": {"regions": {"US-EAST-1": 1, "eu-west-1": 1, "West Europe": 1}}})");
+  const Json& links = first.as_run["topology"]["links"];
+  CHECK_FALSE(links[0].contains("estimated"));
+  CHECK(links[0]["latency"] == "35254us");
+  const std::string note = first.services[0].notes.back();
+  CHECK(note.find("): US-EAST-1 to West Europe, eu-west-1 to West Europe;") != note.npos);
+  CHECK(read(first.as_run.dump()).services[0].notes.back() == note);
 }
 
 TEST_CASE("the tables are those that were published") {

@@ -1,0 +1,22 @@
+// Which spellings mean the same word: "Leader-Follower" is "leader_follower", "read" is "get".
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace faultline {
+
+/// ASCII letters in lower case.
+std::string in_lower_case(std::string_view text);
+
+/// Whether two names, or paths of names, differ only in letter case, in "-", "_" and spaces, or by
+/// a synonym. A "-" or "_" before a digit counts: us-east-1 and us-east1 are different regions.
+bool same_word(std::string_view a, std::string_view b);
+
+/// `word` if it is a candidate, else the only candidate that is the same word.
+std::optional<std::string> word_meant(std::string_view word,
+                                      std::span<const std::string> candidates);
+
+}  // namespace faultline
