@@ -463,6 +463,9 @@ int run_guarded(int argc, char** argv) {
   } catch (const CannotWrite& error) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_bad_input;
+  } catch (const std::bad_alloc&) {
+    std::fputs("faultline: out of memory (use a smaller input, or allow more memory)\n", stderr);
+    return exit_bad_input;
   } catch (const NotDrawn& error) {
     return error.status;
   } catch (const std::exception& error) {

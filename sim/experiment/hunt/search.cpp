@@ -8,10 +8,12 @@
 #include "sim/experiment/hunt/hunt.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/standardized.hpp"
 
 namespace faultline {
 namespace {
@@ -39,8 +41,8 @@ std::vector<int> judge_runs(const std::vector<const Scenario*>& scenarios, const
   for (const Scenario* scenario : scenarios) {
     children.push_back(start_child(
         [&] {
-          Run run(*scenario, std::nullopt);
-          run.simulate();
+          WatchedRun watched(*scenario);
+          const Run& run = watched.simulate();
           return status_by(claim, analyse(run).result["checks"]);
         },
         progress));
@@ -59,7 +61,7 @@ class Hunt {
         progress_(progress),
         folder_(folder_of_file(options.scenario)) {
     const Document document = Document::read(options.scenario);
-    base_ = document.root();
+    base_ = standardized(document, registry, folder_).root();
     scenario_ = read(document);  // complains with places of the file
     base_.erase("expect");
     read_claim();
@@ -157,6 +159,9 @@ class Hunt {
       if (statuses[run] == exit_unmet) {
         tried_ += places[run] + 1;
         return places[run];
+      }
+      if (statuses[run] == exit_bad_input && limit_was_reported()) {
+        refuse(options_.scenario, "the hunt stopped at that limit");
       }
       if (statuses[run] != exit_ok) ++undecided_;
       if (statuses[run] == exit_internal) throw std::runtime_error("a run of the hunt failed");

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/write.hpp"
 
 namespace faultline {
@@ -41,6 +42,7 @@ bool try_to_write(const std::function<void()>& write, Progress& progress) {
 
 pid_t start_child(const std::function<int()>& work, Progress& progress) {
   something_lost();  // to be shared, it must be there before
+  share_watchdog();
   std::cout.flush();
   std::cerr.flush();
   const pid_t child = fork();
@@ -51,6 +53,7 @@ pid_t start_child(const std::function<int()>& work, Progress& progress) {
   try {
     if (!try_to_write([&] { status = work(); }, progress)) status = exit_bad_input;
   } catch (const std::exception& error) {
+    stop_if_exhausted();
     progress.warn(fmt::format("faultline: internal error: {}", error.what()));
   }
   std::cout.flush();
@@ -83,6 +86,7 @@ int status_of_child(pid_t child, Progress& progress, const std::function<void()>
   while ((ended = waitpid(child, &status, 0)) < 0 && errno == EINTR) {
   }
   if (ended < 0) return exit_internal;
+  if (WIFEXITED(status) && WEXITSTATUS(status) == exit_bad_input) report_limit(progress);
   if (WIFEXITED(status)) return WEXITSTATUS(status);
   progress.warn(
       fmt::format("faultline: internal error: the run ended by signal {}", WTERMSIG(status)));
@@ -120,6 +124,7 @@ void run_in_processes(const ProcessPool& pool, Progress& progress) {
     const bool killed = WIFSIGNALED(status);
     const ProcessEnd end =
         killed ? ProcessEnd{exit_internal, WTERMSIG(status)} : ProcessEnd{WEXITSTATUS(status), 0};
+    if (end.status == exit_bad_input) report_limit(progress);
     // The next begins before anything is made of this one: collecting keeps no processor idle.
     if (end.status <= exit_unmet) fill();
     going &= pool.ended(number, end);

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/run/tracing/spacetime.hpp"
 #include "sim/run/tracing/trace_files.hpp"
@@ -39,8 +40,8 @@ int film_into(const Scenario& scenario, const std::string& folder, Progress& pro
   if (!violation) return exit_ok;
   return in_child(
       [&] {
-        Run run(scenario, violation->film);
-        run.simulate();
+        WatchedRun watched(scenario, violation->film);
+        const Run& run = watched.simulate();
         try_to_write([&] { write_spacetime(run, *violation, folder); }, progress);
         return exit_ok;
       },
@@ -54,9 +55,9 @@ int run_into(const Scenario& scenario, const std::string& folder, RunFiles files
   const auto bar = progress.stage(scenario.name);
   const int status = in_child(
       [&] {
-        Run run(scenario,
-                files == RunFiles::messages ? std::optional(FilmSettings{}) : std::nullopt);
-        run.simulate([&](double done) { *share = done; });
+        WatchedRun watched(
+            scenario, files == RunFiles::messages ? std::optional(FilmSettings{}) : std::nullopt);
+        const Run& run = watched.simulate([&](double done) { *share = done; });
         const Analysis analysis = analyse(run);
         if (files == RunFiles::figures) {
           write_json(folder + "/result.json", analysis.result);
@@ -85,9 +86,8 @@ std::optional<double> seconds_of_run(const Scenario& scenario, Progress& progres
       [&] {
         Scenario timed = scenario;
         timed.detect_warmup = false;  // which is still to be found, and changes no time
-        Run run(timed);
-        run.simulate([&](double done) { *share = done; });
-        analyse(run);
+        WatchedRun watched(timed);
+        analyse(watched.simulate([&](double done) { *share = done; }));
         *share = 1;
         return exit_ok;
       },

@@ -7,6 +7,7 @@
 
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/trials/warmup.hpp"
 
 namespace faultline {
@@ -26,8 +27,8 @@ int run_pilots(const Scenario& scenario, std::size_t at_once, const std::string&
                     },
                     [&](std::uint64_t number) {
                       const Scenario pilot = pilot_of(scenario, number);
-                      Run run(pilot);
-                      run.simulate();
+                      WatchedRun watched(pilot);
+                      const Run& run = watched.simulate();
                       write_pilot(measure_pilot(run), fmt::format("{}/{}", folder, number));
                       return static_cast<int>(exit_ok);
                     },

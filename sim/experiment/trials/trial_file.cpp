@@ -5,6 +5,7 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/write.hpp"
 
@@ -133,8 +134,8 @@ void write_trial(const Run& run, const Analysis& analysis, const std::string& pa
 
 bool simulate_trial(const TrialJob& job, const std::function<void(const Run&)>& ended) {
   const Scenario scenario = with_seed(*job.scenario, job.seed);
-  Run run(scenario, job.trace ? std::optional(FilmSettings{}) : std::nullopt);
-  run.simulate();
+  WatchedRun watched(scenario, job.trace ? std::optional(FilmSettings{}) : std::nullopt);
+  const Run& run = watched.simulate();
   const Analysis analysis = analyse(run);
   if (!job.series.empty()) {
     write_file(job.series, [&](std::ostream& out) { write_series(analysis.series, out); });

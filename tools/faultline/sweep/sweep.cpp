@@ -140,13 +140,16 @@ int sweep_task_command(const SweepPieceOptions& options) {
   const SweepFolder folder(options.folder);
   const SweepTask task = plan.task(options.task);
   prepare_folder(folder.tasks_folder());
-  try {
-    carry_out(plan, task, folder);
-  } catch (const BadInput&) {  // or the sweep would not have begun without --skip-invalid
-    fmt::print("task {}: point {} ({}) was skipped: it is not a valid scenario\n", task.number,
-               task.point, plan.words(task.point));
-  }
-  return exit_ok;
+  const auto work = [&] {
+    try {
+      carry_out(plan, task, folder);
+    } catch (const BadInput&) {  // or the sweep would not have begun without --skip-invalid
+      fmt::print("task {}: point {} ({}) was skipped: it is not a valid scenario\n", task.number,
+                 task.point, plan.words(task.point));
+    }
+    return exit_ok;
+  };
+  return in_child(work, console());
 }
 
 int sweep_collect_command(const SweepPieceOptions& options) {

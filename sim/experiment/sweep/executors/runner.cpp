@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/slurm.hpp"
 #include "sim/experiment/sweep/executors/worker.hpp"
@@ -125,6 +126,10 @@ int SweepRunner::run_here(const Next& next, const Finished& finished) {
                         finished(task);
                         collector.write_batch();
                         return true;
+                      }
+                      if (!stopped && end.status == exit_bad_input && limit_was_reported()) {
+                        progress.warn(fmt::format("the sweep stopped at point {}: {}", task.point,
+                                                  plan.words(task.point)));
                       }
                       stopped |= end.status == exit_bad_input;  // as on a full disk
                       if (stopped) return false;

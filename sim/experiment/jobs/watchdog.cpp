@@ -1,0 +1,266 @@
+#include "sim/experiment/jobs/watchdog.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <exception>
+#include <new>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/jobs/memory.hpp"
+#include "sim/experiment/jobs/remedies.hpp"
+#include "sim/scenario/reader/max_events.hpp"
+
+namespace faultline {
+namespace {
+
+/// Memory that is left to the rest of the machine, or of the container.
+constexpr double memory_reserve = 0.05;
+/// A smaller run is not the one to blame for a full machine.
+constexpr double blameless_memory = 256e6;
+
+/// Events that an operation explains. The rest are background events: heartbeats, gossip, timers.
+constexpr double events_per_operation = 100;
+/// Background events that must have happened before their rate is extrapolated. Starting a large
+/// service is a burst that says nothing about the rest of the run.
+constexpr double min_background_events = 5e6;
+constexpr double min_background_events_per_node = 1e4;
+constexpr double max_background_events = 1e11;
+constexpr double max_background_events_with_suspect_period = 1e8;
+/// A suspect period can also make each event slow, by filling a window that is searched.
+constexpr double min_cpu_seconds = 3;
+constexpr double max_cpu_seconds_with_suspect_period = 3600;
+constexpr timeval look_period{0, 100'000};
+
+/// What a stopped run leaves for its parent.
+struct StopMessage {
+  std::atomic<bool> claimed = false;
+  std::atomic<bool> complete = false;
+  std::array<char, 2000> text{};
+};
+
+StopMessage& stop_message() {
+  static const AmongProcesses<StopMessage> message;
+  return *message;
+}
+
+/// All that the handlers read. It is set before they are installed, since they cannot allocate.
+struct Watch {
+  std::string name;
+  std::string memory_remedy;
+  std::string events_remedy;
+  double memory_limit = 0;
+  double end = 0;  ///< simulated seconds
+  std::optional<std::uint64_t> max_events;
+  double min_background = 0;
+  bool has_suspect_period = false;
+  double cpu_seconds = 0;                 ///< since the first event
+  std::atomic<const Run*> run = nullptr;  ///< while it simulates
+
+  // At the previous look, while nodes were starting.
+  const Service* starting = nullptr;
+  std::size_t started = 0;
+  double resident = 0;
+};
+Watch* watch = nullptr;  // never freed: a signal may come until the process ends
+bool limit_reported = false;
+
+/// Formats into the shared buffer, which allocates nothing.
+template <class... Values>
+[[noreturn]] void stop_run(fmt::format_string<Values...> format, Values&&... values) {
+  sigset_t all;
+  sigfillset(&all);
+  sigprocmask(SIG_BLOCK, &all, nullptr);
+  static std::atomic<bool> stopping = false;
+  while (stopping.exchange(true)) pause();  // another thread is about to end the process
+  StopMessage& message = stop_message();
+  if (!message.claimed.exchange(true)) {
+    fmt::format_to_n(message.text.data(), message.text.size() - 1, format,
+                     std::forward<Values>(values)...);
+    message.complete = true;
+  }
+  _exit(exit_bad_input);
+}
+
+/// The most memory that this process can have now.
+double usable_memory(double resident) {
+  return std::min(watch->memory_limit, resident + static_cast<double>(available_memory()));
+}
+
+[[noreturn]] void stop_out_of_memory() {
+  stop_run("{}: out of memory, with {:.2f} GB available: {}", watch->name,
+           usable_memory(static_cast<double>(resident_memory())) / 1e9, watch->memory_remedy);
+}
+
+/// Extrapolates the memory of the service whose nodes are starting, which they do in order.
+void check_starting_nodes(const Run& run, double resident) {
+  for (const auto& service : run.services()) {
+    std::size_t started = service->size();
+    while (started > 0 && !service->up(started - 1)) --started;
+    if (started == 0 || started == service->size()) continue;
+    if (service.get() != watch->starting) {
+      watch->starting = service.get();
+      watch->started = started;
+      watch->resident = resident;
+    } else if (started > watch->started && resident > watch->resident + blameless_memory / 4) {
+      const double each =
+          (resident - watch->resident) / static_cast<double>(started - watch->started);
+      const double needed = resident + each * static_cast<double>(service->size() - started);
+      const double usable = usable_memory(resident);
+      if (needed < 1.5 * usable) continue;  // too close to tell
+      stop_run(
+          "{}: the {} nodes of {} need about {:.1f} GB of memory, but {:.2f} GB are "
+          "available: reduce /services/{}/nodes, or the hosts in /topology",
+          watch->name, service->size(), service->name(), needed / 1e9, usable / 1e9,
+          service->name());
+    }
+  }
+}
+
+void check_events(const Run& run) {
+  const EventQueue& queue = run.world().queue;
+  const auto events = static_cast<double>(queue.events());
+  const double now = seconds(queue.now());
+  if (watch->max_events) {
+    if (queue.events() <= *watch->max_events) return;
+    stop_run(
+        "{}: stopped at {:.4g} s of {:g} s, after more than {} events: raise /max_events; or {}",
+        watch->name, now, watch->end, *watch->max_events, watch->events_remedy);
+  }
+  const double background =
+      events - events_per_operation * static_cast<double>(run.history().operations.size());
+  if (events > 0) watch->cpu_seconds += 1e-6 * look_period.tv_usec;
+  if (watch->has_suspect_period && background > 0 && watch->cpu_seconds > min_cpu_seconds &&
+      watch->cpu_seconds * watch->end > max_cpu_seconds_with_suspect_period * now) {
+    stop_run(
+        "{}: stopped at {:.4g} s of {:g} s, since the run would take over an hour: {}; or set "
+        "/max_events to allow it",
+        watch->name, now, watch->end, watch->events_remedy);
+  }
+  const double allowed =
+      watch->has_suspect_period ? max_background_events_with_suspect_period : max_background_events;
+  if (background < watch->min_background || background * watch->end <= allowed * now) return;
+  stop_run(
+      "{}: stopped at {:.4g} s of {:g} s, since the run would take about {:.1e} events: {}; or "
+      "set /max_events to allow that many",
+      watch->name, now, watch->end, events * watch->end / std::max(now, 1e-9),
+      watch->events_remedy);
+}
+
+void look_at_run(int /*signal*/) {
+  const int saved_errno = errno;
+  const auto resident = static_cast<double>(resident_memory());
+  if (resident > blameless_memory && resident > (1 - memory_reserve) * usable_memory(resident)) {
+    stop_out_of_memory();
+  }
+  if (const Run* run = watch->run) {
+    if (run->world().queue.events() == 0) check_starting_nodes(*run, resident);
+    check_events(*run);
+  }
+  errno = saved_errno;
+}
+
+/// SimGrid aborts when malloc() fails. Any other abort takes its course when this returns.
+void look_at_abort(int /*signal*/) {
+  constexpr std::size_t probe = std::size_t{16} << 20U;
+  if (mmap(nullptr, probe, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) ==
+      MAP_FAILED) {
+    stop_out_of_memory();
+  }
+  std::signal(SIGABRT, SIG_DFL);
+  std::raise(SIGABRT);
+}
+
+void prepare_watch(const Scenario& scenario) {
+  watch = new Watch;
+  watch->name = scenario.name;
+  watch->memory_remedy = memory_remedy(scenario);
+  const std::string period = period_remedy(scenario, Duration::max());
+  watch->events_remedy = period.empty() ? "shorten /duration" : period + "; or shorten /duration";
+  watch->memory_limit = static_cast<double>(memory_limit());
+  watch->end = seconds(scenario.duration + scenario.settle);
+  watch->max_events = max_events_of(scenario);
+  double nodes = 0;
+  for (const auto& service : scenario.services) nodes += static_cast<double>(service.hosts.size());
+  watch->min_background = std::max(min_background_events, min_background_events_per_node * nodes);
+  watch->has_suspect_period = !period_remedy(scenario, suspect_period).empty();
+}
+
+void install_watch_handlers() {
+  // An exception cannot unwind a run: coroutines and SimGrid would abort.
+  std::set_new_handler(stop_out_of_memory);
+  static const std::terminate_handler before = std::set_terminate([] {
+    stop_if_exhausted();
+    before();
+  });
+  std::signal(SIGABRT, look_at_abort);
+  struct sigaction action {};
+  action.sa_handler = look_at_run;
+  action.sa_flags = SA_RESTART;
+  sigaction(SIGVTALRM, &action, nullptr);
+  const itimerval timer{look_period, look_period};
+  setitimer(ITIMER_VIRTUAL, &timer, nullptr);
+}
+
+}  // namespace
+
+WatchedRun::WatchedRun(const Scenario& scenario, std::optional<FilmSettings> film) {
+  prepare_watch(scenario);
+  const double needed = memory_of_sessions(scenario);
+  if (needed > blameless_memory) {
+    const double usable = usable_memory(static_cast<double>(resident_memory()));
+    if (needed > usable) {
+      stop_run(
+          "{}: the sessions need at least {:.1f} GB of memory, but {:.2f} GB are available: {}",
+          watch->name, needed / 1e9, usable / 1e9, watch->memory_remedy);
+    }
+  }
+  install_watch_handlers();
+  run_.emplace(scenario, film);
+}
+
+const Run& WatchedRun::simulate(std::function<void(double)> progress) {
+  struct Watching {
+    explicit Watching(const Run& run) { watch->run = &run; }
+    ~Watching() { watch->run = nullptr; }
+  };
+  const Watching watching(*run_);
+  run_->simulate(std::move(progress));
+  return *run_;
+}
+
+void share_watchdog() { stop_message(); }
+
+void stop_if_exhausted() {
+  if (watch == nullptr || !std::current_exception()) return;
+  try {
+    throw;
+  } catch (const std::bad_alloc&) {
+    stop_out_of_memory();
+  } catch (const std::length_error& error) {
+    stop_run("{}: the run is too large ({}): {}", watch->name, error.what(), watch->memory_remedy);
+  } catch (const std::system_error& error) {  // no room for a thread's stack
+    if (error.code() == std::errc::resource_unavailable_try_again) stop_out_of_memory();
+  } catch (...) {
+    return;  // the caller reports it
+  }
+}
+
+void report_limit(Progress& progress) {
+  const StopMessage& message = stop_message();
+  if (message.complete && !std::exchange(limit_reported, true)) progress.warn(message.text.data());
+}
+
+bool limit_was_reported() { return limit_reported; }
+
+}  // namespace faultline

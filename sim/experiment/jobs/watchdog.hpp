@@ -1,0 +1,40 @@
+// Stops a run that will not fit into memory or will not end (docs/limits.md).
+//
+// A timer signal looks at the run ten times a second of CPU time, so the event loop does nothing
+// for it. The run's process ends with exit_bad_input and leaves a message for its parent.
+#pragma once
+
+#include <optional>
+
+#include "sim/experiment/jobs/progress.hpp"
+#include "sim/run/run.hpp"
+
+namespace faultline {
+
+/// A run under the watchdog. Only for a process of start_child(), which it may end at any moment.
+/// Memory stays watched until the process ends: checks and result files need it, too.
+class WatchedRun {
+ public:
+  explicit WatchedRun(const Scenario& scenario, std::optional<FilmSettings> film = std::nullopt);
+
+  /// As Run::simulate().
+  const Run& simulate(std::function<void(double)> progress = {});
+
+ private:
+  std::optional<Run> run_;
+};
+
+/// For start_child(), before it forks.
+void share_watchdog();
+
+/// For a handler of any exception in a child: ends a watched run if memory or a table is full.
+void stop_if_exhausted();
+
+/// For a parent whose child ended with exit_bad_input: warns of the limit that stopped it, if one
+/// did. Of several runs, only the first one's is reported.
+void report_limit(Progress& progress);
+
+/// Whether report_limit() has warned.
+bool limit_was_reported();
+
+}  // namespace faultline
