@@ -11,6 +11,7 @@
 #include "sim/core/csv.hpp"
 #include "sim/core/distribution.hpp"
 #include "sim/core/empirical.hpp"
+#include "sim/core/same_word.hpp"
 #include "sim/core/trimmed.hpp"
 
 namespace faultline {
@@ -168,7 +169,8 @@ class Parser {
   Distribution term(std::string_view text, int depth) const {
     const std::size_t open = text.find('(');
     if (open == std::string_view::npos) return Distribution::constant(parse_quantity(text, unit_));
-    const std::string name(trimmed(text.substr(0, open)));
+    const std::string_view written = trimmed(text.substr(0, open));
+    const std::string name = word_meant(written, names()).value_or(std::string(written));
     const std::size_t close = closing(text, open);
     if (close + 1 != text.size()) {
       throw BadValue(
@@ -273,7 +275,8 @@ Distribution Distribution::parse(std::string_view text, Unit unit, const std::st
 std::vector<EmpiricalFile> empirical_files(std::string_view text, Unit unit,
                                            const std::string& folder) {
   std::vector<EmpiricalFile> files;
-  if (text.find("empirical") != std::string_view::npos) Parser(text, unit, folder, files).parse();
+  if (in_lower_case(text).find("empirical") != std::string::npos)
+    Parser(text, unit, folder, files).parse();
   return files;
 }
 

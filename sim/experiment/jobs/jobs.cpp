@@ -16,6 +16,7 @@
 
 #include "sim/engine/platform_file.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/write.hpp"
 
 namespace faultline {
@@ -42,6 +43,7 @@ bool try_to_write(const std::function<void()>& write, Progress& progress) {
 
 pid_t start_child(const std::function<int()>& work, Progress& progress) {
   something_lost();  // to be shared, it must be there before
+  share_watchdog();
   std::cout.flush();
   std::cerr.flush();
   const pid_t child = fork();
@@ -55,6 +57,7 @@ pid_t start_child(const std::function<int()>& work, Progress& progress) {
     progress.warn(error.what());
     status = exit_bad_input;
   } catch (const std::exception& error) {
+    stop_if_exhausted();
     progress.warn(fmt::format("faultline: internal error: {}", error.what()));
   }
   std::cout.flush();
@@ -87,6 +90,7 @@ int status_of_child(pid_t child, Progress& progress, const std::function<void()>
   while ((ended = waitpid(child, &status, 0)) < 0 && errno == EINTR) {
   }
   if (ended < 0) return exit_internal;
+  if (WIFEXITED(status) && WEXITSTATUS(status) == exit_bad_input) report_limit(progress);
   if (WIFEXITED(status)) return WEXITSTATUS(status);
   progress.warn(
       fmt::format("faultline: internal error: the run ended by signal {}", WTERMSIG(status)));
@@ -124,6 +128,7 @@ void run_in_processes(const ProcessPool& pool, Progress& progress) {
     const bool killed = WIFSIGNALED(status);
     const ProcessEnd end =
         killed ? ProcessEnd{exit_internal, WTERMSIG(status)} : ProcessEnd{WEXITSTATUS(status), 0};
+    if (end.status == exit_bad_input) report_limit(progress);
     // The next begins before anything is made of this one: collecting keeps no processor idle.
     if (end.status <= exit_unmet) fill();
     going &= pool.ended(number, end);

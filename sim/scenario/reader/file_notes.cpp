@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/scenario/reader/document.hpp"
+#include "sim/scenario/reader/region_latency.hpp"
 
 namespace faultline {
 namespace {
@@ -44,6 +45,9 @@ std::vector<std::string> file_notes(const Scenario& scenario) {
         if (note.starts_with(file + ": ")) add_note_once(found, note);
       }
     }
+  }
+  if (std::string note = estimates_note(scenario.as_run); !note.empty()) {
+    found.push_back(std::move(note));
   }
   return found;
 }

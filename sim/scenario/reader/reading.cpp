@@ -11,6 +11,7 @@
 
 #include "sim/core/empirical.hpp"
 #include "sim/core/escape.hpp"
+#include "sim/core/same_word.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
@@ -270,7 +271,7 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
     return counts &&
            attempt(at.pointer, [&] { list.assign(settings, info.name, *counts, folder); });
   }
-  return attempt(at.pointer, [&] {
+  const bool assigned = attempt(at.pointer, [&] {
     const ParameterValue value = value_for(info, *at.value);
     list.assign(settings, info.name, value, folder);
     const auto* const written = std::get_if<std::string>(&value);
@@ -280,6 +281,10 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
       notes_on_files.push_back({at.pointer, std::move(file.name), std::move(file.notes)});
     }
   });
+  if (!assigned && at.value->is_string()) {
+    note_spelling(at.pointer, at.value->get<std::string>(), spellings_of_choices(info));
+  }
+  return assigned;
 }
 
 std::optional<std::string> Reading::text(const Located& at) {
@@ -465,6 +470,7 @@ std::optional<std::uint32_t> Reading::service(const std::string& name, const std
   }
   std::vector<std::string> names;
   for (const ServiceSettings& known : services) names.push_back(known.name);
+  note_spelling(pointer, name, names);
   problem(pointer, fmt::format("unknown service \"{}\" ({})", name, hint(name, names)));
   return std::nullopt;
 }
@@ -474,12 +480,16 @@ ObjectReader::ObjectReader(Reading& reading, Located at)
 
 ObjectReader::~ObjectReader() {
   std::vector<std::string> names(known_.begin(), known_.end());
+  const std::vector<std::string> with_old_names = names;
   std::erase_if(names, [](const std::string& name) { return standard_key(name) != name; });
   for (const auto& [key, value] : object_.items()) {
     if (known_.count(key) > 0) continue;
+    const auto meant = reading_.note_key_spelling(at_.pointer, key, with_old_names);
     reading_.problem_at_key(
         at_.pointer, key,
-        fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
+        meant && object_.contains(*meant)
+            ? fmt::format(R"({} means "{}", which is also set (remove one))", describe(key), *meant)
+            : fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
   }
 }
 
