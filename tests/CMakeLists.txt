@@ -28,13 +28,18 @@ if(FAULTLINE_HAS_LLD)
 endif()
 
 # What is fuzzed is also tested, on the corpus that fuzzing has left behind.
-add_library(faultline_fuzzed STATIC fuzz/reader_properties.cpp)
+file(GLOB properties CONFIGURE_DEPENDS fuzz/*_properties.cpp)
+add_library(faultline_fuzzed STATIC ${properties})
 target_link_libraries(faultline_fuzzed PUBLIC faultline_scenario faultline_models)
 faultline_compile_as(faultline_fuzzed cold)
 if(FAULTLINE_FUZZ)
-  add_executable(fuzz_read_scenario fuzz/read_scenario.cpp)
-  target_link_libraries(fuzz_read_scenario PRIVATE faultline_fuzzed)
-  target_link_options(fuzz_read_scenario PRIVATE -fsanitize=fuzzer)
+  file(GLOB fuzzers CONFIGURE_DEPENDS fuzz/read_*.cpp)
+  foreach(source IN LISTS fuzzers)
+    get_filename_component(name ${source} NAME_WE)
+    add_executable(fuzz_${name} ${source})
+    target_link_libraries(fuzz_${name} PRIVATE faultline_fuzzed)
+    target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+  endforeach()
 endif()
 
 # The tests of a folder are the program test_FOLDER. Its group or family is their label, and the
@@ -55,7 +60,9 @@ function(faultline_tests folder)
   # Run in the source tree: without a path in them, ccache has them for every checkout.
   target_compile_definitions(test_${name} PRIVATE
     FAULTLINE_SOURCE_DIR="." FAULTLINE_TEST_DIR="tests/${folder}")
-  doctest_discover_tests(test_${name} TEST_PREFIX "${name}: " PROPERTIES LABELS ${label}
+  # See references.hpp for what is skipped.
+  doctest_discover_tests(test_${name} TEST_PREFIX "${name}: "
+                         PROPERTIES LABELS ${label} SKIP_REGULAR_EXPRESSION SKIPPED:
                          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   if(NOT TARGET tests_${label})
     add_custom_target(tests_${label})

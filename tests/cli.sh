@@ -500,14 +500,15 @@ cat > stale.edn <<'END'
 {:process 1, :type :ok, :f :read, :value nil}
 END
 expect 1 check stale.edn
-says "linearizable: violated"
+says "linearizable: invalid"
+says "  2 operations judged, 1 violation"
 grep -qE '#2 +1 +[^ ]+ +read of (nothing|nil) +event' out || complain "no witness in: $(< out)"
 expect 1 check stale.edn --out judged
 for file in verdict.json witness.svg witness.vl.json; do
   [[ -s judged/$file ]] || complain "no judged/$file"
 done
 expect 1 check stale.edn --level all
-says "linearizable         violated"
+says "linearizable         invalid"
 expect 0 check stale.edn --level read_your_writes
 cat > skew.edn <<'END'
 {:process 0, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}
@@ -518,7 +519,7 @@ cat > skew.edn <<'END'
 {:process 0, :type :ok, :f :txn, :value [[:r :x [2]] [:r :y [1]]]}
 END
 expect 1 check skew.edn --model txn
-says "serializable: violated"
+says "serializable: invalid"
 says "G2-item"
 expect 0 check skew.edn --model txn --level snapshot-isolation
 expect 1 check skew.edn --model txn --out judged
@@ -567,6 +568,39 @@ warns "does not support"
 expect 2 check skew.edn
 expect 4 check "$(dirname "$scenarios")/tests/sim/check/consistency/hard.edn" \
   --model cas-register --bound 3
+
+# What is ignored is counted, and no verdict rests on nothing.
+printf '%s\t%s\t%s\t%s\n' 0 :invoke :write 1 0 :ok :write 1 :nemesis :info :kill nil \
+  0 :invoke :delete nil 0 :ok :delete nil > history.txt
+echo "a remark" >> history.txt
+expect 0 check history.txt
+says "ignored: 1 event of non-client processes (:nemesis), 2 events with an :f"
+expect 0 check history.txt --json
+says '"lines": 1'
+expect 2 check history.txt --level monotonic_reads
+warns "nothing to check"
+printf '1 :invoke :read nil\n1 :ok :read nil\n' >> history.txt
+expect 2 check history.txt
+warns "line 4: the model register does not know :delete"
+for text in '[]' 'a remark' ':nemesis :info :kill nil' '0 :invoke :write [[:w 1 1]]'; do
+  echo "$text" > nothing.txt
+  for model in register txn; do
+    expect 2 check nothing.txt --model "$model" --out refused
+    warns "nothing to check"
+  done
+done
+[[ ! -e refused ]] || complain "a history without operations leaves a folder"
+expect 1 check "$(dirname "$scenarios")/tests/fuzz/corpus/history/txn-unknown.edn" --model txn \
+  --level strict-serializable
+says "G0-realtime or G-single-realtime, in every order of the writes"
+# A history that does not fit into memory. The sanitizers cannot start under such a cap.
+if (ulimit -v 200000; "$faultline" --version) > out 2>&1; then
+  status=0
+  (ulimit -v 200000; "$faultline" check <(head -2 stale.edn; yes '' | head -c 300M)) > out 2> err ||
+    status=$?
+  (( status == 2 )) || complain "a history beyond the memory ends with status $status"
+  warns "needs more memory"
+fi
 
 # ---- export --------------------------------------------------------------------------------------
 expect 0 export result/history.jsonl --as edn --out history.edn

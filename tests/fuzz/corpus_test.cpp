@@ -24,7 +24,8 @@ std::vector<fs::path> files_under(const fs::path& folder) {
 }
 
 TEST_CASE("the corpus breaks no property of the reader") {
-  for (const char* folder : {"tests/fuzz/corpus", "tests/sim/scenario/reader", "scenarios"}) {
+  for (const char* folder :
+       {"tests/fuzz/corpus/scenario", "tests/sim/scenario/reader", "scenarios"}) {
     const auto files = files_under(fs::path(FAULTLINE_SOURCE_DIR) / folder);
     REQUIRE(files.size() > 5);
     for (const fs::path& file : files) {

@@ -30,7 +30,7 @@ int main(int argc, char** argv) {
       std::stringstream text;
       text << in.rdbuf();
       if (!in) throw std::runtime_error(fmt::format("{}: cannot be read", argv[i]));
-      histories.push_back(read_events(text.str(), {argv[3]}));
+      histories.push_back(read_events(text.str(), {argv[3], contents_of(*kind)}));
       operations += histories.back().operations.size();
     }
   } catch (const std::exception& error) {

@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <iostream>
+#include <new>
 #include <optional>
-#include <sstream>
 
 #include <fmt/format.h>
 
@@ -18,7 +17,6 @@
 #include "sim/check/history/export.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/check/isolation/isolation.hpp"
-#include "sim/core/encoding.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -27,6 +25,7 @@
 
 #include "tools/faultline/browser.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/history_file.hpp"
 #include "tools/faultline/layout.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/witness_table.hpp"
@@ -34,40 +33,10 @@
 namespace faultline {
 namespace {
 
-std::string read_file(const std::string& path) {
-  std::error_code error;
-  if (std::filesystem::is_directory(path, error)) {
-    refuse(path, "is a folder (name a file, such as its history.jsonl)");
-  }
-  std::ifstream in(path, std::ios::binary);
-  std::stringstream text;
-  text << in.rdbuf();
-  if (!in) refuse(path, "cannot be read (does it exist?)");
-  return decoded_text(std::move(text).str());
-}
-
-/// What an object holds at the beginning is one value.
-void check_initial(const std::string& initial, bool events) {
-  if (initial == "nil") return;
-  if (!events)
-    refuse("--initial " + initial, "objects in faultline's own histories start empty (remove it)");
-  try {
-    read_events("", {initial});
-  } catch (const HistoryFormatError&) {
-    refuse("--initial " + initial, "must be one value in EDN, such as 0 or '\"\"'");
-  }
-}
-
-History read_any(const std::string& path, const std::string& text, const std::string& initial) {
-  check_initial(initial, is_event_text(text));
-  try {
-    if (is_event_text(text)) return read_events(text, {initial});
-    std::istringstream lines(text);
-    return read_history(lines);
-  } catch (const HistoryFormatError& error) {
-    refuse(path, error.what());
-  }
-}
+/// The options of one check, and what reading its history has shown.
+struct CheckRequest : JudgeOptions {
+  ReadingNotes notes{};
+};
 
 template <class Named>
 std::string names_of(std::span<const Named> all) {
@@ -133,19 +102,31 @@ void require_sense(const History& history, const JudgeOptions& options) {
   if (options.initial != "nil" && kind.begins_empty) {
     refuse("--initial " + options.initial, "objects of this model start empty (remove it)");
   }
+  if (contents_of(kind) == Contents::registers && !history.counts_events) {
+    refuse("--model " + options.model, "is for Knossos's histories (use --model txn)");
+  }
   if (kind.name == "kv" && !history.counts_events) {
     refuse("--model kv",
            "checks strings, but faultline's own histories hold numbers (use --model register)");
   }
   require_known_operations(history, kind, options.history);
-  for (std::size_t id = 0; kind.is_register && id < history.operations.size(); ++id) {
-    if (history.counts_events && history.operations[id].more_count > 0) {
-      refuse(options.history,
-             fmt::format("operation {} returns several values, but a register holds one (put the "
-                         "keys of independent objects under :key)",
-                         id));
-    }
+}
+
+[[noreturn]] void refuse_empty(const CheckRequest& request, const std::string& missing) {
+  const std::string ignored = ignored_in_words(request.notes);
+  refuse(request.history, fmt::format("has no {}, so there is nothing to check{}", missing,
+                                      ignored.empty() ? "" : "; ignored: " + ignored));
+}
+
+/// Operations that failed or timed out fit every guarantee.
+void require_an_answer(const History& history, const CheckRequest& request) {
+  const std::vector<std::uint16_t> chosen = chosen_workloads(history, request);
+  for (const Operation& each : history.operations) {
+    if (!accesses_one_object(each.kind) || (each.outcome != Outcome::ok && !mismatched(each)))
+      continue;
+    if (chosen.empty() || std::count(chosen.begin(), chosen.end(), each.workload) > 0) return;
   }
+  refuse_empty(request, "successful operation of a client");
 }
 
 CheckOptions settings_for(const History& history, const JudgeOptions& options) {
@@ -196,17 +177,8 @@ Json verdict_json(const History& history, const JudgeOptions& options, const Che
           {"witness", witnesses}};
 }
 
-std::string verdict_word(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::valid:
-      return "holds";
-    case Verdict::invalid:
-      return "violated";
-    case Verdict::unknown:
-      break;
-  }
-  return "unknown";
-}
+/// Jepsen's words, which scripts look for.
+std::string verdict_word(Verdict verdict) { return std::string(name_of(verdict)); }
 
 terminal::Tone tone_of(Verdict verdict) {
   switch (verdict) {
@@ -224,6 +196,15 @@ void print_verdict_line(const std::string& level, Verdict verdict) {
   fmt::print("{}: {}\n", level, terminal::tinted(verdict_word(verdict), tone_of(verdict)));
 }
 
+void print_notes(const ReadingNotes& notes) {
+  if (notes.independent_keys > 0) {
+    fmt::print("  values are [key value] tuples of {} independent key{}\n", notes.independent_keys,
+               notes.independent_keys == 1 ? "" : "s");
+  }
+  const std::string ignored = ignored_in_words(notes);
+  if (!ignored.empty()) fmt::print("{}", layout::wrap("  ignored: ", ignored, 4));
+}
+
 terminal::Table verdict_table(const char* first_title) {
   terminal::Table table;
   for (const char* title : {first_title, "verdict", "reason"}) {
@@ -232,13 +213,14 @@ terminal::Table verdict_table(const char* first_title) {
   return table;
 }
 
-void print(const History& history, const JudgeOptions& options, const CheckResult& result) {
+void print(const History& history, const CheckRequest& options, const CheckResult& result) {
   constexpr std::size_t max_witnesses = 3;
   print_verdict_line(options.level, result.verdict);
   const HistoryCheck& check = level(options);
-  fmt::print("  {} {}{} checked, {} {}\n", result.checked, check.checked,
-             result.checked == 1 ? "" : "s", result.violations,
+  fmt::print("  {} operations judged, {} {}\n", result.checked, result.violations,
              result.violations == 1 ? "violation" : "violations");
+  print_notes(options.notes);
+  if (check.checked != "operation") fmt::print("  This level counts {}s.\n", check.checked);
   if (result.violations > 0) fmt::print("{}", layout::wrap("  ", std::string(check.violation), 2));
   if (!result.reason.empty()) fmt::print("{}", layout::wrap("  ", result.reason, 2));
   for (std::size_t i = 0; i < std::min(result.witnesses.size(), max_witnesses); ++i) {
@@ -264,8 +246,19 @@ int status_of(Verdict verdict) {
 
 /// Prints a verdict, and writes and draws it if there is a folder for it. The exit status that it
 /// deserves.
-int show(const Json& json, Verdict verdict, const JudgeOptions& options,
+int show(Json json, Verdict verdict, const CheckRequest& options,
          const std::function<void()>& print) {
+  if (verdict == Verdict::invalid && !options.notes.unknown_functions.empty()) {
+    refuse(options.history,
+           fmt::format("line {}: the model {} does not know {}, and the other operations alone are "
+                       "not {} (choose another --model, or remove these events if they change "
+                       "nothing)",
+                       options.notes.first_unknown_line, options.model,
+                       unknown_functions_in_words(options.notes),
+                       options.level == all_levels ? "linearizable" : options.level));
+  }
+  if (!ignored_in_words(options.notes).empty()) json["ignored"] = ignored_json(options.notes);
+  if (!options.out.empty()) prepare_folder(options.out);
   if (options.json) {
     std::cout << json.dump(1, ' ', false, Json::error_handler_t::replace) << "\n";
   } else {
@@ -292,15 +285,18 @@ CheckResult judge_or_refuse(const History& history, const JudgeOptions& options)
   }
 }
 
-int check_one_level(const History& history, const JudgeOptions& options) {
+int check_one_level(const History& history, const CheckRequest& options) {
   const CheckResult result = judge_or_refuse(history, options);
+  if (result.verdict == Verdict::valid && result.checked == 0) {
+    refuse_empty(options, fmt::format("operation that {} applies to", options.level));
+  }
   return show(verdict_json(history, options, result), result.verdict, options,
               [&] { print(history, options, result); });
 }
 
 // ---- all promises to readers and writers of registers -----------------------------------------
 
-int check_all_levels(const History& history, const JudgeOptions& options) {
+int check_all_levels(const History& history, const CheckRequest& options) {
   const ObjectKind& kind = object_kind(options);
   if (kind.name != "register")
     refuse("--level all", "applies to registers only (use --model register)");
@@ -329,10 +325,14 @@ int check_all_levels(const History& history, const JudgeOptions& options) {
           tone_of(result.verdict));
     }
     fmt::print("{}", table.text());
+    print_notes(options.notes);
   });
 }
 
 // ---- transactions -----------------------------------------------------------------------------
+
+/// About a second for each level that needs the search.
+constexpr std::uint64_t default_order_effort = 1'000'000;
 
 IsolationLevel isolation_level(const JudgeOptions& options) {
   std::string known;
@@ -353,6 +353,7 @@ Json isolation_json(const TransactionHistory& history, const JudgeOptions& optio
     levels[std::string(name_of(each.level))] = {{"verdict", std::string(name_of(each.verdict))},
                                                 {"broken_by", broken_by},
                                                 {"reason", each.reason}};
+    if (each.in_every_order) levels[std::string(name_of(each.level))]["in_every_order"] = true;
   }
   Json anomalies = Json::array();
   for (const FoundAnomaly& found : result.anomalies) {
@@ -373,6 +374,7 @@ Json isolation_json(const TransactionHistory& history, const JudgeOptions& optio
     anomalies.push_back({{"anomaly", std::string(name_of(found.anomaly))},
                          {"count", found.count},
                          {"witness", witnesses}});
+    if (found.depends_on_order) anomalies.back()["depends_on_order"] = true;
   }
   return {{"history", options.history},     {"model", options.model},
           {"level", options.level},         {"verdict", std::string(name_of(verdict))},
@@ -380,79 +382,122 @@ Json isolation_json(const TransactionHistory& history, const JudgeOptions& optio
           {"anomalies", anomalies}};
 }
 
-void print_isolation(const TransactionHistory& history, const JudgeOptions& options,
+void print_isolation(const TransactionHistory& history, const CheckRequest& options,
                      const IsolationResult& result, Verdict verdict) {
   print_verdict_line(options.level, verdict);
-  fmt::print("  {} transactions checked, {} dependencies between them\n\n", result.transactions,
+  fmt::print("  {} transactions judged, {} dependencies between them\n", result.transactions,
              result.dependencies);
+  print_notes(options.notes);
+  fmt::print("\n");
   terminal::Table table = verdict_table("isolation level");
   for (const IsolationVerdict& each : result.levels) {
     std::string why = each.reason;
     for (const Anomaly anomaly : each.broken_by) {
-      why += fmt::format("{}{}", why.empty() ? "" : ", ", name_of(anomaly));
+      const char* separator = each.in_every_order ? " or " : ", ";
+      why += fmt::format("{}{}", why.empty() ? "" : separator, name_of(anomaly));
     }
+    if (each.in_every_order) why += ", in every order of the writes";
     table.add({std::string(name_of(each.level)), verdict_word(each.verdict), why},
               tone_of(each.verdict));
   }
   fmt::print("{}", table.text(2));
   for (const FoundAnomaly& found : result.anomalies) {
-    fmt::print("\n{}", layout::sentence(fmt::format("{} ({} found): {}", name_of(found.anomaly),
-                                                    found.count, meaning_of(found.anomaly))));
+    const std::string count = found.depends_on_order ? "in one possible order of the writes"
+                                                     : fmt::format("{} found", found.count);
+    fmt::print("\n{}", layout::sentence(fmt::format("{} ({}): {}", name_of(found.anomaly), count,
+                                                    meaning_of(found.anomaly))));
     for (const AnomalyWitness& witness : found.witnesses) {
       fmt::print("{}", witness_table(history, witness));
     }
   }
 }
 
-/// Events in EDN, or the operations of a run.
-TransactionHistory transactions_in(const std::string& text, const JudgeOptions& options) {
+/// Events, or the operations of a run.
+TransactionHistory transactions_in(const std::string& text, CheckRequest& options) {
   if (!is_event_text(text)) {
-    const History history = read_any(options.history, text, options.initial);
-    if (history.counts_events) {
-      refuse(options.history, "contains no transactions (expected EDN events with :f :txn)");
-    }
+    const History history = parse_history(options.history, text, {}, options.notes);
     return transactions_of(history, chosen_workloads(history, options)).history;
   }
   try {
-    return read_transactions(text);
+    return read_transactions(text, &options.notes);
   } catch (const HistoryFormatError& error) {
     refuse(options.history, error.what());
   }
 }
 
-int check_transactions(const std::string& text, const JudgeOptions& options) {
+int check_transactions(const std::string& text, CheckRequest& options) {
   const IsolationLevel level = isolation_level(options);
   if (options.initial != "nil") {
-    refuse("--initial " + options.initial, "transactions start from an empty database (remove it)");
+    refuse("--initial " + options.initial,
+           "transactions start from an empty database (remove it, or use --model multi-register)");
   }
   const TransactionHistory history = transactions_in(text, options);
-  const IsolationResult result = check_isolation(history);
+  IsolationOptions settings;
+  settings.order_effort = options.bound > 0 ? options.bound : default_order_effort;
+  const IsolationResult result = check_isolation(history, settings);
   if (!result.refused.empty()) {
     std::vector<Problem> problems;
     for (const std::string& what : result.refused) {
-      problems.push_back(Problem{options.history, 0, 0, "", what});
+      const char* remedy =
+          what.ends_with("unique") ? " (--model multi-register allows repeats)" : "";
+      problems.push_back(Problem{options.history, 0, 0, "", what + remedy});
     }
     throw BadInput(std::move(problems));
   }
-  if (!options.out.empty()) prepare_folder(options.out);
+  if (result.transactions == 0) refuse_empty(options, "committed transaction of a client");
   const Verdict verdict = result[level].verdict;
   return show(isolation_json(history, options, result, verdict), verdict, options,
               [&] { print_isolation(history, options, result, verdict); });
 }
 
-int check_file(JudgeOptions options) {
+int check_history(CheckRequest options) {
   const bool of_transactions = options.model == transactions;
   if (options.level.empty()) options.level = of_transactions ? "serializable" : "linearizable";
-  const std::string text = read_file(options.history);
+  const std::string text = read_history_text(options.history);
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) {
     refuse(options.history, "is empty (a history needs at least one operation)");
   }
   if (of_transactions) return check_transactions(text, options);
-  const History history = read_any(options.history, text, options.initial);
+  const History history = parse_history(
+      options.history, text, {options.initial, contents_of(object_kind(options))}, options.notes);
   require_sense(history, options);
-  if (!options.out.empty()) prepare_folder(options.out);
+  require_an_answer(history, options);
   return options.level == all_levels ? check_all_levels(history, options)
                                      : check_one_level(history, options);
+}
+
+int history_within_memory(const std::string& path, const std::function<int()>& command) {
+  try {
+    return command();
+  } catch (const std::bad_alloc&) {
+    refuse(path,
+           "needs more memory than there is (split the history by key, or lower --max-states)");
+  }
+}
+
+int check_file(const JudgeOptions& options) {
+  return history_within_memory(options.history, [&] { return check_history({options}); });
+}
+
+int export_history(const ExportOptions& options) {
+  ReadingNotes notes;
+  const History history =
+      parse_history(options.history, read_history_text(options.history), {options.initial}, notes);
+  const std::string ignored = ignored_in_words(notes);
+  if (!ignored.empty()) fmt::print(stderr, "{}: ignored: {}\n", options.history, ignored);
+  const auto write = [&](std::ostream& out) {
+    try {
+      options.notation == "edn" ? write_edn(history, out) : write_porcupine(history, out);
+    } catch (const HistoryFormatError& error) {
+      refuse(options.history, error.what());
+    }
+  };
+  if (options.out.empty()) {
+    write(std::cout);
+  } else {
+    write_file(options.out, write);
+  }
+  return exit_ok;
 }
 
 }  // namespace
@@ -489,20 +534,7 @@ int export_command(const ExportOptions& options) {
   if (options.notation != "edn" && options.notation != "porcupine") {
     refuse("--format " + options.notation, "unknown format (edn, porcupine)");
   }
-  const History history = read_any(options.history, read_file(options.history), options.initial);
-  const auto write = [&](std::ostream& out) {
-    try {
-      options.notation == "edn" ? write_edn(history, out) : write_porcupine(history, out);
-    } catch (const HistoryFormatError& error) {
-      refuse(options.history, error.what());
-    }
-  };
-  if (options.out.empty()) {
-    write(std::cout);
-  } else {
-    write_file(options.out, write);
-  }
-  return exit_ok;
+  return history_within_memory(options.history, [&] { return export_history(options); });
 }
 
 }  // namespace faultline

@@ -9,7 +9,9 @@
 
 #include <fmt/format.h>
 
+#include "sim/check/consistency/multi_register.hpp"
 #include "sim/check/consistency/wording.hpp"
+#include "sim/check/history/events.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/core/random.hpp"
 
@@ -508,11 +510,20 @@ constexpr std::array kinds = {
                .operations = of_mutex,
                .make = make<Mutex>,
                .begins_empty = true},
+    ObjectKind{.name = "multi-register",
+               .summary = "Registers that a transaction reads and writes atomically.",
+               .operations = of_register,
+               .make = make_multi_register},
 };
 
 }  // namespace
 
 std::span<const ObjectKind> object_kinds() { return kinds; }
+
+Contents contents_of(const ObjectKind& kind) {
+  if (kind.make == make_multi_register) return Contents::registers;
+  return kind.keeps_all ? Contents::elements : Contents::value;
+}
 
 const ObjectKind* find_object_kind(std::string_view name) {
   const auto found = std::find_if(kinds.begin(), kinds.end(),

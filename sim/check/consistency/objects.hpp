@@ -46,10 +46,14 @@ struct ObjectKind {
   bool begins_empty = false;  ///< whatever the history says of initial values
 };
 
-/// register, cas-register, kv, append, set, counter, queue, mutex.
+/// register, cas-register, kv, append, set, counter, queue, mutex, multi-register.
 std::span<const ObjectKind> object_kinds();
 /// Null if there is no such kind.
 const ObjectKind* find_object_kind(std::string_view name);
+
+enum class Contents : std::uint8_t;
+/// How read_events (events.hpp) must read the history of such an object.
+Contents contents_of(const ObjectKind& kind);
 
 /// A compare-and-set that found another value than it expected.
 inline bool mismatched(const Operation& operation) {

@@ -1,6 +1,6 @@
 // EDN, the notation in which Jepsen, Knossos, Elle and Porcupine's key-value logs write histories:
-// {:process 0, :type :invoke, :f :write, :value 3}. A reader for what such files hold, not for all
-// that the notation has: no characters, no ratios, no metadata (https://github.com/edn-format/edn).
+// {:process 0, :type :invoke, :f :write, :value 3} (https://github.com/edn-format/edn). The reader
+// also takes the literals that only Clojure prints, and JSON, into the same terms.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ struct Term {
     number,
     string,
     keyword,
-    symbol,
+    symbol,  ///< also characters, ratios, regular expressions and ##NaN, as written
     list,
     vector,
     map,
@@ -34,21 +34,27 @@ struct Term {
 
   bool collection() const { return kind >= Kind::list; }
   bool nothing() const { return kind == Kind::nil; }
-  /// What a map holds under a keyword; null if it does not, or if this is no map.
+  bool sequence() const { return kind == Kind::list || kind == Kind::vector; }
+  bool pair() const { return sequence() && children.size() == 2; }
+  /// What a map holds under a keyword or a string; null if it does not, or if this is no map.
   const Term* get(std::string_view keyword) const;
 };
 
-/// `term` in the notation, in one way: sets are sorted, lists and vectors are the same. (Maps are
-/// not sorted: no history has them as values.)
+/// `term` in the notation, in one way: sets and maps are sorted, lists and vectors are the same.
 std::string to_text(const Term& term);
+/// The start of to_text(), for messages.
+std::string excerpt(const Term& term);
+
+enum class Syntax : std::uint8_t { edn, json };
 
 /// Reads terms one after the other, so that a long file need not be held twice. The text must
-/// outlive the reader. Tags (`#inst`, `#jepsen.history.Op`) are skipped, what they stand before is
-/// read. Throws HistoryFormatError (see jsonl.hpp) with the line at the first thing that is wrong.
+/// outlive the reader. Tags (`#inst`, `#jepsen.history.Op`) and metadata are skipped, what they
+/// stand before is read. Throws HistoryFormatError (see jsonl.hpp) with the line at the first thing
+/// that is wrong.
 class Reader {
  public:
-  explicit Reader(std::string_view text, std::size_t first_line = 1)
-      : text_(text), line_(first_line) {}
+  explicit Reader(std::string_view text, std::size_t first_line = 1, Syntax syntax = Syntax::edn)
+      : text_(text), line_(first_line), syntax_(syntax) {}
 
   /// Nothing at the end of the text.
   std::optional<Term> next();
@@ -58,21 +64,28 @@ class Reader {
 
  private:
   /// Deeper nesting is no history.
-  static constexpr std::size_t deepest = 64;
+  static constexpr std::size_t deepest = 128;
 
   [[noreturn]] void complain(std::string_view what) const;
-  void skip_blanks();
+  bool looking_at(std::string_view start) const { return text_.substr(place_).starts_with(start); }
+  void skip_blanks(std::size_t depth = 0);
   bool skip_one_blank();
   Term read_term(std::size_t depth);
+  Term read_dispatch(std::size_t depth);
   Term read_collection(std::size_t depth);
   void refuse_repeated_keys(const Term& map) const;
   Term read_string();
+  void read_escape(std::string& text);
+  std::optional<char32_t> read_code_unit();
+  Term read_unreadable();
+  std::string_view take_token();
   Term read_token();
   std::vector<Term> read_until(char end, std::size_t depth);
 
   std::string_view text_;
   std::size_t place_ = 0;
   std::size_t line_;
+  Syntax syntax_;
   char closing_ = '\0';  ///< of the sequence that was entered
 };
 

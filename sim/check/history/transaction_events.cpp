@@ -1,10 +1,14 @@
 #include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "sim/check/history/event_source.hpp"
 #include "sim/check/history/events.hpp"
+#include "sim/check/history/micro_operations.hpp"
 #include "sim/check/history/names.hpp"
 
 namespace faultline {
@@ -14,30 +18,25 @@ using edn::Term;
 
 class TransactionPairing {
  public:
-  TransactionPairing() { values_.number_of("nil"); }
+  explicit TransactionPairing(ReadingNotes& notes) : notes_(notes) { values_.number_of("nil"); }
 
-  void take(const Event& event) {
-    if (event.foreign()) return;
-    if (event.function != "txn") {
-      complain_of_line(event.line,
-                       fmt::format("\"{}\" is not a transaction (txn)", event.function));
+  void take(Event& event) {
+    const bool ends_one =
+        event.type != EventType::invoke && open_.all().contains(process_number(event));
+    if (!ends_one && !is_transaction(event)) {
+      notes_.skip_function(event.function, event.line);
+      return;
     }
+    if (unwrap_steps(event)) qualify_keys(event);
     if (event.type == EventType::invoke) {
-      auto& open = open_.begin(event);
-      open.kept = {event.position, event.value};
-      check_steps(event.value, event.line);
-      return;
+      // Either all transactions have an invocation, or none.
+      if (first_completion_) open_.end(*first_completion_);
+      has_invocations_ = true;
+      require_steps(event.value, event.line);
+      open_.begin(event).kept = {event.position, event.value};
+    } else {
+      complete(has_invocations_ ? open_.end(event) : implied_invocation(event), event);
     }
-    const auto open = open_.end(event);
-    if (event.type != EventType::ok) {
-      end(open, event.type == EventType::fail ? Outcome::failed : Outcome::unknown);
-      return;
-    }
-    check_steps(event.value, event.line);
-    check_same(open.kept.steps, event.value, event.line, open.line);
-    history_.begin(open.process, Time{Duration{open.kept.position}}, Time{Duration{event.position}},
-                   Outcome::ok);
-    for (const Term& step : event.value.children) add(step, true);
   }
 
   TransactionHistory finish() {
@@ -48,6 +47,8 @@ class TransactionPairing {
     for (const auto& open : rest) end(open, Outcome::unknown);
     history_.key_names = keys_.all();
     history_.value_names = values_.all();
+    read_registers_whole();
+    notes_.independent_keys = independent_keys_.size();
     return std::move(history_);
   }
 
@@ -57,38 +58,51 @@ class TransactionPairing {
     Term steps;
   };
 
-  static void check_steps(const Term& steps, std::size_t line) {
-    if (!steps.collection() || steps.kind == Term::Kind::map) {
-      complain_of_line(line,
-                       "a transaction is a vector of steps, as in [[:append :x 1] [:r :x nil]]");
-    }
-    for (const Term& step : steps.children) {
-      const bool known = step.collection() && step.children.size() == 3 &&
-                         (step.children[0].text == "r" || step.children[0].text == "w" ||
-                          step.children[0].text == "append");
-      if (!known) {
-        complain_of_line(line,
-                         fmt::format("{} is not a step ([:append key element], [:w key value] "
-                                     "or [:r key result])",
-                                     edn::to_text(step)));
-      }
+  /// Key :x of the independent key 3 is [3 :x].
+  void qualify_keys(Event& event) {
+    independent_keys_.insert(edn::to_text(event.key));
+    for (Term& step : event.value.children) {
+      Term& key = step.children[1];
+      key = Term{Term::Kind::vector, "", {event.key, key}, key.line};
     }
   }
 
-  /// A completion repeats what was asked for.
-  static void check_same(const Term& asked, const Term& done, std::size_t line,
-                         std::size_t asked_in) {
-    bool same = asked.children.size() == done.children.size();
-    for (std::size_t place = 0; same && place < asked.children.size(); ++place) {
-      const auto& before = asked.children[place].children;
-      const auto& after = done.children[place].children;
-      same = before[0].text == after[0].text && edn::to_text(before[1]) == edn::to_text(after[1]) &&
-             (before[0].text == "r" || edn::to_text(before[2]) == edn::to_text(after[2]));
+  /// As early as it can have been. Without a process, nothing is known to precede it.
+  OpenCalls<Kept>::Open implied_invocation(const Event& event) {
+    if (!first_completion_) first_completion_ = event;
+    require_steps(event.value, event.line);
+    const std::uint32_t process = event.process.empty()
+                                      ? static_cast<std::uint32_t>(history_.transactions.size())
+                                      : process_number(event);
+    const std::int64_t position = std::exchange(last_completions_[process], event.position);
+    return {process, event.line, event.function, {position, event.value}};
+  }
+
+  void complete(const OpenCalls<Kept>::Open& open, const Event& event) {
+    if (event.type != EventType::ok) {
+      end(open, event.type == EventType::fail ? Outcome::failed : Outcome::unknown);
+      return;
     }
-    if (!same) {
-      complain_of_line(line,
-                       fmt::format("completes different steps than line {} invoked", asked_in));
+    require_same_steps(open.kept.steps, open.line, event.value, event.line);
+    history_.begin(open.process, Time{Duration{open.kept.position}}, Time{Duration{event.position}},
+                   Outcome::ok);
+    for (const Term& step : event.value.children) add(step, true);
+  }
+
+  /// A vector that is read from a register is one value. Which keys are registers shows only at
+  /// the end.
+  void read_registers_whole() {
+    std::vector<bool> written(history_.key_names.size());
+    for (const Step& step : history_.steps) {
+      if (step.kind == StepKind::write) written[step.key] = true;
     }
+    for (const std::size_t place : list_reads_) {
+      Step& read = history_.steps[place];
+      if (!written[read.key]) continue;
+      read.value = values_.number_of(list_in_words(history_, history_.list_of(read)));
+      read.list_count = 0;
+    }
+    history_.value_names = values_.all();
   }
 
   void end(const OpenCalls<Kept>::Open& open, Outcome outcome) {
@@ -97,16 +111,17 @@ class TransactionPairing {
   }
 
   void add(const Term& step, bool known) {
-    const std::string& what = step.children[0].text;
+    const std::optional<StepKind> kind = step_kind(step);
     const Key key = keys_.number_of(edn::to_text(step.children[1]));
     const Term& value = step.children[2];
-    if (what == "append") {
+    if (kind == StepKind::append) {
       history_.append(key, number_of(value));
-    } else if (what == "w") {
+    } else if (kind == StepKind::write) {
       history_.write(key, number_of(value));
     } else if (!known) {
       history_.read_without_result(key);
-    } else if (value.collection()) {
+    } else if (value.sequence()) {
+      list_reads_.push_back(history_.steps.size());
       std::vector<Value> elements;
       for (const Term& element : value.children) elements.push_back(number_of(element));
       history_.read_list(key, elements);
@@ -117,20 +132,27 @@ class TransactionPairing {
 
   Value number_of(const Term& term) { return values_.number_of(edn::to_text(term)); }
 
+  ReadingNotes& notes_;
   TransactionHistory history_;
   Names keys_;
   Names values_;
   OpenCalls<Kept> open_;
+  std::vector<std::size_t> list_reads_;  ///< among the history's steps
+  std::set<std::string> independent_keys_;
+  bool has_invocations_ = false;
+  std::optional<Event> first_completion_;                   ///< of a history without invocations
+  std::map<std::uint32_t, std::int64_t> last_completions_;  ///< there: their positions, by process
 };
 
 }  // namespace
 
-TransactionHistory read_transactions(std::string_view text) {
-  TransactionPairing pairing;
-  Event event;
+TransactionHistory read_transactions(std::string_view text, ReadingNotes* notes) {
   const auto source = make_event_source(text);
-  while (source->next(event)) pairing.take(event);
-  return pairing.finish();
+  TransactionPairing pairing(source->notes());
+  for (Event event; source->next_of_client(event);) pairing.take(event);
+  TransactionHistory history = pairing.finish();
+  if (notes != nullptr) *notes = source->notes();
+  return history;
 }
 
 }  // namespace faultline

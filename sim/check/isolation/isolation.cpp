@@ -6,54 +6,16 @@
 
 #include <fmt/format.h>
 
-#include "sim/check/isolation/atomic_visibility.hpp"
-#include "sim/check/isolation/cycles.hpp"
+#include "sim/check/isolation/cyclic_anomalies.hpp"
 #include "sim/check/isolation/dependency_graph.hpp"
 #include "sim/check/isolation/isolation_findings.hpp"
-#include "sim/check/isolation/isolation_wording.hpp"
 #include "sim/check/isolation/serial_order.hpp"
 #include "sim/check/isolation/transaction_versions.hpp"
+#include "sim/check/isolation/version_order_search.hpp"
 
 namespace faultline {
 namespace isolation {
 namespace {
-
-/// What dependencies show, beyond what single reads do.
-struct Cyclic {
-  AnomalySet found;
-  bool skew_bound_reached = false;      ///< perhaps there are cycles with one anti-dependency
-  bool fracture_bound_reached = false;  ///< perhaps there are more fractured reads
-  std::size_t dependencies = 0;
-};
-
-Cyclic find_cyclic(const TransactionHistory& history, const IsolationOptions& options,
-                   const Observations& observations, const DependencyGraph& graph,
-                   Findings& findings) {
-  Cyclic result;
-  result.dependencies = graph.edges();
-  std::vector<bool> doubtful;
-  for (const Transaction& each : history.transactions) {
-    doubtful.push_back(each.outcome == Outcome::unknown);
-  }
-  const CycleReport report =
-      find_cycles(graph, doubtful, {options.witnesses, options.search_bound});
-  result.skew_bound_reached = report.bound_reached;
-  result.fracture_bound_reached = !find_fractured_reads(history, observations, report.components,
-                                                        options.search_bound, findings);
-  for (std::size_t position = 0; position < anomaly_count; ++position) {
-    const FoundCycles& cycles = report.found[position];
-    if (cycles.count == 0) continue;
-    FoundAnomaly found;
-    found.anomaly = static_cast<Anomaly>(position);
-    found.count = cycles.count;
-    for (const Cycle& cycle : cycles.shortest) {
-      found.witnesses.push_back(witness_of(history, observations, found.anomaly, cycle));
-    }
-    findings.add(std::move(found));
-  }
-  result.found = findings.all();
-  return result;
-}
 
 /// What stands in the way of calling a level kept, given that nothing found breaks it; empty if
 /// nothing does.
@@ -99,11 +61,7 @@ AnomalySet anomalies_under_some_order(const TransactionHistory& history,
   brief.witnesses = 0;
   Findings findings(0);
   const DependencyGraph supposed = build_dependency_graph(history, observations);
-  const Cyclic cyclic = find_cyclic(history, brief, observations, supposed, findings);
-  AnomalySet possible = cyclic.found;
-  if (cyclic.skew_bound_reached) possible.insert(Anomaly::read_skew);
-  if (cyclic.fracture_bound_reached) possible.insert(Anomaly::fractured_read);
-  return possible;
+  return find_cyclic(history, brief, observations, supposed, findings).possible();
 }
 
 void count(const Observations& observations, IsolationResult& result) {
@@ -161,10 +119,16 @@ IsolationResult check_isolation(const TransactionHistory& history,
   const Cyclic cyclic = find_cyclic(history, options, observations, graph, findings);
   result.dependencies = cyclic.dependencies;
   result.anomalies = findings.take();
+  std::vector<Succession> proven;
+  if (options.order_effort > 0) proven = observations.successions;
   const AnomalySet possible =
       anomalies_under_some_order(history, options, observations, std::move(graph), cyclic.found);
   for (std::size_t position = 0; position < isolation_level_count; ++position) {
     result.levels.push_back(judge(static_cast<IsolationLevel>(position), cyclic, possible));
+  }
+  if (options.order_effort > 0) {
+    observations.successions = std::move(proven);
+    search_version_orders(history, options, observations, result);
   }
   return result;
 }

@@ -36,6 +36,9 @@ struct IsolationOptions {
   /// The most dependencies that the search for each kind of cycle looks at. Whether a level is
   /// broken hangs on it only for consistent view; beyond, witnesses may not be the shortest.
   std::uint64_t search_bound = 1'000'000;
+  /// For each level that would be unknown: the most dependencies that a search through all orders
+  /// of the versions looks at (version_order_search.hpp). 0: no such search.
+  std::uint64_t order_effort = 0;
 };
 
 /// Why one transaction must stand before another.
@@ -62,6 +65,8 @@ struct FoundAnomaly {
   /// are tied together by such cycles.
   std::size_t count = 0;
   std::vector<AnomalyWitness> witnesses;  ///< shortest first
+  /// Occurs under some orders of the versions; under all others, other anomalies break the level.
+  bool depends_on_order = false;
 };
 
 struct IsolationVerdict {
@@ -69,6 +74,8 @@ struct IsolationVerdict {
   Verdict verdict = Verdict::unknown;
   std::vector<Anomaly> broken_by;  ///< if invalid
   std::string reason;              ///< if unknown: what stood in the way
+  /// If invalid: no single anomaly is certain, but every order of the versions has one of them.
+  bool in_every_order = false;
 };
 
 struct IsolationResult {

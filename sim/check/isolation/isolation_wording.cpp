@@ -157,7 +157,7 @@ class CycleWording {
       case Shown::by_supposition:
         break;
     }
-    return "is assumed";
+    return "assumed in this case";
   }
 
   const TransactionHistory& history_;

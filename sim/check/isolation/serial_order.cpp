@@ -387,10 +387,10 @@ class OrderSearch {
         attempts_(std::min(most_attempts, most_edges / (graph.edges() + 1))) {}
 
   /// By transaction: its place in a serial order if one is found, else in the first that was tried.
-  std::vector<std::uint32_t> find() {
+  std::vector<std::uint32_t> find(bool backtrack) {
     Order first = attempt();
     const bool may_be_serial = (kinds_ & bit(EdgeKind::rw)) != 0;
-    if (!may_be_serial || first.serial) return std::move(first.places);
+    if (!backtrack || !may_be_serial || first.serial) return std::move(first.places);
     return mend(first.ways_out).value_or(std::move(first.places));
   }
 
@@ -436,8 +436,9 @@ bool has_open_order(const Observations& observations) {
 }
 
 void suppose_order(const TransactionHistory& history, const DependencyGraph& graph,
-                   Observations& observations) {
-  const std::vector<std::uint32_t> places = OrderSearch(history, graph, observations).find();
+                   Observations& observations, bool backtrack) {
+  const std::vector<std::uint32_t> places =
+      OrderSearch(history, graph, observations).find(backtrack);
   const VersionIndex& index = observations.index;
   std::vector<VersionId> versions;
   VersionId next = 0;

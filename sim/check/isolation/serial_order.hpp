@@ -19,8 +19,9 @@ namespace faultline::isolation {
 /// sorted.
 bool has_open_order(const Observations& observations);
 
-/// Puts all versions of each key in one order, by adding successions that nothing shows.
+/// Puts all versions of each key in one order, by adding successions that nothing shows. Without
+/// `backtrack`, that is the first order tried.
 void suppose_order(const TransactionHistory& history, const DependencyGraph& graph,
-                   Observations& observations);
+                   Observations& observations, bool backtrack = true);
 
 }  // namespace faultline::isolation

@@ -262,7 +262,9 @@ Verdict object(std::string_view kind, std::initializer_list<const char*> events)
             (event[type] == '?' ? ":invoke" : (event[type] == '!' ? ":ok" : ":info")) +
             ", :f :" + event.substr(type + 1, space - type - 1) + ", :value " + value + "}\n";
   }
-  return check_object(read_events(text), *find_object_kind(kind)).verdict;
+  return check_object(read_events(text, {"nil", contents_of(*find_object_kind(kind))}),
+                      *find_object_kind(kind))
+      .verdict;
 }
 
 TEST_CASE("a lock has one holder at a time") {

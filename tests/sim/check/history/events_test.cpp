@@ -81,11 +81,11 @@ TEST_CASE("types mean what Jepsen means by them") {
   CHECK(history.operations[0].error == Error::none);
   CHECK(history.operations[1].outcome == Outcome::unknown);
   CHECK(history.operations[1].completed == never);
-  CHECK(history.key_names == std::vector<std::string>{":x"});
-  // A log says more: the value was another one.
+  CHECK(history.key_names == std::vector<std::string>{"nil", ":x"});
+  // In a log too, a failure says only that nothing happened.
   const History log = read_events(
       "INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO  jepsen.util - 0\t:fail\t:cas\t[1 2]\n");
-  CHECK(log.operations[0].error == Error::mismatch);
+  CHECK(log.operations[0].error == Error::none);
 }
 
 TEST_CASE("an initial value takes the place of nil") {
@@ -123,11 +123,10 @@ TEST_CASE("what cannot be is refused with its line") {
   CHECK(complaint_about("{:process 0 :type :done :f :write :value 1}") ==
         "line 1: the type is :done (expected invoke, ok, fail or info)");
   CHECK(complaint_about("{:process 0 :f :write}") == "line 1: the event has no :type");
-  CHECK(complaint_about("{:type :ok :f :write}") == "line 1: the event has no :process");
-  CHECK(complaint_about("{:process 0 :type :ok}") == "line 1: the event has no :f");
+  CHECK(complaint_about(call + "{:type :ok :f :write}") == "line 2: the event has no :process");
+  CHECK(complaint_about("{:process 0 :type :ok}") ==
+        "line 1: the event has no :f (for transactions, use --model txn)");
   CHECK(complaint_about("{:process \"x\" :type :invoke :f :read}").find("an integer") !=
-        std::string::npos);
-  CHECK(complaint_about("{:process 0 :type :invoke :f :increment}").find("unknown operation") !=
         std::string::npos);
   CHECK(complaint_about("{:process 0 :type :invoke :f :cas :value 3}") ==
         "line 1: cas takes [expected new]");
@@ -145,12 +144,8 @@ TEST_CASE("what cannot be is refused with its line") {
         std::string::npos);
   CHECK(complaint_about("{:process 0 :type :invoke :f :write :value 1-2-3}") ==
         "line 1: \"1-2-3\" is not a number");
-  CHECK(complaint_about("{:process 0 :type :invoke :f :cas :value [7 [1 2]]}").find(":key") !=
-        std::string::npos);
   CHECK(complaint_about("INFO  jepsen.util - 0\t:invoke\t:rea") ==
         "line 1: not an event (expected process, :type, :function and value)");
-  CHECK(complaint_about("INFO  jeps") ==
-        "line 1: not a line of a Jepsen log (LEVEL  logger - message)");
   CHECK(complaint_about(std::string(100'000, '[')).find("nested") != std::string::npos);
 }
 
@@ -207,8 +202,6 @@ TEST_CASE("transactions that contradict themselves are refused") {
         "line 2: completes different steps than line 1 invoked");
   CHECK(refused("{:process 0 :type :invoke :f :txn :value [[:increment :x 1]]}")
             .find("is not a step") != std::string::npos);
-  CHECK(refused("{:process 0 :type :invoke :f :read :value nil}") ==
-        "line 1: \"read\" is not a transaction (txn)");
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 // of thousands of tiny histories: of stores of every level, of stores that lie, and plain noise.
 #include "tests/sim/check/isolation/isolation_oracle.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include <doctest/doctest.h>
@@ -116,9 +117,55 @@ std::vector<Comparison> comparisons() {
           {IsolationLevel::strong_snapshot_isolation, {false, true, true}}};
 }
 
+/// What one guess at the order of versions leaves unknown, the search must decide.
+void compare_search(const TransactionHistory& history, const IsolationResult& guessed,
+                    const std::vector<Comparison>& all) {
+  const auto is_unknown = [](const IsolationVerdict& each) {
+    return each.verdict == Verdict::unknown;
+  };
+  if (std::none_of(guessed.levels.begin(), guessed.levels.end(), is_unknown)) return;
+  CAPTURE(in_words(history));
+  IsolationOptions options;
+  options.order_effort = 1'000'000;
+  const IsolationResult result = check_isolation(history, options);
+  CHECK(std::none_of(result.levels.begin(), result.levels.end(), is_unknown));
+  for (const Comparison& each : all) {
+    CAPTURE(name_of(each.level));
+    CHECK((result[each.level].verdict == Verdict::valid) ==
+          exhaustively_explained(history, each.rules));
+  }
+}
+
+/// Transactions that write without reading, and reads of any version: few orders are proven.
+TransactionHistory blind_writes(Dice& dice) {
+  TransactionHistory history;
+  const std::uint32_t count = 4 + static_cast<std::uint32_t>(dice.roll(3));
+  const std::uint32_t writers = count - 2;
+  std::vector<std::int64_t> free_at(3);
+  std::vector<std::vector<Value>> written(2, {nil});
+  for (std::uint32_t id = 0; id < count; ++id) {
+    const auto process = static_cast<std::uint32_t>(dice.roll(free_at.size()));
+    const std::int64_t from = free_at[process] + dice.between(1, 4);
+    free_at[process] = from + dice.between(1, 6);
+    history.begin(process, at(from), at(free_at[process]));
+    for (Key key = 0; key < written.size(); ++key) {
+      if (id < writers && !dice.one_in(3)) {
+        written[key].push_back(id + 1);
+        history.write(key, id + 1);
+      } else if (id >= writers || dice.one_in(2)) {
+        const std::size_t skipped = written[key].size() > 1 ? 1 : 0;
+        history.read_register(key,
+                              written[key][skipped + dice.roll(written[key].size() - skipped)]);
+      }
+    }
+  }
+  return history;
+}
+
 void compare(const TransactionHistory& history, std::vector<Comparison>& all) {
   const IsolationResult result = check_isolation(history);
   REQUIRE(result.refused.empty());
+  compare_search(history, result, all);
   for (Comparison& each : all) {
     const bool explained = exhaustively_explained(history, each.rules);
     ++(explained ? each.kept : each.broken);
@@ -155,6 +202,18 @@ TEST_CASE("isolation of tiny histories of lists agrees with exhaustive search") 
   for (const Comparison& each : all) {
     if (each.rules.one_at_a_time) CHECK(each.unknown == 0);
   }
+}
+
+TEST_CASE("the search over version orders agrees with exhaustive search") {
+  std::size_t searched = 0;
+  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
+    Dice dice(seed);
+    const TransactionHistory history = blind_writes(dice);
+    const IsolationResult guessed = check_isolation(history);
+    if (guessed[IsolationLevel::strict_serializable].verdict == Verdict::unknown) ++searched;
+    compare_search(history, guessed, comparisons());
+  }
+  CHECK(searched > 100);
 }
 
 TEST_CASE("isolation of tiny histories of registers agrees with exhaustive search") {

@@ -1,45 +1,23 @@
-// The judge of isolation on published histories, on bad ones, and on what its witnesses say.
+// The judge of isolation on small histories, on bad ones, and on what its witnesses say.
 #include "sim/check/isolation/isolation.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <set>
 #include <string>
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
-#include "tests/figures.hpp"
 #include "tests/sim/check/isolation/transaction_text.hpp"
 
 namespace faultline::testing {
 namespace {
 
 using Names = std::set<std::string>;
-using nlohmann::json;
-
-Names names_of(const std::vector<IsolationLevel>& levels) {
-  Names names;
-  for (const IsolationLevel level : levels) names.emplace(name_of(level));
-  return names;
-}
 
 Names found_in(const IsolationResult& result) {
   Names names;
   for (const FoundAnomaly& each : result.anomalies) names.emplace(name_of(each.anomaly));
   return names;
-}
-
-TransactionHistory history_of(const json& published) {
-  const auto lines = published.at("transactions").get<std::vector<std::string>>();
-  if (published.value("sequential", false)) return one_by_one(lines);
-  if (!published.contains("processes")) return concurrently(lines);
-  return in_processes(lines, published.at("processes").get<std::vector<std::uint32_t>>());
-}
-
-const IsolationVerdict& level_called(const IsolationResult& result, const std::string& name) {
-  return *std::find_if(result.levels.begin(), result.levels.end(),
-                       [&](const IsolationVerdict& each) { return name_of(each.level) == name; });
 }
 
 std::string only_explanation(const IsolationResult& result, Anomaly anomaly) {
@@ -55,38 +33,18 @@ IsolationResult judge(const std::vector<std::string>& lines) {
 
 }  // namespace
 
-TEST_CASE("published histories show the published anomalies and break the published levels") {
-  std::ifstream file(FAULTLINE_TEST_DIR "/isolation_histories.json");
-  const json published = json::parse(file);
-  REQUIRE(published.at("cases").size() == 35);
-  std::size_t agreed = 0;
-  for (const json& each : published.at("cases")) {
-    CAPTURE(each.at("name").get<std::string>());
-    IsolationOptions options;
-    options.excerpt = each.value("excerpt", false);
-    options.keys_are_sequential = each.value("keys_are_sequential", false);
-    const IsolationResult result = check_isolation(history_of(each), options);
-    REQUIRE(result.refused.empty());
-    const Names found = found_in(result);
-    bool all_found = true;
-    for (const json& anomaly : each.at("finds")) {
-      all_found = all_found && found.contains(anomaly.get<std::string>());
-    }
-    CHECK(all_found);
-    if (all_found) ++agreed;
-    for (const json& level : each.at("breaks")) {
-      CHECK(level_called(result, level.get<std::string>()).verdict == Verdict::invalid);
-    }
-    const json& first = each.contains("breaks_first") ? each.at("breaks_first") : each.at("breaks");
-    CHECK(names_of(weakest_broken(result)) == first.get<Names>());
-    for (const json& level : each.value("holds", json::array())) {
-      CHECK(level_called(result, level.get<std::string>()).verdict == Verdict::valid);
-    }
-    for (const IsolationVerdict& verdict : result.levels)
-      CHECK(verdict.verdict != Verdict::unknown);
-  }
-  note_figure("Verdicts of other judges on recorded histories", "Elle: anomalies of transactions",
-              "", 35, static_cast<double>(agreed));
+TEST_CASE("a stale read of blind writes is refuted in both orders of the writes") {
+  const TransactionHistory history = one_by_one({"write x 1", "write x 2", "read x 1"});
+  IsolationOptions options;
+  options.order_effort = 10'000;
+  const IsolationResult result = check_isolation(history, options);
+  CHECK(result[IsolationLevel::strong_session_serializable].verdict == Verdict::valid);
+  const IsolationVerdict& strict = result[IsolationLevel::strict_serializable];
+  CHECK(strict.verdict == Verdict::invalid);
+  CHECK(strict.in_every_order);
+  CHECK(found_in(result) == Names{"G0-realtime", "G-single-realtime"});
+  options.order_effort = 1;
+  CHECK(check_isolation(history, options)[strict.level].verdict == Verdict::unknown);
 }
 
 TEST_CASE("writers that were never answered are put in the order that readers need") {

@@ -98,23 +98,4 @@ inline TransactionHistory one_by_one(const std::vector<std::string>& lines) {
   return text.history();
 }
 
-/// Transactions of one process follow each other, all others are concurrent.
-inline TransactionHistory in_processes(const std::vector<std::string>& lines,
-                                       const std::vector<std::uint32_t>& processes) {
-  constexpr std::int64_t end = 1'000'000;
-  TransactionText text;
-  std::map<std::uint32_t, std::int64_t> of_process;
-  for (const std::uint32_t process : processes) ++of_process[process];
-  std::map<std::uint32_t, std::int64_t> begun;
-  for (std::size_t id = 0; id < lines.size(); ++id) {
-    const std::uint32_t process = processes[id];
-    const std::int64_t place = begun[process]++;
-    // All overlap where no process changes from one transaction to the next.
-    const std::int64_t from = place == 0 ? 0 : end + place;
-    const std::int64_t to = place + 1 == of_process[process] ? 2 * end : end + place + 1;
-    text.add(lines[id], process, from, to);
-  }
-  return text.history();
-}
-
 }  // namespace faultline::testing

@@ -14,6 +14,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/figures.hpp"
+#include "tests/references.hpp"
 #include "tests/sim/components/eviction/replay.hpp"
 
 namespace faultline {
@@ -24,13 +25,9 @@ struct BlockRequest {
   std::uint64_t size;
 };
 
-/// FAULTLINE_CACHE_TRACES: a folder with cloudPhysicsIO.csv (version,time,op,size,lbn).
-std::vector<BlockRequest> read_trace() {
-  const char* const given = std::getenv("FAULTLINE_CACHE_TRACES");
-  const std::string folder =
-      given != nullptr ? given : FAULTLINE_SOURCE_DIR "/../shared/references/cache";
-  std::ifstream in(folder + "/cloudPhysicsIO.csv");
-  if (!in) MESSAGE("not compared: there is no " << folder << "/cloudPhysicsIO.csv");
+/// The columns are version, time, op, size, lbn.
+std::vector<BlockRequest> read_trace(const std::filesystem::path& file) {
+  std::ifstream in(file);
   std::vector<BlockRequest> requests;
   std::map<std::uint64_t, std::uint64_t> sizes;
   std::string line;
@@ -62,8 +59,9 @@ constexpr Expected expected[]{
 };
 
 TEST_CASE("CloudPhysics' trace: as many misses as libCacheSim counts") {
-  const std::vector<BlockRequest> trace = read_trace();
-  if (trace.empty()) return;
+  const auto file = testing::reference_or_skip("cache/cloudPhysicsIO.csv");
+  if (!file) return;
+  const std::vector<BlockRequest> trace = read_trace(*file);
   REQUIRE(trace.size() == 113'872);
   for (const Expected& row : expected) {
     for (std::size_t i = 0; i < std::size(mebibytes); ++i) {

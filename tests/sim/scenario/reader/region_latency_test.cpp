@@ -12,6 +12,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/close_to.hpp"
+#include "tests/references.hpp"
 
 namespace faultline {
 namespace {
@@ -90,16 +91,11 @@ TEST_CASE("regions of different providers, and unknown ones, have no measured la
 }
 
 TEST_CASE("the tables are those that were published") {
-  // FAULTLINE_LATENCY_TABLES: a folder with fantoch's averages as CSV.
-  const char* const given = std::getenv("FAULTLINE_LATENCY_TABLES");
-  const std::string folder =
-      given != nullptr ? given : FAULTLINE_SOURCE_DIR "/../shared/references/latency";
+  const auto folder = testing::reference_or_skip("latency");  // fantoch's averages as CSV
+  if (!folder) return;
   for (const char* name : {"aws_2020_06_05_rtt_avg_ms.csv", "gcp_rtt_avg_ms.csv"}) {
-    std::ifstream in(folder + "/" + name);
-    if (!in) {
-      MESSAGE("not compared: there is no " << folder << "/" << name);
-      continue;
-    }
+    std::ifstream in(*folder / name);
+    REQUIRE(in.good());
     std::string line;
     std::getline(in, line);
     std::vector<std::string> columns;

@@ -1,0 +1,48 @@
+#include "sim/check/isolation/cyclic_anomalies.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "sim/check/isolation/atomic_visibility.hpp"
+#include "sim/check/isolation/cycles.hpp"
+#include "sim/check/isolation/isolation_wording.hpp"
+
+namespace faultline::isolation {
+
+AnomalySet Cyclic::possible() const {
+  AnomalySet anomalies = found;
+  if (skew_bound_reached) anomalies.insert(Anomaly::read_skew);
+  if (fracture_bound_reached) anomalies.insert(Anomaly::fractured_read);
+  return anomalies;
+}
+
+Cyclic find_cyclic(const TransactionHistory& history, const IsolationOptions& options,
+                   const Observations& observations, const DependencyGraph& graph,
+                   Findings& findings) {
+  Cyclic result;
+  result.dependencies = graph.edges();
+  std::vector<bool> doubtful;
+  for (const Transaction& each : history.transactions) {
+    doubtful.push_back(each.outcome == Outcome::unknown);
+  }
+  const CycleReport report =
+      find_cycles(graph, doubtful, {options.witnesses, options.search_bound});
+  result.skew_bound_reached = report.bound_reached;
+  result.fracture_bound_reached = !find_fractured_reads(history, observations, report.components,
+                                                        options.search_bound, findings);
+  for (std::size_t position = 0; position < anomaly_count; ++position) {
+    const FoundCycles& cycles = report.found[position];
+    if (cycles.count == 0) continue;
+    FoundAnomaly found;
+    found.anomaly = static_cast<Anomaly>(position);
+    found.count = cycles.count;
+    for (const Cycle& cycle : cycles.shortest) {
+      found.witnesses.push_back(witness_of(history, observations, found.anomaly, cycle));
+    }
+    findings.add(std::move(found));
+  }
+  result.found = findings.all();
+  return result;
+}
+
+}  // namespace faultline::isolation

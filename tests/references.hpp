@@ -1,0 +1,35 @@
+// Other projects' data, which tests compare with and which is not part of this repository. It is in
+// the folder that FAULTLINE_REFERENCES names, or else in ../shared/references.
+#pragma once
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+#include <optional>
+#include <stdexcept>
+#include <string>
+
+namespace faultline::testing {
+
+/// A file or a folder of that data. If it is absent, CTest reports the test as skipped, whatever
+/// else happens in it: so ask before the first assertion, and return at once.
+inline std::optional<std::filesystem::path> reference_or_skip(const std::filesystem::path& name) {
+  const char* const given = std::getenv("FAULTLINE_REFERENCES");
+  std::filesystem::path path =
+      given != nullptr ? given : FAULTLINE_SOURCE_DIR "/../shared/references";
+  path /= name;
+  if (std::filesystem::exists(path)) return path;
+  // tests/CMakeLists.txt looks for the first word.
+  std::cout << "SKIPPED: there is no " << path.string() << " (set FAULTLINE_REFERENCES)\n";
+  return std::nullopt;
+}
+
+inline std::string reference_text(const std::filesystem::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  if (!in) throw std::runtime_error("cannot read " + file.string());
+  return {std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
+}
+
+}  // namespace faultline::testing

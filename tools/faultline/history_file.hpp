@@ -1,0 +1,25 @@
+// Reads the history that `check` or `export` is given, and says what was left out of it.
+#pragma once
+
+#include <string>
+
+#include "sim/check/history/events.hpp"
+#include "sim/scenario/reader/json.hpp"
+
+namespace faultline {
+
+/// The whole file in UTF-8, with line feeds. Throws BadInput, or std::bad_alloc: never a part of
+/// it.
+std::string read_history_text(const std::string& path);
+
+/// In any format. Throws BadInput.
+History parse_history(const std::string& path, const std::string& text, const EventOptions& options,
+                      ReadingNotes& notes);
+
+/// "2 events of process :nemesis, 5 log lines that are not events"; empty if nothing was ignored.
+std::string ignored_in_words(const ReadingNotes& notes);
+/// ":transfer, :compact".
+std::string unknown_functions_in_words(const ReadingNotes& notes);
+Json ignored_json(const ReadingNotes& notes);
+
+}  // namespace faultline
