@@ -113,7 +113,9 @@ void require_sense(const History& history, const JudgeOptions& options) {
 }
 
 [[noreturn]] void refuse_empty(const CheckRequest& request, const std::string& missing) {
-  const std::string ignored = ignored_in_words(request.notes);
+  std::string ignored = ignored_in_words(request.notes);
+  if (request.notes.other_lines > 0)
+    ignored += " (a file in EDN or JSON must start with its events)";
   refuse(request.history, fmt::format("has no {}, so there is nothing to check{}", missing,
                                       ignored.empty() ? "" : "; ignored: " + ignored));
 }
@@ -331,8 +333,8 @@ int check_all_levels(const History& history, const CheckRequest& options) {
 
 // ---- transactions -----------------------------------------------------------------------------
 
-/// About a second for each level that needs the search.
-constexpr std::uint64_t default_order_effort = 1'000'000;
+/// Up to about a quarter of a second for each level that needs the search.
+constexpr std::uint64_t default_order_effort = 300'000;
 
 IsolationLevel isolation_level(const JudgeOptions& options) {
   std::string known;

@@ -230,6 +230,10 @@ class LogSource final : public EventSource {
     }
     const std::string_view message = logged_event(line);
     if (!message.empty()) layout_ = Layout::logged;
+    for (const std::string_view type : {"\t:invoke\t", "\t:ok\t", "\t:fail\t"}) {
+      if (!message.empty() || line.find(type) == line.npos) continue;
+      complain_of_line(number_, "the event has no process (expected an integer before its type)");
+    }
     return message;
   }
 
@@ -244,6 +248,7 @@ class LogSource final : public EventSource {
       return *std::move(field);
     };
     event.line = number_;
+    event.key = Term{};
     event.process = process_name(next());
     event.type = type_of(next(), number_);
     try {

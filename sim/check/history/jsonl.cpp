@@ -114,7 +114,7 @@ class Line {
   Line(std::size_t number, const std::string& text) : number_(number) {
     try {
       object_ = Json::parse(text);
-    } catch (const Json::parse_error& error) {
+    } catch (const Json::exception& error) {
       complain(fmt::format("not JSON: {}", error.what()));
     }
     if (!object_.is_object()) complain("not a JSON object");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -36,15 +37,29 @@ class VersionOrderSearch {
     if (const std::optional<Verdict> verdict = try_one_order(open)) return *verdict;
     // The order that was just tried comes second.
     const Verdict reversed = assuming(open.later, open.earlier);
-    return reversed == Verdict::invalid ? assuming(open.earlier, open.later) : reversed;
+    // A refutation that did not need the assumption holds for the other branch too.
+    if (reversed != Verdict::invalid || refutation_.assumptions.erase(assumed_.size()) == 0) {
+      return reversed;
+    }
+    Refutation first = std::move(refutation_);
+    const Verdict verdict = assuming(open.earlier, open.later);
+    if (verdict == Verdict::invalid && refutation_.assumptions.erase(assumed_.size()) > 0) {
+      refutation_.assumptions.merge(first.assumptions);
+      refutation_.anomalies.merge(first.anomalies);
+    }
+    return verdict;
   }
 
   /// If valid: the anomalies under the order that was found.
   AnomalySet remaining() const { return remaining_; }
   /// If invalid: what ended the branches.
-  const std::map<Anomaly, FoundAnomaly>& refutations() const { return refutations_; }
+  const std::map<Anomaly, FoundAnomaly>& refutations() const { return refutation_.anomalies; }
 
  private:
+  struct Refutation {
+    std::set<std::size_t> assumptions;  ///< that it may rest on: positions in assumed_
+    std::map<Anomaly, FoundAnomaly> anomalies;
+  };
   struct Outcome {
     AnomalySet possible;
     std::optional<FoundAnomaly> violation;  ///< of the level
@@ -60,11 +75,38 @@ class VersionOrderSearch {
     return {cyclic.possible(), std::nullopt};
   }
 
-  Verdict refuted_by(FoundAnomaly found) {
+  /// `is_total`: the anomaly was found under the only order that the assumptions allow.
+  Verdict refuted_by(FoundAnomaly found, bool is_total) {
+    refutation_ = {};
+    for (std::size_t place = 0; place < assumed_.size(); ++place) {
+      if (is_total || may_rest_on(found.witnesses.at(0), assumed_[place])) {
+        refutation_.assumptions.insert(place);
+      }
+    }
     found.depends_on_order = true;
     const Anomaly anomaly = found.anomaly;
-    refutations_.try_emplace(anomaly, std::move(found));
+    refutation_.anomalies.emplace(anomaly, std::move(found));
     return Verdict::invalid;
+  }
+
+  /// All dependencies that a succession adds lead to the writer of its later version. A fractured
+  /// read rests on the order of a key that its reader reads.
+  bool may_rest_on(const AnomalyWitness& witness, const Succession& succession) const {
+    const VersionIndex& index = observations_.index;
+    if (witness.cycle.empty())
+      return reads_key(witness.transactions.back(), index.key(succession.later));
+    return std::any_of(witness.cycle.begin(), witness.cycle.end(), [&](const DependencyEdge& edge) {
+      if (edge.to != index.writer(succession.later)) return false;
+      if (edge.kind == Dependency::ww) return edge.from == index.writer(succession.earlier);
+      return edge.kind == Dependency::rw && has_read(edge.from, succession.earlier);
+    });
+  }
+
+  bool reads_key(TransactionId reader, Key key) const {
+    const auto steps = history_.steps_of(history_.transactions[reader]);
+    return std::any_of(steps.begin(), steps.end(), [&](const Step& step) {
+      return step.kind == StepKind::read && step.key == key;
+    });
   }
 
   /// A verdict, or else in `open` the two versions to branch on.
@@ -73,7 +115,7 @@ class VersionOrderSearch {
     const std::uint64_t cost = 2 * (graph.edges() + history_.steps.size()) + 1;
     if (cost > effort_) return Verdict::unknown;
     effort_ -= cost;
-    if (auto violation = examine(graph).violation) return refuted_by(*std::move(violation));
+    if (auto violation = examine(graph).violation) return refuted_by(*std::move(violation), false);
 
     std::vector<Succession> total = observations_.successions;
     suppose_order(history_, graph, observations_, false);
@@ -85,7 +127,7 @@ class VersionOrderSearch {
     }
     if (!outcome.violation) return Verdict::unknown;
     const Succession* chosen = most_involved(total, outcome.violation->witnesses.at(0));
-    if (chosen == nullptr) return refuted_by(*std::move(outcome.violation));
+    if (chosen == nullptr) return refuted_by(*std::move(outcome.violation), true);
     open = *chosen;
     return std::nullopt;
   }
@@ -114,17 +156,14 @@ class VersionOrderSearch {
     return std::binary_search(all.begin(), all.end(), wanted, by_versions);
   }
 
-  /// 2 if the succession makes an edge of the cycle, 1 if its writer is in the witness, else 0.
+  /// Higher if reversing the succession is more likely to remove the anomaly.
   int involvement(const Succession& succession, const AnomalyWitness& witness) const {
-    const VersionIndex& index = observations_.index;
-    const TransactionId writer = index.writer(succession.later);
-    for (const DependencyEdge& edge : witness.cycle) {
-      if (edge.to != writer) continue;
-      if (edge.kind == Dependency::ww && edge.from == index.writer(succession.earlier)) return 2;
-      if (edge.kind == Dependency::rw && has_read(edge.from, succession.earlier)) return 2;
-    }
-    const auto& involved = witness.transactions;
-    return std::find(involved.begin(), involved.end(), writer) != involved.end() ? 1 : 0;
+    if (!may_rest_on(witness, succession)) return 0;
+    // Of a fractured read: the write that the reader has missed.
+    const bool missed =
+        observations_.index.writer(succession.later) == witness.transactions.front() &&
+        !has_read(witness.transactions.back(), succession.later);
+    return witness.cycle.empty() && missed ? 2 : 1;
   }
 
   bool has_read(TransactionId reader, VersionId version) const {
@@ -140,7 +179,9 @@ class VersionOrderSearch {
     const Succession assumed{earlier, later, no_transaction, Shown::by_supposition};
     const auto place = std::upper_bound(all.begin(), all.end(), assumed, by_versions) - all.begin();
     all.insert(all.begin() + place, assumed);
+    assumed_.push_back(assumed);
     const Verdict verdict = search();
+    assumed_.pop_back();
     all.erase(all.begin() + place);
     return verdict;
   }
@@ -151,7 +192,8 @@ class VersionOrderSearch {
   IsolationLevel level_;
   std::uint64_t effort_;  ///< that is left
   AnomalySet remaining_;
-  std::map<Anomaly, FoundAnomaly> refutations_;
+  std::vector<Succession> assumed_;
+  Refutation refutation_;  ///< of the branch that has just ended
 };
 
 void accept_levels_without(AnomalySet anomalies, IsolationResult& result) {

@@ -2,8 +2,9 @@
 //
 // The search guesses one total order. If that breaks the level, it picks two adjacent versions
 // that the offending cycle depends on and that nothing orders, and tries both of their orders. A
-// branch ends when its assumptions alone break the level. The problem is NP-complete
-// (Papadimitriou, JACM 1979), hence IsolationOptions::order_effort.
+// branch ends when its assumptions alone break the level; the search then jumps back to the last
+// assumption that this needed. The problem is NP-complete (Papadimitriou, JACM 1979), hence
+// IsolationOptions::order_effort.
 #pragma once
 
 #include "sim/check/isolation/isolation.hpp"

@@ -98,7 +98,7 @@ TEST_CASE("every model takes tuples of independent keys") {
         Example{"append", "append", "read", "[5]", "[6]"},
         Example{"set", "add", "read", "#{5}", "#{6}"}, Example{"counter", "add", "read", "5", "6"},
         Example{"queue", "enqueue", "dequeue", "5", "6"}}) {
-    CAPTURE(each.model);
+    CAPTURE(std::string(each.model));
     const auto first_returns = [&](const char* result) {
       return is_linearizable(each.model, {{each.update, "[:a 5]"},
                                           {each.update, "[:b 6]"},
@@ -181,8 +181,8 @@ TEST_CASE("what is left out is counted") {
 }
 
 TEST_CASE("a damaged event in a log is refused, not skipped") {
-  for (const char* line :
-       {"0\t:o", "0\t:ok\t:read", "0\t:ok\t:read\t[1", "jepsen.util - 0\t:done\t:read\t1"}) {
+  for (const char* line : {"0\t:o", "0.0\t:ok\t:read\t1", "0\t:ok\t:read", "0\t:ok\t:read\t[1",
+                           "jepsen.util - 0\t:done\t:read\t1"}) {
     CAPTURE(line);
     CHECK_THROWS_WITH(read_events(std::string("0\t:invoke\t:read\tnil\n") + line),
                       doctest::Contains("line 2: "));

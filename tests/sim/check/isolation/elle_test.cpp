@@ -91,8 +91,6 @@ void check_levels(const IsolationResult& result, const nlohmann::json& example) 
   } else if (result.find(Anomaly::fractured_read) != nullptr &&
              weakest.contains("consistent-view")) {
     CHECK(weakest_violated(result) == NameSet{"read-atomic"});
-  } else if (weakest.contains("consistent-view")) {
-    CHECK(weakest_violated(result) == NameSet{"consistent-view"});  // repeatable read implies it
   } else if (!weakest.empty()) {
     CHECK(weakest_violated(result) == weakest);
   }

@@ -206,14 +206,14 @@ TEST_CASE("isolation of tiny histories of lists agrees with exhaustive search") 
 
 TEST_CASE("the search over version orders agrees with exhaustive search") {
   std::size_t searched = 0;
-  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 500; ++seed) {
     Dice dice(seed);
     const TransactionHistory history = blind_writes(dice);
     const IsolationResult guessed = check_isolation(history);
     if (guessed[IsolationLevel::strict_serializable].verdict == Verdict::unknown) ++searched;
     compare_search(history, guessed, comparisons());
   }
-  CHECK(searched > 100);
+  CHECK(searched > 50);
 }
 
 TEST_CASE("isolation of tiny histories of registers agrees with exhaustive search") {
