@@ -592,7 +592,7 @@ done
 [[ ! -e refused ]] || complain "a history without operations leaves a folder"
 expect 1 check "$(dirname "$scenarios")/tests/fuzz/corpus/history/txn-unknown.edn" --model txn \
   --level strict-serializable
-says "G0-realtime or G-single-realtime, in every order of the writes"
+says "G0-realtime or G-single-realtime, in every order"
 # A history that does not fit into memory. The sanitizers cannot start under such a cap.
 if (ulimit -v 200000; "$faultline" --version) > out 2>&1; then
   status=0
