@@ -25,7 +25,7 @@ namespace {
 using Table = std::map<std::pair<std::string, std::string>, Duration, std::less<>>;
 
 CsvTable by_region(std::string_view csv) {
-  return {std::string(csv), [](std::string_view heading) { return heading == "region"; }};
+  return CsvTable(std::string(csv), [](std::string_view heading) { return heading == "region"; });
 }
 
 void add(Table& table, std::string_view csv) {
