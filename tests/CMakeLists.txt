@@ -28,13 +28,18 @@ if(FAULTLINE_HAS_LLD)
 endif()
 
 # What is fuzzed is also tested, on the corpus that fuzzing has left behind.
-add_library(faultline_fuzzed STATIC fuzz/reader_properties.cpp)
+file(GLOB properties CONFIGURE_DEPENDS fuzz/*_properties.cpp)
+add_library(faultline_fuzzed STATIC ${properties})
 target_link_libraries(faultline_fuzzed PUBLIC faultline_scenario faultline_models)
 faultline_compile_as(faultline_fuzzed cold)
 if(FAULTLINE_FUZZ)
-  add_executable(fuzz_read_scenario fuzz/read_scenario.cpp)
-  target_link_libraries(fuzz_read_scenario PRIVATE faultline_fuzzed)
-  target_link_options(fuzz_read_scenario PRIVATE -fsanitize=fuzzer)
+  file(GLOB fuzzers CONFIGURE_DEPENDS fuzz/read_*.cpp)
+  foreach(source IN LISTS fuzzers)
+    get_filename_component(name ${source} NAME_WE)
+    add_executable(fuzz_${name} ${source})
+    target_link_libraries(fuzz_${name} PRIVATE faultline_fuzzed)
+    target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+  endforeach()
 endif()
 
 # The tests of a folder are the program test_FOLDER. Its group or family is their label, and the
@@ -55,7 +60,9 @@ function(faultline_tests folder)
   # Run in the source tree: without a path in them, ccache has them for every checkout.
   target_compile_definitions(test_${name} PRIVATE
     FAULTLINE_SOURCE_DIR="." FAULTLINE_TEST_DIR="tests/${folder}")
-  doctest_discover_tests(test_${name} TEST_PREFIX "${name}: " PROPERTIES LABELS ${label}
+  # See references.hpp for what is skipped.
+  doctest_discover_tests(test_${name} TEST_PREFIX "${name}: "
+                         PROPERTIES LABELS ${label} SKIP_REGULAR_EXPRESSION SKIPPED:
                          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   if(NOT TARGET tests_${label})
     add_custom_target(tests_${label})
@@ -75,7 +82,16 @@ add_test(NAME cli COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli.sh $<TARGET_FILE:fault
 add_test(NAME usability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usability.sh $<TARGET_FILE:faultline>)
 add_test(NAME summaries COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/summaries.sh $<TARGET_FILE:faultline>)
 add_test(NAME output COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/output.sh $<TARGET_FILE:faultline>)
+add_test(NAME names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/names.sh $<TARGET_FILE:faultline>)
+add_test(NAME other_tools
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_tools.sh $<TARGET_FILE:faultline>)
 add_test(NAME bad_input COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_input.sh $<TARGET_FILE:faultline>)
+add_test(NAME csv COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/csv.sh $<TARGET_FILE:faultline>)
+add_test(NAME platforms
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/platforms/platforms.sh $<TARGET_FILE:faultline>)
+add_test(NAME platform_examples
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/platforms/examples.sh $<TARGET_FILE:faultline>)
+set_tests_properties(platform_examples PROPERTIES SKIP_RETURN_CODE 77)
 # A sample of scenarios, each twice: random faults, sessions that wait, data types that merge,
 # chains, entries that expire at random.
 foreach(scenario cap/quorum-ap replication/old-leader multi_leader/merging chain_replication/craq
@@ -92,10 +108,11 @@ add_test(NAME tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools.sh)
 add_test(NAME plugin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plugin/plugin.sh ${CMAKE_BINARY_DIR}
                              ${CMAKE_CXX_COMPILER})
 # Nobody packages a sanitized build. Of executors only waiting would be seen twice: what they run is
-# what `sweep` runs under the sanitizers.
+# what `sweep` runs under the sanitizers. A sanitized program cannot start under ulimit -v.
 if(NOT FAULTLINE_SANITIZE)
   add_test(NAME executors
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/executors.sh $<TARGET_FILE:faultline>)
+  add_test(NAME limits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/limits.sh $<TARGET_FILE:faultline>)
   add_test(NAME package COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package.sh ${CMAKE_BINARY_DIR})
 endif()
 

@@ -11,6 +11,7 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
+#include "sim/engine/platform_file.hpp"
 #include "sim/experiment/hunt/hunt.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
@@ -33,6 +34,7 @@
 #include "tools/faultline/man_page.hpp"
 #include "tools/faultline/models.hpp"
 #include "tools/faultline/output.hpp"
+#include "tools/faultline/output_filter.hpp"
 #include "tools/faultline/placement.hpp"
 #include "tools/faultline/plugins.hpp"
 #include "tools/faultline/report.hpp"
@@ -247,7 +249,8 @@ void add_output_options(CLI::App& command, RunOptions& options) {
   command.add_flag("--json", options.json, "print result.json and the scenario instead of text");
   command
       .add_flag("--trace", options.trace,
-                "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
+                "record every message in messages.jsonl, trace.json (Perfetto), and otlp.json and "
+                "spans.jsonl (OpenTelemetry)")
       ->needs(out);
   command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
 }
@@ -463,6 +466,12 @@ int run_guarded(int argc, char** argv) {
   } catch (const CannotWrite& error) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_bad_input;
+  } catch (const MissingRoute& error) {
+    fmt::print(stderr, "{}\n", error.what());
+    return exit_bad_input;
+  } catch (const std::bad_alloc&) {
+    std::fputs("faultline: out of memory (use a smaller input, or allow more memory)\n", stderr);
+    return exit_bad_input;
   } catch (const NotDrawn& error) {
     return error.status;
   } catch (const std::exception& error) {
@@ -476,5 +485,6 @@ int run_guarded(int argc, char** argv) {
 }  // namespace faultline
 
 int main(int argc, char** argv) {
+  faultline::install_output_filter();
   return faultline::finish_output(faultline::run_guarded(argc, argv));
 }

@@ -9,7 +9,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/core/trimmed.hpp"
+#include "sim/core/empirical.hpp"
+#include "sim/core/escape.hpp"
+#include "sim/core/same_word.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
@@ -20,10 +22,7 @@ constexpr std::size_t longest_name = 100;
 
 /// Terminals take orders from control characters, and texts are shown there.
 const std::string& without_control(const std::string& text) {
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    const bool is_c1 = c == 0xC2 && static_cast<unsigned char>(text[i + 1]) < 0xA0;  // in UTF-8
-    if ((c >= 0x20 && c != 0x7F && !is_c1) || c == '\n' || c == '\t') continue;
+  if (has_control(text, "\n\t")) {
     throw BadValue("control character in a string (only \\n and \\t are allowed)");
   }
   return text;
@@ -244,19 +243,6 @@ bool has_unread(const Json& value) {
          (value.is_structured() && std::any_of(value.begin(), value.end(), has_unread));
 }
 
-/// FILE of each "empirical(FILE, COLUMN)" in it.
-std::vector<std::string> files_of_distribution(std::string_view text) {
-  constexpr std::string_view family = "empirical";
-  std::vector<std::string> names;
-  for (std::size_t at = text.find(family); at != text.npos; at = text.find(family, at)) {
-    const std::size_t begin = std::min(text.find('(', at), text.size() - 1) + 1;
-    at = std::min(text.find_first_of(",)", begin), text.size());
-    names.emplace_back(trimmed(text.substr(begin, at - begin)));
-  }
-  return names;
-}
-
-/// Reads {"us-east-1": 3, ...}. Reports each bad entry at its own place, and then gives nothing.
 /// See ParameterInfo::list.
 ParameterValue joined(const Json& items) {
   std::string text;
@@ -271,6 +257,7 @@ ParameterValue joined(const Json& items) {
   return without_control(text);
 }
 
+/// Reads {"us-east-1": 3, ...}. Reports each bad entry at its own place, and then gives nothing.
 std::optional<CountsByRegion> counts_by_region(Reading& reading, const ParameterInfo& info,
                                                const Located& at) {
   CountsByRegion counts;
@@ -298,14 +285,21 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
     return counts &&
            attempt(at.pointer, [&] { list.assign(settings, info.name, *counts, folder); });
   }
-  return attempt(at.pointer, [&] {
+  const bool assigned = attempt(at.pointer, [&] {
     const ParameterValue value =
         info.list && at.value->is_structured() ? joined(*at.value) : value_for(info, *at.value);
     list.assign(settings, info.name, value, folder);
     const auto* const written = std::get_if<std::string>(&value);
     if (info.kind != ParameterKind::distribution || written == nullptr) return;
-    for (const std::string& name : files_of_distribution(*written)) path_of(name);
+    for (EmpiricalFile& file : empirical_files(*written, info.unit, folder)) {
+      path_of(file.name);
+      notes_on_files.push_back({at.pointer, std::move(file.name), std::move(file.notes)});
+    }
   });
+  if (!assigned && at.value->is_string()) {
+    note_spelling(at.pointer, at.value->get<std::string>(), spellings_of_choices(info));
+  }
+  return assigned;
 }
 
 std::optional<std::string> Reading::text(const Located& at) {
@@ -395,10 +389,12 @@ bool Reading::is_list(const Located& at, const char* what) {
 }
 
 void Reading::check_name(const char* whose, const std::string& name, const std::string& object) {
-  const bool sound = std::none_of(name.begin(), name.end(), [](char c) {
-    return std::string_view("/@,\"\\").find(c) != std::string_view::npos ||
-           static_cast<unsigned char>(c) < 0x20 || c == 0x7F;
-  });
+  if (has_control(name)) {
+    problem_at_key(object, name,
+                   fmt::format("the name of a {} has a control character (remove it)", whose));
+    return;
+  }
+  const bool sound = name.find_first_of("/@,\"\\") == std::string::npos;
   if (sound && !name.empty() && name.size() <= longest_name) return;
   problem_at_key(
       object, name,
@@ -489,6 +485,7 @@ std::optional<std::uint32_t> Reading::service(const std::string& name, const std
   }
   std::vector<std::string> names;
   for (const ServiceSettings& known : services) names.push_back(known.name);
+  note_spelling(pointer, name, names);
   problem(pointer, fmt::format("unknown service \"{}\" ({})", name, hint(name, names)));
   return std::nullopt;
 }
@@ -498,12 +495,16 @@ ObjectReader::ObjectReader(Reading& reading, Located at)
 
 ObjectReader::~ObjectReader() {
   std::vector<std::string> names(known_.begin(), known_.end());
+  const std::vector<std::string> with_old_names = names;
   std::erase_if(names, [](const std::string& name) { return standard_key(name) != name; });
   for (const auto& [key, value] : object_.items()) {
     if (known_.count(key) > 0) continue;
+    const auto meant = reading_.note_key_spelling(at_.pointer, key, with_old_names);
     reading_.problem_at_key(
         at_.pointer, key,
-        fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
+        meant && object_.contains(*meant)
+            ? fmt::format(R"({} means "{}", which is also set (remove one))", describe(key), *meant)
+            : fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
   }
 }
 

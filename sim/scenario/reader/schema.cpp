@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/presets.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 #include "sim/scenario/reader/tables.hpp"
@@ -17,6 +18,11 @@ Json reference(const char* definition) { return {{"$ref", fmt::format("#/$defs/{
 Json described(Json schema, const std::string& sentence) {
   schema["description"] = sentence;
   return schema;
+}
+
+/// Requires a property that the enclosing schema describes. Strict validators want it listed here.
+Json requiring(const std::string& key) {
+  return {{"properties", {{key, Json::object()}}}, {"required", Json::array({key})}};
 }
 
 /// A text that is a quantity of this unit.
@@ -199,7 +205,7 @@ Json definitions() {
   const Json name = {{"type", "string"},
                      {"minLength", 1},
                      {"maxLength", 100},
-                     {"pattern", R"(^[^/@,"\\\u0000-\u001f]*$)"}};
+                     {"pattern", R"(^[^/@,"\\\u0000-\u001f\u007f-\u009f]*$)"}};
   const Json texts = {{"type", "array"}, {"minItems", 1}, {"items", {{"type", "string"}}}};
   const Json text = {{"type", "string"}};
   const Json distribution = {{"anyOf", {text, reference("distribution_object"), {{"const", 0}}}},
@@ -211,7 +217,7 @@ Json definitions() {
   return {{"name", name},
           {"names", {{"anyOf", {text, texts}}}},
           {"duration", duration},
-          {"amount", {{"type", {"number", "string"}}}},
+          {"amount", {{"anyOf", {{{"type", "number"}}, text}}}},
           {"distribution", distribution},
           {"plain_distribution", plain},
           {"distribution_object", distribution_object()}};
@@ -239,10 +245,12 @@ Json topology_schema() {
                           "availability zones by name, each a number of hosts or an object")},
         {"host", host}}},
       {"additionalProperties", false},
-      {"oneOf", {{{"required", {"hosts"}}}, {{"required", {"zones"}}}}}};
+      {"oneOf", {requiring("hosts"), requiring("zones")}}};
   const Json two_names = {
       {"type", "array"}, {"minItems", 2}, {"maxItems", 2}, {"items", {{"type", "string"}}}};
-  const Json link = object_of(tables::path(), {{"between", two_names}}, {"between", "latency"});
+  const Json estimated = described({{"type", "boolean"}}, "the latency is estimated from distance");
+  const Json link = object_of(tables::path(), {{"between", two_names}, {"estimated", estimated}},
+                              {"between", "latency"});
   Json jitter = number_of({.name = "jitter",
                            .unit = Unit::fraction,
                            .sentence = "",
@@ -256,7 +264,7 @@ Json topology_schema() {
            {{"regions", by_name({{"anyOf", {count, region}}},
                                 "regions by name, each a number of hosts or an object")},
             {"links",
-             {{"description", "links between regions; AWS and GCP regions have measured defaults"},
+             {{"description", "links between regions; AWS, GCP and Azure regions have defaults"},
               {"type", "array"},
               {"items", link}}},
             {"host", host},
@@ -270,7 +278,7 @@ Json topology_schema() {
              {{"type", "string"},
               {"description", "a SimGrid platform file, instead of regions and links"}}}}},
           {"additionalProperties", false},
-          {"oneOf", {{{"required", {"regions"}}}, {{"required", {"platform"}}}}}};
+          {"oneOf", {requiring("regions"), requiring("platform")}}};
 }
 
 /// What a service with this preset may contain: the parameters of its model, which show the
@@ -311,7 +319,7 @@ Json service_schema(const Catalog& catalog) {
   }
   Json schema = {
       {"type", "object"},
-      {"anyOf", {{{"required", {"model"}}}, {{"required", {"preset"}}}}},
+      {"anyOf", {requiring("model"), requiring("preset")}},
       {"properties",
        {{"model", {{"enum", models}, {"description", sentences}}},
         {"preset", {{"enum", preset_names()}, {"description", systems}}},
@@ -334,6 +342,31 @@ Json service_schema(const Catalog& catalog) {
   return schema;
 }
 
+Json trace_schema() {
+  const Json text = {{"type", "string"}};
+  const Json flag = {{"type", "boolean"}};
+  const Json position = {{"type", "integer"}, {"minimum", 1}};
+  const Json none = {{"const", false}};
+  const Json column = {{"anyOf", Json::array({text, position, none})}};
+  const Json format = {
+      {"type", "object"},
+      {"properties",
+       {{"file", described(text, "a CSV file")},
+        {"time", described({{"anyOf", Json::array({text, position})}},
+                           "column of the time, by name or number")},
+        {"kind", described(column, "column of the kind of operation; false: none")},
+        {"key", described(column, "column of the key; false: none")},
+        {"writes", described(column, "column of a transaction's number of writes; false: none")},
+        {"time_unit",
+         described({{"enum", unit_names(Unit::duration)}}, "unit of times that are plain numbers")},
+        {"shift", described(flag, "whether the earliest row is replayed at 0s")},
+        {"spread", described(flag, "whether rows of one whole second are spread over it")}}},
+      {"required", Json::array({"file"})},
+      {"additionalProperties", false}};
+  return {{"description", "a CSV file of recorded arrivals"},
+          {"anyOf", Json::array({text, format})}};
+}
+
 Json arrivals_schema() {
   const Json rate = quantity(Unit::rate);
   return {{"description", "arrival process of the requests"},
@@ -343,7 +376,7 @@ Json arrivals_schema() {
             {"constant", described(rate, "open loop: evenly spaced arrivals at this rate")},
             {"bursts", object_of(tables::bursts())},
             {"diurnal", object_of(tables::diurnal())},
-            {"trace", {{"type", "string"}, {"description", "a CSV file of recorded arrivals"}}},
+            {"trace", trace_schema()},
             {"closed", object_of(tables::closed_loop())}}},
           {"additionalProperties", false},
           {"minProperties", 1},
@@ -434,14 +467,14 @@ Json fault_schema() {
   Json schema = object_of(tables::fault(), more);
   schema["oneOf"] = Json::array();
   for (const auto& [kind, of_kind] : kinds.items()) {
-    schema["oneOf"].push_back({{"required", {kind}}});
+    schema["oneOf"].push_back(requiring(kind));
   }
   return schema;
 }
 
 Json expectation_schema() {
   const Json text = {{"type", "string"}};
-  const Json bound = {{"type", {"number", "string"}}};
+  const Json bound = reference("amount");
   return {
       {"type", "object"},
       {"properties",
@@ -457,7 +490,7 @@ Json expectation_schema() {
         {"within", described(text, "bounded_staleness: maximum time by which a read may be stale")},
         {"verdict", {{"enum", {"valid", "invalid", "unknown"}}, {"default", "valid"}}}}},
       {"additionalProperties", false},
-      {"oneOf", {{{"required", {"metric"}}}, {{"required", {"check"}}}}}};
+      {"oneOf", {requiring("metric"), requiring("check")}}};
 }
 
 Json sweep_schema() {
@@ -498,6 +531,9 @@ Json schema_of(const Registry& registry) {
        {"folder",
         described(text, "base folder of relative paths; default: the folder of this file")},
        {"warmup", warmup_schema()},
+       {max_events_key,
+        described({{"type", "integer"}, {"minimum", 1}},
+                  "stop the run after this many events; default: stop it if it will not end")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",
