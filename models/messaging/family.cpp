@@ -1,3 +1,4 @@
+#include "models/messaging/log/log.hpp"
 #include "models/messaging/notifier/notifier.hpp"
 #include "models/messaging/notifier/subscribers.hpp"
 #include "models/messaging/outbox/outbox.hpp"
@@ -13,6 +14,7 @@ void register_messaging(Registry& registry) {
   registry.add_model<notifier::Notifier>();
   registry.add_workload<Subscribers>();
 
+  registry.add_model<commit_log::Log>();
   registry.add_model<outbox::Outbox>();
   registry.add_model<worker::Worker>();
   registry.add_workload<messaging::Producers>();

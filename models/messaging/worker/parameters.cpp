@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "models/messaging/log/metrics.hpp"
 #include "models/messaging/records/metrics.hpp"
 #include "models/messaging/worker/worker.hpp"
 
@@ -37,6 +38,7 @@ const ParameterTable<Parameters>& Worker::parameters() {
            "upstreams, or else at its own"),
       number("output_fraction", &Parameters::output_fraction, Unit::fraction,
              "share of records that have an output"),
+      included(&Parameters::log, commit_log::consumer_parameters()),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -48,6 +50,8 @@ void Worker::settle(Parameters& parameters, const ServiceView& service, Settleme
     return out.problems.push_back(
         {"upstream", "a worker consumes from a broker (name one as its first upstream)"});
   }
+  commit_log::settle_consumer(parameters.log, service, parameters.ack == Ack::early,
+                              parameters.output_topic.has_value(), out);
   bool has_output = parameters.output_topic.has_value();
   const auto kind = parameters.calls == Calls::write ? OperationKind::put : OperationKind::get;
   for (const Upstream& called : std::span(service.upstreams).subspan(1)) {
@@ -64,7 +68,9 @@ void Worker::settle(Parameters& parameters, const ServiceView& service, Settleme
   }
 }
 
-Figures Worker::figures(const Parameters&) { return messaging::group_metrics(); }
+Figures Worker::figures(const Parameters&) {
+  return messaging::group_metrics() + commit_log::consumer_metrics();
+}
 
 std::unique_ptr<Monitor> Worker::monitor(const Parameters& parameters, const Service& service) {
   messaging::GroupMonitor::Settings settings;
@@ -72,6 +78,8 @@ std::unique_ptr<Monitor> Worker::monitor(const Parameters& parameters, const Ser
   settings.claims = {.loses = parameters.ack == Ack::early,
                      .duplicates = parameters.ack == Ack::late && !parameters.idempotent};
   settings.deduplicates = parameters.idempotent;
+  settings.effects_in_transaction = parameters.log.effects_in_transaction;
+  if (settings.effects_in_transaction && parameters.log.fencing) settings.claims.duplicates = false;
   return std::make_unique<messaging::GroupMonitor>(service, std::move(settings));
 }
 

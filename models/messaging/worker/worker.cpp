@@ -2,6 +2,8 @@
 
 #include <stdexcept>
 
+#include "models/messaging/log/consumer.hpp"
+#include "models/messaging/log/reader.hpp"
 #include "models/messaging/records/topics.hpp"
 #include "sim/components/storage/lot.hpp"
 
@@ -34,10 +36,12 @@ Worker::Worker(Context& context, const Parameters& parameters)
 }
 
 std::unique_ptr<messaging::Consumer> Worker::make_consumer() {
-  [[maybe_unused]] const messaging::Subscription subscription{
-      context_,        context_.service().upstreams.front(),
-      group_,          *this,
-      parameters_.ack, parameters_.concurrency};
+  const messaging::Subscription subscription{context_,        context_.service().upstreams.front(),
+                                             group_,          *this,
+                                             parameters_.ack, parameters_.concurrency};
+  if (commit_log::is_log(subscription.broker)) {
+    return commit_log::make_consumer(subscription, parameters_.log);
+  }
   throw std::logic_error("a broker without a consumer");
 }
 

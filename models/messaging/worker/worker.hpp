@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "models/messaging/log/settings.hpp"
 #include "models/messaging/records/consumer.hpp"
 #include "models/messaging/records/publish.hpp"
 #include "sim/components/rpc/caller.hpp"
@@ -40,6 +41,7 @@ struct Parameters {
   Calls calls = Calls::write;
   std::optional<std::string> output_topic;
   double output_fraction = 1;
+  commit_log::ConsumerSettings log;
   CallSettings call;
 };
 

@@ -1,0 +1,136 @@
+#include "models/messaging/log/connection.hpp"
+
+#include <array>
+#include <map>
+
+namespace faultline::commit_log {
+
+class Connection::Stream final : public Transport {
+ public:
+  explicit Stream(Connection& owner) : owner_(&owner), client_(owner.client_) {}
+
+  void send(MessagePacket& message) override {
+    // A broker's connection to itself has one direction, which is as good.
+    const bool is_request = message.sender == client_.id();
+    message.by = TransportRef(this);
+    auto* segment = new Segment(*this, message, directions_[is_request ? 0 : 1]);
+    segment->transmit();
+  }
+
+  void close() {
+    owner_ = nullptr;
+    for (Direction& direction : directions_) {
+      for (const auto& [number, message] : std::exchange(direction.early, {})) let_go(*message);
+    }
+    for (Segment* segment : std::exchange(lost_, {})) {
+      client_.queue().cancel(segment->timer);
+      delete segment;
+    }
+  }
+
+ private:
+  struct Direction {
+    std::uint64_t sent = 0;
+    std::uint64_t delivered = 0;
+    std::map<std::uint64_t, MessagePacket*> early;  ///< that wait for an earlier one
+  };
+
+  struct Segment final : Packet, Pooled {
+    Segment(Stream& of, MessagePacket& content, Direction& way)
+        : stream(of), keep(&of), message(&content), direction(way), number(way.sent++) {
+      from = content.from;
+      to = content.to;
+      arrive = [](Packet& packet) {
+        auto& self = static_cast<Segment&>(packet);
+        self.stream.receive(self);
+      };
+      release = [](Packet& packet) {
+        auto& self = static_cast<Segment&>(packet);
+        self.stream.retransmit_or_delete(self);
+      };
+    }
+    Segment(const Segment&) = delete;
+    Segment& operator=(const Segment&) = delete;
+    ~Segment() {
+      if (message != nullptr) let_go(*message);
+    }
+    void transmit() {
+      World& world = stream.client_.world();
+      size = message->size;
+      bulk = false;
+      holders = 1;
+      world.network.send(*this, world.endpoint(message->sender).delays());
+    }
+
+    Stream& stream;
+    TransportRef keep;
+    MessagePacket* message;  ///< null once it has arrived
+    Direction& direction;
+    std::uint64_t number;
+    Duration timeout = std::chrono::milliseconds(200);  ///< Linux's minimum
+    TimerId timer;
+  };
+
+  void receive(Segment& segment) {
+    if (segment.message == nullptr) return;
+    Direction& direction = segment.direction;
+    if (&direction == directions_.data()) {
+      const Endpoint& broker = client_.world().endpoint(segment.message->receiver);
+      if (!broker.up() && !broker.refuses_connections()) return;
+      if (!accepted_by_) accepted_by_ = broker.since();
+      // The process that had accepted the connection is gone, and its host resets it.
+      if (*accepted_by_ != broker.since()) return owner_ != nullptr ? owner_->close() : void();
+    }
+    if (segment.number != direction.delivered) {
+      if (owner_ == nullptr) return;
+      direction.early[segment.number] = std::exchange(segment.message, nullptr);
+      return;
+    }
+    for (MessagePacket* next = std::exchange(segment.message, nullptr); next != nullptr;) {
+      ++direction.delivered;
+      next->arrive(*next);
+      let_go(*next);
+      const auto waiting = direction.early.extract(direction.delivered);
+      next = waiting.empty() ? nullptr : waiting.mapped();
+    }
+  }
+
+  void retransmit_or_delete(Segment& segment) {
+    if (segment.message == nullptr || owner_ == nullptr) {
+      delete &segment;
+      return;
+    }
+    lost_.push_back(&segment);
+    const auto retransmit = [](void* target, std::uint64_t) {
+      auto& lost = *static_cast<Segment*>(target);
+      std::erase(lost.stream.lost_, &lost);
+      lost.timeout *= 2;
+      lost.transmit();
+    };
+    segment.timer = client_.queue().timer(segment.timeout, retransmit, &segment);
+  }
+
+  Connection* owner_;  ///< null once it is closed
+  Endpoint& client_;
+  std::array<Direction, 2> directions_;  ///< requests, replies
+  std::vector<Segment*> lost_;
+  std::optional<Incarnation> accepted_by_;
+};
+
+TransportRef Connection::open() {
+  if (stream_.get() == nullptr) stream_ = TransportRef(new Stream(*this));
+  return stream_;
+}
+
+void Connection::close() {
+  if (stream_.get() == nullptr) return;
+  static_cast<Stream*>(stream_.get())->close();
+  stream_ = {};
+  for (Waiter** const waiter : waiters_) {
+    if (*waiter == nullptr) continue;
+    (*waiter)->disarm();
+    (*waiter)->arm(Duration::zero());
+  }
+}
+
+}  // namespace faultline::commit_log

@@ -1,0 +1,251 @@
+#include "models/messaging/log/monitor.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "models/messaging/log/metrics.hpp"
+#include "sim/model/service.hpp"
+
+namespace faultline::commit_log {
+
+using messaging::GroupMonitor;
+using messaging::RecordVisitor;
+using Tone = MonitorReport::Finding::Tone;
+
+LogMonitor::LogMonitor(const Service& service, const Parameters& parameters)
+    : BrokerMonitor(service),
+      parameters_(parameters),
+      layout_(*parameters.layout),
+      offline_(layout_.size()) {}
+
+ReplicatedState& LogMonitor::replicated() const {
+  return ReplicatedState::of(service().view(), layout_);
+}
+
+LogMonitor::Progress& LogMonitor::progress(GroupId group, PartitionId partition) const {
+  if (progress_.size() <= group)
+    progress_.resize(groups().size(), std::vector<Progress>(layout_.size()));
+  return progress_[group][partition];
+}
+
+void LogMonitor::acquire(GroupId group, PartitionId partition, MemberId member, std::uint32_t node,
+                         Offset offset) {
+  Progress& now_at = progress(group, partition);
+  if (now_at.unowned_since != never) {
+    std::uint64_t all = 0;
+    for (const messaging::TopicId topic : groups()[group]->topics()) all += layout_.count(topic);
+    const auto pause = static_cast<std::uint64_t>((now() - now_at.unowned_since).count());
+    groups()[group]->emit(rebalance_pause, pause / std::max<std::uint64_t>(all, 1));
+  }
+  now_at = {offset, now_at.committed, node, member, never};
+}
+
+void LogMonitor::release(GroupId group, PartitionId partition, MemberId member) {
+  Progress& at = progress(group, partition);
+  if (at.member == member) at = {at.committed, at.committed, std::nullopt, 0, now()};
+}
+
+void LogMonitor::end_transaction(ProducerId producer, bool committed) {
+  const auto ended = transactions_.extract(producer);
+  if (ended.empty()) return;
+  tell(ended.mapped().outputs, committed ? Outcome::ok : Outcome::failed);
+  if (!committed) return;
+  for (const RecordId input : ended.mapped().inputs) groups()[ended.mapped().group]->applied(input);
+}
+
+messaging::Semantics LogMonitor::claims() const {
+  const ProducerSettings& producer = parameters_.producer;
+  const bool one_copy = layout_.min_in_sync() < 2 && parameters_.durability != Durability::fsync;
+  return {.loses = !producer.waits_for_replicas() || one_copy || parameters_.unclean_election ||
+                   !parameters_.leader_epochs,
+          .duplicates =
+              producer.idempotence == false && producer.retries != 0U && producer.acks.number != 0};
+}
+
+const PartitionState& LogMonitor::state(PartitionId partition) const {
+  return replicated().metadata->partitions[partition];
+}
+
+bool LogMonitor::is_online(PartitionId partition) const {
+  const BrokerId leader = state(partition).leader;
+  return leader != no_broker && service().up(leader) &&
+         service().endpoint(leader).since() == replicated().metadata->brokers[leader].incarnation;
+}
+
+const PartitionLog* LogMonitor::log_on(BrokerId broker, PartitionId partition) const {
+  const auto& logs = static_cast<const Disk&>(service().durable(broker)).logs;
+  const auto found = logs.find(partition);
+  return found == logs.end() ? nullptr : &found->second;
+}
+
+const PartitionLog* LogMonitor::log(PartitionId partition) const {
+  const PartitionState& known = state(partition);
+  const PartitionLog* best = log_on(known.last_leader, partition);
+  if (is_online(partition)) return best;
+  const auto replicas = layout_.replicas(partition);
+  for (std::size_t i = 0; i < replicas.size(); ++i) {
+    const PartitionLog* const other = log_on(replicas[i], partition);
+    if (((known.in_sync | known.eligible) & only(i)) == 0 || other == nullptr) continue;
+    if (best == nullptr || other->end() > best->end()) best = other;
+  }
+  return best;
+}
+
+void LogMonitor::visit_from(PartitionId partition, Offset offset,
+                            const RecordVisitor& visit) const {
+  const PartitionLog* const stored = log(partition);
+  if (stored == nullptr) return;
+  for (auto entry = stored->find(offset); entry != stored->entries().end(); ++entry) {
+    Offset at = entry->base;
+    for (const RecordId id : entry->batch->records) {
+      if (at++ >= offset && id != compacted) visit(id);
+    }
+  }
+}
+
+void LogMonitor::for_each_stored(const RecordVisitor& visit) const {
+  for (PartitionId partition = 0; partition < layout_.size(); ++partition)
+    visit_from(partition, 0, visit);
+}
+
+std::vector<PartitionId> LogMonitor::partitions(const GroupMonitor& group) const {
+  std::vector<PartitionId> all;
+  for (const messaging::TopicId topic : group.topics()) {
+    for (std::uint32_t i = 0; i < layout_.count(topic); ++i)
+      all.push_back(layout_.first(topic) + i);
+  }
+  return all;
+}
+
+void LogMonitor::for_each_pending(const GroupMonitor& group, const RecordVisitor& visit) const {
+  for (const PartitionId partition : partitions(group)) {
+    const Progress& at = progress(group.id(), partition);
+    visit_from(partition, std::min(at.position, at.committed), visit);
+  }
+}
+
+std::vector<messaging::PartitionLag> LogMonitor::lag(const GroupMonitor& group) const {
+  std::vector<messaging::PartitionLag> all;
+  for (const PartitionId partition : partitions(group)) {
+    const Progress& at = progress(group.id(), partition);
+    all.push_back({layout_.name(partition), 0, never, at.owner, at.committed});
+    const PartitionLog* const stored = log(partition);
+    if (stored == nullptr) continue;
+    const auto first =
+        std::find_if(stored->find(at.position), stored->entries().end(),
+                     [](const Entry& each) { return !each.aborted && !each.batch->is_marker(); });
+    if (first == stored->entries().end()) continue;
+    const Offset from = std::max(at.position, first->base);
+    if (from >= stored->high_watermark()) continue;
+    all.back().records =
+        stored->records_before(stored->high_watermark()) - stored->records_before(from);
+    const auto& records = first->batch->records;
+    const auto oldest =
+        std::find_if(records.begin() + static_cast<std::ptrdiff_t>(from - first->base),
+                     records.end(), [](RecordId id) { return id != compacted; });
+    if (oldest != records.end()) all.back().oldest = record(*oldest).published;
+  }
+  return all;
+}
+
+void LogMonitor::sample() {
+  for (PartitionId partition = 0; partition < layout_.size(); ++partition) {
+    if (!is_online(partition)) offline_[partition] += now() - sampled_;
+  }
+  sampled_ = now();
+}
+
+Monitor::Gauges LogMonitor::gauges() const {
+  std::uint64_t offline = 0;
+  std::uint64_t under_replicated = 0;
+  Bytes bytes = 0;
+  for (PartitionId partition = 0; partition < layout_.size(); ++partition) {
+    if (!is_online(partition)) ++offline;
+    if (size_of(state(partition).in_sync) < layout_.replication_factor()) ++under_replicated;
+    if (const PartitionLog* const stored = log(partition)) bytes += stored->bytes();
+  }
+  return {{&offline_partitions, offline},
+          {&under_replicated_partitions, under_replicated},
+          {&log_size, bytes}};
+}
+
+std::vector<ServicePart> LogMonitor::parts() const {
+  std::vector<ServicePart> all;
+  for (PartitionId partition = 0; partition < layout_.size(); ++partition) {
+    ServicePart& part = all.emplace_back();
+    part.name = layout_.name(partition);
+    const char* separator = "replicas on ";
+    for (const BrokerId broker : layout_.replicas(partition)) {
+      part.description += std::exchange(separator, ", ") + service().endpoint(broker).name();
+    }
+    const auto add = [&](std::string_view name, std::uint64_t value) {
+      part.metrics.emplace_back(name, static_cast<double>(value));
+    };
+    if (is_online(partition)) add("leader", state(partition).leader);
+    add("in_sync_replicas", size_of(state(partition).in_sync));
+    const PartitionLog* const stored = log(partition);
+    if (stored == nullptr) continue;
+    add("log_start_offset", stored->start());
+    add("high_watermark", stored->high_watermark());
+    add("log_end_offset", stored->end());
+    add("segments", stored->segments());
+  }
+  return all;
+}
+
+MonitorReport LogMonitor::finish() {
+  MonitorReport report = BrokerMonitor::finish();
+  report_offline(report);
+  for (std::size_t topic = 0; topic < layout_.topics(); ++topic) {
+    report_hot_partition(report, static_cast<messaging::TopicId>(topic));
+  }
+  report_idle_consumers(report);
+  return report;
+}
+
+void LogMonitor::report_offline(MonitorReport& report) const {
+  const auto count =
+      std::ranges::count_if(offline_, [](Duration span) { return span.count() > 0; });
+  if (count == 0) return;
+  bool still = false;
+  for (PartitionId partition = 0; partition < layout_.size(); ++partition)
+    still |= !is_online(partition);
+  report.findings.push_back(
+      {fmt::format("{} had no live leader for {} of its {} partitions, for up to {:.1f} s{}.",
+                   service().name(), count, layout_.size(), seconds(std::ranges::max(offline_)),
+                   still ? "; some were still offline at the end" : ""),
+       Tone::bad, offline_partitions.figure});
+}
+
+/// Hot: at least twice the average, by far more than chance explains.
+void LogMonitor::report_hot_partition(MonitorReport& report, messaging::TopicId topic) const {
+  std::vector<double> sizes;
+  double total = 0;
+  for (std::uint32_t i = 0; i < layout_.count(topic); ++i) {
+    const PartitionLog* const stored = log(layout_.first(topic) + i);
+    total += sizes.emplace_back(stored == nullptr ? 0 : static_cast<double>(stored->end()));
+  }
+  const auto hottest = std::ranges::max_element(sizes);
+  const double mean = total / static_cast<double>(sizes.size());
+  if (*hottest < 2 * mean || *hottest < mean + 100) return;
+  const auto partition = layout_.first(topic) + static_cast<PartitionId>(hottest - sizes.begin());
+  report.findings.push_back({fmt::format(
+      "{} is a hot partition: it has {:.0f} % of its topic's records, {:.1f} times the average.",
+      layout_.name(partition), 100 * *hottest / total, *hottest / mean)});
+}
+
+void LogMonitor::report_idle_consumers(MonitorReport& report) const {
+  for (const auto& [id, group] : replicated().groups) {
+    const auto idle = std::ranges::count_if(group.members, [](const auto& each) {
+      return !each.second.waits && each.second.assignment.empty();
+    });
+    if (idle == 0 || group.rebalancing_since) continue;
+    report.findings.push_back({fmt::format(
+        "{} has {} consumers for {} partitions, and {} of them got none: a partition has one "
+        "consumer in a group.",
+        groups()[id]->service().name(), group.members.size(), partitions(*groups()[id]).size(),
+        idle)});
+  }
+}
+
+}  // namespace faultline::commit_log

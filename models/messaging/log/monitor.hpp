@@ -1,0 +1,73 @@
+// The monitor of a log. It reads the brokers' disks and the metadata, and is told how far each
+// group is and what each transaction holds.
+#pragma once
+
+#include "models/messaging/log/cluster.hpp"
+#include "models/messaging/records/group_monitor.hpp"
+
+namespace faultline::commit_log {
+
+class LogMonitor final : public messaging::BrokerMonitor {
+ public:
+  /// Of a group in a partition.
+  struct Progress {
+    Offset position = 0;  ///< after the last record processed
+    Offset committed = 0;
+    std::optional<std::uint32_t> owner;
+    MemberId member = 0;  ///< of the owner; 0: none
+    Time unowned_since = never;
+  };
+  struct OpenTransaction {
+    GroupId group = 0;
+    std::vector<RecordId> inputs;  ///< whose only effect it is
+    std::vector<RecordId> outputs;
+  };
+
+  LogMonitor(const Service& service, const Parameters& parameters);
+  static LogMonitor& of(const Upstream& log) { return static_cast<LogMonitor&>(*log.monitor); }
+
+  const Layout& layout() const { return layout_; }
+  ReplicatedState& replicated() const;
+  Progress& progress(GroupId group, PartitionId partition) const;
+  /// The member reads the partition from `offset` on.
+  void acquire(GroupId group, PartitionId partition, MemberId member, std::uint32_t node,
+               Offset offset);
+  /// It does no more. Nothing happens unless it is the owner.
+  void release(GroupId group, PartitionId partition, MemberId member);
+  OpenTransaction& transaction(ProducerId producer) { return transactions_[producer]; }
+  void end_transaction(ProducerId producer, bool committed);
+
+  messaging::Semantics claims() const override;
+  void for_each_stored(const messaging::RecordVisitor& visit) const override;
+  void for_each_pending(const messaging::GroupMonitor& group,
+                        const messaging::RecordVisitor& visit) const override;
+  std::vector<messaging::PartitionLag> lag(const messaging::GroupMonitor& group) const override;
+
+  void sample() override;
+  Gauges gauges() const override;
+  std::vector<ServicePart> parts() const override;
+  MonitorReport finish() override;
+
+ private:
+  const PartitionState& state(PartitionId partition) const;
+  bool is_online(PartitionId partition) const;
+  /// Null if the broker has lost its disk.
+  const PartitionLog* log_on(BrokerId broker, PartitionId partition) const;
+  /// The leader's log; while the partition is offline, the longest that may become the leader's.
+  const PartitionLog* log(PartitionId partition) const;
+  void visit_from(PartitionId partition, Offset offset,
+                  const messaging::RecordVisitor& visit) const;
+  std::vector<PartitionId> partitions(const messaging::GroupMonitor& group) const;
+  void report_offline(MonitorReport& report) const;
+  void report_hot_partition(MonitorReport& report, messaging::TopicId topic) const;
+  void report_idle_consumers(MonitorReport& report) const;
+
+  const Parameters& parameters_;
+  const Layout& layout_;
+  mutable std::vector<std::vector<Progress>> progress_;  ///< by group and partition
+  std::map<ProducerId, OpenTransaction> transactions_;
+  std::vector<Duration> offline_;  ///< by partition
+  Time sampled_{};
+};
+
+}  // namespace faultline::commit_log
