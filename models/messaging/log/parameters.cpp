@@ -25,6 +25,9 @@ const ParameterTable<ProducerSettings>& producer_parameters() {
       number("batch_size", &P::batch_size, Unit::size, "size at which a batch is sent at once")
           .between(0, 1e9)
           .also("batch.size"),
+      boolean("ignore_keys", &P::ignore_keys,
+              "spread records over the partitions whatever their keys")
+          .also("partitioner.ignore.keys"),
       integer("max_in_flight", &P::max_in_flight, "unanswered requests of a producer to a broker")
           .between(1, 1000)
           .also("max.in.flight.requests.per.connection"),
@@ -204,7 +207,7 @@ const Figures& Log::figures() {
       messaging::broker_metrics() +
       Figures({&offline_partitions, &under_replicated_partitions, &log_size, &leader_elections,
                &unclean_elections, &isr_shrinks, &truncated_records, &batches_sent,
-               &records_batched, &batching_time},
+               &records_batched, &batching_time, &EventKind::leader_stepped_down},
               {{"records_per_batch", {&records_batched}, {&batches_sent}, MetricStyle{}},
                {"batch_wait",
                 {&batching_time},

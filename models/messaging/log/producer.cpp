@@ -20,7 +20,7 @@ PartitionId LogProducer::partition_of(RecordId id) {
   const messaging::Record& record = broker().record(id);
   const PartitionId first = client_.layout().first(record.topic);
   const std::uint32_t count = client_.layout().count(record.topic);
-  if (record.keyed) return first + partition_for(record.key, count);
+  if (record.keyed && !settings_.ignore_keys) return first + partition_for(record.key, count);
   Sticky& sticky = sticky_[record.topic];
   const Bytes size = record.size + Batch::record_overhead;
   if (sticky.bytes > 0 && Batch::header + sticky.bytes + size > settings_.batch_size) {

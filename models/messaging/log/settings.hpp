@@ -36,6 +36,7 @@ struct ProducerSettings {
   NodeCount acks = all();
   Duration linger = std::chrono::milliseconds(5);
   Bytes batch_size = 16'384;
+  bool ignore_keys = false;
   std::uint32_t max_in_flight = 5;
   std::optional<bool> idempotence;
   std::optional<std::uint32_t> retries;
