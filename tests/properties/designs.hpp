@@ -40,6 +40,16 @@ inline const std::vector<Design>& designs() {
   scaler.target = "db";
   scaler.parameters += R"(, "nodes": 1, "first": 6, "least": 6)";
   scaler.dispensable = {0};
+  // Kafka's timers are too slow for five seconds of detection. A record is one produce request and,
+  // without linger, one fetch by each follower.
+  const Design log{
+      .model = "log",
+      .visits = 3,
+      .trips_to_leader = 1,
+      .mix = R"({"put": 1})",
+      .parameters =
+          R"("linger": "0s", "session_timeout": "1s", "heartbeat": "200ms", "controller_timeout": "500ms", )"
+          R"("request_timeout": "1s", "leader_rebalance_interval": "1s")"};
   // Without a time to live, every request depends on the name servers.
   const auto name = [&](const char* model) {
     return Design{
@@ -60,6 +70,7 @@ inline const std::vector<Design>& designs() {
       {.model = "gossip"},
       {.model = "leader_follower", .trips_to_leader = 1},
       in_front("load_balancer", servers),
+      log,
       {.model = "microservice"},
       {.model = "multi_leader"},
       {.model = "multi_paxos", .trips_to_leader = 1},

@@ -124,53 +124,35 @@ TEST_CASE(
   const std::array nodes{"k/0", "k/1", "k/2", "k/leader", "w/0", "w/1"};
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     Json scenario = cluster(R"({"duration": "90s", "settle": "60s", "interval": "5s",
-        "topology": {"between_zones": {"latency": "exponential(1ms)", "loss": 0.01, "duplication": 0.01
-  }
-  , "within" : { "latency" : "exponential(1ms)", "loss" : 0.01, "duplication" : 0.01 }
-}
-, "services" : {
-  "k" : {"partitions" : 4, "session_timeout" : "3s", "request_timeout" : "5s"},
-  "w" : {
-    "nodes" : 2,
-    "transactional" : true,
-    "output_topic" : "b",
-    "session_timeout" : "4s",
-    "heartbeat" : "1s"
-  },
-  "r" : {
-    "model" : "worker",
-    "on" : "dc/w/9",
-    "upstream" : "k",
-    "topic" : "b",
-    "isolation" : "read_committed"
-  }
-},
-               "workloads" : {
-  "p" : {
-    "arrivals" : {"constant" : "10/s"}, "stop" : "81s", "keys" : { "count" : 10 }
-  }
-}
-})");
+        "services": {"k": {"partitions": 4, "session_timeout": "3s", "request_timeout": "5s"},
+                     "w": {"nodes": 2, "transactional": true, "output_topic": "b",
+                           "session_timeout": "4s", "heartbeat": "1s"},
+                     "r": {"model": "worker", "on": "dc/w/9", "upstream": "k", "topic": "b",
+                           "isolation": "read_committed"}},
+        "workloads": {"p": {"arrivals": {"constant": "10/s"}, "stop": "81s", "keys": {"count": 10}}}})");
+    const Json path{{"latency", "exponential(1ms)"}, {"loss", 0.01}, {"duplication", 0.01}};
+    scenario["topology"]["within"] = scenario["topology"]["between_zones"] = path;
     scenario["seed"] = seed;
-if (seed % 2 == 0) scenario["services"]["w"]["assignor"] = "cooperative_sticky";
-RandomStream random(seed, "faults");
-for (int at = 2; at < 80; at += 16) {
-  std::string fault = faults[random.below(faults.size())];
-  fault.replace(fault.find('@'), 1, nodes[random.below(nodes.size())]);
-  scenario["faults"].push_back(Json::parse(fmt::format(
-      R"({{"label": "f{0}", "at": "{0}s", "for": "{1}s", {2}}})", at, 1 + random.below(7), fault)));
-}
-INFO(scenario["faults"].dump());
-const Seen seen(scenario);
-CHECK(seen.holds("no_lost_records", "k"));
-for (const char* check : {"exactly_once", "partition_order", "key_order", "no_aborted_reads"}) {
-  CHECK(seen.holds(check, "w"));
-  CHECK(seen.holds(check, "r"));
-}
-CHECK(seen.parts("r", "consumer_lag") == std::vector<double>(4, 0));
-CHECK(seen.parts("w", "consumer_lag") == std::vector<double>(4, 0));
-CHECK(seen.parts("k", "in_sync_replicas") == std::vector<double>(8, 3));
-}
+    if (seed % 2 == 0) scenario["services"]["w"]["assignor"] = "cooperative_sticky";
+    RandomStream random(seed, "faults");
+    for (int at = 2; at < 80; at += 16) {
+      std::string fault = faults[random.below(faults.size())];
+      fault.replace(fault.find('@'), 1, nodes[random.below(nodes.size())]);
+      scenario["faults"].push_back(
+          Json::parse(fmt::format(R"({{"label": "f{0}", "at": "{0}s", "for": "{1}s", {2}}})", at,
+                                  1 + random.below(7), fault)));
+    }
+    INFO(scenario["faults"].dump());
+    const Seen seen(scenario);
+    CHECK(seen.holds("no_lost_records", "k"));
+    for (const char* check : {"exactly_once", "partition_order", "key_order", "no_aborted_reads"}) {
+      CHECK(seen.holds(check, "w"));
+      CHECK(seen.holds(check, "r"));
+    }
+    CHECK(seen.parts("r", "consumer_lag") == std::vector<double>(4, 0));
+    CHECK(seen.parts("w", "consumer_lag") == std::vector<double>(4, 0));
+    CHECK(seen.parts("k", "in_sync_replicas") == std::vector<double>(8, 3));
+  }
 }
 
 }  // namespace
