@@ -37,7 +37,9 @@ class Member {
     closing_ = true;
     reader_.wake();
   }
-  void forget_partitions() {
+  /// Its process ends.
+  void die() {
+    if (now() == Time{}) monitor_.replicated().groups[group_].members.erase(id_);
     for (const auto& [partition, own] : owned_) monitor_.release(group_, partition, id_);
   }
   std::span<const Delivery> unprocessed() const { return std::span(polled_).subspan(next_); }
@@ -220,7 +222,7 @@ class Member {
     Group& group = monitor_.replicated().groups[group_];
     group.settings = &settings_;
     group.members[id_].waits = true;
-    co_await context_.sleep(Duration::zero());
+    co_await context_.sleep(Duration(1));  // until an autoscaler has set the initial size
     const auto self = group.members.find(id_);
     if (self == group.members.end()) co_return;
     if (self->second.waits)
@@ -374,7 +376,7 @@ class Members final : public messaging::Consumer {
       members_.emplace_back(subscription, settings, i);
   }
   ~Members() override {
-    for (Member& member : members_) member.forget_partitions();
+    for (Member& member : members_) member.die();
   }
 
   void start() override {

@@ -96,6 +96,10 @@ void LogMonitor::visit_from(PartitionId partition, Offset offset,
   const PartitionLog* const stored = log(partition);
   if (stored == nullptr) return;
   for (auto entry = stored->find(offset); entry != stored->entries().end(); ++entry) {
+    if (stored->entries().end() - entry > 8) {
+      __builtin_prefetch(entry[8].batch.get());
+      __builtin_prefetch(entry[4].batch->records.data());
+    }
     Offset at = entry->base;
     for (const RecordId id : entry->batch->records) {
       if (at++ >= offset && id != compacted) visit(id);
@@ -152,6 +156,15 @@ void LogMonitor::sample() {
   for (PartitionId partition = 0; partition < layout_.size(); ++partition) {
     if (!is_online(partition)) offline_[partition] += now() - sampled_;
   }
+  for (const GroupMonitor* group : groups()) {
+    for (const PartitionId partition : partitions(*group)) {
+      const PartitionLog* const stored = log(partition);
+      // A position may lie before a transaction's marker, and so one short of the start.
+      if (stored != nullptr && progress(group->id(), partition).position + 1 < stored->start()) {
+        overtaken_.insert(group->id());
+      }
+    }
+  }
   sampled_ = now();
 }
 
@@ -196,6 +209,12 @@ std::vector<ServicePart> LogMonitor::parts() const {
 MonitorReport LogMonitor::finish() {
   MonitorReport report = BrokerMonitor::finish();
   report_offline(report);
+  for (const GroupId group : overtaken_) {
+    report.findings.push_back(
+        {fmt::format("Retention deleted records of {} before {} had processed them.",
+                     service().name(), groups()[group]->service().name()),
+         Tone::bad, log_size.figure});
+  }
   for (std::size_t topic = 0; topic < layout_.topics(); ++topic) {
     report_hot_partition(report, static_cast<messaging::TopicId>(topic));
   }

@@ -66,6 +66,7 @@ class LogMonitor final : public messaging::BrokerMonitor {
   const Layout& layout_;
   mutable std::vector<std::vector<Progress>> progress_;  ///< by group and partition
   std::map<ProducerId, OpenTransaction> transactions_;
+  std::set<GroupId> overtaken_;    ///< by retention
   std::vector<Duration> offline_;  ///< by partition
   Time sampled_{};
 };

@@ -13,10 +13,10 @@ BrokerMonitor::BrokerMonitor(const Service& service)
     : Monitor(service),
       topics_(topics_of(*service.settings().model, service.settings().parameters.get())) {}
 
-RecordId BrokerMonitor::create(Record record, std::optional<Time> origin) {
-  record.published = now();
-  record.origin = origin.value_or(record.published);
-  records_.push_back(record);
+RecordId BrokerMonitor::create(const Record& record, std::optional<Time> origin) {
+  Record& created = records_.emplace_back(record);
+  created.published = now();
+  created.origin = origin.value_or(created.published);
   return size() - 1;
 }
 

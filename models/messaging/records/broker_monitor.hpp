@@ -2,7 +2,6 @@
 // told. Each model of a broker derives its own, which can look at the disks of its nodes.
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <span>
 #include <string>
@@ -25,6 +24,24 @@ struct PartitionLag {
   std::optional<std::uint64_t> committed_offset{};
 };
 
+/// Records by their number. They never move, and a look-up is a shift and a mask.
+class RecordTable {
+ public:
+  RecordId size() const { return size_; }
+  Record& operator[](RecordId id) { return pages_[id / page][id % page]; }
+  const Record& operator[](RecordId id) const { return pages_[id / page][id % page]; }
+  Record& emplace_back(const Record& record) {
+    if (size_++ % page == 0) pages_.emplace_back().reserve(page);
+    return pages_.back().emplace_back(record);
+  }
+
+ private:
+  static constexpr RecordId page = 1024;
+
+  std::vector<std::vector<Record>> pages_;
+  RecordId size_ = 0;
+};
+
 class BrokerMonitor : public Monitor {
  public:
   explicit BrokerMonitor(const Service& service);
@@ -35,13 +52,13 @@ class BrokerMonitor : public Monitor {
 
   const std::vector<std::string>& topics() const { return topics_; }
   const Record& record(RecordId id) const { return records_[id]; }
-  RecordId size() const { return static_cast<RecordId>(records_.size()); }
+  RecordId size() const { return records_.size(); }
   /// The services that consume from it, known before any node starts.
   const std::vector<GroupMonitor*>& groups() const { return groups_; }
   void add_group(GroupMonitor& group) { groups_.push_back(&group); }
 
   /// A new record, published now. `origin`: see Record; now by default.
-  RecordId create(Record record, std::optional<Time> origin = std::nullopt);
+  RecordId create(const Record& record, std::optional<Time> origin = std::nullopt);
   /// The application is told the outcome. An acknowledgement is final.
   void tell(std::span<const RecordId> records, Outcome outcome);
   /// The broker has deleted it on purpose: by retention, by compaction, or after its delivery.
@@ -72,7 +89,7 @@ class BrokerMonitor : public Monitor {
   friend class Producer;
 
   std::vector<std::string> topics_;
-  std::deque<Record> records_;
+  RecordTable records_;
   std::vector<bool> superseded_;
   std::vector<bool> producer_runs_;
   std::vector<GroupMonitor*> groups_;

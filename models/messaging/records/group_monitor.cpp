@@ -47,8 +47,8 @@ void GroupMonitor::processed(Delivery delivery) {
     return;
   }
   ++duplicates_.checked;
-  emit(records_processed);
-  emit(bytes_processed, record.size);
+  ++unreported_records_;
+  unreported_bytes_ += record.size;
   emit(end_to_end, static_cast<std::uint64_t>((now() - record.origin).count()));
   check_order(delivery, record);
 }
@@ -108,7 +108,12 @@ LagHistory::Sample GroupMonitor::total_lag() const {
 
 void GroupMonitor::sample() { lags_.add(total_lag()); }
 
+/// It is called whenever an interval or a phase ends, which is often enough for the counts.
 Monitor::Gauges GroupMonitor::gauges() const {
+  if (unreported_records_ > 0) {
+    emit(records_processed, std::exchange(unreported_records_, 0));
+    emit(bytes_processed, std::exchange(unreported_bytes_, 0));
+  }
   const LagHistory::Sample total = total_lag();
   return {{&consumer_lag, total.records},
           {&consumer_lag_time, static_cast<std::uint64_t>(total.age.count())}};

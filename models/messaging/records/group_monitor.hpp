@@ -90,6 +90,8 @@ class GroupMonitor : public Monitor {
   CheckResult partition_order_ = check_named(partition_order);
   CheckResult key_order_ = check_named(key_order);
   CheckResult exactly_once_ = check_named(exactly_once);
+  mutable std::uint64_t unreported_records_ = 0;  ///< processed, and not yet in the metrics
+  mutable Bytes unreported_bytes_ = 0;
 };
 
 }  // namespace faultline::messaging

@@ -20,7 +20,7 @@ inline constexpr EventKind records_published = sum_metric("published");
 inline constexpr EventKind bytes_published = samples_of("bytes published", Unit::size);
 
 // Of groups.
-inline constexpr EventKind records_processed = counter_metric("processed");
+inline constexpr EventKind records_processed = sum_metric("processed");
 inline constexpr EventKind bytes_processed = samples_of("bytes processed", Unit::size);
 inline constexpr EventKind end_to_end = samples_of("end-to-end latency", Unit::duration);
 inline constexpr EventKind redeliveries = anomaly_metric("redeliveries", "Redeliveries");

@@ -60,8 +60,7 @@ Task<Response> Producer::call(Request request, Duration timeout) {
   if (wanted.topic) record.topic = find_topic(broker_.topics(), wanted.topic);
   const RecordId first = broker_.create(record);
   for (const Key key : wanted.more_keys) {
-    record.key = key;
-    broker_.create(record);
+    broker_.records_[broker_.create(record)].key = key;
   }
   if (wanted.wait) co_return co_await publish_and_wait(first, count, timeout);
   for (RecordId id = first; id < first + count; ++id) {

@@ -23,6 +23,7 @@ TEST_CASE("retention deletes whole segments, also those that a consumer has not 
   CHECK(seen.parts("k", "segments").front() == 3);
   CHECK(seen.holds("no_lost_records", "k"));
   CHECK(seen("w", "lost_records") == Within{699, 700});
+  CHECK(seen.finds("k", "Retention deleted"));
 }
 
 TEST_CASE("compaction keeps the last record of each key, and a new replica copies the gaps") {
@@ -72,6 +73,13 @@ TEST_CASE("a producer's buffer is bounded, and it gives records up after the del
         Within{95, 100});
   const Seen late(patched(down, R"({"services": {"k": {"delivery_timeout": "1s"}}})"));
   CHECK(late("k", "published") == 0);
+}
+
+TEST_CASE("nodes that an autoscaler removes before the run never join the group") {
+  const Seen seen(cluster(R"({"services": {"k": {"partitions": 4}, "w": {"nodes": 4},
+      "scaler": {"model": "autoscaler", "on": "dc/app", "upstream": "w", "first": 1}}})"));
+  CHECK(seen("w", "end_to_end_max") < 0.01);
+  CHECK(seen("w", "processed") == 1000);
 }
 
 TEST_CASE("findings name a hot partition and idle consumers") {
