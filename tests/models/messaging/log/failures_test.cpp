@@ -13,7 +13,7 @@ TEST_CASE("KIP-101: truncation to the high watermark loses committed records") {
             .holds("no_lost_records", "kafka"));
 }
 
-TEST_CASE("an unclean election loses what the leader acknowledged alone; a clean one waits") {
+TEST_CASE("an unclean election loses what the leader acknowledged alone, a clean one waits") {
   const Seen unclean(lesson("kafka/unclean"));
   CHECK(unclean("kafka", "lost_records") == Within{749, 751});  // 15 s at 50/s
   const Seen clean(
