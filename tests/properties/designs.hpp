@@ -40,6 +40,19 @@ inline const std::vector<Design>& designs() {
   scaler.target = "db";
   scaler.parameters += R"(, "nodes": 1, "first": 6, "least": 6)";
   scaler.dispensable = {0};
+  // These two serve no requests: their clients publish to the broker, or write to the store.
+  const std::string queue = R"("mq": {"model": "queue", "on": "dc/back", "nodes": 3})";
+  const std::string writes = R"({"put": 1})";
+  const Design worker{.model = "worker",
+                      .mix = writes,
+                      .parameters = R"("upstream": "mq")",
+                      .behind = queue,
+                      .target = "mq"};
+  const Design relay{.model = "outbox",
+                     .dispensable = {0},
+                     .parameters = R"("upstream": ["db", "mq"], "nodes": 1)",
+                     .behind = store + ", " + queue,
+                     .target = "db"};
   // Without a time to live, every request depends on the name servers.
   const auto name = [&](const char* model) {
     return Design{
@@ -64,9 +77,11 @@ inline const std::vector<Design>& designs() {
       {.model = "multi_leader"},
       {.model = "multi_paxos", .trips_to_leader = 1},
       in_front("notifier", store),
+      relay,
       unreplicated("percolator", 1),
       {.model = "primary_backup", .trips_to_leader = 1},
       in_front("proxy", store),
+      {.model = "queue", .trips_to_leader = 1, .mix = writes},
       // The coordinator and three replicas; a write reads their versions first.
       {.model = "quorum", .visits = (4 + 7) / 2.0},
       {.model = "raft", .trips_to_leader = 1},
@@ -78,6 +93,7 @@ inline const std::vector<Design>& designs() {
       name("service_discovery"),
       in_front("sharded", shards),
       {.model = "spanner", .trips_to_leader = 2, .mix = transactions},
+      worker,
   };
   return all;
 }

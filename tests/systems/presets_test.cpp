@@ -18,12 +18,14 @@ constexpr const char* three_hosts = R"({"us-east-1": 3})";
 
 /// A scenario whose service "db" stands alone on line 2.
 Document with_service(const std::string& service, const std::string& regions = three_hosts) {
+  const bool consumes = service.find(R"("upstream":"mq")") != std::string::npos;
   return Document::parse(
-      fmt::format(R"({{"topology": {{"regions": {}}}, "services": {{"db":)"
-                  "\n{}\n"
-                  R"(, "app": {{"model": "microservice"}}}}, "workloads": {{"users": )"
-                  R"({{"target": "db", "arrivals": {{"poisson": "1/s"}}}}}}}})",
-                  regions, service),
+      fmt::format(
+          R"({{"topology": {{"regions": {}}}, "services": {{"db":)"
+          "\n{}\n"
+          R"(, "app": {{"model": "microservice"}}, "mq": {{"model": "queue"}}}}, )"
+          R"("workloads": {{"users": {{"target": "{}", "arrivals": {{"poisson": "1/s"}}}}}}}})",
+          regions, service, consumes ? "mq" : "db"),
       "x.json");
 }
 
@@ -47,6 +49,7 @@ std::string error_of(const std::string& service) {
 std::string service_of(const Preset& preset, Json overrides = Json::object()) {
   overrides["preset"] = preset.name;
   if (preset.model == "load_balancer") overrides["upstream"] = "app";
+  if (preset.model == "worker") overrides["upstream"] = "mq";
   return overrides.dump();
 }
 

@@ -21,6 +21,8 @@ constexpr std::string_view behind_servers = R"({"app": {"model": "microservice",
 constexpr std::string_view behind_shards =
     R"({"store": {"model": "raft", "copies": 4, "nodes": 3}})";
 
+constexpr std::string_view behind_queue = R"({"queue": {"model": "queue"}})";
+
 /// How a model's starter differs from the default, which is the model alone if it keeps data, and
 /// otherwise the model in front of a store.
 struct StarterVariant {
@@ -44,13 +46,24 @@ constexpr StarterVariant starter_variants[] = {
            "clients": {"mix": {"get": null}, "keys": {"count": 100}},
            "subscribers": {"target": "notifier", "sessions": 100, "keys": {"count": 100},
                            "subscribe": {"by": "websocket"}}}})"},
+    {"outbox", behind_store,
+     R"({"services": {"outbox": {"upstream": ["store", "queue"], "nodes": 1},
+                      "queue": {"model": "queue"},
+                      "worker": {"model": "worker", "upstream": "queue", "idempotent": true}},
+         "workloads": {"clients": {"target": "store"}}})"},
     {"proxy", behind_servers},
+    {"queue", "{}",
+     R"({"services": {"worker": {"model": "worker", "upstream": "queue", "work": "5ms"}},
+         "workloads": {"clients": {"mix": null, "produce": {"size": "1kB"}}}})"},
     {"rate_limiter", behind_servers},
     {"secondary_index", behind_shards,
      R"({"topology": {"regions": {"us-east-1": 12}},
          "workloads": {"clients": {"mix": {"get": null, "query": 1}}}})"},
     {"service_discovery", behind_servers},
-    {"sharded", behind_shards, R"({"topology": {"regions": {"us-east-1": 12}}})"}};
+    {"sharded", behind_shards, R"({"topology": {"regions": {"us-east-1": 12}}})"},
+    {"worker", behind_queue,
+     R"({"services": {"worker": {"work": "5ms"}},
+         "workloads": {"clients": {"target": "queue", "mix": null, "produce": {"size": "1kB"}}}})"}};
 
 std::string on_one_line(const Json& json) {
   if (!json.is_structured()) return json.dump();

@@ -63,8 +63,7 @@ const ParameterTable<Parameters>& Queue::parameters() {
       period("publish_timeout", &Parameters::publish_timeout,
              "how long a publisher keeps a message while it has no connection"),
       period("connection_timeout", &Parameters::connection_timeout,
-             "silence after which either side closes a connection (AMQP: the heartbeat timeout)")
-          .at_least(std::chrono::milliseconds(10)),
+             "silence after which either side closes a connection (AMQP: the heartbeat timeout)"),
       distribution("work", &Parameters::work, Unit::duration,
                    "CPU time per published message, on one core of the leader"),
       included_only(&Parameters::raft, raft::Raft::parameters(),
@@ -116,8 +115,8 @@ void Queue::settle(Parameters& parameters, const ServiceView& service, Settlemen
 
 Figures Queue::figures(const Parameters&) {
   return messaging::broker_metrics() +
-         Figures({&ready_messages, &unacknowledged_messages, &blocked_messages, &requeued, &dropped, &rejected,
-                  &unroutable, &deduplicated, &EventKind::leader_elected,
+         Figures({&ready_messages, &unacknowledged_messages, &blocked_messages, &requeued, &dropped,
+                  &rejected, &unroutable, &deduplicated, &EventKind::leader_elected,
                   &EventKind::leader_stepped_down, &EventKind::caught_up});
 }
 

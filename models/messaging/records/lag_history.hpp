@@ -41,14 +41,14 @@ class LagHistory {
   }
 
   /// The largest one in which a record had waited for a second. It has drained when the lag is
-  /// down to 1 % of the peak, or to twice what it was before.
+  /// down to 1 % of the peak, or to twice its median before.
   std::optional<Backlog> backlog() const {
     const auto size = [](const Sample& each) { return each.age >= noticeable ? each.records : 0; };
     const auto peak = std::ranges::max_element(samples_, {}, size);
     if (peak == samples_.end() || size(*peak) == 0) return std::nullopt;
-    auto before = peak;
-    while (before != samples_.begin() && (before - 1)->records < before->records) --before;
-    const std::uint64_t usual = before == samples_.begin() ? 0 : before->records;
+    auto first = peak;
+    while (first != samples_.begin() && (first - 1)->age >= noticeable) --first;
+    const std::uint64_t usual = median_before(first->at - first->age);
     const std::uint64_t low = std::max(peak->records / 100, std::min(2 * usual, peak->records / 4));
     const auto drained =
         std::find_if(peak, samples_.end(), [&](const Sample& each) { return each.records <= low; });
@@ -58,6 +58,15 @@ class LagHistory {
 
  private:
   static constexpr Duration noticeable = std::chrono::seconds(1);
+
+  std::uint64_t median_before(Time end) const {
+    std::vector<std::uint64_t> lags;
+    for (const Sample& each : samples_) {
+      if (each.at < end) lags.push_back(each.records);
+    }
+    std::ranges::sort(lags);
+    return lags.empty() ? 0 : lags[lags.size() / 2];
+  }
 
   std::vector<Sample> samples_;
 };

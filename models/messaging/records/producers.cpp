@@ -26,7 +26,8 @@ const ParameterTable<Producers::Parameters>& Producers::parameters() {
 
 void Producers::settle(const Parameters& parameters, const WorkloadDraft& draft, Settlement& out) {
   if (draft.answering == nullptr || !is_broker(*draft.answering)) {
-    if (draft.answering != nullptr && !draft.answering->keeps_data()) {
+    if (draft.answering != nullptr && !draft.answering->keeps_data() &&
+        !draft.answering->consumes()) {
       out.problems.push_back({"target", "no broker is behind this service (target a broker)"});
     }
     return;

@@ -89,7 +89,7 @@ void for_each_kind(const Model& model, Visit visit) {
 
 TEST_CASE("who is sent to a service in front of copies is served there") {
   for (const Model* model : catalog()) {
-    if (!model->keeps_data()) continue;
+    if (!has_replicas(*model, model->make_parameters().get())) continue;
     for_each_kind(*model, [model](OperationKind kind) {
       const Attempt attempt{std::string(model->name()), 3, "", kind, "rows"};
       const std::string complaint = attempt.complaint();
@@ -103,7 +103,7 @@ TEST_CASE("who is sent to a service in front of copies is served there") {
 TEST_CASE("who is sent past a service that cannot pass things on is served there") {
   int refused = 0;
   for (const Model* model : catalog()) {
-    if (!model->keeps_data()) continue;
+    if (!has_replicas(*model, model->make_parameters().get())) continue;
     for (const Model* front : catalog()) {
       if (front->keeps_data()) continue;
       for_each_kind(*model, [&](OperationKind kind) {

@@ -16,7 +16,8 @@ namespace {
 std::vector<const Model*> stores() {
   std::vector<const Model*> all;
   for (const Model* model : catalog()) {
-    if (model->keeps_data() && model->parameters().find("durability") != nullptr) {
+    if (has_replicas(*model, model->make_parameters().get()) &&
+        model->parameters().find("durability") != nullptr) {
       all.push_back(model);
     }
   }

@@ -82,7 +82,7 @@ TEST_CASE("all models that keep data are in the table") {
       return keeper.model == model->name();
     });
     CAPTURE(model->name());
-    CHECK(listed == model->keeps_data());
+    CHECK(listed == has_replicas(*model, model->make_parameters().get()));
   }
 }
 
