@@ -125,20 +125,28 @@ void Leader::answer(const Command& publish, Frame::Kind kind) {
 }
 
 void Leader::propose(const Command& command) {
-  proposals_.push_back(command);
+  if (command.publisher != 0) {
+    publishes_.push_back(command);
+  } else {
+    proposals_.push_back(command);
+  }
   proposed_.notify();
 }
 
-/// What was proposed while the last entry was prepared becomes the next one.
+/// What was proposed while the last entry was prepared becomes the next one. Under overload
+/// publishes wait, and acknowledgements do not.
 Task<> Leader::append_proposals() {
-  constexpr std::size_t max_commands = 256;
+  constexpr std::size_t max_publishes = 256;
   for (;;) {
-    while (proposals_.empty()) co_await proposed_.wait();
+    while (proposals_.empty() && publishes_.empty()) co_await proposed_.wait();
     auto entry = std::make_shared<Commands>();
+    entry->all = std::exchange(proposals_, {});
+    for (std::size_t i = 0; i < max_publishes && !publishes_.empty(); ++i) {
+      entry->all.push_back(publishes_.front());
+      publishes_.pop_front();
+    }
     Duration work{0};
-    while (!proposals_.empty() && entry->all.size() < max_commands) {
-      const Command& command = entry->all.emplace_back(proposals_.front());
-      proposals_.pop_front();
+    for (const Command& command : entry->all) {
       if (command.kind != Command::Kind::publish) continue;
       entry->payload += monitor_.record(command.record).size;
       work += parameters_.work.sample_duration(context_.random());

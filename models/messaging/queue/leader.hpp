@@ -74,7 +74,8 @@ class Leader final : private Socket::Listener {
   std::vector<QueueState> queues_;
   std::set<QueueId> changed_;  ///< since the last dispatch()
   std::deque<Command> blocked_;
-  std::deque<Command> proposals_;
+  std::deque<Command> publishes_;   ///< proposed, of clients
+  std::vector<Command> proposals_;  ///< all others
   Time next_timer_ = never;
   messaging::Signal proposed_;
   messaging::Signal timer_set_;

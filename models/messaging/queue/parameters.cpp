@@ -110,6 +110,7 @@ void Queue::settle(Parameters& parameters, const ServiceView& service, Settlemen
     problem("durability", R"(quorum queues are kept on disk (use fsync, or set "replicas": 1))");
   }
   parameters.raft.initial_members = parameters.replicas = replicas;
+  parameters.raft.batch = 16;  // an entry is a batch already
   raft::Raft::settle(parameters.raft, service, out);
 }
 
