@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "models/messaging/log/settings.hpp"
 #include "models/messaging/queue/consumer_settings.hpp"
 #include "models/messaging/records/consumer.hpp"
 #include "models/messaging/records/publish.hpp"
@@ -41,6 +42,7 @@ struct Parameters {
   Calls calls = Calls::write;
   std::optional<std::string> output_topic;
   double output_fraction = 1;
+  commit_log::ConsumerSettings log;
   queue::ConsumerSettings on_queue;
   CallSettings call;
 };
