@@ -50,11 +50,17 @@ void GroupMonitor::processed(Delivery delivery) {
   ++unreported_records_;
   unreported_bytes_ += record.size;
   emit(end_to_end, static_cast<std::uint64_t>((now() - record.origin).count()));
-  check_order(delivery, record);
+  // Only the first processing of each record counts: a replay is a matter of duplicates.
+  check_partition_order(delivery, record);
+  if (record.keyed) check_key_order(delivery, record);
 }
 
-/// Only the first processing of each record counts: a replay is a matter of duplicates.
-void GroupMonitor::check_order(Delivery delivery, const Record& record) {
+void GroupMonitor::check_partition_order(Delivery delivery, const Record& record) {
+  if (delivery.partition == Delivery::unordered) {
+    partition_order_.verdict = Verdict::unknown;
+    partition_order_.reason = "a queue without FIFO groups has no partitions";
+    return;
+  }
   if (next_offsets_.size() <= delivery.partition) next_offsets_.resize(delivery.partition + 1U);
   std::uint64_t& next = next_offsets_[delivery.partition];
   ++partition_order_.checked;
@@ -68,7 +74,9 @@ void GroupMonitor::check_order(Delivery delivery, const Record& record) {
     });
   }
   next = std::max(next, delivery.offset + 1);
-  if (!record.keyed) return;
+}
+
+void GroupMonitor::check_key_order(Delivery delivery, const Record& record) {
   ++key_order_.checked;
   const std::uint64_t stream = std::uint64_t{record.producer} << 16U | record.topic;
   RecordId& newest = newest_[scatter(scatter(stream) ^ record.key)];
@@ -94,7 +102,9 @@ void GroupMonitor::applied(RecordId id) {
 }
 
 void GroupMonitor::dead_lettered(RecordId id) {
-  if (!set(id, Mark::dead)) emit(dead_letters);
+  if (set(id, Mark::dead)) return;
+  emit(dead_letters);
+  ++dead_letters_;
 }
 
 LagHistory::Sample GroupMonitor::total_lag() const {
@@ -193,6 +203,12 @@ MonitorReport GroupMonitor::finish() {
                                            service().name(), aborted.violations),
                                Tone::bad});
   }
+  if (dead_letters_ > 0) {
+    report.findings.push_back(
+        {fmt::format("{} gave up on {{dead_letters}} of its records (dead letters).",
+                     service().name()),
+         Tone::bad, "dead_letters"});
+  }
   if (lost.checked > 0) add_delivery_finding(report, claimed, measured);
   return report;
 }
@@ -206,8 +222,8 @@ void GroupMonitor::add_delivery_finding(MonitorReport& report, Semantics claimed
     report.findings.push_back(
         {fmt::format(
              "{} processes {{processing_rate}}, end to end in {{end_to_end_p50}} at the "
-             "median and {{end_to_end_p99}} at p99; each record took effect exactly once{}{}.",
-             name,
+             "median and {{end_to_end_p99}} at p99; each {}record took effect exactly once{}{}.",
+             name, dead_letters_ > 0 ? "other " : "",
              claimed.loses || claimed.duplicates
                  ? fmt::format(" (its settings claim {})", claimed.name())
                  : "",

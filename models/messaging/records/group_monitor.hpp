@@ -69,7 +69,8 @@ class GroupMonitor : public Monitor {
   }
   /// Returns whether it had the mark already.
   bool set(RecordId id, Mark mark);
-  void check_order(Delivery delivery, const Record& record);
+  void check_partition_order(Delivery delivery, const Record& record);
+  void check_key_order(Delivery delivery, const Record& record);
   LagHistory::Sample total_lag() const;
   /// Returns when the last record for the group was published.
   Time check_outcomes(MonitorReport& report, CheckResult& lost, CheckResult& aborted);
@@ -86,6 +87,7 @@ class GroupMonitor : public Monitor {
   FlatMap<std::uint64_t, RecordId> newest_;  ///< processed, by a hash of producer, topic and key
   LagHistory lags_;
   std::uint64_t duplicate_effects_ = 0;
+  std::uint64_t dead_letters_ = 0;
   CheckResult duplicates_ = check_named(no_duplicates);
   CheckResult partition_order_ = check_named(partition_order);
   CheckResult key_order_ = check_named(key_order);

@@ -39,6 +39,7 @@ const ParameterTable<Parameters>& Worker::parameters() {
       number("output_fraction", &Parameters::output_fraction, Unit::fraction,
              "share of records that have an output"),
       included(&Parameters::log, commit_log::consumer_parameters()),
+      included(&Parameters::on_queue, queue::consumer_parameters()),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -52,6 +53,7 @@ void Worker::settle(Parameters& parameters, const ServiceView& service, Settleme
   }
   commit_log::settle_consumer(parameters.log, service, parameters.ack == Ack::early,
                               parameters.output_topic.has_value(), out);
+  queue::settle_consumer(parameters.on_queue, service.upstreams.front(), out);
   bool has_output = parameters.output_topic.has_value();
   const auto kind = parameters.calls == Calls::write ? OperationKind::put : OperationKind::get;
   for (const Upstream& called : std::span(service.upstreams).subspan(1)) {
@@ -77,6 +79,7 @@ std::unique_ptr<Monitor> Worker::monitor(const Parameters& parameters, const Ser
   settings.topics = parameters.topic;
   settings.claims = {.loses = parameters.ack == Ack::early,
                      .duplicates = parameters.ack == Ack::late && !parameters.idempotent};
+  settings.wants = queue::binding_of(parameters.on_queue);
   settings.deduplicates = parameters.idempotent;
   settings.effects_in_transaction = parameters.log.effects_in_transaction;
   if (settings.effects_in_transaction && parameters.log.fencing) settings.claims.duplicates = false;
