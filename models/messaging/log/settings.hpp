@@ -17,7 +17,7 @@ class Layout;
 
 enum class Cleanup : std::uint8_t { remove, compact };
 
-/// Broken on purpose, for tests: see flaws_test.cpp. Not a parameter.
+/// Broken on purpose, for tests: see failures_test.cpp. Not a parameter.
 enum class Flaw : std::uint8_t {
   none,
   ignores_followers,         ///< the high watermark is the leader's log end

@@ -231,8 +231,9 @@ TEST_CASE("roles: the models that have a leader") {
   for (const Model* model : catalog()) {
     if (has_leader(*model)) led.insert(model->name());
   }
-  CHECK(led == std::set<std::string_view>{"chain_replication", "leader_follower", "multi_paxos",
-                                          "primary_backup", "queue", "raft", "spanner"});
+  CHECK(led == std::set<std::string_view>{"chain_replication", "leader_follower", "log",
+                                          "multi_paxos", "primary_backup", "queue", "raft",
+                                          "spanner"});
 }
 
 TEST_CASE("roles: what can never be resolved is refused with the remedy") {
