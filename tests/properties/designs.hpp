@@ -55,14 +55,14 @@ inline const std::vector<Design>& designs() {
                      .target = "db"};
   // Kafka's timers are too slow for five seconds of detection. A record is one produce request and,
   // without linger, one fetch by each follower.
-  const Design log{
-      .model = "log",
-      .visits = 3,
-      .trips_to_leader = 1,
-      .mix = R"({"put": 1})",
-      .parameters =
-          R"("linger": "0s", "session_timeout": "1s", "heartbeat": "200ms", "controller_timeout": "500ms", )"
-          R"("request_timeout": "1s", "leader_rebalance_interval": "1s")"};
+  const Design log{.model = "log",
+                   .visits = 3,
+                   .trips_to_leader = 1,
+                   .mix = R"({"put": 1})",
+                   .parameters =
+                       R"("linger": "0s", "session_timeout": "1s", "heartbeat": "200ms", )"
+                       R"("controller_timeout": "500ms", )"
+                       R"("request_timeout": "1s", "leader_rebalance_interval": "1s")"};
   // Without a time to live, every request depends on the name servers.
   const auto name = [&](const char* model) {
     return Design{

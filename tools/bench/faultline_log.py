@@ -21,10 +21,12 @@ OPERATIONS = 200_000
 def cpu_seconds(program: str, services: dict[str, object], workload: dict[str, object],
                 count: int) -> float:
     """Of a run with `count` records or operations."""
-    scenario = {
+    clients: dict[str, object] = {"target": "s", "arrivals": {"poisson": f"{RATE}/s"}}
+    clients.update(workload)
+    scenario: dict[str, object] = {
         "duration": f"{count / RATE}s", "settle": "1s", "topology": {"regions": {"here": 4}},
         "services": services,
-        "workloads": {"clients": {"target": "s", "arrivals": {"poisson": f"{RATE}/s"}, **workload}}}
+        "workloads": {"clients": clients}}
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "scenario.json"
         path.write_text(json.dumps(scenario))

@@ -50,7 +50,8 @@ TEST_CASE("a poison record is dead-lettered, or blocks its partition") {
 
 TEST_CASE("a consumer that polls too rarely leaves the group, and repeats its records") {
   const Json slow = cluster(
-      R"({"duration": "40s", "services": {"w": {"work": "20ms", "max_poll_interval": "2s", "heartbeat": "500ms"}}})");
+      R"({"duration": "40s", "services": {"w": {"work": "20ms", "max_poll_interval": "2s",
+          "heartbeat": "500ms"}}})");
   CHECK(Seen(slow)("w", "duplicates") > 100);
   const Seen cured(patched(slow, R"({"services": {"w": {"max_poll_records": 50}}})"));
   CHECK(cured("w", "rebalances") == 0);

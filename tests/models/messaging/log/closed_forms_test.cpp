@@ -28,7 +28,8 @@ std::vector<Estimate> over_seeds(int seeds, const std::function<Json(int)>& scen
 
 std::vector<Estimate> batches(const char* settings) {
   const Json scenario = patched(cluster(R"({"services": {"w": null},
-      "workloads": {"p": {"arrivals": {"constant": null, "poisson": "1000/s"}, "produce": {"size": "90B"}, "stop": "6s"}}})"),
+      "workloads": {"p": {"arrivals": {"constant": null, "poisson": "1000/s"},
+          "produce": {"size": "90B"}, "stop": "6s"}}})"),
                                 fmt::format(R"({{"services": {{"k": {}}}}})", settings));
   return over_seeds(10, [&](int) { return scenario; }, "k", {"records_per_batch", "batch_wait"});
 }
@@ -74,17 +75,21 @@ TEST_CASE("Confluent's peak of 618,991 records/s follows from its disks, within 
   const Seen seen(Json::parse(R"({"duration": "600ms", "warmup": "300ms", "settle": "0s",
       "topology": {"regions": {"dc": 7}, "within": {"bandwidth": "25Gbps"},
                    "host": {"cores": 8, "uplink": "25Gbps", "disk": {"bandwidth": "655MBps"}}},
-      "services": {"k": {"preset": "kafka", "nodes": 3, "partitions": 100, "linger": "10ms", "batch_size": "1MiB", "dirty_limit": "8MB"},
+      "services": {"k": {"preset": "kafka", "nodes": 3, "partitions": 100, "linger": "10ms",
+          "batch_size": "1MiB", "dirty_limit": "8MB"},
                    "w": {"model": "worker", "nodes": 4, "upstream": "k", "work": "0s"}},
-      "workloads": {"p": {"target": "k", "produce": {"size": "1KiB", "batch": 100}, "arrivals": {"constant": "1000000/s"}}}})"));
+      "workloads": {"p": {"target": "k", "produce": {"size": "1KiB", "batch": 100},
+          "arrivals": {"constant": "1000000/s"}}}})"));
   CHECK(seen("k", "publish_rate") == Within{0.85 * 618'991, 1.15 * 618'991});
 }
 
 TEST_CASE("1,000 partitions with 100 consumers") {
   const Seen seen(cluster(R"({"duration": "16s", "interval": "1s",
       "services": {"k": {"topics": "a", "partitions": 1000}, "w": {"nodes": 10, "concurrency": 10}},
-      "workloads": {"p": {"produce": {"batch": 100}, "arrivals": {"constant": "2000/s"}, "keys": {"count": 100000}}},
-      "faults": [{"at": "3s", "crash": "k/0"}, {"at": "5s", "crash": {"target": "w/0", "notice": "1s"}}]})"));
+      "workloads": {"p": {"produce": {"batch": 100}, "arrivals": {"constant": "2000/s"},
+          "keys": {"count": 100000}}},
+      "faults": [{"at": "3s", "crash": "k/0"}, {"at": "5s", "crash": {"target": "w/0",
+          "notice": "1s"}}]})"));
   CHECK(seen("w", "processed") == 20'000);
   CHECK(seen("w", "rebalances") == 1);
   CHECK(seen.holds("exactly_once"));

@@ -23,7 +23,8 @@ inline Json patched(Json scenario, const std::string& patch) {
 inline Json cluster(const std::string& patch = "{}") {
   return patched(Json::parse(R"({"duration": "20s", "settle": "5s", "interval": "100ms",
       "topology": {"regions": {"dc": {"zones": {"app": 1, "k": 5, "w": 10}}}},
-      "services": {"k": {"preset": "kafka", "on": "dc/k", "nodes": 3, "topics": ["a", "b"], "partitions": 1},
+      "services": {"k": {"preset": "kafka", "on": "dc/k", "nodes": 3, "topics": ["a", "b"],
+          "partitions": 1},
                    "w": {"model": "worker", "on": "dc/w", "nodes": 1, "upstream": "k"}},
       "workloads": {"p": {"target": "k", "produce": {}, "arrivals": {"constant": "100/s"},
                           "start": "1s", "stop": "11s"}}})"),

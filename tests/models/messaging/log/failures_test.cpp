@@ -29,7 +29,8 @@ TEST_CASE("KIP-966: the last replica standing loses its page cache") {
       cluster(R"({"duration": "30s", "services": {"k": {"nodes": 5, "session_timeout": "2s"}},
       "faults": [{"at": "3s", "for": "17s", "partition": [["k/2"], ["rest"]], "label": "first"},
                  {"at": "7s", "for": "13s", "partition": [["k/1"], ["rest"]], "label": "second"},
-                 {"at": "12s", "for": "4s", "crash": {"target": "k/0", "disk": "unsynced_lost"}}]})");
+                 {"at": "12s", "for": "4s", "crash": {"target": "k/0",
+          "disk": "unsynced_lost"}}]})");
   // Nothing has been flushed, and records were acknowledged from 1 s to 7 s.
   const Seen before(patched(story, R"({"services": {"k": {"eligible_leader_replicas": false}}})"));
   CHECK(before("k", "lost_records") == Within{599, 601});
@@ -129,7 +130,8 @@ TEST_CASE(
                            "session_timeout": "4s", "heartbeat": "1s"},
                      "r": {"model": "worker", "on": "dc/w/9", "upstream": "k", "topic": "b",
                            "isolation": "read_committed"}},
-        "workloads": {"p": {"arrivals": {"constant": "10/s"}, "stop": "81s", "keys": {"count": 10}}}})");
+        "workloads": {"p": {"arrivals": {"constant": "10/s"}, "stop": "81s",
+          "keys": {"count": 10}}}})");
     const Json path{{"latency", "exponential(1ms)"}, {"loss", 0.01}, {"duplication", 0.01}};
     scenario["topology"]["within"] = scenario["topology"]["between_zones"] = path;
     scenario["seed"] = seed;
