@@ -26,8 +26,12 @@ inline constexpr EventKind batching_time = samples_of("time in a batch", Unit::d
 // Of groups.
 inline constexpr EventKind rebalances = messaging::anomaly_metric("rebalances", "Rebalances");
 /// The time for which a partition had no consumer, averaged over the group's partitions.
-inline constexpr EventKind rebalance_pause = sum_metric(
-    "rebalance_pause", {.unit = Unit::duration, .headline = true, .better = trouble.better});
+inline constexpr EventKind rebalance_pause = [] {
+  EventKind kind = sum_metric("rebalance_pause",
+                              {.unit = Unit::duration, .headline = true, .better = trouble.better});
+  kind.counts_while_settling = true;
+  return kind;
+}();
 inline constexpr EventKind committed_transactions = counter_metric("committed_transactions");
 inline constexpr EventKind aborted_transactions = messaging::anomaly_metric("aborted_transactions");
 

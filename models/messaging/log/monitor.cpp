@@ -12,6 +12,13 @@ using messaging::GroupMonitor;
 using messaging::RecordVisitor;
 using Tone = MonitorReport::Finding::Tone;
 
+namespace {
+Duration longest_pause(const LogMonitor::Progress& at, Time now) {
+  return at.unowned_since == never ? at.longest_pause
+                                   : std::max(at.longest_pause, now - at.unowned_since);
+}
+}  // namespace
+
 LogMonitor::LogMonitor(const Service& service, const Parameters& parameters)
     : BrokerMonitor(service),
       parameters_(parameters),
@@ -37,12 +44,13 @@ void LogMonitor::acquire(GroupId group, PartitionId partition, MemberId member, 
     const auto pause = static_cast<std::uint64_t>((now() - now_at.unowned_since).count());
     groups()[group]->emit(rebalance_pause, pause / std::max<std::uint64_t>(all, 1));
   }
-  now_at = {offset, now_at.committed, node, member, never};
+  now_at = {offset, now_at.committed, node, member, never, longest_pause(now_at, now())};
 }
 
 void LogMonitor::release(GroupId group, PartitionId partition, MemberId member) {
   Progress& at = progress(group, partition);
-  if (at.member == member) at = {at.committed, at.committed, std::nullopt, 0, now()};
+  if (at.member == member)
+    at = {at.committed, at.committed, std::nullopt, 0, now(), at.longest_pause};
 }
 
 void LogMonitor::end_transaction(ProducerId producer, bool committed) {
@@ -68,7 +76,7 @@ const PartitionState& LogMonitor::state(PartitionId partition) const {
 
 bool LogMonitor::is_online(PartitionId partition) const {
   const BrokerId leader = state(partition).leader;
-  return leader != no_broker && service().up(leader) &&
+  return leader != no_broker && service().up(leader) && !service().endpoint(leader).paused() &&
          service().endpoint(leader).since() == replicated().metadata->brokers[leader].incarnation;
 }
 
@@ -209,6 +217,7 @@ std::vector<ServicePart> LogMonitor::parts() const {
 MonitorReport LogMonitor::finish() {
   MonitorReport report = BrokerMonitor::finish();
   report_offline(report);
+  for (const auto& [id, group] : replicated().groups) report_pauses(report, id, group);
   for (const GroupId group : overtaken_) {
     report.findings.push_back(
         {fmt::format("Retention deleted records of {} before {} had processed them.",
@@ -234,6 +243,30 @@ void LogMonitor::report_offline(MonitorReport& report) const {
                    service().name(), count, layout_.size(), seconds(std::ranges::max(offline_)),
                    still ? "; some were still offline at the end" : ""),
        Tone::bad, offline_partitions.figure});
+}
+
+void LogMonitor::report_pauses(MonitorReport& report, GroupId id, const Group& group) const {
+  const std::vector<PartitionId> all = partitions(*groups()[id]);
+  std::size_t paused = 0;
+  Duration longest{0};
+  for (const PartitionId partition : all) {
+    const Duration pause = longest_pause(progress(id, partition), now());
+    if (pause >= std::chrono::seconds(1)) ++paused;
+    longest = std::max(longest, pause);
+  }
+  if (paused == 0 || group.settings == nullptr) return;
+  std::string text =
+      fmt::format("{} had no consumer for {} of its {} partitions, for up to {:.1f} s",
+                  groups()[id]->service().name(), paused, all.size(), seconds(longest));
+  // Without a member that has gone silent, a rebalance takes two rounds of heartbeats at most.
+  if (longest > 2 * group.settings->heartbeat) {
+    text += fmt::format(": a rebalance waits up to {:g} s (session_timeout) for a dead consumer{}",
+                        seconds(group.settings->session_timeout),
+                        group.settings->assignor == Assignor::cooperative_sticky
+                            ? ""
+                            : ", and an eager one stops the others, too");
+  }
+  report.findings.push_back({text + ".", Tone::bad});
 }
 
 /// Hot: at least twice the average, by far more than chance explains.

@@ -16,6 +16,7 @@ class LogMonitor final : public messaging::BrokerMonitor {
     std::optional<std::uint32_t> owner;
     MemberId member = 0;  ///< of the owner; 0: none
     Time unowned_since = never;
+    Duration longest_pause{0};  ///< without an owner
   };
   struct OpenTransaction {
     GroupId group = 0;
@@ -60,6 +61,7 @@ class LogMonitor final : public messaging::BrokerMonitor {
   std::vector<PartitionId> partitions(const messaging::GroupMonitor& group) const;
   void report_offline(MonitorReport& report) const;
   void report_hot_partition(MonitorReport& report, messaging::TopicId topic) const;
+  void report_pauses(MonitorReport& report, GroupId id, const Group& group) const;
   void report_idle_consumers(MonitorReport& report) const;
 
   const Parameters& parameters_;
