@@ -21,10 +21,11 @@ OPERATIONS = 200_000
 def cpu_seconds(program: str, services: dict[str, object], workload: dict[str, object],
                 count: int) -> float:
     """Of a run with `count` records or operations."""
-    clients: dict[str, object] = {"target": "s", "arrivals": {"poisson": f"{RATE}/s"}}
+    rate = min(RATE, count)
+    clients: dict[str, object] = {"target": "s", "arrivals": {"poisson": f"{rate}/s"}}
     clients.update(workload)
     scenario: dict[str, object] = {
-        "duration": f"{count / RATE}s", "settle": "1s", "topology": {"regions": {"here": 4}},
+        "duration": f"{count / rate}s", "settle": "1s", "topology": {"regions": {"here": 4}},
         "services": services,
         "workloads": {"clients": clients}}
     with tempfile.TemporaryDirectory() as folder:
@@ -48,9 +49,9 @@ def main() -> None:
         store = {"model": "quorum", "nodes": 3, "durability": "memory"}
         return cpu_seconds(sys.argv[1], {"s": store}, {}, operations)
 
-    start = quorum(100)
+    start = log(100)
     few, many = log(RECORDS) - start, log(10 * RECORDS) - start
-    operation = (quorum(OPERATIONS) - start) / OPERATIONS
+    operation = (quorum(OPERATIONS) - quorum(100)) / OPERATIONS
     print(json.dumps({"name": "faultline_log", "events": 10 * RECORDS, "seconds": round(many, 6),
                       "events_per_second": round(10 * RECORDS / many, 1),
                       "record_per_operation": round(many / (10 * RECORDS) / operation, 4),
