@@ -71,6 +71,9 @@ class BrokerMonitor : public Monitor {
     return record.in_producer && producer_runs_[record.producer];
   }
 
+  /// Whether an application took a record for published while only its producer had it.
+  bool has_unawaited_records() const { return has_unawaited_records_; }
+
   // What the model of the broker knows.
 
   /// What the settings of the broker and its producers allow to happen when a node fails.
@@ -92,6 +95,7 @@ class BrokerMonitor : public Monitor {
   RecordTable records_;
   std::vector<bool> superseded_;
   std::vector<bool> producer_runs_;
+  bool has_unawaited_records_ = false;
   std::vector<GroupMonitor*> groups_;
 };
 

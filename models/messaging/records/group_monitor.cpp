@@ -191,7 +191,7 @@ MonitorReport GroupMonitor::finish() {
   const Time last_published = check_outcomes(report, lost, aborted);
   const Semantics of_broker = broker_->claims();
   const Semantics claimed{
-      settings_.claims.loses || of_broker.loses,
+      settings_.claims.loses || of_broker.loses || broker_->has_unawaited_records(),
       settings_.claims.duplicates || (of_broker.duplicates && !settings_.deduplicates)};
   const Semantics measured{lost.violations > 0, duplicate_effects_ > 0};
   report.guarantees = {

@@ -63,6 +63,7 @@ Task<Response> Producer::call(Request request, Duration timeout) {
     broker_.records_[broker_.create(record)].key = key;
   }
   if (wanted.wait) co_return co_await publish_and_wait(first, count, timeout);
+  broker_.has_unawaited_records_ = true;
   for (RecordId id = first; id < first + count; ++id) {
     broker_.tell({&id, 1}, Outcome::ok);
     publish(id);

@@ -3,12 +3,10 @@
 #include <vector>
 
 #include <doctest/doctest.h>
-#include <fmt/format.h>
 
 #include "sim/core/statistics/interval.hpp"
 
 #include "tests/close_to.hpp"
-#include "tests/figures.hpp"
 #include "tests/models/messaging/queue/pipeline.hpp"
 
 namespace faultline::testing {
@@ -29,8 +27,6 @@ TEST_CASE("prefetch: a consumer is busy for min(1, prefetch x work / (work + rou
   for (const int prefetch : {1, 5, 13, 25, 26, 100}) {
     const double expected = std::min(1.0, prefetch * 4.0 / 104);
     const double busy = Outcomes(distant_consumer(prefetch))("w", "processing_rate") * 0.004;
-    note_figure("RabbitMQ blog 2012: prefetch", fmt::format("prefetch {}: busy share", prefetch),
-                "", expected, busy);
     CAPTURE(prefetch);
     CHECK(busy == close_to(expected, 0.001));
   }
@@ -62,7 +58,6 @@ TEST_CASE("backlog: an outage D leaves rate x D, which drains in rate x D / (cap
   const auto check = [](const std::string& what, const std::vector<double>& values,
                         double expected) {
     const Estimate mean = mean_interval(values);
-    note_figure("fluid model of a backlog", what, "", expected, mean.value);
     INFO(what, ": ", mean.low, " to ", mean.high);
     CHECK(mean.low <= expected);
     CHECK(expected <= mean.high);

@@ -49,6 +49,7 @@ TEST_CASE("publishing without waiting hides the broker's outage, and a crash los
   const Outcomes hasty(patched(scenario, R"({"services": {"app": {"publish": "async"}}})"));
   CHECK(hasty("p", "ok") == 1000);
   CHECK(hasty("w", "lost_records") == 200);
+  CHECK(hasty.delivery() == "no guarantee / at-most-once");
 }
 
 void refused(const std::string& services, const std::string& words) {
