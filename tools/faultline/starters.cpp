@@ -66,7 +66,8 @@ constexpr StarterVariant starter_variants[] = {
     {"sharded", behind_shards, R"({"topology": {"regions": {"us-east-1": 12}}})"},
     {"worker", behind_queue,
      R"({"services": {"worker": {"work": "5ms"}},
-         "workloads": {"clients": {"target": "queue", "mix": null, "produce": {"size": "1kB"}}}})"}};
+         "workloads": {"clients": {"target": "queue", "mix": null,
+                                   "produce": {"size": "1kB"}}}})"}};
 
 std::string on_one_line(const Json& json) {
   if (!json.is_structured()) return json.dump();

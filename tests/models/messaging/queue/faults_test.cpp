@@ -128,7 +128,8 @@ TEST_CASE("flaw: a FIFO queue with several messages of a group in flight reorder
 TEST_CASE("flaw: without deduplication, a publisher whose confirms are lost causes duplicates") {
   check_caught(pipeline(R"({
     "services": {"mq": {"deduplication_window": "1min", "connection_timeout": "2s"}},
-    "faults": [{"at": "5s", "for": "3s", "partition": [["dc/mq"], ["dc/app"]], "one_way": true}]})"),
+    "faults": [{"at": "5s", "for": "3s", "partition": [["dc/mq"], ["dc/app"]],
+                "one_way": true}]})"),
                Flaw::skips_deduplication, "no_duplicates");
 }
 

@@ -76,7 +76,8 @@ TEST_CASE("a worker's writes reach any store, and leave the checks of its client
   const Json scenario = pipeline(R"({"duration": "12s",
     "services": {"w": {"upstream": ["mq", "db"], "concurrency": 8}, "db": {"on": "dc/db"}},
     "workloads": {"p": {"keys": {"count": 20}},
-                  "c": {"target": "db", "arrivals": {"poisson": "50/s"}, "keys": {"count": 20}}}})");
+                  "c": {"target": "db", "arrivals": {"poisson": "50/s"},
+                        "keys": {"count": 20}}}})");
   int stores = 0;
   for (const Model* model : catalog()) {
     const auto parameters = model->make_parameters();
