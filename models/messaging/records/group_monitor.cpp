@@ -182,7 +182,7 @@ MonitorReport GroupMonitor::finish() {
   report.guarantees = {
       {"delivery", claimed.name(), lost.checked == 0 ? "unknown" : measured.name()}};
   report.checks = {lost, duplicates_, partition_order_, key_order_, aborted, exactly_once_};
-  add_lag_finding(report, last_published);
+  if (!settings_.reads_periodically) add_lag_finding(report, last_published);
   if (aborted.violations > 0) {
     report.findings.push_back({fmt::format("{} processed records of aborted transactions ({}).",
                                            service().name(), aborted.violations),

@@ -25,6 +25,7 @@ class GroupMonitor : public Monitor {
     /// Its effects are its output records, which take effect when the broker commits their
     /// transaction. The broker then calls applied().
     bool effects_in_transaction = false;
+    bool reads_periodically = false;  ///< so its lag is no finding
     /// Which records of its topics are meant for it; all by default.
     std::function<bool(const Record&)> wants{};
   };
@@ -51,6 +52,8 @@ class GroupMonitor : public Monitor {
   /// The record's effect has become permanent.
   void applied(RecordId id);
   bool was_applied(RecordId id) const { return has(id, Mark::applied); }
+  /// At the end of the run the group has it in durable state, so it is not lost.
+  void held(RecordId id) { set(id, Mark::pending); }
   /// The group has given it up, and says so.
   void dead_lettered(RecordId id);
 

@@ -1,0 +1,73 @@
+// The sink of a job: it writes results to the upstreams after the first, and makes them visible.
+//
+// Results that must take effect exactly once are first kept in a Transaction, which becomes part of
+// the job's stored progress. Whoever finds it there can commit it, or finish a commit that a crash
+// has interrupted (Flink's write-ahead sink). The writes in flight at that crash are sent again.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "models/messaging/records/producer.hpp"
+#include "sim/components/rpc/caller.hpp"
+
+namespace faultline::streaming {
+
+class JobMonitor;
+
+/// An input record on its way to the sink. The records of one result are adjacent.
+struct Output {
+  enum class Kind : std::uint8_t {
+    part,    ///< of the next result
+    result,  ///< the last record of a result, which has its key and size
+    late     ///< left out of all results
+  };
+  messaging::RecordId record = 0;
+  Kind kind = Kind::result;
+};
+
+/// One result for each key among `records`, and one for all that have no key.
+std::vector<Output> aggregate_by_key(const std::vector<messaging::RecordId>& records,
+                                     const messaging::BrokerMonitor& broker);
+
+/// It is kept outside the job's nodes, so all who have it see the same.
+struct Transaction {
+  std::vector<Output> outputs;
+  std::size_t committed = 0;  ///< how many of them are visible
+
+  bool done() const { return committed == outputs.size(); }
+};
+using Transactions = std::vector<std::shared_ptr<Transaction>>;
+
+class Sink {
+ public:
+  Sink(Context& context, JobMonitor& monitor, const std::optional<std::string>& output_topic);
+
+  /// At least once: the results are visible as soon as they are written.
+  Task<> write(std::span<const Output> outputs);
+  /// Exactly once, also if several nodes commit the same transaction.
+  Task<> commit(std::shared_ptr<Transaction> transaction);
+
+ private:
+  struct Topic {
+    std::unique_ptr<messaging::Producer> producer;
+    messaging::TopicId id;
+  };
+
+  /// Each of these tries until it has succeeded.
+  Task<> send(std::span<const Output> outputs);
+  Task<> publish(const Topic& topic, std::vector<messaging::Record> results);
+  Task<bool> put(Caller& store, messaging::RecordId result);
+
+  Context& context_;
+  JobMonitor& monitor_;
+  CallSettings calls_;
+  std::vector<Topic> topics_;
+  std::vector<std::unique_ptr<Caller>> stores_;
+};
+
+}  // namespace faultline::streaming
