@@ -52,7 +52,8 @@ class JobRun {
   }
   std::vector<double> series(const char* metric) const { return result_.at("series").at(metric); }
   const Json& check(const char* name, const char* of = "job") const {
-    return result_.at("consistency").at(of).at("checks").at(name);
+    const Json& checks = result_.at("checks");
+    return checks.contains(name) ? checks.at(name) : checks.at(std::string(name) + " of " + of);
   }
   bool holds(const char* name) const { return check(name).at("verdict") == "valid"; }
   /// How many records have taken effect by the end of the run, if none was lost.
