@@ -39,7 +39,8 @@ class PartitionReader::State final : public Fetcher::Sink {
         read_committed(committed_only),
         fetcher(context.endpoint(), log.nodes, client.parameters(), identity(committed_only),
                 *this),
-        arrived(context.endpoint()) {}
+        arrived(context.endpoint()),
+        metadata_arrived(context.endpoint()) {}
 
   void follow(PartitionId partition, FetchPosition position) {
     const PartitionState known = client.partition(partition);
@@ -82,6 +83,7 @@ class PartitionReader::State final : public Fetcher::Sink {
   FlatMap<PartitionId, Assigned> assigned;
   std::deque<Chunk> chunks;
   messaging::Signal arrived;
+  messaging::Signal metadata_arrived;
   bool woken = false;
 
  private:
@@ -92,6 +94,7 @@ class PartitionReader::State final : public Fetcher::Sink {
   }
 
   void follow_leaders() {
+    metadata_arrived.notify();
     for (PartitionId partition = 0; partition < client.layout().size(); ++partition) {
       const auto own = assigned.find(partition);
       if (own == assigned.end()) continue;
@@ -165,6 +168,10 @@ Task<std::vector<std::uint64_t>> PartitionReader::end_offsets(
     std::vector<std::uint32_t> partitions) {
   Client& client = state_->client;
   const ProducerSettings& timers = client.parameters().producer;
+  if (!partitions.empty() && client.partition(partitions.front()).leader == no_broker) {
+    client.refresh();
+    co_await state_->metadata_arrived.wait(timers.retry_backoff);
+  }
   std::map<PartitionId, Offset> ends;
   for (bool first = true;; first = false) {
     std::map<BrokerId, ListOffsets> requests;
