@@ -45,10 +45,21 @@ inline const std::vector<Design>& designs() {
     return Design{
         .model = model, .parameters = R"("upstream": "db", "ttl": "0s")", .behind = servers};
   };
+  // A job serves no requests: its clients publish to the log that it reads.
+  const auto job = [](const char* model, const std::string& parameters) {
+    return Design{.model = model,
+                  .mix = R"({"put": 1})",
+                  .parameters = R"("upstream": "log")" + parameters,
+                  .behind = R"("log": {"model": "log", "on": "dc/back", "nodes": 3})",
+                  .target = "log"};
+  };
   static const std::vector<Design> all{
       in_front("api_gateway", store),
       unreplicated("atomic_commit", 1),
       scaler,
+      // With the default period, no run would fall into the time that is measured.
+      job("batch_job", R"(, "period": "200ms", "startup_time": "0s", "task_overhead": "0s")"),
+      job("stream_processor", ""),
       in_front("cache", store),
       unreplicated("calvin", 5.0 / 3),  // two keys lie on one of three shards with chance 1/3
       {.model = "causal", .dispensable = {}},  // one region: its nodes are shards

@@ -65,7 +65,8 @@ TEST_CASE("an idle partition holds back the watermark until the idle timeout") {
   CHECK(stalled.finds("idle partition"));
   scenario["services"]["job"]["idle_timeout"] = "5s";
   const JobRun idle(scenario);
-  CHECK(idle["results"] == 29);  // the windows up to 29 s are in the checkpoint of 30 s
+  // At the checkpoint of 30 s the watermark, 1 s behind, is just short of 29 s.
+  CHECK(idle["results"] == 28);
   CHECK_FALSE(idle.finds("idle partition"));
 }
 
@@ -117,12 +118,13 @@ TEST_CASE("a silent node stalls the job for the heartbeat timeout") {
   for (const char* node : {"job/0", "job/1"}) {
     CAPTURE(node);
     Json scenario = stream(R"({"services": {"job": {"heartbeat_timeout": "10s"}},
-                               "faults": [{"at": "15s", "crash": {"host": true}}]})");
+                               "faults": [{"at": "15.5s", "crash": {"host": true}}]})");
     scenario["faults"][0]["crash"]["target"] = node;
     const JobRun run(scenario);
-    // The restart delay of 1 s, and up to a tick less or more.
-    CHECK(run["end_to_end_max"] > 10);
-    CHECK(run["end_to_end_max"] < 12.1);
+    // The last heartbeat was at 15 s. The timeout is noticed within a tick of 1 s, and the restart
+    // takes 1 s more: at 26 s to 27 s.
+    CHECK(run["end_to_end_max"] > 10.4);
+    CHECK(run["end_to_end_max"] < 11.6);
     CHECK(run["restarts"] == 1);
     CHECK(run.holds("exactly_once"));
     CHECK(run.applied() == 4000);
