@@ -53,6 +53,14 @@ StreamMonitor::StreamMonitor(const Service& service, const Parameters& parameter
   stages_.push_back({"sink"});
 }
 
+void StreamMonitor::set_stalling(std::uint32_t partition, bool stalls) {
+  if (stalls) {
+    stalling_.insert(partition);
+  } else {
+    stalling_.erase(partition);
+  }
+}
+
 void StreamMonitor::report_times() {
   JobMonitor::report_times();
   emit(source_blocked, stages_.front().blocked.take(now()));
@@ -100,8 +108,8 @@ MonitorReport StreamMonitor::finish() {
                      name),
          "late_ratio");
   }
-  if (stalled_) {
-    warn(fmt::format(R"(An idle partition held back the watermark of {}, so windows did not fire )"
+  if (!stalling_.empty()) {
+    warn(fmt::format(R"(An idle partition holds back the watermark of {}, so windows do not fire )"
                      R"((set "idle_timeout").)",
                      name),
          "freshness_p99");

@@ -1,8 +1,8 @@
 // The metrics of a stream job, and where in its pipeline the time goes.
 #pragma once
 
-#include <memory>
-#include <optional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,7 +44,8 @@ class StreamMonitor final : public streaming::JobMonitor {
   StageTimes& stage(std::size_t position) { return stages_[position]; }
   streaming::TimeIntegral& pipelines() { return pipelines_; }
   void dropped_late() { has_late_records_ = true; }
-  void watermark_stalled() { stalled_ = true; }
+  /// Whether the partition has been without records for long, and holds back a watermark.
+  void set_stalling(std::uint32_t partition, bool stalls);
 
   void report_times() override;
   std::vector<ServicePart> parts() const override;
@@ -55,7 +56,7 @@ class StreamMonitor final : public streaming::JobMonitor {
   std::vector<StageTimes> stages_;
   streaming::TimeIntegral pipelines_;
   bool has_late_records_ = false;
-  bool stalled_ = false;
+  std::set<std::uint32_t> stalling_;
 };
 
 }  // namespace faultline::stream_processor

@@ -79,6 +79,7 @@ Task<> Pipeline::run_source() {
       split.offset = delivery.offset + 1;
       split.last_record = context_.elapsed();
       if (parameters_.has_windows()) {
+        monitor_.set_stalling(delivery.partition, false);
         element.time = event_time(delivery.record);
         split.max_event_time = std::max(split.max_event_time, element.time);
       }
@@ -116,16 +117,19 @@ std::optional<Time> Pipeline::source_watermark() const {
   // Under back pressure a partition may have records that the source has not come to.
   const bool may_idle = parameters_.idle_timeout > Duration::zero() && !channels_.front().full();
   const Split* slowest = nullptr;
+  std::uint32_t its_partition = 0;
   Time last_record{};
   for (const auto& [partition, split] : splits_) {
     last_record = std::max(last_record, split.last_record);
     if (may_idle && context_.elapsed() - split.last_record >= parameters_.idle_timeout) continue;
-    if (slowest == nullptr || split.max_event_time < slowest->max_event_time) slowest = &split;
+    if (slowest != nullptr && split.max_event_time >= slowest->max_event_time) continue;
+    slowest = &split;
+    its_partition = partition;
   }
   if (slowest == nullptr) return std::nullopt;
   if (parameters_.idle_timeout == Duration::zero() && !channels_.front().full() &&
       last_record - slowest->last_record > std::max(parameters_.window, noticeable_stall)) {
-    monitor_.watermark_stalled();
+    monitor_.set_stalling(its_partition, true);
   }
   if (slowest->max_event_time == Time::min()) return std::nullopt;
   return slowest->max_event_time - parameters_.out_of_orderness;

@@ -70,6 +70,14 @@ TEST_CASE("an idle partition holds back the watermark until the idle timeout") {
   CHECK_FALSE(idle.finds("idle partition"));
 }
 
+TEST_CASE("a partition whose broker is away for a while is not called idle") {
+  const JobRun run(stream(R"({"services": {"log": {"replication_factor": 1},
+                                           "job": {"nodes": 1, "slots": 1, "window": "1s"}},
+                              "faults": [{"at": "10s", "for": "15s", "pause": "log/1"}]})"));
+  CHECK(run["freshness_p99"] > 15);
+  CHECK_FALSE(run.finds("idle partition"));
+}
+
 TEST_CASE("checkpoints and replay waste the time that Daly gives, least at Young's interval") {
   // A job with a backlog does T of work, then pauses C. Failures are M apart, so each life commits
   // T / (exp((T + C)/M) - 1) on average. The best T is about sqrt(2 C M) = 5 s. The barrier comes
@@ -175,6 +183,17 @@ TEST_CASE("results that are committed by checkpoints reach the next job once") {
       "next": {"model": "stream_processor", "on": "dc/rest", "upstream": "log", "topic": "out"}},
       "faults": [{"at": "15s", "for": "2s", "crash": "job/1"}]})"));
   CHECK(run.check("no_lost_records", "next")["checked"] == 4000);
+}
+
+TEST_CASE("no broker but a log can be read again, so jobs refuse the others") {
+  for (const Model* broker : catalog()) {
+    if (!implements(*broker, "broker") || broker->name() == "log") continue;
+    for (const char* model : {"stream_processor", "batch_job"}) {
+      Json scenario = job_scenario(model);
+      scenario["services"]["log"] = {{"model", std::string(broker->name())}};
+      check_refused(scenario, "deletes what it has delivered");
+    }
+  }
 }
 
 TEST_CASE("settings that cannot work are refused") {
