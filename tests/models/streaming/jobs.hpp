@@ -86,10 +86,12 @@ inline Json under_chaos(Json scenario, int seed) {
   scenario["topology"]["within"] = {{"loss", 0.01}, {"duplication", 0.02}, {"reordering", 0.05}};
   scenario["faults"] = Json::parse(R"([
       {"mtbf": "6s", "mttr": "2s", "until": "30s", "crash": "job/random"},
-      {"mtbf": "15s", "mttr": "3s", "until": "30s", "crash": {"target": "job/random", "host": true}},
+      {"mtbf": "15s", "mttr": "3s", "until": "30s",
+       "crash": {"target": "job/random", "host": true}},
       {"mtbf": "10s", "mttr": "3s", "until": "30s", "pause": "job/random"},
       {"mtbf": "15s", "mttr": "3s", "until": "30s", "partition": [["job/random"], ["rest"]]},
-      {"mtbf": "15s", "mttr": "3s", "until": "30s", "partition": [["job/0"], ["job/1", "job/2"]]}])");
+      {"mtbf": "15s", "mttr": "3s", "until": "30s",
+       "partition": [["job/0"], ["job/1", "job/2"]]}])");
   return scenario;
 }
 
