@@ -74,11 +74,11 @@ std::string parameter_range(const ParameterInfo& info) {
 }
 
 std::string parameter_entry(const ParameterInfo& info) {
-  std::string text =
-      layout::wrap(fmt::format("  {}  ", info.name),
-                   fmt::format("{}, {}{}", parameter_type(info),
-                               parameter_default(info.default_value), parameter_range(info)),
-                   6);
+  std::string text = layout::wrap(
+      fmt::format("  {}  ", info.name),
+      fmt::format("{}, {}{}{}", parameter_type(info), parameter_default(info.default_value),
+                  parameter_range(info), info.alias.empty() ? "" : "; also as " + info.alias),
+      6);
   text.replace(2, info.name.size(), terminal::tinted(info.name, terminal::Tone::strong));
   text += layout::wrap("      ", info.sentence, 6);
   for (const auto& choice : info.choices) {
@@ -171,7 +171,8 @@ int models_command(const std::string& name) {
   } else if (model != catalog().end()) {
     print_model(**model);
   } else if (const Preset* preset = find_preset(name)) {
-    print_preset(*preset);
+    print_preset(*preset,
+                 (*std::ranges::find(catalog(), preset->model, &Model::name))->parameters());
   } else if (type != registry().workloads().end()) {
     print_workload_type(**type);
   } else {

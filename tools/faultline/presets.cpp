@@ -35,7 +35,7 @@ void print_section(const char* title, const std::vector<std::string>& items) {
 
 }  // namespace
 
-void print_preset(const Preset& preset) {
+void print_preset(const Preset& preset, const ParameterList& parameters) {
   fmt::print("{}\n{}", layout::sentence(preset.summary),
              layout::wrap("",
                           fmt::format("{{\"preset\": \"{0}\"}} runs the model {1}. Other keys "
@@ -57,6 +57,12 @@ void print_preset(const Preset& preset) {
     variants.push_back(fmt::format("{}: {}", name, fmt::join(keys, ", ")));
   }
   print_section("Common overrides", variants);
+  std::vector<std::string> aliases;
+  for (const ParameterInfo& info : parameters.info()) {
+    if (info.alias.empty()) continue;
+    aliases.push_back(fmt::format("{} is {}", info.alias, standard_key(info.name)));
+  }
+  if (!aliases.empty()) print_section("Names from real systems that are accepted", aliases);
   print_section("Not modelled", preset.not_modelled);
   print_section("Sources", preset.sources);
   fmt::print("\nexample: faultline init {}\n", preset.name);

@@ -281,9 +281,19 @@ bool Document::standardize(std::vector<Respelling> respellings) {
       continue;
     }
     Json& object = root_[at.parent_pointer()];
-    if (object.contains(each.standard)) continue;
-    rename_key(object, at.back(), each.standard);
     const std::string renamed = pointer_to(at.parent_pointer().to_string(), each.standard);
+    if (object.contains(each.standard)) {
+      // set() has added one of the two keys. Its value replaces the other's, in the other's place.
+      const bool is_later = child_of(object, at.back()) > child_of(object, each.standard);
+      const std::string& later = is_later ? each.pointer : renamed;
+      const std::string& earlier = is_later ? renamed : each.pointer;
+      const auto is_set = [&](const auto& entry) { return entry.first == later; };
+      if (find_place(later).second || std::ranges::none_of(overrides_, is_set)) continue;
+      root_[Json::json_pointer(earlier)] = root_[Json::json_pointer(later)];
+      object.erase(Json::json_pointer(later).back());
+      std::erase_if(overrides_, [&](const auto& entry) { return entry.first == earlier; });
+    }
+    rename_key(object, at.back(), each.standard);
     for (auto& [pointer, text] : overrides_) {
       if (!(pointer + "/").starts_with(each.pointer + "/")) continue;
       pointer.replace(0, each.pointer.size(), renamed);

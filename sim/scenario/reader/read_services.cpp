@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/text.hpp"
+#include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/draft.hpp"
 #include "sim/scenario/reader/read_preset.hpp"
 #include "sim/scenario/reader/reading.hpp"
@@ -220,7 +221,10 @@ void read_parameters(Reading& reading, ServiceSettings& service, ObjectReader& o
 void read_misspelt(Reading& reading, ServiceSettings& service, const Located& at) {
   const ParameterList& list = service.model->parameters();
   std::vector<std::string> names{"model", "preset", "upstream", "on", "nodes", "copies"};
-  for (const ParameterInfo& info : list.info()) names.emplace_back(standard_key(info.name));
+  for (const ParameterInfo& info : list.info()) {
+    names.emplace_back(standard_key(info.name));
+    if (!info.alias.empty()) names.push_back(info.alias);
+  }
   const auto is_known = [&](const std::string& key) {
     return std::find(names.begin(), names.end(), key) != names.end();
   };
@@ -279,6 +283,7 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at)
   object.take("preset");
   object.take("upstream");
   Placement(reading).read(object, service);
+  read_aliases(reading, service.model->parameters(), object);
   read_parameters(reading, service, object);
   if (preset != nullptr) apply_preset(reading, *preset, service, at);
   read_misspelt(reading, service, at);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
+#include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -47,7 +48,8 @@ std::string wrong_with(const Reading& reading, const std::string& pointer,
   }
   if (steps->front() == "sweep") return "a sweep cannot vary itself";
   for (const Axis& other : others) {
-    if (same_pointer(pointer, other.pointer())) {
+    if (same_pointer(without_alias(reading.scenario, pointer),
+                     without_alias(reading.scenario, other.pointer()))) {
       return fmt::format("is the same key as {}, which is also varied (remove one)",
                          other.pointer());
     }

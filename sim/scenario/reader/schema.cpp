@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/presets.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -145,6 +146,11 @@ Json properties_of(const ParameterList& list) {
     Json schema = schema_of_parameter(shown);
     add_old_choices(schema, info);
     properties[shown.name] = schema;
+    if (!info.alias.empty()) {
+      Json forms = Json::array({schema});
+      if (counts_milliseconds(info)) forms.push_back({{"type", "number"}});
+      properties[info.alias] = described({{"anyOf", forms}}, "another name of " + shown.name);
+    }
     if (shown.name == info.name) continue;
     schema.erase("default");
     schema["deprecated"] = true;

@@ -1,0 +1,45 @@
+#include "sim/scenario/reader/aliases.hpp"
+
+#include <fmt/format.h>
+
+namespace faultline {
+
+bool counts_milliseconds(const ParameterInfo& info) {
+  return info.unit == Unit::duration && info.alias.ends_with(".ms");
+}
+
+void read_aliases(Reading& reading, const ParameterList& list, ObjectReader& object) {
+  for (const ParameterInfo& info : list.info()) {
+    if (info.alias.empty() || list.find(info.alias) != nullptr) continue;
+    const auto given = object.take(info.alias);
+    if (!given) continue;
+    // Configuration files often have numbers as strings.
+    const Json value = given->value->is_string()
+                           ? Json::parse(given->value->get<std::string>(), nullptr, false)
+                           : *given->value;
+    if (counts_milliseconds(info) && value.is_number()) {
+      reading.respellings.push_back({given->pointer, value.dump() + "ms", false});
+    }
+    const std::string name(standard_key(info.name));
+    reading.respellings.push_back({given->pointer, name, true});
+    if (!object.has(info.name)) continue;
+    reading.problem_at_key(
+        object.pointer(), info.alias,
+        fmt::format(R"("{}" means "{}", which is also set (remove one))", info.alias, name));
+  }
+}
+
+std::string without_alias(const Scenario& scenario, const std::string& pointer) {
+  for (const ServiceSettings& service : scenario.services) {
+    if (service.model == nullptr) continue;
+    const std::string object = pointer_to("/services", service.name);
+    for (const ParameterInfo& info : service.model->parameters().info()) {
+      if (!info.alias.empty() && pointer == pointer_to(object, info.alias)) {
+        return pointer_to(object, info.name);
+      }
+    }
+  }
+  return pointer;
+}
+
+}  // namespace faultline
