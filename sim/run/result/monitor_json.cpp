@@ -1,11 +1,15 @@
 #include "sim/run/result/monitor_json.hpp"
 
+#include <algorithm>
 #include <array>
+#include <map>
 #include <string>
+
+#include "sim/model/service.hpp"
 
 namespace faultline {
 
-Json monitor_json(const Monitor& monitor, const MonitorReport& report) {
+Json monitor_json(const Monitor& monitor, const MonitorReport& report, const Series& series) {
   Json guarantees = Json::object();
   for (const MonitorReport::Guarantee& guarantee : report.guarantees) {
     guarantees[std::string(guarantee.name)] = {{"claimed", std::string(guarantee.claimed)},
@@ -18,11 +22,20 @@ Json monitor_json(const Monitor& monitor, const MonitorReport& report) {
                         {"tone", tones.at(static_cast<std::size_t>(finding.tone))},
                         {"metric", std::string(finding.metric)}});
   }
+  const std::string prefix = monitor.service().name() + "@";
+  std::map<std::string_view, std::map<std::string_view, double>> peaks;  // by part and metric
+  for (const SeriesRow& row : series) {
+    if (row.scope != "part" || !row.name.starts_with(prefix)) continue;
+    double& peak = peaks[std::string_view(row.name).substr(prefix.size())][row.metric];
+    peak = std::max(peak, row.value);
+  }
   Json parts = Json::array();
   for (const ServicePart& part : monitor.parts()) {
     Json metrics = Json::object();
     for (const auto& [name, value] : part.metrics) metrics[std::string(name)] = value;
     parts.push_back({{"name", part.name}, {"description", part.description}, {"at_end", metrics}});
+    for (const auto& [name, peak] : peaks[part.name])
+      parts.back()["peak"][std::string(name)] = peak;
   }
   return {{"guarantees", guarantees}, {"findings", findings}, {"parts", parts}};
 }

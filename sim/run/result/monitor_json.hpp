@@ -2,10 +2,11 @@
 #pragma once
 
 #include "sim/model/monitor.hpp"
+#include "sim/run/metrics/series.hpp"
 #include "sim/scenario/reader/json.hpp"
 
 namespace faultline {
 
-Json monitor_json(const Monitor& monitor, const MonitorReport& report);
+Json monitor_json(const Monitor& monitor, const MonitorReport& report, const Series& series);
 
 }  // namespace faultline

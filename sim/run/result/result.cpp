@@ -367,7 +367,8 @@ class Analyst {
     json["convergence"] = convergence(index);
     if (source_of(scenario_.services[index])) json["consumes"] = json["upstream"][0];
     if (service.monitor() != nullptr) {
-      json.update(monitor_json(*service.monitor(), run_.recorder().reports()[index]));
+      json.update(monitor_json(*service.monitor(), run_.recorder().reports()[index],
+                               run_.recorder().series()));
     }
     return json;
   }
