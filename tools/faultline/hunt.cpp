@@ -48,6 +48,7 @@ int hunt_command(const HuntCommandOptions& options) {
   if (options.seeds == 0) refuse("--seeds 0", "must be at least 1");
   if (options.jobs == 0) refuse("--jobs 0", "must be at least 1");
   HuntCommandOptions settled = options;
+  if (settled.claim.empty()) settled.claim = default_check(options.scenario, registry());
   if (settled.out.empty()) {
     // Beside the scenario, so that the files that it names are found.
     std::filesystem::path out = options.scenario;

@@ -178,9 +178,12 @@ void add_export_options(CLI::App& command, ExportOptions& options) {
 
 void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   command.add_option("SCENARIO", options.scenario, "a scenario file")->required();
-  complete_with(command.add_option("--check,--claim", options.claim, "the guarantee to test")
-                    ->type_name("NAME")
-                    ->capture_default_str(),
+  options.claim.clear();
+  complete_with(command
+                    .add_option("--check,--claim", options.claim,
+                                "the guarantee to test (default linearizable; no_lost_records for "
+                                "brokers and workers)")
+                    ->type_name("NAME"),
                 all_checks(registry()));
   command.add_option("--seeds", options.seeds, "how many random fault schedules to try")
       ->capture_default_str();

@@ -224,6 +224,24 @@ class Hunt {
 
 }  // namespace
 
+std::string default_check(const std::string& scenario_file, const Registry& registry) {
+  const Scenario scenario =
+      read_scenario(Document::read(scenario_file), registry, folder_of_file(scenario_file));
+  const auto sees_store = [&](const WorkloadSettings& workload) {
+    const auto keeper = keeper_seen_by(scenario, workload.name);
+    if (!keeper) return false;
+    const ServiceSettings& store = scenario.services[*keeper];
+    return has_replicas(*store.model, store.parameters.get());
+  };
+  if (std::ranges::any_of(scenario.workloads, sees_store)) return HuntOptions().claim;
+  for (const ServiceSettings& service : scenario.services) {
+    for (const Checker* checker : service.checkers) {
+      if (checker->check == nullptr) return std::string(checker->name);
+    }
+  }
+  return HuntOptions().claim;
+}
+
 HuntResult hunt_for_violation(const HuntOptions& options, const Registry& registry,
                               Progress& progress, const HuntFound& found) {
   return Hunt(options, registry, progress).run(found);

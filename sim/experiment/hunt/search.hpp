@@ -31,6 +31,10 @@ struct HuntResult {
 /// Receives the first violating scenario, before it is shrunk.
 using HuntFound = std::function<void(const Json& scenario)>;
 
+/// What a hunt tests unless told otherwise: "linearizable", but where no workload sees a store, the
+/// first check that a monitor reports, if there is one. Throws BadInput.
+std::string default_check(const std::string& scenario_file, const Registry& registry);
+
 /// The result does not depend on the number of jobs. Precondition: at least one job. Throws
 /// BadInput.
 HuntResult hunt_for_violation(const HuntOptions& options, const Registry& registry,
