@@ -2,12 +2,14 @@
 #include <cmath>
 #include <functional>
 #include <optional>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "sim/core/standard_names.hpp"
 #include "sim/experiment/findings/findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 
 namespace faultline {
@@ -18,9 +20,10 @@ struct Dimension {
   std::string title;
   std::string chart;
   std::function<double(const Json& result)> value_of;  ///< NaN if the run has none
-  std::string (*format)(double);
+  std::function<std::string(double)> format;
   double min_ratio = 1.1;  ///< smaller differences are not worth a sentence
   double min_gap = 0;
+  Json better{};  ///< "less" or "more", if the sentence is to say which runs are better
 };
 
 std::string per_second(double rate) { return wording::rounded(rate) + "/s"; }
@@ -88,8 +91,11 @@ std::optional<Finding> contrast(const std::vector<ComparedRun>& runs, const Dime
     return (first == last ? first : first + " to " + last) + " for " +
            CapSides(runs).name_of_group(names);
   };
-  return Finding{wording::sentence(fmt::format("{}: {}; {}", dimension.title, group(0, split),
-                                               group(split, values.size()))),
+  std::string first = group(0, split);
+  std::string second = group(split, values.size());
+  if (dimension.better == "more") std::swap(first, second);
+  if (dimension.better.is_string()) first += " (better)";
+  return Finding{wording::sentence(fmt::format("{}: {}; {}", dimension.title, first, second)),
                  Finding::Tone::plain, dimension.chart};
 }
 
@@ -175,6 +181,111 @@ std::vector<Dimension> dimensions_of(const std::vector<ComparedRun>& runs,
            [=](const Json& of) { return number_at(metrics(of, usual), {"goodput"}); }, per_second}};
 }
 
+// ---- metrics that models declare ----------------------------------------------------------------
+
+/// The differences in the headline metrics of services.
+class ServiceContrasts {
+ public:
+  explicit ServiceContrasts(const std::vector<ComparedRun>& runs) : runs_(runs) {
+    std::vector<std::string> metrics;
+    for (const ComparedRun& run : runs) {
+      for (const auto& [name, service] : member_at(run.result, {"services"}).items()) {
+        for (const std::string& metric : headline_metrics(service)) {
+          if (std::ranges::count(metrics, metric) == 0) metrics.push_back(metric);
+          declaring_[metric][name] = {{"metrics", service.at("metrics")}};
+        }
+        for (const Json& finding : member_at(service, {"findings"})) {
+          if (finding.at("tone") != "bad") continue;
+          for (const std::string& metric : metrics_quoted(service, finding)) quoted_.insert(metric);
+        }
+      }
+    }
+    for (const std::string& metric : metrics) add(metric);
+  }
+
+  std::vector<Finding> anomalies;  ///< counts that a bad finding of some run quotes
+  std::vector<Finding> latencies;
+  std::vector<Finding> others;
+
+ private:
+  Dimension dimension_of(const std::string& name, const std::string& metric) const {
+    const Json& service = declaring_.at(metric).at(name);
+    const Json& style = service.at("metrics").at(metric);
+    const bool counts = style.at("unit") == "none";
+    const bool is_gauge = style.at("type") == "gauge";
+    return {wording::in_words(metric),
+            "metrics",
+            [=](const Json& of) {
+              return number_at(of, {"services", name, "phases", "all", metric});
+            },
+            [&service, metric](double value) { return metric_text(service, metric, value); },
+            is_gauge ? 2 : (counts ? 1.25 : 1.1),
+            0,
+            member_at(style, {"better"})};
+  }
+
+  /// Services with the same numbers share a sentence; the one with the largest value speaks first.
+  void add(const std::string& metric) {
+    struct Group {
+      std::string text;
+      std::vector<std::string> services;
+      double largest = 0;
+    };
+    std::vector<Group> groups;
+    for (const auto& [name, unused] : declaring_.at(metric).items()) {
+      const Dimension dimension = dimension_of(name, metric);
+      const auto finding = contrast(runs_, dimension);
+      if (!finding) continue;
+      auto group = std::ranges::find(groups, finding->text, &Group::text);
+      if (group == groups.end()) group = groups.insert(group, {finding->text, {}});
+      group->services.push_back(name);
+      for (const ComparedRun& run : runs_) {
+        group->largest = std::fmax(group->largest, dimension.value_of(run.result));
+      }
+    }
+    std::ranges::stable_sort(groups, std::greater{}, &Group::largest);
+    const Json& style = declaring_.at(metric).front().at("metrics").at(metric);
+    std::vector<Finding>* list = &others;
+    if (style.at("type") == "ratio" && style.at("unit") == "duration") list = &latencies;
+    if (style.at("type") == "counter" && quoted_.contains(metric)) list = &anomalies;
+    for (Group& group : groups) {
+      group.text.insert(metric.size(), " of " + wording::listed(group.services));
+      list->push_back({group.text, Finding::Tone::plain, "metrics", group.services[0], metric});
+      list = &others;
+    }
+  }
+
+  const std::vector<ComparedRun>& runs_;
+  Json declaring_;  ///< by metric and service
+  std::set<std::string> quoted_;
+};
+
+/// Anomalies lead, and the conclusion ends with what avoiding them costs in latency.
+void add_service_contrasts(const std::vector<ComparedRun>& runs, std::vector<Finding>& found) {
+  constexpr std::size_t max_anomalies = 3;
+  ServiceContrasts own(runs);
+  if (own.anomalies.empty() && own.latencies.empty() && own.others.empty()) return;
+  const auto is_latency = [](const Finding& finding) { return finding.chart == "latency"; };
+  const auto of_workloads =
+      std::stable_partition(found.begin(), found.end(), std::not_fn(is_latency));
+  std::vector<Finding> costs;
+  if (of_workloads != found.end()) costs.push_back(*of_workloads);
+  if (!own.latencies.empty()) costs.push_back(own.latencies.front());
+  if (costs.empty() && !own.anomalies.empty()) {
+    costs.push_back({"Latency is about the same.", Finding::Tone::plain, "latency"});
+  }
+  std::vector<Finding> all = own.anomalies;
+  all.resize(std::min(all.size(), max_anomalies));
+  all.insert(all.end(), found.begin(), of_workloads);
+  all.resize(std::min(all.size(), max_findings - costs.size()));
+  for (const std::vector<Finding>* more : {&costs, &own.latencies, &own.others, &found}) {
+    for (const Finding& finding : *more) {
+      if (std::ranges::count(all, finding.text, &Finding::text) == 0) all.push_back(finding);
+    }
+  }
+  found = std::move(all);
+}
+
 /// The runs that share no workload with the first.
 std::vector<std::string> runs_apart(const std::vector<ComparedRun>& runs) {
   std::vector<std::string> names;
@@ -251,10 +362,12 @@ std::vector<Finding> findings_of_comparison(const std::vector<ComparedRun>& runs
   for (std::size_t i = 0; i < by_workload.front().size(); ++i) {
     for (const std::vector<Dimension>& dimensions : by_workload) {
       const auto finding = contrast(runs, dimensions[i]);
-      if (!finding || found.size() == max_findings) continue;
+      if (!finding) continue;
       if (std::ranges::count(found, finding->text, &Finding::text) == 0) found.push_back(*finding);
     }
   }
+  add_service_contrasts(runs, found);
+  found.resize(std::min(found.size(), max_findings));
   if (found.empty()) {
     found.push_back(
         {"No clear difference: availability, stale reads, lost writes, latency and "

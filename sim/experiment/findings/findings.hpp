@@ -17,8 +17,9 @@ struct Finding {
 
   std::string text;
   Tone tone = Tone::plain;
-  std::string chart;  ///< the topic of the chart that shows it: "availability", "load", ...
-  std::string of{};   ///< a workload or a service, if it is about one
+  std::string chart;     ///< the topic of the chart that shows it: "availability", "load", ...
+  std::string of{};      ///< a workload or a service, if it is about one
+  std::string metric{};  ///< of that service, if the topic is "metrics"
 };
 
 /// `result`: result.json, or means_of_trials().

@@ -30,6 +30,7 @@ Json findings_json(const std::vector<Finding>& findings) {
                     {"tone", tones.at(static_cast<std::size_t>(finding.tone))},
                     {"chart", finding.chart},
                     {"of", finding.of.empty() ? Json() : Json(finding.of)}});
+    if (!finding.metric.empty()) list.back()["metric"] = finding.metric;
   }
   return {{"findings", list}};
 }

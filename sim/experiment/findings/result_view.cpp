@@ -86,6 +86,7 @@ Json means_of_trials(const Json& trials) {
   Json result = values_of_estimates(trials);
   const Json& first = member_at(trials, {"first_trial"});
   if (first.is_object()) result.merge_patch(first);
+  if (trials.contains("monitors")) result["services"].merge_patch(trials.at("monitors"));
   for (Json& workload : result["workloads"]) {
     workload["outages"] = outage_groups(member_at(workload, {"phases", "all"}));
   }

@@ -7,6 +7,7 @@
 
 #include "sim/experiment/findings/findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 
 namespace faultline {
@@ -71,13 +72,34 @@ class RunFindings {
           saturated && !overloaded ? limit : none, lost_writes(), violated ? guarantees : none,
           ratio(), latency(), saturated ? none : limit, slowest_hop(),
           violated ? none : guarantees}) {
-      if (finding && found.size() < max_findings) found.push_back(*finding);
+      if (finding) found.push_back(*finding);
     }
+    add_monitors(found);
+    found.resize(std::min(found.size(), max_findings));
     return found;
   }
 
  private:
   using Tone = Finding::Tone;
+
+  /// Bad findings of monitors lead, but leave room for an outage and a bottleneck. Their other
+  /// findings follow all that is bad, and leave room for latency.
+  void add_monitors(std::vector<Finding>& found) const {
+    constexpr std::ptrdiff_t max_leading = 3;
+    constexpr std::ptrdiff_t max_plain = 2;
+    std::vector<Finding> own = findings_of_monitors(result_);
+    if (own.empty()) return;
+    const auto is_bad = [](const Finding& finding) { return finding.tone == Tone::bad; };
+    const auto plain = std::stable_partition(own.begin(), own.end(), is_bad);
+    const auto further = own.begin() + std::min(max_leading, plain - own.begin());
+    // That a store kept its writes is no comfort beside what a monitor found.
+    std::erase_if(found, [&](const Finding& finding) {
+      return is_bad(own.front()) && finding.tone == Tone::good && finding.chart == "consistency";
+    });
+    found.insert(std::stable_partition(found.begin(), found.end(), is_bad), further,
+                 plain + std::min(max_plain, own.end() - plain));
+    found.insert(found.begin() + (cut_short() ? 1 : 0), own.begin(), further);
+  }
 
   /// " for shoppers", if there is more than one workload.
   std::string for_workload(const std::string& name) const {
@@ -284,6 +306,7 @@ class RunFindings {
   std::string other_violations() const {
     std::vector<std::string> names;
     for (const auto& [name, check] : member_at(result_, {"checks"}).items()) {
+      if (check.contains("service")) continue;  // its monitor has a finding
       if (check.at("verdict") == "invalid") names.push_back('"' + wording::in_words(name) + '"');
     }
     // Replicas that differ at the end are no anomaly that a client saw.
@@ -409,7 +432,7 @@ class RunFindings {
     if (all.empty()) return std::nullopt;
     const Json& workload = workloads_.at(all.front().name);
     const Json& path = member_at(workload, {"latency_by_hop", "all", "p99"});
-    if (path.is_null()) return std::nullopt;
+    if (path.is_null() || path.at("hops").empty()) return std::nullopt;
     std::vector<Ranked> parts{{"in the client's timeouts and backoff", path.at("client")}};
     for (const Json& hop : path.at("hops")) {
       const auto service = hop.at("service").get<std::string>();

@@ -38,9 +38,20 @@ std::string rounded(double number, int digits) {
   return text;
 }
 
+std::string number(double value) {
+  return rounded(value, value < 100 ? 3 : static_cast<int>(std::log10(value)) + 1);
+}
+
+std::string bytes(double size) {
+  for (const char* unit : {"B", "kB", "MB", "GB"}) {
+    if (size < 999.5) return rounded(size) + " " + unit;
+    size /= 1e3;
+  }
+  return rounded(size) + " TB";
+}
+
 std::string counted(double number, const std::string& noun) {
-  const int digits = number < 100 ? 3 : static_cast<int>(std::log10(number)) + 1;
-  return fmt::format("{} {}{}", rounded(number, digits), noun, number == 1 ? "" : "s");
+  return fmt::format("{} {}{}", wording::number(number), noun, number == 1 ? "" : "s");
 }
 
 std::string listed(std::vector<std::string> names) {

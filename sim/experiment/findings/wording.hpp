@@ -16,6 +16,10 @@ std::string percent(double share);
 std::string whole_percent(double share);
 /// "0.25", "498", "100,000": to `digits` significant digits.
 std::string rounded(double number, int digits = 3);
+/// "2.5", "29,985": whole from 100 on.
+std::string number(double value);
+/// "512 B", "16.4 kB", "1.2 GB"
+std::string bytes(double size);
 /// "1 write", "70 writes"; a mean of trials may be "2.5 writes".
 std::string counted(double number, const std::string& noun);
 /// "a", "a and b", "a, b and c", "a, b, c and 4 more"

@@ -54,6 +54,20 @@ Subject subject_of(const std::string& name, const Scenario& scenario) {
       fmt::format("unknown workload or service \"{}\" ({})", name, suggestion(name, known)));
 }
 
+/// The only service that has a metric which workloads lack; empty if none has it.
+std::string service_with(const std::string& metric, const Scenario& scenario) {
+  if (holds(all_workload_metrics(scenario.topology.regions), metric)) return {};
+  std::vector<std::string> names;
+  for (const ServiceSettings& service : scenario.services) {
+    if (holds(service_metrics(*service.model, service.parameters.get()), metric)) {
+      names.push_back(service.name);
+    }
+  }
+  if (names.size() < 2) return names.empty() ? "" : names.front();
+  throw BadValue(
+      fmt::format(R"(several services have {0} (name one, as in "{0} of {1}"))", metric, names[0]));
+}
+
 FigureName read_figure(const std::string& text, const Scenario& scenario) {
   std::string metric(trimmed(text));
   std::string phase = "all";
@@ -66,6 +80,7 @@ FigureName read_figure(const std::string& text, const Scenario& scenario) {
     name = trimmed(metric.substr(of + 4));
     metric = trimmed(metric.substr(0, of));
   }
+  if (name.empty()) name = service_with(metric, scenario);
   const Subject subject = subject_of(name, scenario);
   const bool is_service = subject.service != nullptr;
   const auto known =

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "sim/core/statistics/holm.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/run/result/caveats.hpp"
 
 namespace faultline {
@@ -58,7 +60,11 @@ class Comparer {
                    {"correction", "Holm"},
                    {"comparisons", differences_.size()}};
     for (const Trial& trial : *first.trials) result["seeds"].push_back(trial.seed);
-    result["differences"] = std::move(differences_);
+    result["differences"] = Json::array();
+    for (Json& each : differences_) {
+      const char* list = each.contains("service") ? "service_differences" : "differences";
+      result[list].push_back(std::move(each));
+    }
     return result;
   }
 
@@ -74,26 +80,35 @@ class Comparer {
         }
       }
     }
+    const Json& outline = contenders_.front().trials->front().outline;
+    for (const auto& [name, service] : member_at(outline, {"services"}).items()) {
+      for (const std::string& metric : headline_metrics(service)) {
+        add({position, name, "all", metric, true});
+      }
+    }
   }
 
   struct Subject {
     std::size_t position;
-    std::string workload;
+    std::string name;
     std::string phase;
     std::string metric;
+    bool is_service = false;
   };
 
   void add(const Subject& subject) {
     const Contender& other = contenders_[subject.position];
     const std::vector<Trial>& first = *contenders_.front().trials;
-    const std::string pointer = pointer_to(subject.workload, subject.phase, subject.metric);
+    std::string pointer = pointer_to(subject.name, subject.phase, subject.metric);
+    if (subject.is_service) pointer.replace(0, pointer.find('/', 1), "/services");
     const PairedFigure paired = pair_up(first, *other.trials, pointer);
     if (paired.differences.empty()) return;
+    if (subject.is_service && paired.first.whole == 0 && paired.other.whole == 0) return;
     const double whole = paired.other.whole - paired.first.whole;
     const double chance = chance_of_zero(whole, paired.differences);
     Json difference = {{"scenario", other.scenario->name},
                        {"position", subject.position},
-                       {"workload", subject.workload},
+                       {subject.is_service ? "service" : "workload", subject.name},
                        {"phase", subject.phase},
                        {"metric", subject.metric}};
     const Json estimate = estimate_json(sectioned(whole, paired.differences));

@@ -40,6 +40,8 @@ std::vector<std::string> phases_compared(const std::vector<const Json*>& measure
 ///   absent,
 ///   "variance_ratio": the variance of the paired difference over what it would be with independent
 ///   seeds; null if nothing varies.
+/// "service_differences", if there are any: the same of the headline metrics of services over the
+/// whole run, with "service" for "workload". Those that are zero in all trials are left out.
 /// Precondition: two contenders or more, with the same number of trials.
 Json compare_trials(const std::vector<Contender>& contenders,
                     const std::vector<std::string>& metrics = compared_metrics(false));

@@ -50,9 +50,12 @@ Json outline_of(const Json& result) {
                   {"faults", result["faults"]},
                   {"bottlenecks", result["bottlenecks"]}};
   for (const auto& [name, service] : result["services"].items()) {
-    for (const char* key : {"figures", "metrics"}) {
+    for (const char* key : {"figures", "metrics", "findings", "guarantees"}) {
       if (service.contains(key)) outline["services"][name][key] = service[key];
     }
+  }
+  for (const auto& [name, check] : result["checks"].items()) {
+    if (check.contains("service")) outline["checks"][name]["service"] = check["service"];
   }
   return outline;
 }

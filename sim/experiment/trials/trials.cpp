@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "sim/core/random.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/measured_class.hpp"
 
@@ -139,6 +141,23 @@ Json classes_json(const std::vector<Trial>& trials) {
   return services;
 }
 
+/// Replaces what monitors said of the first trial with what they said of all.
+void add_monitors_of_all(Json& summary, const std::vector<Trial>& trials) {
+  std::vector<MonitoredTrial> monitored;
+  monitored.reserve(trials.size());
+  for (const Trial& trial : trials) {
+    monitored.push_back({trial.seed, &member_at(trial.outline, {"services"}),
+                         &member_at(trial.measured, {"services"})});
+  }
+  const Json monitors = monitors_of_trials(monitored);
+  for (const auto& [name, monitor] : monitors.items()) {
+    summary["monitors"][name] = monitor;
+    for (const auto& [key, unused] : monitor.items()) {
+      summary["first_trial"]["services"][name].erase(key);
+    }
+  }
+}
+
 }  // namespace
 
 std::uint64_t seed_of_trial(std::uint64_t seed, std::size_t trial) {
@@ -228,6 +247,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;
   summary["first_trial"] = trials.front().outline;
+  add_monitors_of_all(summary, trials);
   summary["checks"] = checks_json(trials);
   summary["measured"] = classes_json(trials);
   summary["expectations"] = expectations_json(trials);

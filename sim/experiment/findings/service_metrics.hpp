@@ -1,0 +1,37 @@
+// What results say of services beyond their load: headline metrics, and the findings and guarantees
+// that monitors report. A `service` is a member of "services" in result.json.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/experiment/findings/findings.hpp"
+
+namespace faultline {
+
+/// The metrics that its model declares as headline: rates, latencies, gauges, then the rest.
+std::vector<std::string> headline_metrics(const Json& service);
+
+/// A value of one of its declared metrics, with the unit: "1,000/s", "2.63 ms", "16.4 kB".
+std::string metric_text(const Json& service, const std::string& metric, double value);
+
+/// The metrics whose values a monitor's finding quotes, in order.
+std::vector<std::string> metrics_quoted(const Json& service, const Json& finding);
+
+/// The findings of all monitors, with their numbers. First is a service that cannot keep up; then
+/// comes the most important finding of each service, then the second of each, and so on.
+std::vector<Finding> findings_of_monitors(const Json& result);
+
+/// One trial's share in monitors_of_trials().
+struct MonitoredTrial {
+  std::uint64_t seed;
+  const Json* reports;   ///< by service: "findings", "guarantees" and "metrics"
+  const Json* services;  ///< by service: "phases"
+};
+
+/// By service, "findings" and "guarantees" that are true of all trials together. A finding that all
+/// have in the same words keeps its placeholders, for the means. Any other has the numbers and the
+/// seed of one trial, and says how many trials had it.
+Json monitors_of_trials(const std::vector<MonitoredTrial>& trials);
+
+}  // namespace faultline
