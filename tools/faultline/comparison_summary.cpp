@@ -9,9 +9,11 @@
 #include <fmt/ranges.h>
 
 #include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
 
+#include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
@@ -57,6 +59,7 @@ class SideBySide {
     for (const auto& [workload, unused] : first_["workloads"].items()) add_outage(workload);
     for (const auto& [name, service] : first_["services"].items()) add_service(name, service);
     add_checks();
+    add_headline_services();
     const std::string text = table_.text();
     return text + failures_footnote(text);
   }
@@ -166,6 +169,7 @@ class SideBySide {
   void add_service(const std::string& name, const Json& service) {
     for (const Json& entry : own_metrics(service)) {
       const auto metric = entry.get<std::string>();
+      if (!headline_metrics(service).empty() && service["metrics"].contains(metric)) continue;
       const auto value = [&](const Json& of) {
         return number_at(of, {"services", name, "phases", "all", metric});
       };
@@ -180,9 +184,70 @@ class SideBySide {
     }
   }
 
+  /// Each service with headline metrics in any run, under a heading of its own.
+  void add_headline_services() {
+    Json services;
+    for (const ComparedRun& run : runs_) {
+      for (const auto& [name, service] : run.result["services"].items()) {
+        if (headline_metrics(service).empty()) continue;
+        for (const char* key : {"metrics", "guarantees"}) {
+          if (service.contains(key)) services[name][key].update(service[key]);
+        }
+      }
+    }
+    for (const auto& [name, service] : services.items()) {
+      heading_ = name + ", whole run";
+      add_headlines(name, service);
+      add_verdicts(name, service);
+    }
+  }
+
+  void add_headlines(const std::string& name, const Json& service) {
+    std::vector<std::string> metrics = headline_metrics(service);
+    for (const auto& [metric, unused] : service["metrics"].items()) {
+      if (verbose_ && std::ranges::count(metrics, metric) == 0) metrics.push_back(metric);
+    }
+    for (const std::string& metric : metrics) {
+      const auto value = [&](const Json& of) {
+        return number_at(of, {"services", name, "phases", "all", metric});
+      };
+      const auto happened = [&](const ComparedRun& run) { return value(run.result) > 0; };
+      if (std::ranges::none_of(runs_, happened)) continue;
+      add_row(wording::in_words(metric),
+              [&](const Json& of) { return metric_text(service, metric, value(of)); });
+    }
+  }
+
+  void add_verdicts(const std::string& name, const Json& service) {
+    for (const auto& entry : member_at(service, {"guarantees"}).items()) {
+      for (const char* side : {"measured", "claimed"}) {
+        add_row(fmt::format("{}, {}", wording::in_words(entry.key()), side), [&](const Json& of) {
+          const Json& word = member_at(of, {"services", name, "guarantees", entry.key(), side});
+          return word.is_string() ? word.get<std::string>() : "-";
+        });
+      }
+    }
+    std::vector<std::string> shown;
+    for (const ComparedRun& run : runs_) {
+      for (const auto& [check, json] : monitor_checks(run.result, name)) {
+        const bool telling = verbose_ || json->at("verdict") == "invalid";
+        if (telling && std::ranges::count(shown, check) == 0) shown.push_back(check);
+      }
+    }
+    for (const std::string& check : shown) {
+      add_row(wording::in_words(check), [&](const Json& of) {
+        for (const auto& [own, json] : monitor_checks(of, name)) {
+          if (own == check) return verdict_cell(json->at("verdict"));
+        }
+        return verdict_cell(nullptr);
+      });
+    }
+  }
+
   void add_checks() {
     bool strongest = true;
-    for (const auto& [key, unused] : first_["checks"].items()) {
+    for (const auto& [key, json] : first_["checks"].items()) {
+      if (json.contains("service")) continue;
       const std::string check = key;
       if (!verbose_ && !std::exchange(strongest, false)) break;
       add_row(wording::in_words(check), [&](const Json& of) {

@@ -52,7 +52,8 @@ const Json& check_of(const Json& result, const std::string& level, const std::st
   return result["checks"][result["checks"].contains(apart) ? apart : level];
 }
 
-/// Registered checks, which are no level of any service's hierarchy.
+/// Registered checks, which are no level of any service's hierarchy. Those of monitors stand with
+/// their services.
 void add_other_checks(std::string& text, const Json& result) {
   std::set<const Json*> levels;
   for (const auto& [service, consistency] : result["consistency"].items()) {
@@ -60,7 +61,7 @@ void add_other_checks(std::string& text, const Json& result) {
       levels.insert(&check_of(result, level["level"], service));
   }
   for (const auto& [name, check] : result["checks"].items()) {
-    if (levels.contains(&check)) continue;
+    if (levels.contains(&check) || check.contains("service")) continue;
     const std::string verdict = check["verdict"];
     const std::string word = verdict == "valid"     ? terminal::tinted("holds", Tone::good)
                              : verdict == "unknown" ? verdict

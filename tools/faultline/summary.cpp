@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
@@ -15,6 +16,7 @@
 #include "tools/faultline/consistency_summary.hpp"
 #include "tools/faultline/load_summary.hpp"
 #include "tools/faultline/outage_summary.hpp"
+#include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
 #include "tools/faultline/warmups.hpp"
@@ -225,13 +227,19 @@ std::vector<std::string> facts_of_replicas(const Json& all) {
   return facts;
 }
 
-/// What its model counts: whatever has happened at all.
-std::vector<std::string> facts_of_model(const Json& service, const Json& all) {
+/// What its model counts: whatever has happened at all, and is not in a table of headline metrics.
+std::vector<std::string> facts_of_model(const Json& service, const Json& all, bool verbose) {
+  const auto headlines = headline_metrics(service);
   std::vector<std::string> facts;
   for (const Json& figure : service["figures"]) {
     const auto name = figure.get<std::string>();
     const Json& value = all[name];
     if (!(value > 0)) continue;
+    if (!headlines.empty() && service["metrics"].contains(name)) {
+      if (!verbose || std::ranges::count(headlines, name) > 0) continue;
+      facts.push_back(in_words(name) + ": " + metric_text(service, name, value.get<double>()));
+      continue;
+    }
     facts.push_back(fmt::format("{}: {}", in_words(name), shown(value, style_of(service, name))));
   }
   return facts;
@@ -281,10 +289,13 @@ std::vector<Healings> healings_of(const Json& service) {
 void add_services(std::string& text, const Json& result, bool verbose) {
   for (const auto& [name, service] : result["services"].items()) {
     const auto copies = service.value("copies", std::size_t{1});
+    const bool has_table = !headline_metrics(service).empty();
+    if (has_table && !text.ends_with("\n\n")) text += "\n";
     text += fmt::format("{} ({}, {}{})\n", tinted(name, Tone::strong),
                         service["model"].get<std::string>(),
                         copies == 1 ? "" : fmt::format("{} replica groups of ", copies),
                         counted(static_cast<double>(service["nodes"].size() / copies), "node"));
+    text += headline_table(result, name) + verdicts_of_service(result, name, verbose);
     for (const Json& note : service["notes"]) text += terminal::paragraph(note);
     const Json& all = service["phases"]["all"];
     std::vector<std::string> facts;
@@ -300,7 +311,7 @@ void add_services(std::string& text, const Json& result, bool verbose) {
     }
     for (const auto& more :
          {keeps_data(service) ? facts_of_replicas(all) : std::vector<std::string>(),
-          facts_of_connections(all), facts_of_model(service, all)}) {
+          facts_of_connections(all), facts_of_model(service, all, verbose)}) {
       facts.insert(facts.end(), more.begin(), more.end());
     }
     if (!facts.empty()) text += terminal::filled(facts, "; ");
@@ -309,7 +320,10 @@ void add_services(std::string& text, const Json& result, bool verbose) {
     if (const auto more = service["convergence"].value("not_measured", 0U); more > 0) {
       text += fmt::format("  convergence was not measured after {} more faults ended\n", more);
     }
+    if (verbose) text += worst_parts(service);
+    if (has_table) text += "\n";
   }
+  if (text.ends_with("\n\n")) text.pop_back();
 }
 
 /// The value that an expectation found, in the unit of its metric.

@@ -2,15 +2,18 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
 
+#include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/warmups.hpp"
@@ -96,10 +99,13 @@ void add_workload(std::string& text, const std::string& name, const Json& phases
 }
 
 /// Lost writes, and what models count of their own.
-void add_service_metrics(std::string& text, const Json& trials) {
+void add_service_metrics(std::string& text, const Json& trials, const Json& means) {
   for (const auto& [name, service] : member_at(trials, {"first_trial", "services"}).items()) {
+    const std::string own =
+        headline_table(means, name, &trials) + verdicts_of_service(means, name, false);
     std::vector<std::string> facts;
     for (const Json& metric : own_metrics(service)) {
+      if (!own.empty() && member_at(service, {"metrics", metric}).is_object()) continue;
       const Json& estimate = member_at(trials, {"services", name, "phases", "all", metric});
       if (!(number_at(estimate, {"value"}) > 0)) continue;
       const NumberFormat format = style_of(service, metric);
@@ -108,7 +114,9 @@ void add_service_metrics(std::string& text, const Json& trials) {
                                                                    : as_count;
       facts.push_back(wording::in_words(metric) + ": " + plus_minus(estimate, style));
     }
-    if (!facts.empty()) text += tinted(name, Tone::strong) + "\n" + terminal::filled(facts, "; ");
+    if (!facts.empty() || !own.empty()) text += tinted(name, Tone::strong) + "\n" + own;
+    if (!facts.empty()) text += terminal::filled(facts, "; ");
+    if (!own.empty()) text += "\n";
   }
   if (!text.ends_with("\n\n")) text += "\n";
 }
@@ -123,7 +131,11 @@ std::vector<std::string> share_cells(const Json& share) {
 }
 
 void add_checks(std::string& text, const Json& trials) {
-  const Json& checks = trials["checks"];
+  Json checks = trials["checks"];
+  // Those of monitors stand with their services.
+  for (const auto& [name, unused] : member_at(trials, {"first_trial", "checks"}).items()) {
+    checks.erase(name);
+  }
   if (checks.empty()) return;
   if (std::ranges::all_of(checks,
                           [&](const Json& each) { return each["valid"] == trials["trials"]; })) {
@@ -131,7 +143,7 @@ void add_checks(std::string& text, const Json& trials) {
     return;
   }
   Table table({"check", "holds in", "95 % confidence interval"});
-  for (const auto& [name, check] : trials["checks"].items()) {
+  for (const auto& [name, check] : checks.items()) {
     std::vector<std::string> row{"  " + wording::in_words(name), "unknown", ""};
     if (check["held"]["value"].is_number()) {
       const auto cells = share_cells(check["held"]);
@@ -237,6 +249,10 @@ class ComparisonTable {
         for (const ComparedFigure& figure : compared_figures) add(workload, phase, figure);
       }
     }
+    for (const auto& [name, service] :
+         member_at(scenarios_[0], {"first_trial", "services"}).items()) {
+      add_service(name, service);
+    }
     table_.add({"check holds in"}, Tone::strong);
     for (const auto& [name, check] : scenarios_[0]["checks"].items()) add_check(name);
     return table_.text();
@@ -275,7 +291,38 @@ class ComparisonTable {
     for (const std::size_t column : marked) table_.tint(column, Tone::strong);
   }
 
+  void add_service(const std::string& name, const Json& service) {
+    bool begun = false;
+    for (const std::string& metric : headline_metrics(service)) {
+      std::vector<const Json*> found(scenarios_.size());
+      const Json& own = scenarios_[0]["services"][name]["phases"]["all"][metric];
+      Json largest = own["value"];
+      for (const Json& each : member_at(comparison_, {"service_differences"})) {
+        if (each["service"] != name || each["metric"] != metric) continue;
+        found[each["position"].get<std::size_t>()] = &each;
+        largest = std::max(largest, each["value"]);
+      }
+      if (std::ranges::count(found, nullptr) == std::ssize(found)) continue;
+      if (!std::exchange(begun, true)) table_.add({name + ", whole run"}, Tone::strong);
+      const FigureStyle style = style_in(service["metrics"][metric]["unit"], largest);
+      std::vector<std::string> row{"  " + wording::in_words(metric), plus_minus(own, style)};
+      for (std::size_t i = 1; i < found.size(); ++i) {
+        row.push_back(found[i] == nullptr ? "-  " : difference_cell(*found[i], style));
+      }
+      table_.add(row);
+    }
+  }
+
+  /// A monitor's check has a row only if it was violated; the first always has one.
   void add_check(const std::string& name) {
+    const auto violates = [&](const Json& scenario) {
+      return number_at(scenario, {"checks", name, "invalid"}) > 0;
+    };
+    if (member_at(scenarios_[0], {"first_trial", "checks"}).contains(name) &&
+        name != scenarios_[0]["checks"].begin().key() &&
+        std::ranges::none_of(scenarios_, violates)) {
+      return;
+    }
     std::vector<std::string> row{"  " + wording::in_words(name)};
     for (std::size_t i = 0; i < scenarios_.size(); ++i) {
       const Json& checks = scenarios_[i]["checks"];
@@ -297,10 +344,12 @@ std::string conclusions(const Json& comparison) {
   for (std::size_t i = 1; i < scenarios.size(); ++i) {
     std::size_t all = 0;
     std::size_t beyond = 0;
-    for (const Json& difference : comparison["differences"]) {
-      if (difference["position"] != i) continue;
-      ++all;
-      beyond += difference["differs"].get<bool>() ? 1 : 0;
+    for (const char* list : {"differences", "service_differences"}) {
+      for (const Json& difference : member_at(comparison, {list})) {
+        if (difference["position"] != i) continue;
+        ++all;
+        beyond += difference["differs"].get<bool>() ? 1 : 0;
+      }
     }
     const std::string name = scenarios[i]["scenario"].get<std::string>();
     if (all == 0) continue;
@@ -322,6 +371,14 @@ std::string precisions(const Json& comparison) {
 }
 
 }  // namespace
+
+FigureStyle style_in(const std::string& unit, const Json& value) {
+  if (unit == "duration") return value >= 1 ? as_seconds : as_milliseconds;
+  if (unit == "fraction") return as_percent;
+  if (unit == "size") return value >= 1e6 ? FigureStyle{1e-6, " MB"} : FigureStyle{1, " B"};
+  if (unit == "bandwidth") return {1e-6, " MB/s"};
+  return unit == "rate" ? FigureStyle{1, "/s"} : as_count;
+}
 
 std::string plus_minus(const Json& estimate, const FigureStyle& style) {
   if (!estimate["value"].is_number()) return "-";
@@ -360,16 +417,18 @@ std::string trial_summary(const Json& trials) {
       fmt::format("{}  ({} trials, first seed {}; ± is the 95 % confidence interval)\n\n",
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
                   trials["trials"].get<std::size_t>(), trials["seeds"][0].get<std::uint64_t>());
-  text += findings_text(findings_of_run(means_of_trials(trials))) + "\n";
+  const Json means = means_of_trials(trials);
+  text += findings_text(findings_of_run(means)) + "\n";
   for (const auto& [name, workload] : trials["workloads"].items()) {
     add_workload(text, name, workload["phases"]);
   }
   const std::string caveats = failures_footnote(text) + limits_reached(trials, "");
   if (!caveats.empty()) text += caveats + "\n";
   text += warmup_found(trials);
-  add_service_metrics(text, trials);
+  add_service_metrics(text, trials, means);
   add_checks(text, trials);
   add_classes_found(text, trials);
+  if (trials.contains("monitors") && text.ends_with("\n\n")) text.pop_back();
   if (!trials["expectations"].empty()) {
     text += "\n";
     add_shares_met(text, trials);

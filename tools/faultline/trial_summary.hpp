@@ -28,6 +28,9 @@ inline constexpr FigureStyle as_seconds{1, " s"};
 inline constexpr FigureStyle as_percent{1e2, " %"};
 inline constexpr FigureStyle as_count{};
 
+/// For a metric in this unit, as result.json names it, whose values are as large as `value`.
+FigureStyle style_in(const std::string& unit, const Json& value);
+
 /// An estimate with half its interval, as many digits as that leaves certain; "-" if there is no
 /// value, "± ?" if one trial alone says nothing.
 std::string plus_minus(const Json& estimate, const FigureStyle& style);

@@ -67,7 +67,10 @@ class FrontierPrinter {
   }
 
  private:
-  static FigureStyle style_of(const FigureName& figure) {
+  static FigureStyle style_of(const FigureName& figure, const Json& estimate) {
+    if (figure.pointer.starts_with("/services/")) {
+      return style_in(std::string(name_of(figure.unit)), estimate["value"]);
+    }
     if (figure.unit == Unit::duration) return as_milliseconds;
     if (figure.unit == Unit::fraction) return as_percent;
     return as_count;
@@ -77,7 +80,7 @@ class FrontierPrinter {
     if (figure["value"].is_null() && figure.contains("unanswered")) {
       return terminal::percent(figure["unanswered"].get<double>()) + " unsuccessful";
     }
-    return plus_minus(figure, style_of(bound.figure));
+    return plus_minus(figure, style_of(bound.figure, figure));
   }
 
   std::string table(const Json& result) const {
@@ -99,7 +102,8 @@ class FrontierPrinter {
         row.push_back(bound_cell(point["figures"][bound.text], bound));
       }
       if (const auto* cost = question_.measured_cost()) {
-        row.push_back(plus_minus(point["figures"][cost->text], style_of(*cost)) +
+        const Json& estimate = point["figures"][cost->text];
+        row.push_back(plus_minus(estimate, style_of(*cost, estimate)) +
                       (search_.failures_behind_cost(point["point"]) > 0 ? failures_mark : ""));
       }
       row.push_back(point["verdict"].get<std::string>());

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/findings/service_metrics.hpp"
+#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 
@@ -33,15 +35,17 @@ class SweepTable {
   explicit SweepTable(const Database& tables)
       : tables_(tables),
         values_(tables.prepare("SELECT value FROM parameters WHERE point = ? ORDER BY pointer")),
-        estimate_(tables.prepare(
-            "SELECT value, low, high FROM estimates WHERE point = ? AND kind = 'workload' AND "
-            "subject = ? AND phase = 'all' AND metric = ?")) {}
+        estimate_(tables.prepare("SELECT value, low, high FROM estimates WHERE point = ? AND "
+                                 "subject = ? AND phase = 'all' AND metric = ? AND kind = ?")) {}
 
   std::string text(std::size_t most_points) {
     std::string all;
     Statement workloads = tables_.prepare(
         "SELECT DISTINCT subject FROM estimates WHERE kind = 'workload' ORDER BY subject");
     while (workloads.step()) all += of_workload(workloads.text(0), most_points) + "\n";
+    const Json services = declaring_services();
+    for (const auto& [name, service] : services.items())
+      all += of_service(name, service, most_points);
     if (const std::string footnote = failures_footnote(all); !footnote.empty()) {
       all += layout::sentence(footnote);
     }
@@ -68,45 +72,91 @@ class SweepTable {
   }
 
  private:
-  std::string of_workload(const std::string& workload, std::size_t most_points) {
+  /// A table with a column for each parameter.
+  terminal::Table table_of(const std::string& subject) const {
     terminal::Table table;
-    table.add_column(workload, terminal::Table::Align::left);
+    table.add_column(subject, terminal::Table::Align::left);
     Statement names = tables_.prepare(
         "SELECT name FROM parameters WHERE point = (SELECT min(point) FROM parameters) ORDER BY "
         "pointer");
     while (names.step()) table.add_column(names.text(0));
+    return table;
+  }
+
+  Statement first_points(std::size_t most_points) const {
+    Statement points = tables_.prepare(
+        "SELECT point, status FROM points WHERE status != 'left out' ORDER BY point LIMIT ?");
+    points.bind(1, static_cast<std::uint64_t>(most_points));
+    return points;
+  }
+
+  std::vector<std::string> row_of(std::uint64_t point, const std::string& status) {
+    std::vector<std::string> row{
+        fmt::format("  point {}{}", point, status == "done" ? "" : ", " + status)};
+    values_.bind(1, point);
+    while (values_.step()) row.push_back(shown_value(Json::parse(values_.text(0))));
+    values_.reset();
+    return row;
+  }
+
+  /// The services of the first finished point, with the metrics that they declare.
+  Json declaring_services() const {
+    Statement first = tables_.prepare(
+        "SELECT coalesce(json_extract(summary, '$.first_trial.services'), '{}') FROM points WHERE "
+        "status = 'done' ORDER BY point LIMIT 1");
+    return first.step() ? Json::parse(first.text(0)) : Json::object();
+  }
+
+  /// Its headline metrics that are not zero everywhere.
+  std::string of_service(const std::string& name, const Json& service, std::size_t most_points) {
+    terminal::Table table = table_of(name);
+    std::vector<std::pair<std::string, FigureStyle>> shown;
+    for (const std::string& metric : headline_metrics(service)) {
+      const Json value = largest("service", name, metric);
+      if (!(value > 0)) continue;
+      shown.emplace_back(metric, style_in(service["metrics"][metric]["unit"], value));
+      table.add_column(wording::in_words(metric));
+    }
+    if (shown.empty()) return "";
+    for (Statement points = first_points(most_points); points.step();) {
+      std::vector<std::string> row = row_of(points.whole(0), points.text(1));
+      for (const auto& [metric, style] : shown) {
+        row.push_back(plus_minus(estimate(points.whole(0), name, metric, "service"), style));
+      }
+      table.add(std::move(row), points.text(1) == "done" ? Tone::plain : Tone::bad);
+    }
+    return table.text() + "\n";
+  }
+
+  std::string of_workload(const std::string& workload, std::size_t most_points) {
+    terminal::Table table = table_of(workload);
     std::vector<MainFigure> shown;
     std::string absent;
     for (const MainFigure& figure : main_figures) {
-      if (figure.anomaly && zero_everywhere(workload, figure.metric)) {
+      if (figure.anomaly && largest("workload", workload, figure.metric) == 0) {
         absent += fmt::format("{} no {}", absent.empty() ? " " : " and", figure.title);
         continue;
       }
       shown.push_back(figure);
       table.add_column(figure.title);
     }
-    Statement points = tables_.prepare(
-        "SELECT point, status FROM points WHERE status != 'left out' ORDER BY point LIMIT ?");
-    points.bind(1, static_cast<std::uint64_t>(most_points));
+    Statement points = first_points(most_points);
     while (points.step()) add(table, shown, workload, points.whole(0), points.text(1));
     return table.text() + (absent.empty() ? "" : absent + " at any point\n");
   }
 
-  /// False if the metric was never measured.
-  bool zero_everywhere(const std::string& workload, const std::string& metric) const {
-    Statement largest = tables_.prepare(
-        "SELECT max(value) FROM points CROSS JOIN estimates USING (point) WHERE kind = 'workload' "
+  /// Null if the metric was never measured.
+  Json largest(const std::string& kind, const std::string& subject,
+               const std::string& metric) const {
+    Statement ask = tables_.prepare(
+        "SELECT max(value) FROM points CROSS JOIN estimates USING (point) WHERE kind = ? "
         "AND subject = ? AND phase = 'all' AND metric = ?");
-    return largest.bind(1, workload).bind(2, metric).step() && largest.value(0) == 0;
+    return ask.bind(1, kind).bind(2, subject).bind(3, metric).step() ? ask.value(0) : Json();
   }
 
   void add(terminal::Table& table, const std::vector<MainFigure>& figures,
            const std::string& workload, std::uint64_t point, const std::string& status) {
-    std::vector<std::string> row{
-        fmt::format("  point {}{}", point, status == "done" ? "" : ", " + status)};
-    values_.bind(1, point);
-    while (values_.step()) row.push_back(shown_value(Json::parse(values_.text(0))));
-    values_.reset();
+    std::vector<std::string> row = row_of(point, status);
     const Json availability = estimate(point, workload, "availability")["value"];
     for (const MainFigure& figure : figures) {
       const Json found = estimate(point, workload, figure.metric);
@@ -121,9 +171,10 @@ class SweepTable {
   }
 
   /// Its value is null if there is none.
-  Json estimate(std::uint64_t point, const std::string& workload, const std::string& metric) {
+  Json estimate(std::uint64_t point, const std::string& subject, const std::string& metric,
+                const std::string& kind = "workload") {
     Json found = {{"value", nullptr}};
-    if (estimate_.bind(1, point).bind(2, workload).bind(3, metric).step()) {
+    if (estimate_.bind(1, point).bind(2, subject).bind(3, metric).bind(4, kind).step()) {
       found = {
           {"value", estimate_.value(0)}, {"low", estimate_.value(1)}, {"high", estimate_.value(2)}};
     }
