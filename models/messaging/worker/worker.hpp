@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "models/messaging/log/settings.hpp"
 #include "models/messaging/queue/consumer_settings.hpp"
 #include "models/messaging/records/consumer.hpp"
 #include "models/messaging/records/publish.hpp"
@@ -42,6 +43,7 @@ struct Parameters {
   std::optional<std::string> output_topic;
   double output_fraction = 1;
   queue::ConsumerSettings on_queue;
+  commit_log::ConsumerSettings log;
   CallSettings call;
 };
 
