@@ -4,8 +4,10 @@
 
 namespace faultline {
 
-bool counts_milliseconds(const ParameterInfo& info) {
-  return info.unit == Unit::duration && info.alias.ends_with(".ms");
+std::string unit_of_alias(const ParameterInfo& info) {
+  if (info.unit != Unit::duration) return "";
+  if (info.alias.ends_with(".ms")) return "ms";
+  return info.alias.ends_with(".seconds") ? "s" : "";
 }
 
 void read_aliases(Reading& reading, const ParameterList& list, ObjectReader& object) {
@@ -17,8 +19,8 @@ void read_aliases(Reading& reading, const ParameterList& list, ObjectReader& obj
     const Json value = given->value->is_string()
                            ? Json::parse(given->value->get<std::string>(), nullptr, false)
                            : *given->value;
-    if (counts_milliseconds(info) && value.is_number()) {
-      reading.respellings.push_back({given->pointer, value.dump() + "ms", false});
+    if (const std::string unit = unit_of_alias(info); !unit.empty() && value.is_number()) {
+      reading.respellings.push_back({given->pointer, value.dump() + unit, false});
     }
     const std::string name(standard_key(info.name));
     reading.respellings.push_back({given->pointer, name, true});

@@ -7,8 +7,8 @@
 
 namespace faultline {
 
-/// Whether a plain number under the parameter's alias is in milliseconds.
-bool counts_milliseconds(const ParameterInfo& info);
+/// The unit of a plain number under the parameter's alias: "ms", "s", or empty if it implies none.
+std::string unit_of_alias(const ParameterInfo& info);
 
 /// Notes each alias in `object` as another spelling, so that the next reading finds the parameter's
 /// own name there, and a unit on its value.

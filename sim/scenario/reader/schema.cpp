@@ -148,7 +148,7 @@ Json properties_of(const ParameterList& list) {
     properties[shown.name] = schema;
     if (!info.alias.empty()) {
       Json forms = Json::array({schema});
-      if (counts_milliseconds(info)) forms.push_back({{"type", "number"}});
+      if (!unit_of_alias(info).empty()) forms.push_back({{"type", "number"}});
       properties[info.alias] = described({{"anyOf", forms}}, "another name of " + shown.name);
     }
     if (shown.name == info.name) continue;
