@@ -141,7 +141,7 @@ function fitted(spec, width) {
         ...(own.subtitle && {subtitle: wrapped(own.subtitle, room, title.subtitleFontSize, font)}),
       },
     };
-  const axisRoom = 70; // Vega does not fit panels into a width
+  const axisRoom = spec.usermeta?.axisRoom ?? 70; // Vega does not fit panels into a width
   const sized = spec.vconcat
     ? {
         vconcat: spec.vconcat.map((panel) => ({

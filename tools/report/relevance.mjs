@@ -1,4 +1,5 @@
 // Decides what a run is about: which charts deserve to be open.
+import {headlineMetrics} from './services.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
@@ -50,7 +51,7 @@ export const isIdle = (result, workload) => result.workloads[workload]?.phases.a
 const hasViolations = (result, service) =>
   result.consistency[service].levels.some((/** @type {Json} */ {verdict}) => verdict === 'invalid');
 
-/** @typedef {{of: string, spec: Json}} Drawn */
+/** @typedef {{of: string, spec: Json, metric?: string}} Drawn */
 /** @typedef {(chart: Drawn, run: Json) => boolean} Rule */
 
 /** @type {Rule} */
@@ -90,7 +91,13 @@ const foldedInRun = {
   'replication-lag': flat,
   'diverged-keys': flat,
   'queue-length': flat,
-  metric: ({spec}) => !spec.vconcat && isFlat(spec),
+  metric: ({of, metric = '', spec}, {result}) => {
+    const service = result.services[of];
+    if (headlineMetrics(service).length === 0) return !spec.vconcat && isFlat(spec);
+    // Of the many metrics of such a service, only a headline in a run with faults is open.
+    return !service.metrics[metric].headline || result.faults.length === 0 || isFlat(spec);
+  },
+  parts: ({of}, {result}) => result.services[of].parts.length <= 2,
   load: ({spec}) => spec.usermeta.imbalance < 1.2,
   promises: always,
   expectations: always,
@@ -119,7 +126,11 @@ export function isFoldedInRun(chart, run) {
  * @param {Json[]} results
  * @param {boolean} cap whether it is CP against AP, whose own chart repeats two others
  */
-export function isFoldedInComparison({kind, of, spec}, results, cap) {
+export function isFoldedInComparison({kind, of, spec, metric = ''}, results, cap) {
+  if (kind === 'metric') {
+    const values = results.flatMap(({services}) => services[of]?.phases.all[metric] ?? []);
+    return Math.max(...values) <= 1.25 * Math.min(...values);
+  }
   const failures = results.some((result) => hasFailures(result, of));
   const stale = results.some((result) => result.workloads[of]?.phases.all.stale_reads > 0);
   if (kind.startsWith('pacelc')) return !cap;

@@ -234,7 +234,7 @@ function gauges(markup, {name}) {
     return {
       share: waiting / longest,
       heat: loadIn(view).utilisation,
-      text: `queue ${compact(waiting)}`,
+      text: `${loadIn(view).lags ? 'lag' : 'queue'} ${compact(waiting)}`,
     };
   });
   return [utilisation, queue];

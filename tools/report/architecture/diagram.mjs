@@ -33,7 +33,7 @@ function drawCall(markup, {call, points, label}, downwards) {
   const faultIn = (/** @type {View} */ view) =>
     between(view.splits, call.from.hosts, call.to.hosts);
   const isUsed = markup.views.some((view) => view.rate(call));
-  const isQuiet = (/** @type {View} */ view) => view.loads.size > 0 && !view.rate(call);
+  const isQuiet = (/** @type {View} */ view) => view.loads.size > 0 && view.rate(call) === 0;
   return (
     markup.element('path', {
       class: (view) => `call ${faultIn(view) || (isQuiet(view) ? 'quiet' : '')}`.trim(),

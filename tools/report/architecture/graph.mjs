@@ -4,7 +4,7 @@
 /**
  * @typedef {{name: string, host: string, region: string, zone: string | null}} Node
  * @typedef {{model: string, preset: string | null, upstream: string[], groups: number,
- *   nodes: Node[]}} Service
+ *   nodes: Node[], consumes?: string}} Service
  * @typedef {{target: string, regions: string[], rate: number | null}} Workload
  * @typedef {{name: string, duration: number, workloads: Record<string, Workload>,
  *   services: Record<string, Service>}} Architecture  The content of architecture.json.
@@ -18,7 +18,7 @@
  * @typedef {{kind: 'clients', name: string, subtitle: string, workloads: string[], hosts: string[],
  *   rows: ClientRow[]}} ClientBox
  * @typedef {ServiceBox | ClientBox} Box
- * @typedef {{from: Box, to: ServiceBox}} Call
+ * @typedef {{from: Box, to: ServiceBox, consumed?: boolean}} Call  Or what `to` consumes of `from`.
  * @typedef {{boxes: Box[], calls: Call[]}} Graph
  */
 
@@ -178,10 +178,15 @@ export function graphOf(architecture, alsoCalls = () => []) {
     })),
     ...services.map(([name, {upstream}]) => ({from: boxOf(name), callees: upstream})),
   ];
+  /** @type {(from: Box, callee: string) => Call} */
+  const callOf = (from, callee) =>
+    from.kind === 'service' && architecture.services[from.name].consumes === callee
+      ? {from: boxOf(callee), to: from, consumed: true}
+      : {from, to: boxOf(callee)};
   return {
     boxes: callers.map(({from}) => from),
     calls: callers.flatMap(({from, callees}) =>
-      unique([...callees, ...alsoCalls(from)]).map((callee) => ({from, to: boxOf(callee)})),
+      unique([...callees, ...alsoCalls(from)]).map((callee) => callOf(from, callee)),
     ),
   };
 }

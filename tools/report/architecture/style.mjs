@@ -111,6 +111,8 @@ const icons = {
   globe: 'm7 1a6 6 0 1 0 .1 0c-4 3-4 9 0 12 4-3 4-9 0-12m-6 6h12',
   fork: 'm0 7h14m-10 0 5-5h5m-10 5 5 5h5',
   shield: 'm7 0 6 2c0 6-1 9-6 12-5-3-6-6-6-12z',
+  queue: 'm0 3h14v8h-14zm3.5 0v8m3.5-8v8m3.5-8v8',
+  gear: 'm7 3a4 4 0 1 0 .1 0zm0-3v3m0 8v3m-7-7h3m8 0h3m-12-5 2 2m6 6 2 2m0-10-2 2m-6 6-2 2',
   server: 'm1 1h12v5h-12zm0 7h12v5h-12zm2-4.5h2m-2 7h2',
 };
 
@@ -121,6 +123,8 @@ const modelsByIcon = [
   ['globe', 'cdn dns service_discovery'],
   ['fork', 'load_balancer proxy sharded'],
   ['shield', 'api_gateway rate_limiter'],
+  ['queue', 'log queue'],
+  ['gear', 'worker stream_processor batch_job'],
   ['store', 'atomic_commit calvin causal chain_replication epaxos gossip leader_follower'],
   ['store', 'multi_leader multi_paxos percolator primary_backup quorum raft saga spanner'],
 ];

@@ -155,7 +155,8 @@ export function description({boxes, calls}, view) {
     const facts = [box.subtitle, box.size];
     if (load) facts.push(`${load.resource} ${utilisationText(load.utilisation)}`);
     if (load?.tag) facts.push(load.tag);
-    const calling = callees.length > 0 ? ` calls ${callees.join(', ')}` : '';
+    const verb = callsOf.get(box)?.some(({consumed}) => consumed) ? 'delivers to' : 'calls';
+    const calling = callees.length > 0 ? ` ${verb} ${callees.join(', ')}` : '';
     return `${box.name} (${facts.join(', ')})${calling}.`;
   });
   return [some(sentences, 16, ' '), view.text.replaceAll('\n', ' ')].filter(Boolean).join(' ');

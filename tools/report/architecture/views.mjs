@@ -1,5 +1,6 @@
 // The state that the diagram shows: the plan of a scenario, the overview of a run, or one moment.
 import {bottleneckPhase, resources, saturation} from '../resources.mjs';
+import {headlineWith} from '../services.mjs';
 import {conditionsOf, faultsOf, firstOfEachKind} from './faults.mjs';
 import {connectedParts, groupBy, unique} from './graph.mjs';
 import {faultsText, momentText, phaseText} from './text.mjs';
@@ -19,7 +20,8 @@ import {faultsText, momentText, phaseText} from './text.mjs';
  * @typedef {object} Load  Of a service.
  * @property {string} resource  The busiest one, as the diagram names it.
  * @property {number} utilisation
- * @property {number} queue  Requests that wait.
+ * @property {number} queue  Requests that wait; of a consumer, what it has yet to process.
+ * @property {boolean} lags  Whether it is a consumer.
  * @property {'bottleneck' | 'saturated' | 'saturates first' | ''} tag
  * @property {(host: string) => number} on  Its utilisation of one host.
  *
@@ -198,9 +200,33 @@ export class Views {
     return leaders;
   }
 
-  /** @type {(phase: string, call: Call) => number} */
-  #rateIn(phase, {from, to}) {
-    return callsOf(this.result, from, phase).reduce((sum, calls) => sum + (calls[to.name] ?? 0), 0);
+  /**
+   * The rate that a service declares, if it stands for a call that no request is counted for: what
+   * a consumer takes, or what a client library sends.
+   * @param {Call} call
+   */
+  #declaredRate({from, to, consumed}) {
+    const service = this.result.services[to.name];
+    const counted = callsOf(this.result, from, 'all').some((calls) => calls[to.name]);
+    return consumed || !counted ? headlineWith(service, 'unit', 'rate') : undefined;
+  }
+
+  /** @type {(phase: string, call: Call) => number | null} Null if callers cannot be told apart. */
+  #rateIn(phase, call) {
+    const {from, to} = call;
+    const {services, workloads} = this.result;
+    const metric = this.#declaredRate(call);
+    if (!metric) {
+      return callsOf(this.result, from, phase).reduce((sum, own) => sum + (own[to.name] ?? 0), 0);
+    }
+    const total = services[to.name].phases[phase][metric] ?? 0;
+    const others = this.graph.calls.filter((each) => each !== call && each.to === to);
+    if (others.length === 0) return total;
+    if (from.kind === 'clients') {
+      return sumOfAll(from.workloads.map((name) => workloads[name].phases[phase].goodput));
+    }
+    if (others.some((each) => each.from.kind === 'service')) return null;
+    return Math.max(0, total - (sumOfAll(others.map((each) => this.#rateIn(phase, each))) ?? 0));
   }
 
   /**
@@ -209,12 +235,13 @@ export class Views {
    * @param {Call} call
    */
   #ratesOf(call) {
-    const received = this.result.services[call.to.name].phases.all.request_rate;
-    const sent = this.#rateIn('all', call);
+    const metric = this.#declaredRate(call) ?? 'request_rate';
+    const received = this.result.services[call.to.name].phases.all[metric];
+    const sent = this.#rateIn('all', call) ?? 0;
     const others = this.graph.calls.filter((each) => each !== call && each.to === call.to);
     const alone = others.every((each) => this.#rateIn('all', each) === 0);
     if (!alone || sent === 0 || received > 1.05 * sent) return undefined;
-    return this.#values('service request_rate', call.to.name);
+    return this.#values(`service ${metric}`, call.to.name);
   }
 
   /**
@@ -252,10 +279,12 @@ export class Views {
       const first = limits.find(({of, resource}) => resource === 'link' || system.includes(of));
       const isFirst = first?.of === name && first.resource !== 'link';
       const isNext = isFirst && i === null && system.length > 1 && busiest.value >= 0.1;
+      const lag = services[name].consumes && headlineWith(services[name], 'type', 'gauge');
       loads.set(name, {
         resource: busiest.name,
         utilisation: busiest.value,
-        queue: queueOf(this.#values('service queue_length', name) ?? []),
+        queue: queueOf(this.#values(`service ${lag || 'queue_length'}`, name) ?? []),
+        lags: Boolean(lag),
         tag: saturated ? (isFirst ? 'bottleneck' : 'saturated') : isNext ? 'saturates first' : '',
         on: (host) => {
           let most = 0;

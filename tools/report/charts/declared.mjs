@@ -1,7 +1,8 @@
 // The charts of metrics that a model declares with one: a line over time, in the metric's unit.
 import {rows} from '../read.mjs';
+import {metricName, metricText, scaleFor} from '../services.mjs';
 import {titled} from '../theme.mjs';
-import {amount, range} from '../words.mjs';
+import {amount, quoted, range} from '../words.mjs';
 import {intervalOf, overTime, placed, pointOf, stacked, withGaps} from './common.mjs';
 
 /**
@@ -9,16 +10,8 @@ import {intervalOf, overTime, placed, pointOf, stacked, withGaps} from './common
  * @property {'counter' | 'gauge' | 'ratio'} type
  * @property {string} unit
  * @property {string | null} chart the chart's title
+ * @property {boolean} [headline]
  */
-
-/** @type {Record<string, {symbol: string, factor: number}>} */
-const units = {
-  duration: {symbol: 'ms', factor: 1e3},
-  size: {symbol: 'bytes', factor: 1},
-  bandwidth: {symbol: 'bytes/s', factor: 1},
-  rate: {symbol: '/s', factor: 1},
-  fraction: {symbol: '%', factor: 100},
-};
 
 const meanings = {
   counter: 'per second, in each interval',
@@ -73,8 +66,24 @@ function withBackendLoad(run, cache, hitRatio) {
   return stacked([hitRatio, load], {title});
 }
 
+/** @type {(run: Json, service: string, metric: string, type: string) => Json[]} */
+const rowsOfMetric = (run, service, metric, type) =>
+  placed(rows(run, 'service', [metric], service), run, type === 'gauge' ? 1 : 0.5);
+
 /**
- * Null if the metric has no chart or no values.
+ * The axis for these rows of a metric, and the factor that turns their values into its `suffix`.
+ * @type {(metric: string, declaration: Declaration, found: Json[]) => Json}
+ */
+function axisOf(metric, {type, unit}, found) {
+  const largest = found.reduce((most, {value}) => Math.max(most, value), 0);
+  const {unit: symbol, factor} = scaleFor(unit, largest);
+  const suffix = [symbol, type === 'counter' ? 'per second' : ''].filter(Boolean).join(' ');
+  const name = metricName(metric);
+  return {suffix, factor, y: {title: suffix ? `${name} (${suffix})` : name, axis: {tickCount: 5}}};
+}
+
+/**
+ * Null if the metric has no chart or no values, or is a headline that stayed at zero.
  * @param {Json} run
  * @param {string} service
  * @param {string} metric
@@ -82,12 +91,13 @@ function withBackendLoad(run, cache, hitRatio) {
  */
 export function declaredChart(run, service, metric) {
   /** @type {Declaration} */
-  const {type, unit, chart} = run.result.services[service].metrics[metric];
-  const found = placed(rows(run, 'service', [metric], service), run, type === 'gauge' ? 1 : 0.5);
+  const declaration = run.result.services[service].metrics[metric];
+  const {type, chart, headline} = declaration;
+  const found = rowsOfMetric(run, service, metric, type);
   if (chart === null || found.length === 0) return null;
-  const {symbol, factor} = units[unit] ?? {symbol: '', factor: 1};
-  const name = metric.replaceAll('_', ' ');
-  const suffix = [symbol, type === 'counter' ? 'per second' : ''].filter(Boolean).join(' ');
+  if (headline && found.every(({value}) => value === 0)) return null;
+  const {suffix, factor, y} = axisOf(metric, declaration, found);
+  const name = metricName(metric);
   const points = found.map((/** @type {object} */ row) => pointOf(row, service, factor));
   const spec = overTime({
     title: `${chart}: ${extent(points, suffix.replaceAll(' ', '\u00a0'), run.result)}`,
@@ -95,7 +105,42 @@ export function declaredChart(run, service, metric) {
     result: run.result,
     values: withGaps(points, intervalOf(run)),
     names: [service],
-    y: {title: suffix ? `${name} (${suffix})` : name, axis: {tickCount: 5}},
+    y,
   });
   return metric === 'hit_ratio' ? withBackendLoad(run, service, spec) : spec;
+}
+
+/**
+ * A declared metric of a service with a line for each run; null if it is zero in all of them.
+ * @param {Json[]} runs
+ * @param {string} service
+ * @param {string} metric
+ * @returns {object | null} a Vega-Lite specification
+ */
+export function declaredInRuns(runs, service, metric) {
+  const having = runs.filter(({result}) => result.services[service]?.metrics?.[metric]);
+  const own = having[0].result.services[service];
+  const {type, chart} = own.metrics[metric];
+  const found = having.map((run) => rowsOfMetric(run, service, metric, type));
+  if (chart === null || found.flat().every(({value}) => value === 0)) return null;
+  const {factor, y} = axisOf(metric, own.metrics[metric], found.flat());
+  const ranked = having
+    .map(({result}) => [result.scenario, result.services[service].phases.all[metric]])
+    .sort(([, a], [, b]) => b - a)
+    .map(([name, value]) => `${quoted(name)} ${metricText(own, metric, value)}`);
+  const whole = {gauge: 'its peak', counter: 'its total', ratio: 'its value'}[String(type)];
+  const troubled = runs.find(({result}) => result.faults.length > 0) ?? runs[0];
+  return overTime({
+    title: `${service}: ${chart}: ${[...new Set([ranked[0], ranked.at(-1)])].join(', ')}`,
+    subtitle: `${metricName(metric)} of ${service}, ${/** @type {Json} */ (meanings)[type]}; the title has ${whole} over the whole run`,
+    result: {...runs[0].result, faults: troubled.result.faults},
+    values: having.flatMap((run, i) =>
+      withGaps(
+        found[i].map((row) => pointOf(row, run.result.scenario, factor)),
+        intervalOf(run),
+      ),
+    ),
+    names: runs.map(({result}) => result.scenario),
+    y,
+  });
 }

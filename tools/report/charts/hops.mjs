@@ -1,6 +1,6 @@
 // Latency by hop: the critical path of a request as a waterfall, at the median and at p99.
 import {config, palette, schema, titled} from '../theme.mjs';
-import {roughPercent, span} from '../words.mjs';
+import {listed, roughPercent, span} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{hop: string, part: string, seconds: number}} Segment */
@@ -16,17 +16,36 @@ const segmentsOf = ({hops, client}) => [
   ),
 ];
 
-/** @param {Json} path @returns {{place: string, share: string}} as "queueing at shard", "93 %" */
-function largestPart(path) {
+/**
+ * Calls through a client library leave no spans, so the wait for them counts as the caller's work.
+ * @param {Json} services
+ * @param {string} name
+ * @returns {string} " or waiting for kafka"
+ */
+function untracedCalls(services, name) {
+  const {upstream = [], calls} = services[name] ?? {};
+  const untraced = upstream.filter(
+    (/** @type {string} */ each) => services[each].parts && !calls?.all[each],
+  );
+  return untraced.length > 0 ? ` or waiting for ${listed(untraced)}` : '';
+}
+
+/**
+ * @param {Json} path
+ * @param {Json} services
+ * @returns {{place: string, share: string}} as "queueing at shard", "93 %"
+ */
+function largestPart(path, services) {
   const {hop, part, seconds} = segmentsOf(path).reduce((a, b) => (b.seconds > a.seconds ? b : a));
   const places = {network: `the network to ${hop}`, queue: `queueing at ${hop}`};
-  const place = {...places, work: `work at ${hop}`}[part] ?? 'client timeouts and backoff';
+  const work = `work at ${hop}${untracedCalls(services, hop)}`;
+  const place = {...places, work}[part] ?? 'client timeouts and backoff';
   return {place, share: roughPercent(seconds / path.total)};
 }
 
-/** @param {Json} paths */
-function titleOf(paths) {
-  const [median, tail] = [paths.p50, paths.p99].map(largestPart);
+/** @param {Json} paths @param {Json} services */
+function titleOf(paths, services) {
+  const [median, tail] = [paths.p50, paths.p99].map((path) => largestPart(path, services));
   return median.place === tail.place
     ? `The largest part of latency is ${tail.place}: ${median.share} of p50, ${tail.share} of p99`
     : `The largest part of p50 is ${median.place} (${median.share}); of p99, ${tail.place} (${tail.share})`;
@@ -56,6 +75,7 @@ function barsOf(percentile, path) {
 export function latencyByHop(run, workload) {
   const paths = run.result.workloads[workload].latency_by_hop?.all;
   if (!(paths?.p50?.total > 0 && paths.p99?.total > 0)) return null;
+  if (paths.p50.hops.length + paths.p99.hops.length === 0) return null;
   const panels = ['p50', 'p99'].map((name) => ({
     heading: `${name}: ${span(paths[name].total)}`,
     bars: barsOf(name, paths[name]),
@@ -83,7 +103,7 @@ export function latencyByHop(run, workload) {
     $schema: schema,
     config: {...config, axisY: {labelLimit: 190}, legend: {...config.legend, columns: 4}},
     title: titled(
-      titleOf(paths),
+      titleOf(paths, run.result.services),
       'latency by hop: the critical path of successful requests around each percentile, over the whole run; network is the way to a service and back',
     ),
     width: 620,

@@ -2,6 +2,7 @@
 import {metricOf, metrics} from '../metrics.mjs';
 import {comparisonOfFirstTimes, firstTimes, repeats, summaryOfFirstTimes} from '../phases.mjs';
 import {isFoldedInComparison, isFoldedInRun} from '../relevance.mjs';
+import {headlineMetrics} from '../services.mjs';
 import {together} from '../together.mjs';
 import {levels, phasesShown, subjects, varies, workloadsIn} from '../sweep.mjs';
 import {titled, wrapped} from '../theme.mjs';
@@ -23,7 +24,7 @@ import {
   staleReads,
   stalenessOverTime,
 } from './consistency.mjs';
-import {declaredChart} from './declared.mjs';
+import {declaredChart, declaredInRuns} from './declared.mjs';
 import {differencesOf, figuresOf} from './differences.mjs';
 import {hierarchy} from './hierarchy.mjs';
 import {latencyByHop} from './hops.mjs';
@@ -38,6 +39,7 @@ import {
   throughputByPhase,
 } from './phases.mjs';
 import {pareto} from './pareto.mjs';
+import {partsChart} from './parts.mjs';
 import {expectationsMet, promisesHeld} from './promises.mjs';
 import {sizeOverTime} from './scaling.mjs';
 import {spacetime} from './spacetime.mjs';
@@ -199,6 +201,42 @@ function chartsOfLoad(run) {
 const metricsWithOwnChart = (service) =>
   Object.keys(service.metrics ?? {}).filter((metric) => metric !== 'fleet_size');
 
+const hasHeadlines = (service) => headlineMetrics(service).length > 0;
+
+/** The declared metrics of the services that are `wanted`. */
+function chartsOfMetrics(run, wanted) {
+  const services = Object.keys(run.result.services);
+  const files = fileNames(services);
+  return services.flatMap((s, i) =>
+    (wanted(run.result.services[s]) ? metricsWithOwnChart(run.result.services[s]) : []).map(
+      (metric) => ({
+        name: `metric-${fileName(metric)}-${files[i]}`,
+        kind: 'metric',
+        of: s,
+        metric,
+        absent: null,
+        spec: naming(s, declaredChart(run, s, metric)),
+      }),
+    ),
+  );
+}
+
+/** The headline metrics of each service, in all runs that have them. */
+function chartsOfMetricsInRuns(runs) {
+  const services = [...new Set(runs.flatMap(({result}) => Object.keys(result.services)))];
+  const files = fileNames(services);
+  return services.flatMap((s, i) =>
+    [...new Set(runs.flatMap(({result}) => headlineMetrics(result.services[s])))].map((metric) => ({
+      name: `compare-metric-${fileName(metric)}-${files[i]}`,
+      kind: 'metric',
+      of: s,
+      metric,
+      absent: null,
+      spec: declaredInRuns(runs, s, metric),
+    })),
+  );
+}
+
 function allChartsOfRun(run) {
   if (run.trials === null || run.trials === undefined) {
     const workloads = Object.keys(run.result.workloads);
@@ -259,6 +297,7 @@ function chartsOverTime(run) {
     ...inFirst('leaders', 'one leader throughout, or a model without leaders', services, (s) =>
       leaders(run, s),
     ),
+    ...ofAll(chartsOfMetrics(all, hasHeadlines), run.trials),
     // Few services are autoscalers: nothing is said of the others.
     ...ofFirst(
       [
@@ -270,15 +309,14 @@ function chartsOverTime(run) {
           absent: null,
           spec: sizeOverTime(run, s),
         })),
-        ...services.flatMap((s, i) =>
-          metricsWithOwnChart(run.result.services[s]).map((metric) => ({
-            name: `metric-${fileName(metric)}-${fileNames(services)[i]}`,
-            kind: 'metric',
-            of: s,
-            absent: null,
-            spec: naming(s, declaredChart(run, s, metric)),
-          })),
-        ),
+        ...chartsOfMetrics(run, (service) => !hasHeadlines(service)),
+        ...services.map((s, i) => ({
+          name: `parts-${fileNames(services)[i]}`,
+          kind: 'parts',
+          of: s,
+          absent: null,
+          spec: partsChart(run, s),
+        })),
         {
           name: 'spacetime',
           absent: 'no violation',
@@ -356,6 +394,7 @@ function chartsOfRuns(all, comparison = null) {
     ),
     ...entries('compare-staleness', 'no reads', workloads, (w) => compareStaleness(runs, w)),
     ...entries('compare-throughput', 'no operations', workloads, (w) => compareThroughput(runs, w)),
+    ...chartsOfMetricsInRuns(runs),
   ];
   return [...ofPoints(pacelc, comparison), ...ofAll(overTime, comparison)];
 }

@@ -20,7 +20,8 @@ import {
 import {classesFound, pacelcText, verdictCell} from './checks.mjs';
 import {hasFault, isNothing, longestOutage, phasesWithLostWrites} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
-import {findingsList, topicSections} from './sections.mjs';
+import {findingsList, namedCharts, topicSections} from './sections.mjs';
+import {servicesSideBySide} from './services.mjs';
 
 /** Only where regions differ. */
 function inWorstRegion({regions, availability}) {
@@ -211,7 +212,7 @@ function origin(runs, comparison) {
   const sure = intervalName(comparison.confidence);
   return (
     `Paired differences of ${comparison.trials} trials with the same seeds; ± is the ${sure}. ` +
-    `★ marks significant differences, jointly at ${sure.replace(' interval', '')} by ${escape(comparison.correction)}'s correction for ${comparison.differences.length} comparisons.`
+    `★ marks significant differences, jointly at ${sure.replace(' interval', '')} by ${escape(comparison.correction)}'s correction for ${comparison.differences.length + (comparison.service_differences?.length ?? 0)} comparisons.`
   );
 }
 
@@ -293,14 +294,15 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   );
   const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
+  const named = namedCharts(findings, charts);
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
 ${unmetList(unmet)}${cutShort(runs, comparison)}
 ${settingsTable(settings, names, folders)}
-${figures(charts.filter(({kind}) => kind === 'partition'))}
+${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}${servicesSideBySide(runs, comparison)}
 ${diagramsOf(diagrams)}
 ${faultsOf(runs)}
 <p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>
-${topicSections(charts, findings, {consistency: {below: classes(runs) + checks}})}
+${topicSections(named.others, findings, {consistency: {below: classes(runs) + checks}})}
 ${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
 <footer>${notDrawn(charts)}</footer>`;
   const body = `<h1>${escape(title)}</h1>\n${findingsList(findings, charts, rest)}\n${rest}`;

@@ -27,7 +27,8 @@ import {
   withUnit,
   withVerdictName,
 } from './expectations.mjs';
-import {findingsList, topicSections} from './sections.mjs';
+import {findingsList, namedCharts, topicSections} from './sections.mjs';
+import {partsTables, serviceTables} from './services.mjs';
 import {expectationsTable, promisesTable, seedsOf, tablesOfTrials} from './trials.mjs';
 
 const rate = (value) => (typeof value === 'number' ? amount(value) : '–');
@@ -160,7 +161,7 @@ function textsOf(run) {
     availability: {above: first(outagesList(result))},
     latency: {below: first(latencyByKind(result))},
     load: {below: first(loadTable(result))},
-    metrics: {below: first(services(result))},
+    metrics: {below: first(partsTables(result) + services(result))},
     consistency: {
       below: pacelc(run) + (trials ? promisesTable(trials) : '') + first(checksTable(result)),
     },
@@ -172,10 +173,11 @@ function textsOf(run) {
 /** `diagram` is that of architectureSection(), or null. */
 export function runPage(run, charts, runtime, diagram = null) {
   const {result, trials, findings = []} = run;
-  const rest = `${warnings(run)}
+  const named = namedCharts(findings, charts);
+  const rest = `${warnings(run)}${named.html}
 ${diagram?.html ?? faults(result)}
-${trials ? tablesOfTrials(trials, result) : workloadTables(result)}
-${topicSections(charts, findings, textsOf(run))}
+${trials ? tablesOfTrials(trials, result) : workloadTables(result)}${serviceTables(run)}
+${topicSections(named.others, findings, textsOf(run))}
 <footer>
 ${diagram ? faults(result) : ''}
 <p class="dim">${origin(result, trials)}</p>

@@ -3,7 +3,8 @@ import {escape, figures, folded} from '../html.mjs';
 import {unbroken} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
-/** @typedef {{text: string, tone?: string, chart?: string, of?: string | null}} Finding */
+/** @typedef {{text: string, tone?: string, chart?: string, of?: string | null,
+ *   metric?: string}} Finding */
 
 /**
  * Sections in their default order. Each has topics, as findings name them, and each topic has kinds
@@ -37,7 +38,7 @@ const sections = {
     },
   },
   load: {heading: 'Load', topics: {load: [/^utilisation$/, /^load$/, /^queue-length$/]}},
-  metrics: {heading: 'Services', topics: {metrics: [/^metric$/, /^size$/]}},
+  metrics: {heading: 'Services', topics: {metrics: [/^parts$/, /^metric$/, /^size$/]}},
   consistency: {
     heading: 'Consistency',
     topics: {
@@ -58,6 +59,26 @@ const ofKinds = (kinds, charts) => [
 const sectionOf = (topic = '') =>
   Object.keys(sections).find((name) => Object.hasOwn(sections[name].topics, topic));
 
+/** @type {(finding: Finding, charts: Json[]) => Json | undefined} the chart of its metric */
+const chartNamedBy = ({of, metric}, charts) =>
+  charts.find((each) => metric && each.spec && each.of === of && each.metric === metric);
+
+/**
+ * The charts of the first two metrics that findings name, to stand right below them.
+ * @param {Finding[]} findings
+ * @param {Json[]} charts
+ * @returns {{html: string, others: Json[]}}
+ */
+export function namedCharts(findings, charts) {
+  const named = [...new Set(findings.flatMap((each) => chartNamedBy(each, charts) ?? []))];
+  const first = named.slice(0, 2);
+  const open = figures(first.map((chart) => ({...chart, folded: false})));
+  return {
+    html: open && `<div class="named">\n${open}</div>`,
+    others: charts.filter((chart) => !first.includes(chart)),
+  };
+}
+
 /**
  * The id of what shows a finding best: an open chart before a folded one, then one of its subject.
  * @param {Finding} finding
@@ -65,7 +86,15 @@ const sectionOf = (topic = '') =>
  * @param {string} rest the page below the findings
  * @returns {string | undefined}
  */
-function anchorOf({chart: topic = '', of}, charts, rest) {
+function anchorOf(finding, charts, rest) {
+  const {chart: topic = '', of} = finding;
+  // A monitor's finding without a chart of its own points to the parts or the table of its service.
+  if (topic === 'metrics' && rest.includes(' id="results-')) {
+    const parts = charts.find((each) => !finding.metric && each.kind === 'parts' && each.of === of);
+    const ids = [chartNamedBy(finding, charts)?.name, parts?.name, `results-${of}`];
+    const id = [...ids, 'results-services'].find((each) => rest.includes(` id="${escape(each)}"`));
+    if (id) return id;
+  }
   const section = sectionOf(topic);
   const own = section ? ofKinds(sections[section].topics[topic], charts) : [];
   const about = own.filter((each) => !of || each.of === of || each.of === null);
