@@ -260,10 +260,37 @@ class ServiceContrasts {
   std::set<std::string> quoted_;
 };
 
+/// A guarantee that runs claim differently, but all were measured to have alike.
+std::optional<Finding> claims_without_effect(const std::vector<ComparedRun>& runs) {
+  for (const auto& [name, service] : member_at(runs.front().result, {"services"}).items()) {
+    for (const auto& [guarantee, first] : member_at(service, {"guarantees"}).items()) {
+      bool alike = first.at("measured") != "unknown";
+      std::string other;
+      for (const ComparedRun& run : runs) {
+        const Json& own = member_at(run.result, {"services", name, "guarantees", guarantee});
+        alike = alike && member_at(own, {"measured"}) == first.at("measured");
+        if (!alike || own.at("claimed") == first.at("claimed")) continue;
+        other = fmt::format("{} claims {}", run.name, own.at("claimed").get<std::string>());
+      }
+      if (!alike || other.empty()) continue;
+      return Finding{
+          wording::sentence(fmt::format(
+              "{} at {} was {} in every scenario, though {} claims {} and {}",
+              wording::in_words(guarantee), name, first.at("measured").get<std::string>(),
+              runs.front().name, first.at("claimed").get<std::string>(), other)),
+          Finding::Tone::plain, "metrics", name};
+    }
+  }
+  return std::nullopt;
+}
+
 /// Anomalies lead, and the conclusion ends with what avoiding them costs in latency.
 void add_service_contrasts(const std::vector<ComparedRun>& runs, std::vector<Finding>& found) {
   constexpr std::size_t max_anomalies = 3;
   ServiceContrasts own(runs);
+  if (const auto alike = claims_without_effect(runs); alike && own.anomalies.empty()) {
+    own.anomalies.push_back(*alike);
+  }
   if (own.anomalies.empty() && own.latencies.empty() && own.others.empty()) return;
   const auto is_latency = [](const Finding& finding) { return finding.chart == "latency"; };
   const auto of_workloads =

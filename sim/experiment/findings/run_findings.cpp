@@ -439,7 +439,9 @@ class RunFindings {
       parts.push_back({"in the queue of " + service, hop.at("queue")});
       if (path.at("hops").size() == 1) break;
       parts.push_back({"on the network to " + service, hop.at("network")});
-      parts.push_back({"in " + service, hop.at("work")});
+      const std::string untraced = wording::listed(untraced_upstreams(result_, service));
+      parts.push_back({"in " + service + (untraced.empty() ? "" : " or waiting for " + untraced),
+                       hop.at("work")});
     }
     const Ranked largest = std::ranges::max(parts, {}, &Ranked::value);
     const double share = largest.value / path.at("total").get<double>();

@@ -55,6 +55,7 @@ Json findings_of_trials(const std::vector<MonitoredTrial>& trials, const std::st
   }
   Json findings = Json::array();
   for (const Story& story : stories) {
+    if (story.finding->at("tone") != "bad" && 2 * story.trials <= trials.size()) continue;
     Json& finding = findings.emplace_back(*story.finding);
     if (story.trials == trials.size() && story.same_words) continue;
     const Json& service = story.first->reports->at(name);
@@ -135,7 +136,11 @@ std::vector<Finding> findings_of_monitors(const Json& result) {
       if (each.at("tone") == "good") finding.tone = Finding::Tone::good;
       if (each.at("tone") == "bad") finding.tone = Finding::Tone::bad;
       const bool unbounded = finding.text.find(unbounded_backlog) != std::string::npos;
-      ranked.emplace_back(unbounded ? 0 : ++rank, std::move(finding));
+      const auto quoted = metrics_quoted(service, each);
+      const bool counts =
+          !quoted.empty() && member_at(service, {"metrics", quoted[0], "type"}) == "counter";
+      if (!unbounded) rank += 2;
+      ranked.emplace_back(unbounded ? 0 : rank - (counts ? 1 : 0), std::move(finding));
     }
   }
   std::ranges::stable_sort(ranked, {}, [](const auto& each) { return each.first; });
@@ -143,6 +148,16 @@ std::vector<Finding> findings_of_monitors(const Json& result) {
   findings.reserve(ranked.size());
   for (auto& each : ranked) findings.push_back(std::move(each.second));
   return findings;
+}
+
+std::vector<std::string> untraced_upstreams(const Json& result, const std::string& service) {
+  const Json& own = member_at(result, {"services", service});
+  std::vector<std::string> names;
+  for (const Json& name : member_at(own, {"upstream"})) {
+    const bool monitored = member_at(result, {"services", name}).contains("parts");
+    if (monitored && member_at(own, {"calls", "all", name}).is_null()) names.push_back(name);
+  }
+  return names;
 }
 
 Json monitors_of_trials(const std::vector<MonitoredTrial>& trials) {

@@ -19,8 +19,13 @@ std::string metric_text(const Json& service, const std::string& metric, double v
 std::vector<std::string> metrics_quoted(const Json& service, const Json& finding);
 
 /// The findings of all monitors, with their numbers. First is a service that cannot keep up; then
-/// comes the most important finding of each service, then the second of each, and so on.
+/// comes the most important finding of each service, then the second of each, and so on. Among
+/// equals, those that count something, such as losses, come first.
 std::vector<Finding> findings_of_monitors(const Json& result);
+
+/// Those that it calls through a client library. That leaves no spans, so the wait for them counts
+/// as its own work.
+std::vector<std::string> untraced_upstreams(const Json& result, const std::string& service);
 
 /// One trial's share in monitors_of_trials().
 struct MonitoredTrial {
@@ -31,7 +36,7 @@ struct MonitoredTrial {
 
 /// By service, "findings" and "guarantees" that are true of all trials together. A finding that all
 /// have in the same words keeps its placeholders, for the means. Any other has the numbers and the
-/// seed of one trial, and says how many trials had it.
+/// seed of one trial, and says how many trials had it; unless it is bad, most must have.
 Json monitors_of_trials(const std::vector<MonitoredTrial>& trials);
 
 }  // namespace faultline

@@ -48,10 +48,12 @@ TEST_CASE("monitors: a growing backlog leads, then what is bad, and their checks
   Json result = result_with(
       {{"a", monitored(0, 1, {reported("a is fine.", "plain")})},
        {"b", monitored(1, 1, {reported("b lost.", "bad"), reported("b was slow.", "bad")})},
-       {"c", monitored(1, 1, {reported("c lost.", "bad"), reported("c cannot keep up.", "bad")})}});
+       {"c",
+        monitored(1, 1,
+                  {reported("c lost {lost}.", "bad"), reported("c cannot keep up.", "bad")})}});
   result["checks"]["none_lost of b"] = {{"verdict", "invalid"}, {"service", "b"}};
   CHECK(texts_of(findings_of_run(result)) ==
-        "c cannot keep up.\nb lost.\nc lost.\nb was slow.\na is fine.\n");
+        "c cannot keep up.\nc lost 1.\nb lost.\nb was slow.\na is fine.\n");
 }
 
 TEST_CASE("monitors: only a finding of all trials has their means") {
@@ -87,6 +89,18 @@ TEST_CASE("comparison: who lost how much, and what avoiding that costs") {
             "Median latency: 1.00 ms for one; 3.00 ms for all.\n"
             "Delay of a and b: 2.00 ms for one (better); 4.00 ms for all.\n");
   CHECK(conclusion(0.002, 0.001) == lost + "Latency is about the same.\n");
+}
+
+TEST_CASE("comparison: claims that differ without a difference in what was measured") {
+  const auto claiming = [](const std::string& claim) {
+    Json service = monitored(0, 1);
+    service["guarantees"]["delivery"] = {{"claimed", claim}, {"measured", "perfect"}};
+    return result_with({{"s", service}});
+  };
+  CHECK(texts_of(
+            findings_of_comparison({{"a", claiming("little"), {}}, {"b", claiming("much"), {}}})) ==
+        "Delivery at s was perfect in every scenario, though a claims little and b claims much.\n"
+        "Latency is about the same.\n");
 }
 
 TEST_CASE("comparison: the higher rate is the better one") {
