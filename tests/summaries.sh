@@ -46,6 +46,92 @@ expect 0 run "$scenarios/cap/quorum-ap.json" --verbose
 fits
 (( $(grep -c '^shoppers -> store' out) == 2 )) || complain "no second block: $(head -c 1500 out)"
 
+# A worker that takes 10 ms a record and acknowledges early loses the one that it has at its crash:
+# records come every 20 ms, and it crashes 8 ms after one.
+cat > early.json <<'END'
+{
+  "duration": "3s", "settle": "3s",
+  "topology": {"regions": {"here": 2}},
+  "services": {
+    "mq": {"model": "queue", "on": "here/0", "x-max-length": 10000},
+    "billing": {"model": "worker", "on": "here/1", "upstream": "mq", "work": "10ms", "ack": "early"}
+  },
+  "workloads": {"shop": {"target": "mq", "arrivals": {"constant": "50/s"}}},
+  "faults": [{"at": "1008ms", "for": "100ms", "crash": "billing/0"}]
+}
+END
+sed 's/"early"/"late"/' early.json > late.json
+sed '/"faults"/d; s/}}},$/}}}/; s/"10ms"/"40ms"/' late.json > slow.json
+expect 0 run early.json --out early
+fits
+[[ $(sed -n 3p out) == "- billing missed 1 of the acknowledged records"* ]] || complain "$(< out)"
+says "delivery: measured at-most-once"
+says "violated: no lost records (1 of"
+says "witness:  The publisher of record"
+says "end to end p99"
+never_says "dead letters"
+never_says "The checks"
+never_says "timeouts and backoff"
+grep -qF "billing missed 1 of" early/report.html || complain "the report lacks the lost record"
+expect 0 run slow.json
+[[ $(sed -n 3p out) == "- billing cannot keep up: it processes 2"[45]* ]] || complain "$(< out)"
+says "The bottleneck is billing"
+expect 0 run early.json --trials 2
+says "no lost records (in 2 of 2 trials)"
+expect 0 compare early.json late.json
+says "Lost records of billing: 0 for late (better); 1 for early."
+says "End to end p99 of billing: "  # the redelivered record is one of 150
+expect 0 compare early.json late.json --trials 2
+grep -qE "lost records +1.0+ ± 0 +-1.0+ ± 0" out || complain "no difference: $(< out)"
+expect 0 sweep early.json --vary /services/billing/ack=early,late --trials 2 --out swept
+says "lost records"
+expect 0 frontier slow.json --vary /services/billing/concurrency=1,4 --trials 2 \
+  --where "end_to_end_p99 < 500ms" --minimize /services/billing/concurrency
+says "point 2, concurrency=4"
+
+# Without its fault, a hunt finds one that loses a record, and none with late acknowledgement.
+sed 's/"late"/"early"/; s/"40ms"/"15ms"/' slow.json > hunted.json
+expect 1 hunt hunted.json --seeds 20 --faults crash --max-shrink-runs 20 --out found.json
+says "no_lost_records is violated"
+says "has 1 fault"
+expect 1 run found.json
+says "billing missed 1 of"
+expect 1 hunt early.json --check exactly_once --seeds 1 --faults clock --max-shrink-runs 1
+expect 0 hunt late.json --seeds 3 --faults crash
+says "no_lost_records holds"
+
+# The names that parameters have in real systems.
+cat > kafka.json <<'END'
+{"duration": "1s", "topology": {"regions": {"here": 3}},
+ "services": {"k": {"preset": "kafka", "linger.ms": 2}},
+ "workloads": {"shop": {"target": "k", "arrivals": {"constant": "10/s"}}}}
+END
+sed 's/"linger.ms": 2/"linger": "3ms"/' kafka.json > ours.json
+lingers() {
+  local span=$1
+  shift
+  expect 0 run "$@" --json
+  grep -qE "\"linger\": ?\"$span\"" out || complain "$*: linger is not $span"
+}
+lingers 2ms kafka.json
+lingers 7ms kafka.json --set /services/k/linger=7ms
+lingers 8ms kafka.json --set /services/k/linger.ms=8
+lingers 9ms ours.json --set /services/k/linger.ms=9
+expect 0 sweep ours.json --vary /services/k/linger.ms=0,40 --trials 1 --out lingering
+grep -qE "point 2 +40 .* 4[0-9.]+ ms" out || complain "linger.ms is not varied: $(< out)"
+expect 2 sweep ours.json --vary /services/k/linger.ms=0,1 --vary /services/k/linger=2ms,3ms --out no
+warns "which is also varied"
+sed 's/"linger.ms": 2/&, "linger": "3ms"/' kafka.json > both.json
+expect 2 validate both.json
+warns '"linger.ms" means "linger", which is also set'
+(( $(wc -l < err) == 1 )) || complain "more than one message: $(< err)"
+expect 2 run kafka.json --set /services/k/lingr.ms=1
+warns 'did you mean "linger.ms"'
+expect 0 models log
+says "also as linger.ms"
+expect 0 schema
+says '"linger.ms"'
+
 expect 0 draw "$scenarios/request_path/all-the-way.json"
 says "diagram architecture.svg"
 for name in clients edge balancer gateway cache store; do

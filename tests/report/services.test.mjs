@@ -48,10 +48,10 @@ function withParts(name, {lost = 0, parts = 3} = {}) {
     Object.assign(phase, {lost, dead: 0, lag: 190, age: 19, rate: 1000});
   }
   run.result.duration = 20;
-  run.series = Array.from({length: 20}, (_, time) => [
+  run.series = Array.from({length: 25}, (_, time) => [
     ...samples(time, 'service', 'store', {lag: 10 * time, age: time, dead: 0}),
     ...samples(time, 'part', 'store@p0', {owner: 0, lag: 0, copies: 3}),
-    ...samples(time, 'part', 'store@p1', {owner: Number(time >= 10), lag: 10 * time, copies: 3}),
+    ...samples(time, 'part', 'store@p1', {owner: Number(time >= 9), lag: 10 * time, copies: 3}),
     ...samples(time, 'part', 'store@p2', {owner: 0, lag: 0, copies: 3}),
   ]).flat();
   return run;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/service_usage.hpp"
 
@@ -41,17 +42,23 @@ std::string load_summary(const Json& result, bool verbose) {
   const Json& bottlenecks = result["bottlenecks"][phase];
   double unaccounted = 1;
   bool batches_syncs = false;
+  std::string untraced;
   for (const auto& [name, service] : result["services"].items()) {
     const Json& metrics = service["phases"][phase];
     const auto cell = [&](const char* metric, std::string (*as)(double)) {
       return metrics[metric].is_number() ? as(metrics[metric].get<double>()) : "-";
     };
-    table.add({"  " + name, cell("request_rate", rate_text), cell("request_rate_max", rate_text),
-               cell("queue_time", terminal::milliseconds),
-               cell("service_time", terminal::milliseconds), cell("latency_share", whole_percent),
-               cell("cpu_utilisation", whole_percent), cell("disk_utilisation", whole_percent),
-               cell("network_utilisation", whole_percent),
-               cell("thread_utilisation", whole_percent)});
+    const bool traced = !service.contains("parts") || metrics["service_time"].is_number();
+    if (const auto names = untraced_upstreams(result, name); traced && !names.empty()) {
+      untraced += terminal::paragraph(
+          fmt::format("the time in {} includes waiting for {}", name, wording::listed(names)));
+    }
+    table.add(
+        {"  " + name, cell("request_rate", rate_text), cell("request_rate_max", rate_text),
+         cell("queue_time", terminal::milliseconds), cell("service_time", terminal::milliseconds),
+         traced ? cell("latency_share", whole_percent) : "-",
+         cell("cpu_utilisation", whole_percent), cell("disk_utilisation", whole_percent),
+         cell("network_utilisation", whole_percent), cell("thread_utilisation", whole_percent)});
     std::size_t column = 6;
     for (const char* metric :
          {"cpu_utilisation", "disk_utilisation", "network_utilisation", "thread_utilisation"}) {
@@ -70,7 +77,7 @@ std::string load_summary(const Json& result, bool verbose) {
               terminal::Tone::dim);
   }
   if (!verbose) table.drop_columns_of({"", "-", "0 %", "<1 %", "0.00 ms"}, 3);
-  std::string text = table.text() + also_saturated(bottlenecks);
+  std::string text = table.text() + also_saturated(bottlenecks) + untraced;
   if (batches_syncs)
     text += "  disk syncs are batched (group commit), so they do not limit throughput\n";
   return text + "\n";

@@ -79,6 +79,7 @@ export class Views {
   constructor({result, series}, architecture, graph) {
     this.result = result;
     this.graph = graph;
+    this.planned = architecture.workloads;
     const parts = connectedParts(graph).map(({boxes}) =>
       boxes.filter(({kind}) => kind === 'service').map(({name}) => name),
     );
@@ -225,7 +226,10 @@ export class Views {
     if (from.kind === 'clients') {
       return sumOfAll(from.workloads.map((name) => workloads[name].phases[phase].goodput));
     }
-    if (others.some((each) => each.from.kind === 'service')) return null;
+    // An operation of a workload without a fixed rate may stand for several records.
+    const isCounted = (/** @type {Call} */ each) =>
+      each.from.kind === 'clients' && each.from.workloads.every((name) => this.planned[name].rate);
+    if (!others.every(isCounted)) return null;
     return Math.max(0, total - (sumOfAll(others.map((each) => this.#rateIn(phase, each))) ?? 0));
   }
 

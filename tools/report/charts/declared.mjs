@@ -67,8 +67,14 @@ function withBackendLoad(run, cache, hitRatio) {
 }
 
 /** @type {(run: Json, service: string, metric: string, type: string) => Json[]} */
-const rowsOfMetric = (run, service, metric, type) =>
-  placed(rows(run, 'service', [metric], service), run, type === 'gauge' ? 1 : 0.5);
+function rowsOfMetric(run, service, metric, type) {
+  const {services, duration} = run.result;
+  const found = rows(run, 'service', [metric], service).filter(
+    // A monitor is sampled while the run settles, too.
+    (/** @type {Json} */ {time}) => time < duration || !services[service].parts,
+  );
+  return placed(found, run, type === 'gauge' ? 1 : 0.5);
+}
 
 /**
  * The axis for these rows of a metric, and the factor that turns their values into its `suffix`.

@@ -26,7 +26,10 @@ function samplesOf({series, result}, service, interval) {
     if (!byMetric.has(metric)) byMetric.set(metric, new Map());
     const [byPart, part] = [byMetric.get(metric), name.slice(service.length + 1)];
     if (!byPart.has(part)) byPart.set(part, []);
-    byPart.get(part)[Math.round(time / interval)] = value;
+    // A sample is taken at the end of its interval, and holds until the next.
+    const index = Math.round(time / interval);
+    byPart.get(part)[index + 1] = value;
+    if (index === 0) byPart.get(part)[0] = value;
   }
   return byMetric;
 }
@@ -207,7 +210,7 @@ export function partsChart(run, name) {
   const facts = headline(service, shown).join('; ');
   const notes = [
     followed < service.parts.length ? `only the first ${followed} of ${parts} are shown` : '',
-    'a row for each part, sampled at the end of each interval',
+    'a row for each part, as last sampled',
     constant.length > 0 ? `the same throughout: ${listed(constant)}` : '',
   ];
   const panels = shown.map(([metric, samples], i) => panel(run, service, metric, samples, i === 0));

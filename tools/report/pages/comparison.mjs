@@ -298,10 +298,10 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
 ${unmetList(unmet)}${cutShort(runs, comparison)}
 ${settingsTable(settings, names, folders)}
-${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}${servicesSideBySide(runs, comparison)}
+${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}
 ${diagramsOf(diagrams)}
 ${faultsOf(runs)}
-<p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>
+<p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>${servicesSideBySide(runs, comparison)}
 ${topicSections(named.others, findings, {consistency: {below: classes(runs) + checks}})}
 ${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
 <footer>${notDrawn(charts)}</footer>`;

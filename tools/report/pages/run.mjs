@@ -46,7 +46,10 @@ const loadColumns = [
 function loadTable(result) {
   if (result.bottlenecks === undefined) return '';
   const phase = bottleneckPhase(result);
-  const services = Object.entries(result.services).map(([name, {phases}]) => [name, phases[phase]]);
+  const services = Object.entries(result.services).map(([name, {phases, parts}]) => {
+    const untraced = parts && phases[phase].service_time === null;
+    return [name, {...phases[phase], ...(untraced && {latency_share: null})}];
+  });
   const shown = loadColumns.filter(([, metric, text]) =>
     services.some(([, metrics]) => !isNothing(text(metrics[metric]))),
   );
