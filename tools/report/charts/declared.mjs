@@ -2,7 +2,7 @@
 import {rows} from '../read.mjs';
 import {metricName, metricText, scaleFor} from '../services.mjs';
 import {titled} from '../theme.mjs';
-import {amount, quoted, range} from '../words.mjs';
+import {amount, quoted, range, span} from '../words.mjs';
 import {intervalOf, overTime, placed, pointOf, stacked, withGaps} from './common.mjs';
 
 /**
@@ -30,7 +30,8 @@ const meanings = {
 function extent(points, unit, {warmup}) {
   const late = points.filter(({time}) => time >= warmup);
   const values = (late.length > 0 ? late : points).map(({value}) => value).sort((a, b) => a - b);
-  const text = (/** @type {number} */ value) => amount(value) + (unit && `\u00a0${unit}`);
+  const text = (/** @type {number} */ value) =>
+    unit === 's' && value > 0 && value < 1 ? span(value) : amount(value) + (unit && `\u00a0${unit}`);
   return range(text(values[0]), text(values[values.length - 1]));
 }
 

@@ -94,6 +94,7 @@ function quantityCells(service, metric, samples, time) {
     const peak = Math.max(...some);
     return Number(((step ? Math.round(peak / step) * step : peak) * factor).toPrecision(3));
   });
+  const apart = (sequential.length - 1) / (values.length - 1);
   const few = values.length <= sequential.length;
   return {
     cells,
@@ -101,7 +102,7 @@ function quantityCells(service, metric, samples, time) {
     color: few
       ? {
           type: 'ordinal',
-          scale: {range: values.map((_, i) => sequential[Math.round((4 * i) / (values.length - 1))])},
+          scale: {range: values.map((_, i) => sequential[Math.round(i * apart)])},
           legend: {symbolType: 'square', symbolStrokeWidth: 0, columns: sequential.length},
         }
       : {

@@ -104,7 +104,10 @@ export function servicesSideBySide(runs, comparison) {
     const differs = (/** @type {string} */ metric, /** @type {number} */ position) =>
       comparison?.service_differences?.some(
         (/** @type {Json} */ each) =>
-          each.differs && each.service === name && each.metric === metric && each.position === position,
+          each.differs &&
+          each.service === name &&
+          each.metric === metric &&
+          each.position === position,
       );
     const numbers = headlineMetrics({metrics}).flatMap((metric) => {
       const values = runs.map((run) => phasesOf(run, name).all?.[metric]);
