@@ -5,25 +5,21 @@
 import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
 
-const linesOf = (/** @type {string} */ path) => readFileSync(path, 'utf8').trimEnd().split('\n');
-
-/** Each span with its resource. @param {string[]} lines @returns {any[]} */
-const spansOf = (lines) =>
-  lines
-    .flatMap((line) => JSON.parse(line).resourceSpans)
-    .flatMap(({resource, scopeSpans}) => scopeSpans[0].spans.map((span) => ({resource, ...span})));
+/** @param {string} folder */
+const textOf = (folder) => readFileSync(`${folder}/otlp.json`, 'utf8');
+/** @param {string} folder @returns {any[]} */
+const spansOf = (folder) =>
+  JSON.parse(textOf(folder)).resourceSpans.flatMap(({scopeSpans}) => scopeSpans[0].spans);
 
 const [first, again, ...others] = process.argv.slice(2);
-const [whole, batches] = [linesOf(`${first}/otlp.json`), linesOf(`${first}/spans.jsonl`)];
-assert.equal(whole.length, 1);
-assert.ok(batches.length > 1 && batches.every((line) => line.length < 510_000));
-const spans = spansOf(whole);
-assert.ok(JSON.stringify(spansOf(batches)) === JSON.stringify(spans), 'the batches differ');
-assert.ok(linesOf(`${again}/otlp.json`)[0] === whole[0], 'the same run has other spans');
+const text = textOf(first);
+assert.equal(text.indexOf('\n'), text.length - 1, 'the document is not one line');
+assert.ok(textOf(again) === text, 'the same run has other spans');
 
+const spans = spansOf(first);
 const ids = new Set(spans.map(({traceId}) => traceId));
 assert.equal(ids.size, spans.filter((span) => !span.parentSpanId).length);
 for (const other of others) {
-  const theirs = spansOf(linesOf(`${other}/spans.jsonl`));
+  const theirs = spansOf(other);
   assert.ok(theirs.length > 0 && !theirs.some(({traceId}) => ids.has(traceId)), other);
 }

@@ -249,8 +249,7 @@ void add_output_options(CLI::App& command, RunOptions& options) {
   command.add_flag("--json", options.json, "print result.json and the scenario instead of text");
   command
       .add_flag("--trace", options.trace,
-                "record every message in messages.jsonl, trace.json (Perfetto), and otlp.json and "
-                "spans.jsonl (OpenTelemetry)")
+                "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
       ->needs(out);
   command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
 }

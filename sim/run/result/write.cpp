@@ -121,20 +121,11 @@ namespace {
 
 /// Removes what an earlier run has left. Of the charts there these are what its report shows.
 void forget_result(const fs::path& folder) {
-  std::vector<std::string> files{"result.json",
-                                 "scenario.json",
-                                 "history.jsonl",
-                                 "timeseries.csv",
-                                 "messages.jsonl",
-                                 "trace.json",
-                                 "otlp.json",
-                                 "spacetime.json",
-                                 "trials.json",
-                                 "report.html",
-                                 "trials_timeseries.csv",
-                                 "architecture.json",
-                                 "findings.json",
-                                 "spans.jsonl"};
+  std::vector<std::string> files{"result.json",    "scenario.json",         "history.jsonl",
+                                 "timeseries.csv", "messages.jsonl",        "trace.json",
+                                 "otlp.json",      "spacetime.json",        "trials.json",
+                                 "report.html",    "trials_timeseries.csv", "architecture.json",
+                                 "findings.json"};
   std::ifstream in(folder / "report.html", std::ios::binary);
   const std::string report(std::istreambuf_iterator<char>(in), {});
   constexpr std::string_view chart = "<figure id=\"";
@@ -170,7 +161,6 @@ void write_result(const Run& run, const Analysis& analysis, const std::string& f
     keep("messages.jsonl", write_file, [&](std::ostream& out) { write_messages(run, out); });
     keep("trace.json", write_file, [&](std::ostream& out) { write_chrome_trace(run, out); });
     keep("otlp.json", write_file, [&](std::ostream& out) { write_otlp(run, out); });
-    keep("spans.jsonl", write_file, [&](std::ostream& out) { write_otlp_batches(run, out); });
   }
   if (first_lost) throw CannotWrite(*first_lost);
 }

@@ -1,5 +1,3 @@
-#include <limits>
-
 #include <fmt/format.h>
 
 #include "sim/run/result/digest.hpp"
@@ -43,39 +41,25 @@ class OtlpWriter {
   explicit OtlpWriter(const Run& run)
       : run_(run), spans_(spans_of(run)), identity_(run_identity(run)) {}
 
-  /// One request on each line. A line ends with the span that takes it beyond `line_bytes`.
-  void write(std::ostream& out, std::size_t line_bytes) const {
+  void write(std::ostream& out) const {
     std::vector<std::vector<const Span*>> by_endpoint(run_.world().endpoints.size());
     for (const Span& span : spans_) {
       if (span.for_client) by_endpoint[index_of(span.at)].push_back(&span);
     }
-    std::size_t bytes = 0;  // of the resources on this line
-    const auto put = [&](const std::string& text) {
-      out << text;
-      bytes += text.size();
-    };
     out << R"({"resourceSpans":[)";
+    const char* separator = "";
     for (std::size_t endpoint = 0; endpoint < by_endpoint.size(); ++endpoint) {
-      const std::vector<const Span*>& spans = by_endpoint[endpoint];
-      for (auto next = spans.begin(); next != spans.end();) {
-        if (bytes > line_bytes) {
-          out << "]}\n"
-              << R"({"resourceSpans":[)";
-          bytes = 0;
-        }
-        if (bytes > 0) put(",");
-        put(resource_head(*run_.world().endpoints[endpoint]));
-        put(span_json(**next++).dump());
-        while (next != spans.end() && bytes <= line_bytes) put("," + span_json(**next++).dump());
-        put("]}]}");
-      }
+      if (by_endpoint[endpoint].empty()) continue;
+      out << separator;
+      write_resource(out, *run_.world().endpoints[endpoint], by_endpoint[endpoint]);
+      separator = ",";
     }
     out << "]}\n";
   }
 
  private:
-  /// An element of resourceSpans, up to its first span.
-  std::string resource_head(const Endpoint& endpoint) const {
+  void write_resource(std::ostream& out, const Endpoint& endpoint,
+                      const std::vector<const Span*>& spans) const {
     const std::string& name = endpoint.name();
     const Topology& topology = run_.simulation().topology();
     const Host& host = topology.hosts[index_of(endpoint.host())];
@@ -84,9 +68,14 @@ class OtlpWriter {
          {attribute("service.name", name.substr(0, name.find_first_of("/@"))),
           attribute("service.instance.id", name), attribute("host.name", host.name),
           attribute("cloud.region", topology.regions[host.region])}}};
-    const Json scope = {{"name", "faultline"}, {"version", version}};
-    return fmt::format(R"({{"resource":{},"scopeSpans":[{{"scope":{},"spans":[)", resource.dump(),
-                       scope.dump());
+    out << R"({"resource":)" << resource.dump() << R"(,"scopeSpans":[{"scope":)"
+        << Json{{"name", "faultline"}, {"version", version}}.dump() << R"(,"spans":[)";
+    const char* separator = "";
+    for (const Span* span : spans) {
+      out << separator << span_json(*span).dump();
+      separator = ",";
+    }
+    out << "]}]}";
   }
 
   Json span_json(const Span& span) const {
@@ -127,13 +116,6 @@ class OtlpWriter {
 
 }  // namespace
 
-void write_otlp(const Run& run, std::ostream& out) {
-  OtlpWriter(run).write(out, std::numeric_limits<std::size_t>::max());
-}
-
-void write_otlp_batches(const Run& run, std::ostream& out) {
-  constexpr std::size_t batch_bytes = 500'000;
-  OtlpWriter(run).write(out, batch_bytes);
-}
+void write_otlp(const Run& run, std::ostream& out) { OtlpWriter(run).write(out); }
 
 }  // namespace faultline

@@ -26,8 +26,4 @@ inline constexpr Duration otlp_epoch = std::chrono::seconds(946'684'800);
 /// also a file of JSON Lines.
 void write_otlp(const Run& run, std::ostream& out);
 
-/// The same spans as JSON Lines, in requests below the 1 MiB that an OpenTelemetry Collector reads
-/// as one line by default.
-void write_otlp_batches(const Run& run, std::ostream& out);
-
 }  // namespace faultline
