@@ -233,13 +233,13 @@ void CsvTable::guess_separator() {
 
 std::optional<std::size_t> CsvTable::column(std::string_view heading) const {
   const bool exact = std::ranges::find(header_, heading, &CsvCell::text) != header_.end();
-  const std::string folded = folded_case(heading);
+  const std::string folded = in_lower_case(heading);
   std::optional<std::size_t> found;
   for (std::size_t i = 0; i < header_.size(); ++i) {
-    if (exact ? header_[i].text != heading : folded_case(header_[i].text) != folded) continue;
+    if (exact ? header_[i].text != heading : in_lower_case(header_[i].text) != folded) continue;
     if (found) {
       throw CsvError(header_[i],
-                     fmt::format("column \"{}\" appears twice (rename one)", shown_cell(heading)));
+                     fmt::format("column \"{}\" appears twice (rename one)", shown_text(heading)));
     }
     found = i;
   }
@@ -259,7 +259,7 @@ std::string CsvTable::shown_header() const {
   }
   std::vector<std::string> names;
   names.reserve(row.cells.size());
-  for (const CsvCell& cell : row.cells) names.push_back(shown_cell(cell.text));
+  for (const CsvCell& cell : row.cells) names.push_back(shown_text(cell.text));
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
@@ -369,35 +369,6 @@ bool is_spreadsheet_error(std::string_view cell) {
 bool starts_like_number(std::string_view cell) {
   const std::size_t digit = cell.find_first_not_of("+-.,");
   return digit <= 2 && cell[digit] >= '0' && cell[digit] <= '9';
-}
-
-std::string folded_case(std::string_view text) {
-  std::string folded(text);
-  for (char& c : folded) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return folded;
-}
-
-std::string shown_cell(std::string_view text) {
-  namespace utf = boost::locale::utf;
-  constexpr std::size_t max_characters = 60;
-  std::string shown;
-  auto next = text.begin();
-  for (std::size_t i = 0; i < max_characters && next != text.end(); ++i) {
-    utf::code_point point = utf::utf_traits<char>::decode(next, text.end());
-    if (!utf::is_valid_codepoint(point)) point = 0xFFFD;
-    if (point < 0x20 || (point >= 0x7F && point < 0xA0)) {
-      shown += fmt::format("\\u{:04x}", point);
-    } else {
-      utf::utf_traits<char>::encode(point, std::back_inserter(shown));
-    }
-  }
-  return next == text.end() ? shown : shown + "...";
-}
-
-std::string with_count(std::size_t number, std::string_view noun) {
-  return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
 }  // namespace faultline

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/core/plain_text.hpp"
+
 namespace faultline {
 
 inline constexpr std::size_t max_csv_bytes = 512U << 20U;
@@ -126,11 +128,5 @@ std::string read_csv_file(const std::string& path);
 bool is_spreadsheet_error(std::string_view cell);
 /// Whether it begins as a number or a date does.
 bool starts_like_number(std::string_view cell);
-/// With ASCII letters in lower case.
-std::string folded_case(std::string_view text);
-/// For a message: cut short, with control characters escaped.
-std::string shown_cell(std::string_view text);
-/// "1 row", "2 rows".
-std::string with_count(std::size_t number, std::string_view noun);
 
 }  // namespace faultline

@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <chrono>
-#include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
@@ -53,7 +52,7 @@ std::string unit_named(std::string_view word, Unit unit) {
   const auto names = unit_names(unit);
   const auto is_known = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
   if (is_known(word)) return std::string(word);
-  std::string folded = folded_case(word);
+  std::string folded = in_lower_case(word);
   if (unit == Unit::duration && is_known(folded)) return folded;
   for (const auto& [long_name, name] : words) {
     if (long_name == folded && is_known(name)) return std::string(name);
@@ -143,12 +142,12 @@ std::string NumberStyle::plain(const CsvCell& cell) const {
         !is_grouped(numeral.substr(0, mark), grouping)) {
       throw CsvError(cell, fmt::format("\"{}\" is not a number with a decimal {} (write all values "
                                        "of a column alike)",
-                                       shown_cell(text), decimal == '.' ? "point" : "comma"));
+                                       shown_text(text), decimal == '.' ? "point" : "comma"));
     }
     if (decimal_mark_ == 0) {
       throw CsvError(cell, fmt::format("the comma in \"{}\" may mark decimals or thousands (write "
                                        "a decimal point, and no thousands separator)",
-                                       shown_cell(text)));
+                                       shown_text(text)));
     }
   }
   const auto begin = static_cast<std::size_t>(numeral.data() - text.data());
@@ -159,26 +158,19 @@ std::string NumberStyle::plain(const CsvCell& cell) const {
   return result.append(text.substr(begin + numeral.size()));
 }
 
-std::optional<double> finite_number(std::string_view text) {
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || !std::isfinite(value)) return {};
-  return value;
-}
-
 Heading split_heading(std::string_view heading, Unit unit) {
   constexpr std::string_view breaks = "_ ([])";
   const auto without_breaks = [&](std::string_view text) {
     return text.substr(0, text.find_last_not_of(breaks) + 1);
   };
-  Heading whole{folded_case(heading), ""};
+  Heading whole{in_lower_case(heading), ""};
   for (std::string_view rest = without_breaks(heading); !rest.empty();) {
     const std::size_t begin = rest.find_last_of(breaks) + 1;
     const std::string_view word = rest.substr(begin);
     const bool in_brackets = begin > 0 && (rest[begin - 1] == '(' || rest[begin - 1] == '[');
     rest = without_breaks(rest.substr(0, begin));
-    Heading split{folded_case(rest), unit_named(word, unit)};
-    if (!names_statistic(folded_case(word))) return split.unit.empty() ? whole : split;
+    Heading split{in_lower_case(rest), unit_named(word, unit)};
+    if (!names_statistic(in_lower_case(word))) return split.unit.empty() ? whole : split;
     if (in_brackets && !split.unit.empty()) whole = split;  // unless a unit stands before it
   }
   return whole;

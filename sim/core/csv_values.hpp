@@ -27,9 +27,6 @@ class NumberStyle {
   char decimal_mark_ = 0;  ///< 0 if nothing shows it
 };
 
-/// The finite number that is all of `text`.
-std::optional<double> finite_number(std::string_view text);
-
 /// A heading cut into its name and its unit: "rtt_ms", "RTT (ms)", "rtt_ms_p99".
 struct Heading {
   std::string name;  ///< in lower case

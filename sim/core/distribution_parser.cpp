@@ -11,6 +11,7 @@
 #include "sim/core/csv.hpp"
 #include "sim/core/distribution.hpp"
 #include "sim/core/empirical.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/trimmed.hpp"
 

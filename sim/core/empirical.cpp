@@ -10,7 +10,7 @@ namespace faultline {
 namespace {
 
 bool labels_total(std::string_view cell) {
-  std::string label = folded_case(cell);
+  std::string label = in_lower_case(cell);
   if (label.ends_with(':')) label.pop_back();
   return label == "total" || label == "grand total" || label == "sum" || label == "average";
 }
@@ -64,13 +64,13 @@ class EmpiricalReader {
       plain_unit_ = split_heading(written, unit_).unit;
       // Beside "rtt (max)", "rtt (min)" is not in minutes.
       const auto is_maximum = [](const CsvCell& cell) {
-        return folded_case(cell.text).find("max") != std::string::npos;
+        return in_lower_case(cell.text).find("max") != std::string::npos;
       };
-      const bool doubtful = folded_case(written).find("minutes") == std::string::npos;
+      const bool doubtful = in_lower_case(written).find("minutes") == std::string::npos;
       if (plain_unit_ == "min" && doubtful && std::ranges::any_of(table_.header(), is_maximum)) {
         plain_unit_.clear();
       }
-      const std::string name = folded_case(written);
+      const std::string name = in_lower_case(written);
       const bool timing = name == "elapsed" || name == "latency" || name == "connect";
       if (timing && unit_ == Unit::duration && is_jmeter_export(table_)) plain_unit_ = "ms";
       if (name == "sentbytes" && unit_ == Unit::size) plain_unit_ = "B";
@@ -83,7 +83,7 @@ class EmpiricalReader {
     } else if (is_k6_export(table_)) {
       column_ = table_.column("metric_value").value_or(0);
       metric_column_ = table_.column("metric_name");
-      const std::string metric = folded_case(heading_);
+      const std::string metric = in_lower_case(heading_);
       const bool timing = metric.ends_with("_duration") ||
                           (metric.starts_with("http_req_") && metric != "http_req_failed");
       plain_unit_ = split_heading(heading_, unit_).unit;
@@ -102,7 +102,7 @@ class EmpiricalReader {
     if (std::max(column_, metric_column_.value_or(0)) >= cells.size()) {
       throw CsvError(cells[0], "the line has too few columns");
     }
-    if (metric_column_ && folded_case(cells[*metric_column_].text) != folded_case(heading_)) {
+    if (metric_column_ && in_lower_case(cells[*metric_column_].text) != in_lower_case(heading_)) {
       ++other_metrics_;
       return false;
     }
@@ -128,10 +128,10 @@ class EmpiricalReader {
 
   /// A quantity with its unit, or a plain number in the unit of the column.
   double quantity(const std::string& text) const {
-    if (!finite_number(text)) return parse_quantity(shown_cell(text), unit_);
+    if (!finite_number(text)) return parse_quantity(shown_text(text), unit_);
     if (plain_unit_.empty() && unit_ != Unit::fraction && unit_ != Unit::none) {
       const auto names = unit_names(unit_);
-      const bool minimum = unit_ == Unit::duration && folded_case(heading_).ends_with("min");
+      const bool minimum = unit_ == Unit::duration && in_lower_case(heading_).ends_with("min");
       throw BadValue(fmt::format(
           "\"{0}\" has no unit (add one, as in {0}{1}, or end the column's name with it, as in "
           "x_{1}{2})",
@@ -161,8 +161,8 @@ EmpiricalColumn read_empirical(std::string bytes, const std::string& name, std::
                                Unit unit) {
   CsvTable::HeadingTest is_heading;
   if (!heading.empty()) {
-    is_heading = [wanted = folded_case(heading)](std::string_view cell) {
-      return folded_case(cell) == wanted || cell == "metric_value";
+    is_heading = [wanted = in_lower_case(heading)](std::string_view cell) {
+      return in_lower_case(cell) == wanted || cell == "metric_value";
     };
   }
   try {

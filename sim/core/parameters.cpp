@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/plain_text.hpp"
+
 namespace faultline {
 
 ParameterInfo with_standard_names(ParameterInfo info) {
@@ -86,17 +88,11 @@ void check_range(const ParameterInfo& info, double value, const ParameterValue& 
   throw BadValue(fmt::format("{} is out of range ({})", shown(given), range));
 }
 
-std::string lower_case(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
-
 /// The keyword of `info` that `written` spells, in any letter case.
 std::string to_keyword(const ParameterInfo& info, const std::string& written) {
   std::vector<std::string> names;
   for (const auto& keyword : info.choices) {
-    if (lower_case(keyword.name) == lower_case(written)) return keyword.name;
+    if (in_lower_case(keyword.name) == in_lower_case(written)) return keyword.name;
     names.push_back(keyword.name);
   }
   wrong_type(written, fmt::format("an integer or one of {}", fmt::join(names, ", ")));

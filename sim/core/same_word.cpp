@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/plain_text.hpp"
+
 namespace faultline {
 namespace {
 
@@ -45,14 +47,6 @@ std::string folded_path(std::string_view path) {
 }
 
 }  // namespace
-
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
-}
 
 bool same_word(std::string_view a, std::string_view b) { return folded_path(a) == folded_path(b); }
 

@@ -8,9 +8,6 @@
 
 namespace faultline {
 
-/// ASCII letters in lower case.
-std::string in_lower_case(std::string_view text);
-
 /// Whether two names, or paths of names, differ only in letter case, in "-", "_" and spaces, or by
 /// a synonym. A "-" or "_" before a digit counts: us-east-1 and us-east1 are different regions.
 bool same_word(std::string_view a, std::string_view b);

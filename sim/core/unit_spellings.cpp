@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/core/same_word.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/trimmed.hpp"
 
 namespace faultline {

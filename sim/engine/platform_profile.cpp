@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <charconv>
-#include <cmath>
 #include <sstream>
 
 #include <fmt/format.h>
 
+#include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 
 namespace faultline {
@@ -56,17 +54,16 @@ class ProfileParser {
         sign != std::string_view::npos && sign < line.find('#')) {
       fail("a percentage is not a value (write a fraction, such as 0.5)");
     }
-    std::string keyword = words[0];
-    for (char& c : keyword) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    constexpr std::array laws = {"STOCHASTIC", "DET", "NORM", "GAUSS", "EXP", "UNIF"};
+    const std::string keyword = in_lower_case(words[0]);
+    constexpr std::array laws = {"stochastic", "det", "norm", "gauss", "exp", "unif"};
     if (std::ranges::any_of(laws, [&](const char* law) { return keyword.starts_with(law); })) {
       fail(
           "stochastic profiles are not supported (list the times, or use a fault of the scenario "
           "that strikes at random)");
     }
     if (words.size() != 2) fail("expected TIME VALUE, separated by a space (as in \"2.5 0\")");
-    if (keyword == "LOOPAFTER" || keyword == "PERIODICITY") {
-      (keyword == "LOOPAFTER" ? delay_ : period_) = time_in(words[1]);
+    if (keyword == "loopafter" || keyword == "periodicity") {
+      (keyword == "loopafter" ? delay_ : period_) = time_in(words[1]);
       loop_line_ = line_;
       return;
     }
@@ -78,11 +75,10 @@ class ProfileParser {
   }
 
   double number_in(const std::string& word) const {
-    if (const auto number = plain_number(word)) return *number;
-    std::string shown = word.substr(0, 40);
-    std::ranges::replace_if(
-        shown, [](char c) { return std::isprint(static_cast<unsigned char>(c)) == 0; }, '?');
-    fail(fmt::format("\"{}\" is not a number (write it as in 2.5, without a unit)", shown));
+    if (const auto number = finite_number(word.substr(word.starts_with('+') ? 1 : 0)))
+      return *number;
+    fail(fmt::format("\"{}\" is not a number (write it as in 2.5, without a unit)",
+                     shown_text(word)));
   }
 
   Duration time_in(const std::string& word) const {
@@ -128,16 +124,6 @@ class ProfileParser {
 };
 
 }  // namespace
-
-std::optional<double> plain_number(std::string_view word) {
-  if (word.starts_with('+')) word.remove_prefix(1);
-  double number = 0;
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
-  if (error != std::errc{} || end != word.data() + word.size() || !std::isfinite(number)) {
-    return std::nullopt;
-  }
-  return number;
-}
 
 PlatformProfile parse_profile(ProfileKind kind, const ProfileSource& source) {
   return ProfileParser(kind, source).parse();

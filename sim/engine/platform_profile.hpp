@@ -41,9 +41,6 @@ struct ProfileSource {
 /// file and line.
 PlatformProfile parse_profile(ProfileKind kind, const ProfileSource& source);
 
-/// The finite number that is all of `word`, if it is one.
-std::optional<double> plain_number(std::string_view word);
-
 /// Bounds of a link, whether declared or set by a profile.
 inline constexpr double min_link_bandwidth = 1;  // bytes per second
 inline constexpr double max_link_latency = 1e7;  // seconds

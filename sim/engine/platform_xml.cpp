@@ -14,6 +14,7 @@
 #include <expat.h>
 #include <fmt/format.h>
 
+#include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 
 namespace faultline {
@@ -179,8 +180,7 @@ class PlatformSplitter {
       }
     }
     for (const char* key : {"routing", "sharing_policy"}) {
-      std::string value = value_of(attributes, key);
-      for (char& c : value) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+      const std::string value = in_lower_case(value_of(attributes, key));
       if (value == "wifi") {
         fail(fmt::format("wifi is not supported, in <{}> \"{}\" (use a shared link instead)", tag,
                          id));
@@ -226,7 +226,7 @@ class PlatformSplitter {
       trace->second = profile_file(file, place());  // as in SimGrid, only its own period counts
       return;
     }
-    const auto periodicity = plain_number(value_of(attributes, "periodicity"));
+    const auto periodicity = finite_number(value_of(attributes, "periodicity"));
     if (!periodicity) fail("<trace> needs a periodicity in seconds (-1 if it does not repeat)");
     trace->second = {"", xml_.path, line(), *periodicity};
     trace_ = &trace->second;

@@ -13,6 +13,7 @@
 
 #include "sim/check/history/jsonl.hpp"
 #include "sim/core/encoding.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/experiment/refuse.hpp"
 
 namespace faultline {
@@ -94,8 +95,7 @@ std::string unknown_functions_in_words(const ReadingNotes& notes) {
 std::string ignored_in_words(const ReadingNotes& notes) {
   std::vector<std::string> parts;
   const auto add = [&](std::size_t count, std::string_view noun, const std::string& rest) {
-    if (count > 0)
-      parts.push_back(fmt::format("{} {}{} {}", count, noun, count == 1 ? "" : "s", rest));
+    if (count > 0) parts.push_back(with_count(count, noun) + " " + rest);
   };
   add(total_count(notes.other_processes), "event",
       fmt::format("of non-client processes ({})", first_names(notes.other_processes, "")));

@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 #include "sim/engine/platform_file.hpp"
 #include "sim/experiment/hunt/hunt.hpp"
@@ -95,16 +96,13 @@ int run_command(const RunOptions& options) {
 }
 
 int validate_command(const RunOptions& options) {
-  const auto count = [](std::size_t number, const char* noun) {
-    return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
-  };
   for (const Scenario& scenario : read_all(options)) {
     const std::size_t hosts = scenario.topology.hosts.size() - scenario.client_hosts.size();
     fmt::print("{}", layout::sentence(fmt::format("{}: valid ({}, {}, {}, {})", scenario.name,
-                                                  count(hosts, "host"),
-                                                  count(scenario.services.size(), "service"),
-                                                  count(scenario.workloads.size(), "workload"),
-                                                  count(scenario.faults.size(), "fault"))));
+                                                  with_count(hosts, "host"),
+                                                  with_count(scenario.services.size(), "service"),
+                                                  with_count(scenario.workloads.size(), "workload"),
+                                                  with_count(scenario.faults.size(), "fault"))));
     for (const ServiceSettings& service : scenario.services) {
       for (const std::string& note : service.notes) {
         fmt::print("{}", layout::wrap("  ", service.name + ": " + note, 4));

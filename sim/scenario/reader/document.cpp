@@ -10,6 +10,7 @@
 
 #include "sim/core/encoding.hpp"
 #include "sim/core/escape.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/spelling.hpp"

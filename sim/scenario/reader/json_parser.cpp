@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 
 namespace faultline {
@@ -344,8 +345,7 @@ class Parser {
 
   /// Says why a word is no JSON value, and gives what was probably meant.
   Json strange_word(std::string_view word, std::size_t begin) {
-    std::string lower;
-    for (const char c : word) lower += static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+    const std::string lower = in_lower_case(word);
     for (const std::string_view name : {"nan", "inf", "infinity", "-nan", "-inf", "-infinity"}) {
       if (lower != name) continue;
       note(begin, fmt::format("{} is not a JSON number (numbers must be finite)", word));

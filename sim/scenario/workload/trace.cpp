@@ -51,7 +51,7 @@ std::optional<std::uint64_t> whole_number_in(const CsvCell& cell) {
   if (*value < max_exact) return static_cast<std::uint64_t>(*value);
   throw CsvError(cell, fmt::format("\"{}\" has lost digits in a spreadsheet (export the column as "
                                    "text)",
-                                   shown_cell(cell.text)));
+                                   shown_text(cell.text)));
 }
 
 void add_trace_problem(RecordedTrace& trace, const CsvError& error) {
@@ -70,10 +70,10 @@ class TraceKeys {
     if (is_spreadsheet_error(cell.text)) {
       throw CsvError(cell, fmt::format("\"{}\" is an error of a spreadsheet, not a key (mend or "
                                        "remove the row)",
-                                       shown_cell(cell.text)));
+                                       shown_text(cell.text)));
     }
     const auto number = whole_number_in(cell);
-    if (!number && !example_) example_ = fmt::format("\"{}\"", shown_cell(cell.text));
+    if (!number && !example_) example_ = fmt::format("\"{}\"", shown_text(cell.text));
     const auto [found, is_new] =
         positions_.try_emplace(number ? std::to_string(*number) : cell.text, keys_.size());
     if (is_new) keys_.push_back({&found->first, number});
@@ -215,7 +215,7 @@ class TraceReader {
 
   void read_kind(const CsvCell& cell, TraceArrivals::Entry& entry) {
     if (cell.text.empty()) return;
-    const std::string name = folded_case(cell.text);
+    const std::string name = in_lower_case(cell.text);
     entry.has_kind = true;
     for (const OperationKind kind : kinds_of_traces) {
       entry.kind = kind;
@@ -229,8 +229,8 @@ class TraceReader {
     entry.has_kind = false;
     std::vector<std::string> known;
     for (const OperationKind each : kinds_of_traces) known.emplace_back(name_of(each));
-    throw CsvError(cell, fmt::format("unknown kind \"{}\" ({})", shown_cell(cell.text),
-                                     suggestion(shown_cell(name), known)));
+    throw CsvError(cell, fmt::format("unknown kind \"{}\" ({})", shown_text(cell.text),
+                                     suggestion(shown_text(name), known)));
   }
 
   /// One key; those of a transaction, with blanks between them.
@@ -249,7 +249,7 @@ class TraceReader {
       if (word.text.empty()) continue;
       const Key key = keys_.position_of(word);
       if (std::ranges::count(keys, key) > 0) {
-        throw CsvError(word, fmt::format("duplicate key {} (remove one)", shown_cell(word.text)));
+        throw CsvError(word, fmt::format("duplicate key {} (remove one)", shown_text(word.text)));
       }
       if (keys.size() == Statements::most_keys) {
         throw CsvError(word, fmt::format("too many keys (a transaction has at most {})",
@@ -273,7 +273,7 @@ class TraceReader {
     if (!writes || *writes > keys) {
       throw CsvError(cell,
                      fmt::format("\"{}\" is not a valid number of writes for {} keys (0 to {})",
-                                 shown_cell(cell.text), keys, keys));
+                                 shown_text(cell.text), keys, keys));
     }
     entry.writes = static_cast<std::uint32_t>(*writes);
   }

@@ -56,7 +56,7 @@ std::optional<std::size_t> named_column(const CsvTable& table, const TraceFormat
   }
   const auto& heading = std::get<std::string>(column);
   if (const auto found = table.column(heading)) return found;
-  throw CsvError(place, fmt::format("missing column \"{}\" (the file has {})", shown_cell(heading),
+  throw CsvError(place, fmt::format("missing column \"{}\" (the file has {})", shown_text(heading),
                                     table.shown_header()));
 }
 
@@ -68,7 +68,7 @@ TraceLayout::Tool tool_of(const CsvTable& table) {
     return table.header().size() >= names.size() &&
            std::equal(names.begin(), names.end(), table.header().begin(),
                       [](std::string_view name, const CsvCell& cell) {
-                        return folded_case(cell.text) == name;
+                        return in_lower_case(cell.text) == name;
                       });
   };
   return header_starts({"time", "object", "size"}) ||
@@ -88,8 +88,8 @@ std::vector<std::string> column_notes(const CsvTable& table, const TraceFormat& 
     const auto& column = layout.columns[role];
     if (format.columns[role] || !column) continue;
     const std::string& heading = header[*column].text;
-    if (folded_case(heading) == TraceFormat::roles[role]) continue;
-    taken.push_back(fmt::format("{} from \"{}\"", TraceFormat::roles[role], shown_cell(heading)));
+    if (in_lower_case(heading) == TraceFormat::roles[role]) continue;
+    taken.push_back(fmt::format("{} from \"{}\"", TraceFormat::roles[role], shown_text(heading)));
   }
   if (!taken.empty()) notes.push_back(fmt::format("took {}", fmt::join(taken, ", ")));
   std::vector<std::string> ignored;
@@ -97,7 +97,7 @@ std::vector<std::string> column_notes(const CsvTable& table, const TraceFormat& 
     if (std::ranges::count(layout.columns, std::optional(i)) > 0 || layout.metric_column == i) {
       continue;
     }
-    ignored.push_back(header[i].text.empty() ? "unnamed" : shown_cell(header[i].text));
+    ignored.push_back(header[i].text.empty() ? "unnamed" : shown_text(header[i].text));
   }
   if (const std::size_t count = ignored.size(); count > 0) {
     ignored.resize(std::min(count, max_listed));
@@ -113,8 +113,8 @@ CsvTable::HeadingTest TraceLayout::heading_test(const TraceFormat& format) {
   if (!format.columns[TraceFormat::time]) return is_time_heading;
   for (const auto& column : format.columns) {
     if (!column || !std::holds_alternative<std::string>(*column)) continue;
-    return [wanted = folded_case(std::get<std::string>(*column))](std::string_view heading) {
-      return folded_case(heading) == wanted;
+    return [wanted = in_lower_case(std::get<std::string>(*column))](std::string_view heading) {
+      return in_lower_case(heading) == wanted;
     };
   }
   return {};

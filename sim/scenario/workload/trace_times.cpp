@@ -61,7 +61,7 @@ TraceStamp TraceTimes::parse(const CsvCell& cell, Form& form) const {
   const auto refusal = [&] {
     return CsvError(cell, fmt::format("\"{}\" is not a time (seconds since the start such as 12.5, "
                                       "a Unix time, or a date such as 2026-03-01T10:00:00Z)",
-                                      shown_cell(cell.text)));
+                                      shown_text(cell.text)));
   };
   if (const auto date = parse_calendar_time(cell.text)) {
     form = date->has_zone ? Form::zoned_date : Form::local_date;
@@ -92,11 +92,11 @@ TraceStamp TraceTimes::read(const CsvCell& cell) {
   if (form_ && form != *form_) {
     throw CsvError(cell, fmt::format("\"{}\" is not written like \"{}\" in line {} (give all times "
                                      "or none a date, a time zone or a unit)",
-                                     shown_cell(cell.text), earliest_text_, earliest_.line));
+                                     shown_text(cell.text), earliest_text_, earliest_.line));
   }
   if (!form_ || stamp < earliest_) {
     earliest_ = stamp;
-    earliest_text_ = shown_cell(cell.text);
+    earliest_text_ = shown_text(cell.text);
   }
   form_ = form;
   return stamp;

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "sim/core/plain_text.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/folder.hpp"
@@ -44,7 +45,7 @@ std::uint64_t setting(const std::string& config, const std::string& name) {
 /// SchedulerParameters may limit their number further.
 std::uint64_t max_array_tasks(std::string config) {
   std::uint64_t limit = setting(config, "MaxArraySize");
-  for (char& c : config) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  config = in_lower_case(config);
   constexpr std::string_view option = "max_array_tasks=";
   if (const std::size_t at = config.find(option); at != std::string::npos) {
     const std::uint64_t tasks = std::strtoull(config.c_str() + at + option.size(), nullptr, 10);
