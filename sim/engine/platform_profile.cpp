@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/encoding.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 
@@ -23,11 +24,8 @@ class ProfileParser {
   }
 
   PlatformProfile parse() {
-    std::string_view text = source_.text;
-    if (text.find('\0') != std::string_view::npos) {
-      fail("the profile is UTF-16 or binary (save it as UTF-8)");
-    }
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+    const std::string decoded = decoded_text(source_.text);
+    std::string_view text = decoded;
     for (; !text.empty(); ++line_) {
       const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
       read_line(text.substr(0, end));

@@ -157,6 +157,8 @@ bad_profile '1 50%' '2: a percentage is not a value'
 bad_profile '1 -1' '2: the value -1 is out of range'
 bad_profile $'2 1\n1 1' '3: the time 1 is earlier'
 bad_profile 'LOOPAFTER 0' '2: the period must be above 0'
+printf '0 1\n1 x\n' | iconv -t UTF-16 > bad.txt
+answers 2 'bad.txt:2: "x" is not a number'
 bad_profile 'STOCHASTIC' '2: stochastic profiles are not supported'
 
 # ---- only routes that are used need exist
