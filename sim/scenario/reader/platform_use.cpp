@@ -312,9 +312,10 @@ void read_platform_use(Reading& reading) {
     const RouteProbe probe = routes.run();
     add_profile_faults(scenario, xml, routes.hosts_of_nodes(), probe, notes);
     note_platform_hardware(reading, routes.hosts_of_nodes(), notes);
-    if (scenario.services.empty()) return;
-    auto& shown = scenario.services.front().notes;
-    shown.insert(shown.end(), notes.begin(), notes.end());
+    const auto file = reading.document.root()["topology"]["platform"].get<std::string>();
+    for (const std::string& note : notes) {
+      reading.notes_on_files.push_back({"/topology/platform", file, {note}});
+    }
   });
   if (!known) reading.phases_in_doubt = true;  // profiles may add phases
 }
