@@ -64,5 +64,7 @@ printf 'a,9100\nb,9600\n' > bare.csv
 expect 0 run web.json --out stored --no-report \
   --set "$trace={\"file\": \"bare.csv\", \"time\": 2, \"time_unit\": \"ms\", \"shift\": true}"
 expect 0 reproduce stored
+expect 0 validate web.json \
+  --set "$trace={\"file\": \"bare.csv\", \"time\": 2, \"time_unit\": \"µs\"}"
 
 (( problems == 0 ))

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/csv.hpp"
+#include "sim/core/unit_spellings.hpp"
 
 namespace faultline {
 namespace {
@@ -27,7 +28,8 @@ std::optional<TraceFormat::Column> read_trace_column(Reading& reading, const Loc
 std::optional<Duration> read_time_unit(Reading& reading, const Located& at) {
   const auto name = reading.text(at);
   if (!name) return std::nullopt;
-  if (std::ranges::count(unit_names(Unit::duration), *name) > 0) return parse_duration("1" + *name);
+  const auto one = in_standard_unit("1 " + *name, Unit::duration);
+  if (one && !starts_like_number(*name)) return parse_duration(*one);
   reading.problem(at.pointer, fmt::format("{} is not a unit of time (ns, us, ms, s, min or h)",
                                           describe(*at.value)));
   return std::nullopt;
