@@ -121,6 +121,11 @@ says "6 of 6 runs were done already"
 never_says "mixed versions"
 expect 0 query old/interrupted
 says "1 of 3 points are done"
+# Revision 3 misread platform files, so its runs are not today's either.
+cp -r old/interrupted revision3
+sqlite3 revision3/sweep.sqlite "INSERT INTO sweep VALUES ('revision', '3')"
+expect 0 sweep --resume --no-report --out revision3
+says "mixed versions: begun by faultline 0.1.0, revision 3, resumed by"
 ended="SELECT run, digest FROM runs WHERE run IN (1, 2, 3, 5)"
 expect 0 sweep --resume --no-report --out old/interrupted
 says "4 of 6 runs were done already"
