@@ -37,6 +37,8 @@ stopped "/services/s/nodes" run small.json --set /services/s/model=gossip \
 spinning=(--set /services/s/model=raft --set /services/s/heartbeat=1us --set /duration=1h)
 stopped "raise /services/s/heartbeat (1us)" run small.json "${spinning[@]}"
 stopped "after more than 1000 events" run small.json "${spinning[@]}" --set /max_events=1000
+# This run ends before the timer has looked at it.
+stopped "after more than 10 events" run small.json --set /max_events=10
 # Here few events are slow ones: each searches a window of all earlier measurements.
 expect 0 init autoscaler
 stopped "raise /services/autoscaler/every (1us)" run autoscaler.json \

@@ -236,6 +236,7 @@ const Run& WatchedRun::simulate(std::function<void(double)> progress) {
   };
   const Watching watching(*run_);
   run_->simulate(std::move(progress));
+  if (watch->max_events) check_events(*run_);  // however fast the machine is
   return *run_;
 }
 
