@@ -5,9 +5,9 @@
 #include <exception>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <memory>
 #include <set>
-#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -30,9 +30,7 @@ std::string contents_of(const std::string& path, const std::string& what, const 
   if (std::filesystem::file_size(path, error) > max_platform_bytes) {
     throw BadValue(fmt::format("{} {} (it is larger than 256 MB)", what, path));
   }
-  std::ostringstream text;
-  text << file.rdbuf();
-  return text.str();
+  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 /// One pass of expat over the file.
