@@ -593,6 +593,21 @@ done
 expect 1 check "$(dirname "$scenarios")/tests/fuzz/corpus/history/txn-unknown.edn" --model txn \
   --level strict-serializable
 says "G0-realtime or G-single-realtime, in every order"
+# Logs and queues.
+histories=$(dirname "$scenarios")/tests/fuzz/corpus/history
+expect 1 check "$histories/kafka.edn" --model kafka --out lost
+says "kafka: invalid"
+says "2 operations judged, 3 violations"
+says "ignored: 1 event of non-client processes"
+says "4        0  send of 10 at offset 0"
+grep -q lost-write lost/witness.svg || complain "no picture of a lost write"
+expect 0 check "$histories/total-queue.txt" --model total-queue --json
+says '"tolerated": true'
+expect 2 check "$histories/kafka.edn" --model kafka --level all
+warns "does not apply to --model kafka"
+expect 2 check "$histories/kafka.edn" --model total-queue
+warns "nothing to check"
+warns "use --model kafka"
 # A history that does not fit into memory. The sanitizers cannot start under such a cap.
 if (ulimit -v 200000; "$faultline" --version) > out 2>&1; then
   status=0

@@ -4,6 +4,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "models/messaging/histories/kafka.hpp"
+#include "models/messaging/histories/total_queue.hpp"
 #include "sim/check/consistency/linearizable.hpp"
 #include "sim/check/history/event_source.hpp"
 #include "sim/check/history/events.hpp"
@@ -91,6 +93,13 @@ std::string broken_transactions(const std::string& text) {
   return "";
 }
 
+std::string broken_judgement(const histories::Judgement& judgement) {
+  for (const histories::AnomalyCount& anomaly : judgement.anomalies) {
+    if (anomaly.witnesses.empty() || anomaly.witnesses[0].rows.empty()) return "has no witness";
+  }
+  return judgement.delivered > judgement.attempted ? "delivers more than was attempted" : "";
+}
+
 /// A refusal must say where.
 template <class Property>
 std::string broken_or_refused(const Property& property) {
@@ -109,6 +118,9 @@ std::string broken_history_property(const std::string& text) {
   std::string broken = broken_or_refused([&] { return broken_term(text); });
   broken += broken_or_refused([&] { return broken_lines(text); });
   broken += broken_or_refused([&] { return broken_transactions(text); });
+  for (const auto check : {histories::check_kafka, histories::check_total_queue}) {
+    broken += broken_or_refused([&] { return broken_judgement(check(text)); });
+  }
   for (const ObjectKind& kind : object_kinds()) {
     broken += broken_or_refused([&] { return broken_object(text, kind); });
   }

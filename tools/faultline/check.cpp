@@ -8,6 +8,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/check/consistency/catalog.hpp"
 #include "sim/check/consistency/hierarchy.hpp"
@@ -27,6 +28,7 @@
 #include "tools/faultline/console.hpp"
 #include "tools/faultline/history_file.hpp"
 #include "tools/faultline/layout.hpp"
+#include "tools/faultline/messaging_check.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/witness_table.hpp"
 
@@ -52,7 +54,7 @@ const ObjectKind& object_kind(const JudgeOptions& options) {
   const ObjectKind* kind = find_object_kind(options.model);
   if (kind == nullptr) {
     refuse("--model " + options.model,
-           fmt::format("unknown model ({}, {})", names_of(object_kinds()), transactions));
+           fmt::format("unknown model ({})", fmt::join(checked_object_names(), ", ")));
   }
   return *kind;
 }
@@ -116,6 +118,7 @@ void require_sense(const History& history, const JudgeOptions& options) {
   std::string ignored = ignored_in_words(request.notes);
   if (request.notes.other_lines > 0)
     ignored += " (a file in EDN or JSON must start with its events)";
+  if (request.notes.unknown_functions.contains("poll")) ignored += " (use --model kafka)";
   refuse(request.history, fmt::format("has no {}, so there is nothing to check{}", missing,
                                       ignored.empty() ? "" : "; ignored: " + ignored));
 }
@@ -251,13 +254,14 @@ int status_of(Verdict verdict) {
 int show(Json json, Verdict verdict, const CheckRequest& options,
          const std::function<void()>& print) {
   if (verdict == Verdict::invalid && !options.notes.unknown_functions.empty()) {
+    const std::string level = options.level == options.model ? "valid" : options.level;
     refuse(options.history,
            fmt::format("line {}: the model {} does not know {}, and the other operations alone are "
                        "not {} (choose another --model, or remove these events if they change "
                        "nothing)",
                        options.notes.first_unknown_line, options.model,
                        unknown_functions_in_words(options.notes),
-                       options.level == all_levels ? "linearizable" : options.level));
+                       level == all_levels ? "linearizable" : level));
   }
   if (!ignored_in_words(options.notes).empty()) json["ignored"] = ignored_json(options.notes);
   if (!options.out.empty()) prepare_folder(options.out);
@@ -452,13 +456,28 @@ int check_transactions(const std::string& text, CheckRequest& options) {
               [&] { print_isolation(history, options, result, verdict); });
 }
 
+int check_messaging(const std::string& text, CheckRequest& options) {
+  const histories::Judgement judgement = judge_messaging(text, options);
+  options.level = options.model;
+  options.notes = judgement.notes;
+  if (judgement.vacuous()) refuse_empty(options, "acknowledged or delivered message");
+  return show(messaging_json(judgement, options), judgement.verdict, options, [&] {
+    print_verdict_line(options.level, judgement.verdict);
+    fmt::print("{}", messaging_counts(judgement));
+    print_notes(options.notes);
+    fmt::print("{}", messaging_anomalies(judgement));
+  });
+}
+
 int check_history(CheckRequest options) {
-  const bool of_transactions = options.model == transactions;
-  if (options.level.empty()) options.level = of_transactions ? "serializable" : "linearizable";
   const std::string text = read_history_text(options.history);
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) {
     refuse(options.history, "is empty (a history needs at least one operation)");
   }
+  if (std::ranges::count(messaging_models, options.model) > 0)
+    return check_messaging(text, options);
+  const bool of_transactions = options.model == transactions;
+  if (options.level.empty()) options.level = of_transactions ? "serializable" : "linearizable";
   if (of_transactions) return check_transactions(text, options);
   const History history = parse_history(
       options.history, text, {options.initial, contents_of(object_kind(options))}, options.notes);
@@ -508,6 +527,7 @@ std::vector<std::string> checked_object_names() {
   std::vector<std::string> names;
   for (const ObjectKind& kind : object_kinds()) names.emplace_back(kind.name);
   names.emplace_back(transactions);
+  names.insert(names.end(), messaging_models.begin(), messaging_models.end());
   return names;
 }
 

@@ -160,6 +160,7 @@ void add_check_options(CLI::App& command, JudgeOptions& options) {
   command.add_flag("--json", options.json, "print verdict.json instead of text");
   command.footer(
       "exit status: 0 the guarantee holds, 1 violated, 2 bad input, 4 unknown\n"
+      "--model kafka and total-queue look for lost, duplicated and other anomalous messages.\n"
       "example: faultline check history.edn --model cas-register --initial 0");
 }
 

@@ -63,10 +63,12 @@ export function calls(verdict) {
   return {
     $schema: schema,
     config,
-    title: titled(
-      `Not ${verdict.level.replaceAll('_', ' ')}: ${counted(verdict.violations, 'violation')}`,
-      `key ${witness.key}: ${witness.explanation}`,
-    ),
+    title: witness.anomaly
+      ? titled(`Anomaly: ${witness.anomaly}`, witness.explanation)
+      : titled(
+          `Not ${verdict.level.replaceAll('_', ' ')}: ${counted(verdict.violations, 'violation')}`,
+          `key ${witness.key}: ${witness.explanation}`,
+        ),
     width: 620,
     height: {step: 52},
     layer: [
