@@ -565,7 +565,7 @@ expect 2 check stale.edn --level linearisable
 warns "read_your_writes"
 expect 2 check stale.edn --model queue
 warns "does not support"
-expect 2 check skew.edn
+expect 2 check skew.edn --model register
 expect 4 check "$(dirname "$scenarios")/tests/sim/check/consistency/hard.edn" \
   --model cas-register --bound 3
 
@@ -608,6 +608,42 @@ warns "does not apply to --model kafka"
 expect 2 check "$histories/kafka.edn" --model total-queue
 warns "nothing to check"
 warns "use --model kafka"
+# Without --model, the operations choose it.
+# calls F ARGUMENT RESULT ...: prints a history in which one process makes these calls.
+calls() {
+  printf '0 :invoke :%s %s\n0 :ok :%s %s\n' "$1" "$2" "$1" "$3"
+  (( $# == 3 )) || calls "${@:4}"
+}
+chooses() {
+  calls "${@:3}" > chosen.txt
+  expect "$1" check chosen.txt
+  says "chose --model $2 from"
+}
+chooses 0 mutex acquire nil nil release nil nil
+chooses 0 set add 1 1 read nil '#{1}'
+chooses 0 counter add 1 1 add 1 1 read nil 2
+chooses 0 append append 1 1 read nil '[1]'
+chooses 0 total-queue enqueue 1 1 drain nil '[1]'
+chooses 1 cas-register write 1 1 cas '[1 2]' '[1 2]' read nil 1
+expect 2 check chosen.txt --model register
+warns "use --model cas-register"
+printf 'a remark\n:nemesis :info :kill nil\n%s\n' "$(< chosen.txt)" > lines.txt
+expect 1 check lines.txt --level all
+says "event 6  event 7  succeeded  7, 8"
+calls enqueue 1 1 dequeue nil 1 > chosen.txt
+expect 2 check chosen.txt
+warns "choose --model queue or --model total-queue"
+calls txn '[[:write 1 1]]' '[[:write 1 1]]' > chosen.txt
+expect 2 check chosen.txt
+warns "choose --model txn or --model multi-register"
+expect 1 check "$histories/kafka.edn"
+says "chose --model kafka from"
+expect 1 check skew.edn --level all
+says "chose --model txn from"
+says "The strongest level found to hold is strong-snapshot-isolation."
+calls write 1 1 read nil 1 > chosen.txt
+expect 0 check chosen.txt --level all
+says "The strongest level found to hold is linearizable."
 # A history that does not fit into memory. The sanitizers cannot start under such a cap.
 if (ulimit -v 200000; "$faultline" --version) > out 2>&1; then
   status=0

@@ -65,4 +65,31 @@ expect 0 run web.json --out stored --no-report \
   --set "$trace={\"file\": \"bare.csv\", \"time\": 2, \"time_unit\": \"ms\", \"shift\": true}"
 expect 0 reproduce stored
 
+# ---- JMeter: 20 requests in 1.9 s, each with a row of its transaction controller
+{
+  echo timeStamp,elapsed,label,responseMessage,URL
+  for i in {10..29}; do
+    echo "177235920${i}00,5,query,OK,$( ((i < 13)) && echo null || echo http://shop/a)"
+    echo "177235920${i}00,5,all,\"Number of samples in transaction : 1, number of failing\",null"
+  done
+} > results.jtl
+jmeter=(web.json --set "$trace=results.jtl"
+        --set '/expect=[{"metric": "operations", "above": 19, "below": 21}]')
+expect 0 run "${jmeter[@]}" --no-report
+noted out "skipped 20 rows of JMeter's transaction controllers"
+noted out 'chooses the key of 3 rows with "null"'
+noted out "numbered 1 text key"
+! grep -q "the trace ends" out || complain "a trace that fills the run is said to end early"
+# Without their requests, the controllers are all that there is to replay.
+sed -i /,OK,/d results.jtl
+expect 0 run "${jmeter[@]}" --no-report
+
+# ---- a trace that leaves much of the run idle
+expect 0 validate "${jmeter[@]}" --set /duration=4s
+noted out 'the trace ends at 1.9s of 4s, so rates include the idle time after it'
+noted out '(set "duration": "2s")'
+{ echo time; seq 20 39; } > late.csv
+expect 0 validate web.json --set "$trace=late.csv" --set /duration=40s
+noted out 'the trace starts at 20s, so rates include the idle time before it'
+
 (( problems == 0 ))

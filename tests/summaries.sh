@@ -46,6 +46,33 @@ expect 0 run "$scenarios/cap/quorum-ap.json" --verbose
 fits
 (( $(grep -c '^shoppers -> store' out) == 2 )) || complain "no second block: $(head -c 1500 out)"
 
+# A core that serves 100 of 200 requests a second fails before any fault does.
+cat > overloaded.json <<'END'
+{"duration": "6s", "topology": {"regions": {"here": 1}, "host": {"cores": 1}},
+ "services": {"app": {"model": "microservice", "work": "10ms"}},
+ "workloads": {"users": {"arrivals": {"constant": "200/s"}}},
+ "faults": [{"at": "4s", "for": "1s", "crash": "app/0"}]}
+END
+expect 0 run overloaded.json --no-report
+[[ $(sed -n 3p out) == "- The system fails even without faults; availability was "* ]] ||
+  complain "failures before the fault do not come first: $(head -c 600 out)"
+expect 0 run overloaded.json --no-report --set /workloads/users/arrivals/constant=50/s
+never_says "even without faults"
+
+# Node 0, in the first region, leads at first; only the other region can replace it.
+cat > regions.json <<'END'
+{"duration": "8s", "topology": {"regions": {"westeurope": 1, "northeurope": 2}},
+ "services": {"etcd": {"preset": "etcd"}},
+ "workloads": {"users": {"arrivals": {"constant": "10/s"}}}}
+END
+expect 0 run regions.json --no-report
+says "leader in westeurope;"
+says "median error 15 % on AWS and Google Cloud"
+expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]'
+says "first leader in westeurope, others in northeurope;"
+expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}'
+never_says "leader in"
+
 expect 0 draw "$scenarios/request_path/all-the-way.json"
 says "diagram architecture.svg"
 for name in clients edge balancer gateway cache store; do

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/core/csv_values.hpp"
+#include "sim/core/jmeter_controllers.hpp"
+#include "sim/core/total_rows.hpp"
 
 namespace faultline {
 namespace {
@@ -18,16 +20,14 @@ bool labels_total(std::string_view cell) {
 class EmpiricalReader {
  public:
   EmpiricalReader(CsvTable& table, const std::string& name, std::string_view heading, Unit unit)
-      : table_(table), name_(name), heading_(heading), unit_(unit) {}
+      : table_(table), name_(name), heading_(heading), unit_(unit), controllers_(table) {}
 
   EmpiricalColumn read() {
     if (!heading_.empty()) find_column();
     if (column_ > 0) table_.keep_hash_rows([](std::string_view) { return true; });
     const NumberStyle style(table_, column_);
-    bool ends_with_total = false;
     for (CsvRow row; table_.next(row);) {
-      if (!read_row(row, style)) continue;
-      ends_with_total = labels_total(row.cells[0].text);
+      if (controllers_.skip(row.cells) || !read_row(row, style)) continue;
       if (values_.size() > max_empirical_values) {
         throw BadValue(fmt::format("{} has more than {} values (keep a sample of them)", name_,
                                    max_empirical_values));
@@ -44,10 +44,10 @@ class EmpiricalReader {
     const auto count = [&](std::size_t rows, std::string_view verb, std::string_view which) {
       if (rows > 0) notes.push_back(fmt::format("{} {} {}", verb, with_count(rows, "row"), which));
     };
-    if (ends_with_total && values_.size() > 1) {
-      values_.pop_back();
-      count(1, "skipped", "of totals");
-    }
+    const std::size_t totals = metric_column_ || is_jmeter_export(table_) ? 0 : totals_.count();
+    values_.resize(values_.size() - totals);
+    count(totals, "skipped", "of totals");
+    count(controllers_.skipped(), "skipped", "of JMeter's transaction controllers");
     count(other_metrics_, "skipped", "of other k6 metrics");
     count(without_value_, "skipped", "without a value");
     count(short_rows_, "used", "with fewer values than the header has columns");
@@ -114,7 +114,9 @@ class EmpiricalReader {
     if (cells.size() < table_.header().size()) ++short_rows_;
     if (heading_.empty() && cells.size() > 1) ++wide_rows_;
     try {
-      values_.push_back(quantity(style.plain(cell)));
+      const std::string number = style.plain(cell);
+      values_.push_back(quantity(number));
+      totals_.add(row, number, values_.back(), labels_total(cells[0].text));
     } catch (const BadValue& error) {
       const bool may_be_header = heading_.empty() && values_.empty();
       throw CsvError(cell, may_be_header && !starts_like_number(cell.text)
@@ -145,6 +147,8 @@ class EmpiricalReader {
   const std::string& name_;
   std::string_view heading_;
   Unit unit_;
+  JmeterControllers controllers_;
+  TotalRows totals_;
   std::size_t column_ = 0;
   std::optional<std::size_t> metric_column_;  ///< of k6
   std::string plain_unit_;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "sim/core/event_queue.hpp"
@@ -33,6 +34,7 @@ struct PlatformLink {
   std::size_t number = 0;  ///< from 0, without gaps
   Bandwidth bandwidth = 0;
   bool shared = true;  ///< false for a fat pipe, which bounds each message by itself
+  std::string name;
 };
 
 /// What a message meets between two hosts of a platform file at this instant.

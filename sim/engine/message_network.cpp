@@ -66,6 +66,8 @@ MessageNetwork::~MessageNetwork() {
     return;
   }
   sent_[regions_of(packet)] += size;
+  if (const PlatformRoute* route = paths_.route(packet.from, packet.to))
+    link_meter_.add(*route, size);
   at_work_.add(packet.from);
   if (size > settings_.bulk_threshold) packet.bulk = true;
   const bool meets_bulk =

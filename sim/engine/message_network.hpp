@@ -27,6 +27,7 @@
 #include "sim/engine/carrier.hpp"
 #include "sim/engine/convoys.hpp"
 #include "sim/engine/hosts_at_work.hpp"
+#include "sim/engine/link_meter.hpp"
 #include "sim/engine/network.hpp"
 #include "sim/engine/paths.hpp"
 
@@ -59,6 +60,7 @@ class MessageNetwork final : public Network {
   Bytes sent_between(std::uint32_t from, std::uint32_t to) const {
     return sent_[from * regions_ + to];
   }
+  LinkMeter& link_meter() { return link_meter_; }
 
  private:
   /// One direction of a link. What a fault or a narrow path slows down also waits in a lane, for
@@ -125,6 +127,7 @@ class MessageNetwork final : public Network {
   std::vector<Bytes> sent_;            ///< by region of the sender, then of the receiver
   std::vector<Line> links_;            ///< likewise; none where a platform file has the links
   std::vector<Line> platform_lines_;   ///< by PlatformLink::number, as far as used
+  LinkMeter link_meter_;
 };
 
 }  // namespace faultline

@@ -98,7 +98,22 @@ far_zone() {
               "arrivals": {"constant": "400/s"}' holds "link between zones $1" "$2"
 }
 far_zone '' "$(between availability 0% 50%)"
+grep -q "The bottleneck is the link l: bandwidth 100 %" output || fail "the saturated link is named"
 far_zone 'sharing_policy="FATPIPE"' "$(between latency.p99 7ms 7.2ms)"  # 2 ms, and 10 kB at 2 MB/s
+
+# Answers of 100 kB, 20 a second, are 2 MB/s, or half of 4 MB/s; headers add less than 1 %.
+for sharing in SHARED:l SPLITDUPLEX:l_DOWN; do
+  direction=$([[ $sharing == SHARED:* ]] || echo 'direction="UP"')
+  platform "$(zone Full "$(host a)$(host b)$(link l 1ms 4MBps "sharing_policy=\"${sharing%:*}\"")
+    <route src=\"a\" dst=\"b\"><link_ctn id=\"l\" $direction/></route>")"
+  for each in message flow; do
+    fidelity=$each service='"on": "b", "work": "0s", "answer_size": "100kB"' \
+      workload='"mix": {"get": 1}, "arrivals": {"constant": "20/s"}' scenario ""
+    "$program" run s.json --no-report --out results > output 2>&1 || fail "$sharing ($each)"
+    tr -s ' \n' ' ' < output | grep -qF "the link ${sharing#*:} (bandwidth 50 %) would" ||
+      fail "utilisation of $sharing ($each)"
+  done
+done
 
 # ---- hosts
 platform "$(pair "$(host b 100Mf)")"

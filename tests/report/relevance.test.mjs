@@ -174,17 +174,17 @@ test('latency by hop is a waterfall that ends at the total of each percentile', 
   const spec = named(chartsOfRun(withHotShard(madeUp('one'), 4)), 'latency-by-hop');
   assert.equal(
     title(spec),
-    'The largest part of p50 is work at store (50 %); of p99, queueing at store (90 %)',
+    'The largest part of p50 is in store (50 %); of p99, queueing at store (90 %)',
   );
   const tail = valuesOf(marks(spec, 'bar')).filter(({row}) => row.endsWith('p99'));
   assert.deepEqual(
     tail.map(({hop, part, from, to}) => `${hop} ${part} ${from.toFixed(3)} ${to.toFixed(3)}`),
     [
       'cache network 0.000 0.020',
-      'cache work 0.020 0.025',
+      'cache in service 0.020 0.025',
       'store network 0.025 0.050',
       'store queue 0.050 0.950',
-      'store work 0.950 1.000',
+      'store in service 0.950 1.000',
     ],
   );
   assert.deepEqual((await drawn(spec)).warnings, []);

@@ -18,6 +18,7 @@
 #include "sim/check/history/export.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/check/isolation/isolation.hpp"
+#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -29,6 +30,7 @@
 #include "tools/faultline/history_file.hpp"
 #include "tools/faultline/layout.hpp"
 #include "tools/faultline/messaging_check.hpp"
+#include "tools/faultline/model_choice.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/witness_table.hpp"
 
@@ -38,6 +40,8 @@ namespace {
 /// The options of one check, and what reading its history has shown.
 struct CheckRequest : JudgeOptions {
   ReadingNotes notes{};
+  std::string_view text{};  ///< of the history
+  bool model_was_chosen = false;
 };
 
 template <class Named>
@@ -92,6 +96,8 @@ void require_known_operations(const History& history, const ObjectKind& kind,
     for (const OperationKind each : kind.operations) {
       known += fmt::format("{}{}", known.empty() ? "" : ", ", name_of(each));
     }
+    const std::vector<std::string> fitting = object_models_for(history);
+    if (!fitting.empty()) known += fmt::format("; use --model {}", fmt::join(fitting, " or "));
     refuse(path, fmt::format("operation {} is \"{}\", which the model {} does not support ({})", id,
                              name_of(found), kind.name, known));
   }
@@ -201,7 +207,22 @@ void print_verdict_line(const std::string& level, Verdict verdict) {
   fmt::print("{}: {}\n", level, terminal::tinted(verdict_word(verdict), tone_of(verdict)));
 }
 
-void print_notes(const ReadingNotes& notes) {
+/// The sentence that ends a list of levels.
+void print_strongest(const std::vector<std::string>& levels) {
+  const bool several = levels.size() > 1;
+  const std::string text =
+      levels.empty() ? "No level was found to hold."
+                     : fmt::format("The strongest {} {}.",
+                                   several ? "levels found to hold are" : "level found to hold is",
+                                   wording::listed(levels));
+  fmt::print("{}", layout::wrap("  ", text, 2));
+}
+
+void print_notes(const CheckRequest& request) {
+  const ReadingNotes& notes = request.notes;
+  if (request.model_was_chosen) {
+    fmt::print("  chose --model {} from the history's operations\n", request.model);
+  }
   if (notes.independent_keys > 0) {
     fmt::print("  values are [key value] tuples of {} independent key{}\n", notes.independent_keys,
                notes.independent_keys == 1 ? "" : "s");
@@ -224,13 +245,15 @@ void print(const History& history, const CheckRequest& options, const CheckResul
   const HistoryCheck& check = level(options);
   fmt::print("  {} operations judged, {} {}\n", result.checked, result.violations,
              result.violations == 1 ? "violation" : "violations");
-  print_notes(options.notes);
+  print_notes(options);
   if (check.checked != "operation") fmt::print("  This level counts {}s.\n", check.checked);
   if (result.violations > 0) fmt::print("{}", layout::wrap("  ", std::string(check.violation), 2));
   if (!result.reason.empty()) fmt::print("{}", layout::wrap("  ", result.reason, 2));
+  std::vector<std::size_t> lines;
+  if (history.counts_events && !result.witnesses.empty()) lines = lines_of_events(options.text);
   for (std::size_t i = 0; i < std::min(result.witnesses.size(), max_witnesses); ++i) {
     fmt::print("{}{}", layout::heading(fmt::format("Violation {}", i + 1)),
-               witness_table(history, result.witnesses[i]));
+               witness_table(history, result.witnesses[i], lines));
   }
   if (result.witnesses.size() > max_witnesses) {
     fmt::print("\n--json shows {} more.\n", result.witnesses.size() - max_witnesses);
@@ -303,9 +326,6 @@ int check_one_level(const History& history, const CheckRequest& options) {
 // ---- all promises to readers and writers of registers -----------------------------------------
 
 int check_all_levels(const History& history, const CheckRequest& options) {
-  const ObjectKind& kind = object_kind(options);
-  if (kind.name != "register")
-    refuse("--level all", "applies to registers only (use --model register)");
   const Hierarchy hierarchy = judge_hierarchy(history, settings_for(history, options));
   Verdict worst = Verdict::valid;
   Json levels = Json::array();
@@ -331,7 +351,9 @@ int check_all_levels(const History& history, const CheckRequest& options) {
           tone_of(result.verdict));
     }
     fmt::print("{}", table.text());
-    print_notes(options.notes);
+    const std::vector<std::string_view> strongest = hierarchy.strongest();
+    print_strongest({strongest.begin(), strongest.end()});
+    print_notes(options);
   });
 }
 
@@ -341,13 +363,15 @@ int check_all_levels(const History& history, const CheckRequest& options) {
 constexpr std::uint64_t default_order_effort = 300'000;
 
 IsolationLevel isolation_level(const JudgeOptions& options) {
+  if (options.level == all_levels)
+    return IsolationLevel::strict_serializable;  // implies all others
   std::string known;
   for (std::size_t place = 0; place < isolation_level_count; ++place) {
     const auto level = static_cast<IsolationLevel>(place);
     if (name_of(level) == options.level) return level;
     known += fmt::format("{}{}", known.empty() ? "" : ", ", name_of(level));
   }
-  refuse("--level " + options.level, fmt::format("unknown level ({})", known));
+  refuse("--level " + options.level, fmt::format("unknown level ({}, {})", known, all_levels));
 }
 
 Json isolation_json(const TransactionHistory& history, const JudgeOptions& options,
@@ -388,12 +412,27 @@ Json isolation_json(const TransactionHistory& history, const JudgeOptions& optio
           {"anomalies", anomalies}};
 }
 
+/// The levels that hold, without those that another of them implies.
+std::vector<std::string> strongest_isolation(const IsolationResult& result) {
+  std::vector<std::string> names;
+  std::vector<IsolationLevel> implied;
+  for (std::size_t place = isolation_level_count; place-- > 0;) {
+    const auto level = static_cast<IsolationLevel>(place);
+    if (std::ranges::count(implied, level) == 0) {
+      if (result[level].verdict != Verdict::valid) continue;
+      names.emplace_back(name_of(level));
+    }
+    implied.insert(implied.end(), implied_by(level).begin(), implied_by(level).end());
+  }
+  return names;
+}
+
 void print_isolation(const TransactionHistory& history, const CheckRequest& options,
                      const IsolationResult& result, Verdict verdict) {
-  print_verdict_line(options.level, verdict);
+  print_verdict_line(options.level == all_levels ? "all levels" : options.level, verdict);
   fmt::print("  {} transactions judged, {} dependencies between them\n", result.transactions,
              result.dependencies);
-  print_notes(options.notes);
+  print_notes(options);
   fmt::print("\n");
   terminal::Table table = verdict_table("isolation level");
   for (const IsolationVerdict& each : result.levels) {
@@ -407,6 +446,7 @@ void print_isolation(const TransactionHistory& history, const CheckRequest& opti
               tone_of(each.verdict));
   }
   fmt::print("{}", table.text(2));
+  print_strongest(strongest_isolation(result));
   for (const FoundAnomaly& found : result.anomalies) {
     const std::string count = found.depends_on_order ? "in one possible order of the writes"
                                                      : fmt::format("{} found", found.count);
@@ -464,9 +504,36 @@ int check_messaging(const std::string& text, CheckRequest& options) {
   return show(messaging_json(judgement, options), judgement.verdict, options, [&] {
     print_verdict_line(options.level, judgement.verdict);
     fmt::print("{}", messaging_counts(judgement));
-    print_notes(options.notes);
+    print_notes(options);
     fmt::print("{}", messaging_anomalies(judgement));
   });
+}
+
+int check_objects(const History& history, CheckRequest& options) {
+  // Only registers have other levels.
+  if (options.level.empty() || (options.level == all_levels && options.model != "register")) {
+    options.level = "linearizable";
+  }
+  require_sense(history, options);
+  require_an_answer(history, options);
+  return options.level == all_levels ? check_all_levels(history, options)
+                                     : check_one_level(history, options);
+}
+
+/// The history, if it has only reads and writes. This usual case needs no pass to choose a model.
+std::optional<History> register_history(const std::string& text, CheckRequest& options) {
+  ReadingNotes notes;
+  try {
+    History history = parse_history(options.history, text, {options.initial}, notes);
+    const std::vector<std::string> models = object_models_for(history);
+    if (!notes.unknown_functions.empty() || std::ranges::count(models, "register") == 0) {
+      return std::nullopt;
+    }
+    options.notes = std::move(notes);
+    return history;
+  } catch (const BadInput&) {
+    return std::nullopt;  // the reader of the chosen model decides
+  }
 }
 
 int check_history(CheckRequest options) {
@@ -474,17 +541,23 @@ int check_history(CheckRequest options) {
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) {
     refuse(options.history, "is empty (a history needs at least one operation)");
   }
+  options.text = text;
+  if (options.model.empty()) {
+    options.model = "register";
+    if (const auto history = register_history(text, options))
+      return check_objects(*history, options);
+    options.model = choose_model(options.history, text);
+    options.model_was_chosen = options.model != "register";
+  }
   if (std::ranges::count(messaging_models, options.model) > 0)
     return check_messaging(text, options);
-  const bool of_transactions = options.model == transactions;
-  if (options.level.empty()) options.level = of_transactions ? "serializable" : "linearizable";
-  if (of_transactions) return check_transactions(text, options);
+  if (options.model == transactions) {
+    if (options.level.empty()) options.level = "serializable";
+    return check_transactions(text, options);
+  }
   const History history = parse_history(
       options.history, text, {options.initial, contents_of(object_kind(options))}, options.notes);
-  require_sense(history, options);
-  require_an_answer(history, options);
-  return options.level == all_levels ? check_all_levels(history, options)
-                                     : check_one_level(history, options);
+  return check_objects(history, options);
 }
 
 int history_within_memory(const std::string& path, const std::function<int()>& command) {

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/check/history/event_source.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/core/encoding.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -85,6 +86,13 @@ History parse_history(const std::string& path, const std::string& text, const Ev
   } catch (const HistoryFormatError& error) {
     refuse(path, error.what());
   }
+}
+
+std::vector<std::size_t> lines_of_events(std::string_view text) {
+  std::vector<std::size_t> lines;
+  const auto source = make_event_source(text);
+  for (Event event; source->next(event);) lines.push_back(event.line);
+  return lines;
 }
 
 std::string unknown_functions_in_words(const ReadingNotes& notes) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "sim/check/history/events.hpp"
 #include "sim/scenario/reader/json.hpp"
@@ -15,6 +16,9 @@ std::string read_history_text(const std::string& path);
 /// In any format. Throws BadInput.
 History parse_history(const std::string& path, const std::string& text, const EventOptions& options,
                       ReadingNotes& notes);
+
+/// The line of each event, the first event's first. Precondition: the text was read as events.
+std::vector<std::size_t> lines_of_events(std::string_view text);
 
 /// "2 events of process :nemesis, 5 log lines that are not events"; empty if nothing was ignored.
 std::string ignored_in_words(const ReadingNotes& notes);

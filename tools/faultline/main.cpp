@@ -135,18 +135,20 @@ void add_check_options(CLI::App& command, JudgeOptions& options) {
   command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
       ->required();
   const std::vector<std::string> models = checked_object_names();
-  complete_with(command
-                    .add_option("--model", options.model,
-                                fmt::format("the type of object: {}", fmt::join(models, ", ")))
-                    ->type_name("TYPE")
-                    ->capture_default_str(),
-                models);
+  complete_with(
+      command
+          .add_option(
+              "--model", options.model,
+              fmt::format("the type of object, by default the one that fits the operations: {}",
+                          fmt::join(models, ", ")))
+          ->type_name("TYPE"),
+      models);
   add_initial_option(command, options.initial);
   complete_with(command
                     .add_option("--level", options.level,
                                 "the consistency model: linearizable (default), sequential, "
                                 "causal, ... or all; with --model txn the isolation level: "
-                                "serializable (default), snapshot-isolation, ...")
+                                "serializable (default), snapshot-isolation, ... or all")
                     ->type_name("LEVEL"),
                 checked_level_names());
   command.add_option("--workload", options.workloads, "check only this workload (repeatable)")

@@ -204,6 +204,12 @@ void add_workloads(std::string& text, const Json& result, bool verbose) {
 /// Whoever stands in front of others promises nothing of its own.
 bool keeps_data(const Json& service) { return service["claims"].is_object(); }
 
+std::string leader_location(std::vector<std::string> regions) {
+  const std::string first = "leader in " + regions.front();
+  regions.erase(regions.begin());
+  return regions.empty() ? first : "first " + first + ", others in " + wording::listed(regions);
+}
+
 std::vector<std::string> facts_of_replicas(const Json& all) {
   std::vector<std::string> facts;
   if (all["leader_changes"] > 0 || all["time_without_leader"] > 0) {
@@ -288,6 +294,9 @@ void add_services(std::string& text, const Json& result, bool verbose) {
     for (const Json& note : service["notes"]) text += terminal::paragraph(note);
     const Json& all = service["phases"]["all"];
     std::vector<std::string> facts;
+    if (service.contains("leader_regions")) {
+      facts.push_back(leader_location(service["leader_regions"].get<std::vector<std::string>>()));
+    }
     if (verbose && all["messages_per_operation"].is_number()) {
       facts.push_back(fmt::format("{:.1f} messages and {} bytes per operation",
                                   all["messages_per_operation"].get<double>(),

@@ -27,9 +27,19 @@ std::string outcome_cell(const Operation& operation) {
   return operation.outcome == Outcome::ok ? "succeeded" : "failed";
 }
 
+/// Of the invocation and the completion.
+std::string lines_cell(const Operation& operation, const std::vector<std::size_t>& lines) {
+  const auto line_of = [&](Time event) {
+    return lines.at(static_cast<std::size_t>(event.time_since_epoch().count()) - 1);
+  };
+  if (operation.completed == never) return std::to_string(line_of(operation.invoked));
+  return fmt::format("{}, {}", line_of(operation.invoked), line_of(operation.completed));
+}
+
 }  // namespace
 
-std::string witness_table(const History& history, const Witness& witness) {
+std::string witness_table(const History& history, const Witness& witness,
+                          const std::vector<std::size_t>& lines) {
   constexpr std::size_t max_rows = 40;
   constexpr auto left = terminal::Table::Align::left;
   terminal::Table table;
@@ -40,6 +50,7 @@ std::string witness_table(const History& history, const Witness& witness) {
   table.add_column("start");
   table.add_column("end");
   table.add_column("outcome", left);
+  if (!lines.empty()) table.add_column("lines", left);
   const std::size_t count = witness.operations.size();
   const std::size_t omitted = count - std::min(count, max_rows);
   std::string explanation = witness.explanation;
@@ -49,9 +60,15 @@ std::string witness_table(const History& history, const Witness& witness) {
     const std::string label = fmt::format("#{}", row + 1);
     replace_every(explanation, in_words(history, operation), label);
     replace_every(explanation, in_words_with_key(history, operation), label);
-    table.add({label, std::to_string(operation.session), key_in_words(history, operation.key),
-               deed_in_words(history, operation), instant_cell(history, operation.invoked),
-               instant_cell(history, operation.completed), outcome_cell(operation)},
+    std::vector<std::string> cells{label,
+                                   std::to_string(operation.session),
+                                   key_in_words(history, operation.key),
+                                   deed_in_words(history, operation),
+                                   instant_cell(history, operation.invoked),
+                                   instant_cell(history, operation.completed),
+                                   outcome_cell(operation)};
+    if (!lines.empty()) cells.push_back(lines_cell(operation, lines));
+    table.add(std::move(cells),
               witness.culprit == id ? terminal::Tone::bad : terminal::Tone::plain);
   }
   const std::string note =

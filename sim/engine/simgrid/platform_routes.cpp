@@ -96,7 +96,7 @@ PlatformRoutes::Link& PlatformRoutes::link_of(sg::Link* link) {
   const auto [place, is_new] = numbers_.try_emplace(link, links_.size());
   if (is_new) {
     const bool shared = link->get_sharing_policy() != sg::Link::SharingPolicy::FATPIPE;
-    links_.push_back({{place->second, link->get_bandwidth(), shared}, link});
+    links_.push_back({{place->second, link->get_bandwidth(), shared, link->get_name()}, link});
   }
   return links_[place->second];
 }

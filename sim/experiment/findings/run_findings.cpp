@@ -64,10 +64,11 @@ class RunFindings {
     const bool violated = guarantees && guarantees->tone != Tone::good;
     const std::optional<Finding> none;
     // Without a fault, the bottleneck is the cause of any failures.
-    const bool overloaded = saturated && member_at(result_, {"faults"}).empty();
+    const auto early = failures_before_faults();
+    const bool overloaded = saturated && (early || member_at(result_, {"faults"}).empty());
     std::vector<Finding> found;
     for (const auto& finding :
-         {cut_short(), overloaded ? limit : none, availability(),
+         {cut_short(), early, overloaded ? limit : none, availability(),
           saturated && !overloaded ? limit : none, lost_writes(), violated ? guarantees : none,
           ratio(), latency(), saturated ? none : limit, slowest_hop(),
           violated ? none : guarantees}) {
@@ -150,6 +151,22 @@ class RunFindings {
                        wording::counted(timeouts + failures, "request"), how);
   }
 
+  static bool fails_before_faults(const Json& workload) {
+    return number_at(workload, {"phases", "before", "availability"}) < 0.9;
+  }
+
+  /// If the system fails by itself, what the faults add matters less.
+  std::optional<Finding> failures_before_faults() const {
+    const auto failing = ranking(workloads_, [](const Json& workload) {
+      return 1 - number_at(workload, {"phases", "before", "availability"});
+    });
+    if (failing.empty()) return std::nullopt;
+    const std::string& name = failing.front().name;
+    if (!fails_before_faults(workloads_.at(name))) return std::nullopt;
+    return Finding{"The system fails even without faults; " + failures_text(name, "before") + ".",
+                   Tone::bad, "availability", name};
+  }
+
   /// Where faults left availability alone, what they did to latency.
   std::optional<Finding> unharmed(const Ranked& worst) const {
     const Json& phases = workloads_.at(worst.name).at("phases");
@@ -192,6 +209,10 @@ class RunFindings {
                : failures_text(worst.name, phase_with_most_failures(workloads_.at(worst.name)));
     // An outage may be only the start of the trouble, as when a cache restarts empty.
     const std::string later = phase_with_most_failures(workloads_.at(worst.name));
+    if ((outage ? outage->phase : later) == "before" &&
+        fails_before_faults(workloads_.at(worst.name))) {
+      return std::nullopt;  // the first finding has said it
+    }
     const double remaining = number_at(workloads_, {worst.name, "phases", later, "availability"});
     if (outage && !outage->ongoing && later != outage->phase && later.starts_with("after ") &&
         remaining < 0.9) {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "sim/engine/link_meter.hpp"
+
 namespace faultline {
 
 HostUsage usage_of(Simulation& simulation, HostId host) {
@@ -31,6 +33,7 @@ void Usage::close_phase(std::size_t phase) {
     sum.disk += spent.disk;
     sum.uplink += spent.uplink;
   }
+  link_meter_of(simulation_).close_phase(phase, all);
   const auto regions = static_cast<std::uint32_t>(simulation_.topology().regions.size());
   for (std::uint32_t from = 0; from < regions; ++from) {
     for (std::uint32_t to = 0; to < regions; ++to) {

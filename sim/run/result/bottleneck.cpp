@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -18,7 +19,7 @@ constexpr std::array<const char*, all_resources.size()> utilisation_names{
 
 }  // namespace
 
-/// A resource of a service, or a link between regions.
+/// A resource of a service, or a link between regions or of a platform file.
 struct LoadAnalysis::Candidate {
   std::optional<std::size_t> service;
   Resource resource = Resource::network;
@@ -132,13 +133,17 @@ std::vector<LoadAnalysis::Candidate> LoadAnalysis::candidates(std::size_t phase)
     }
   }
   const std::string name = phase_name(run_, phase);
+  const auto first_link = std::ssize(all);
   for (const auto& [link, figures] : links_.items()) {
     if (!figures["phases"].contains(name)) continue;
     const Json& utilisation = figures["phases"][name]["utilisation"];
     if (!utilisation.is_number()) continue;
-    all.push_back(
-        {std::nullopt, Resource::network, link, std::min(1.0, utilisation.get<double>())});
+    all.push_back({std::nullopt, Resource::network, link, utilisation.get<double>()});
   }
+  // Of the overloaded links of one route, the narrowest holds up the others.
+  const std::span links(all.begin() + first_link, all.end());
+  std::ranges::stable_sort(links, std::greater{}, &Candidate::utilisation);
+  for (Candidate& link : links) link.utilisation = std::min(1.0, link.utilisation);
   return all;
 }
 

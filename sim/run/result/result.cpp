@@ -359,7 +359,27 @@ class Analyst {
     json["request_rate_by_node"] = load_.request_rates(index);
     json["calls"] = load_.call_rates(index);
     json["convergence"] = convergence(index);
+    if (const Json regions = leader_regions(index); !regions.empty())
+      json["leader_regions"] = regions;
     return json;
+  }
+
+  /// In the order in which they first had a leader; none if the service stays within one region.
+  Json leader_regions(std::size_t index) const {
+    const Topology& topology = scenario_.topology;
+    const std::vector<HostId>& hosts = scenario_.services[index].hosts;
+    const auto region_of = [&](HostId host) { return topology.hosts[index_of(host)].region; };
+    Json regions = Json::array();
+    const auto with_first = [&](HostId host) { return region_of(host) == region_of(hosts[0]); };
+    if (std::ranges::all_of(hosts, with_first)) return regions;
+    for (const NodeEvent& event : run_.recorder().events()) {
+      const bool leads =
+          event.kind == EventKind::leader_elected || event.kind == EventKind::leader_appointed;
+      if (!leads || run_.recorder().service_of(event.node) != index) continue;
+      const Json name = topology.regions[region_of(run_.world().endpoint(event.node).host())];
+      if (std::find(regions.begin(), regions.end(), name) == regions.end()) regions.push_back(name);
+    }
+    return regions;
   }
 
   Json service_phase(std::size_t index, const ServiceTally& tally, std::size_t phase) const {

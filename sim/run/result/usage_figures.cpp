@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "sim/engine/link_meter.hpp"
+
 namespace faultline {
 
 std::string phase_name(const Run& run, std::size_t phase) {
@@ -43,6 +45,7 @@ Json figures_of_links(const Run& run) {
   for (const RegionLink& link : topology.links) {
     bandwidths[{link.from, link.to}] = bandwidths[{link.to, link.from}] = link.path.bandwidth;
   }
+  const LinkMeter& meter = link_meter_of(const_cast<Run&>(run).simulation());
   Json all = Json::object();
   for (std::size_t phase = 0; phase <= run.phases().size(); ++phase) {
     for (const auto& [path, bytes] : run.recorder().usage().links(phase)) {
@@ -53,6 +56,10 @@ Json figures_of_links(const Run& run) {
       share["bytes"] = bytes;
       share["utilisation"] =
           bandwidth == bandwidths.end() ? Json(nullptr) : Json(rate / bandwidth->second);
+    }
+    for (const auto& [name, load] : meter.loads(phase)) {
+      all[name]["phases"][phase_name(run, phase)] = {
+          {"bytes", load.bytes}, {"utilisation", load.busy / phase_length(run, phase)}};
     }
   }
   return all;

@@ -1,6 +1,7 @@
 #include "sim/scenario/reader/read_trace.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -50,6 +51,31 @@ std::optional<std::string> read_trace_format(Reading& reading, const Located& at
   return std::nullopt;
 }
 
+/// Rates are averages over the whole run, so they are too low if the trace leaves much of it idle.
+void note_idle_time(const Scenario& scenario, const WorkloadSettings& workload,
+                    const TraceArrivals& trace, std::vector<std::string>& notes) {
+  constexpr std::size_t min_rows = 10;  // fewer are a script, not a load
+  if (trace.entries.size() < min_rows) return;
+  const double first = seconds(trace.entries.front().at - Time{});
+  const double last = seconds(trace.entries.back().at - Time{});
+  const double duration = seconds(scenario.duration);
+  const double usual_gap = (last - first) / static_cast<double>(trace.entries.size() - 1);
+  const double long_gap = std::max(0.1 * duration, 3 * usual_gap);
+  if (workload.start == Time{} && first - seconds(scenario.warmup) > long_gap) {
+    notes.push_back(
+        fmt::format("the trace starts at {:.4g}s, so rates include the idle time before "
+                    "it (give it \"shift\": true)",
+                    first));
+  }
+  if (workload.stop == Time{scenario.duration} && duration - last > long_gap) {
+    const double step = last < 10 ? 0.1 : 1;
+    notes.push_back(
+        fmt::format("the trace ends at {:.6g}s of {:.10g}s, so rates include the idle time "
+                    "after it (set \"duration\": \"{:.10g}s\")",
+                    last, duration, (std::floor(last / step + 1e-6) + 1) * step));
+  }
+}
+
 }  // namespace
 
 TraceArrivals read_trace_arrivals(Reading& reading, const Located& at) {
@@ -79,6 +105,8 @@ void check_trace_span(Reading& reading, const WorkloadSettings& workload,
       static_cast<std::size_t>(std::ranges::count_if(entries, [&](const auto& entry) {
         return entry.at < workload.start || entry.at >= workload.stop;
       }));
+  const auto own = std::ranges::find(reading.notes_on_files, pointer, &FileNotes::pointer);
+  note_idle_time(reading.scenario, workload, *trace, own->notes);
   if (outside == 0) return;
   const auto shown = [](Time at) { return fmt::format("{:.10g}s", seconds(at - Time{})); };
   const std::string spans = fmt::format("the trace spans {} to {}, \"{}\" runs from {} until {}",
@@ -91,7 +119,6 @@ void check_trace_span(Reading& reading, const WorkloadSettings& workload,
                              "\"shift\": true)",
                              trace->file, spans));
   }
-  const auto own = std::ranges::find(reading.notes_on_files, pointer, &FileNotes::pointer);
   own->notes.push_back(
       fmt::format("{} of {} not replayed ({})", outside, with_count(entries.size(), "row"), spans));
 }

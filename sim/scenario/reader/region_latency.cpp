@@ -123,8 +123,8 @@ std::string estimates_note(const Json& as_run) {
   if (count == 0) return "";
   if (count > max_listed) listed += fmt::format(" and {} more", count - max_listed);
   return fmt::format(
-      "latency estimated from distance, not measured (median error 15 %): {}; set your own in "
-      "\"links\"",
+      "latency estimated from distance, not measured (median error 15 % on AWS and Google Cloud): "
+      "{}; set your own in \"links\"",
       listed);
 }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/jmeter_controllers.hpp"
 #include "sim/core/text.hpp"
 #include "sim/model/request.hpp"
 #include "sim/scenario/workload/trace_times.hpp"
@@ -117,7 +118,11 @@ class TraceKeys {
 class TraceReader {
  public:
   TraceReader(CsvTable& table, const TraceFormat& format, RecordedTrace& trace)
-      : table_(table), layout_(table, format), trace_(trace), times_(table, layout_, format) {
+      : table_(table),
+        layout_(table, format),
+        trace_(trace),
+        times_(table, layout_, format),
+        controllers_(table) {
     keep_hash_rows();
   }
 
@@ -195,6 +200,7 @@ class TraceReader {
       ++other_metrics_;
       return;
     }
+    if (controllers_.skip(cells)) return;
     const CsvCell& time = cell(TraceFormat::time);
     if (first_row && table_.header().empty() && !starts_like_number(time.text) &&
         !is_spreadsheet_error(time.text)) {
@@ -236,6 +242,10 @@ class TraceReader {
   /// One key; those of a transaction, with blanks between them.
   void read_keys(const CsvCell& cell, TraceArrivals::Entry& entry) {
     if (cell.text.empty()) return;
+    if (layout_.tool == TraceLayout::Tool::jmeter && cell.text == "null") {
+      ++null_keys_;
+      return;
+    }
     entry.has_key = true;
     if (!entry.has_kind || entry.kind != OperationKind::transaction) {
       entry.key = keys_.position_of(cell);
@@ -286,6 +296,14 @@ class TraceReader {
       notes.push_back(fmt::format("skipped {} of k6 metrics other than http_reqs",
                                   with_count(other_metrics_, "row")));
     }
+    if (controllers_.skipped() > 0) {
+      notes.push_back(fmt::format("skipped {} of JMeter's transaction controllers",
+                                  with_count(controllers_.skipped(), "row")));
+    }
+    if (null_keys_ > 0) {
+      notes.push_back(fmt::format("the workload chooses the key of {} with \"null\"",
+                                  with_count(null_keys_, "row")));
+    }
     notes.insert(notes.end(), layout_.notes.begin(), layout_.notes.end());
     std::size_t used = 0;
     for (std::size_t i = 0; i < width_; ++i) {
@@ -327,11 +345,13 @@ class TraceReader {
   TraceLayout layout_;
   RecordedTrace& trace_;
   TraceTimes times_;
+  JmeterControllers controllers_;
   TraceKeys keys_;
   std::vector<TraceStamp> stamps_;  ///< of the entries
   std::map<std::pair<std::string, OperationKind>, std::size_t> synonyms_;
   std::size_t width_ = 0;
   std::size_t other_metrics_ = 0;
+  std::size_t null_keys_ = 0;
   bool skipped_header_ = false;
 };
 

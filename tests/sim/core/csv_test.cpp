@@ -90,6 +90,37 @@ TEST_CASE("all that is skipped in a column is counted") {
   CHECK(column_of("t (\xB5s)\n500\n", "t (µs)") == "0.5 | not UTF-8, so read as Latin-1");
 }
 
+TEST_CASE("rows of totals are found by their arithmetic, in any language") {
+  const std::string data = "Zeit;Art;ms\n10:00;a;1\n10:01;b;2\n10:02;c;6\n";
+  const std::string one = " | skipped 1 row of totals";
+  CHECK(column_of(data + "Summe;;9\n", "ms") == "1 2 6" + one);
+  CHECK(column_of(data + "平均;;3\n", "ms") == "1 2 6" + one);
+  for (const char* totals : {"Somme;;9\nMoyenne;;3\n", "Moyenne;;3\n;;9\n", "Max;;6\nSuma;;9\n"}) {
+    CHECK(column_of(data + totals, "ms") == "1 2 6 | skipped 2 rows of totals");
+  }
+  CHECK(column_of("ms\n1\n2\n6\n4\n7\n20\n", "ms") == "1 2 6 4 7" + one);
+  CHECK(column_of("n,ms\na,1.01\nb,2\nc,6\nd,4\ne,17\nMedia,6.002\n", "ms") ==
+        "1.01 2 6 4 17" + one);
+  std::string rounded = "host,ms\n";  // each was 1.02 before it was rounded
+  for (int i = 0; i < 40; ++i)
+    rounded += i < 39 ? "a,1.0\n" : "a,1.0\nYhteensä,40.4\nMediaani,1.1\n";
+  CHECK(column_of(rounded, "ms").ends_with(" 1 1 | skipped 2 rows of totals"));
+}
+
+TEST_CASE("a sample that happens to be the sum or the mean stays a sample") {
+  CHECK(column_of("host,ms\na,1\nb,2\nc,3\n", "ms") == "1 2 3");
+  CHECK(column_of("ms\n1\n2\n3\n4\n5\n3\n", "ms") == "1 2 3 4 5 3");
+  CHECK(column_of("ms\n5\n5\n5\n5\n5\n5\n5\n", "ms") == "5 5 5 5 5 5 5");
+  CHECK(column_of("ms\n1\n2\n4\n8\n16\n32\n64\n128\n", "ms") == "1 2 4 8 16 32 64 128");
+  CHECK(column_of("host,ms\na,1\nb,2\n,80\n", "ms") == "1 2 80");
+}
+
+TEST_CASE("a transaction controller of JMeter is not a response time") {
+  CHECK(column_of("timeStamp,elapsed,label,responseMessage\n1,5,a,OK\n1,7,b,OK\n"
+                  "1,12,both,Number of samples in transaction : 2\n",
+                  "elapsed") == "5 7 | skipped 1 row of JMeter's transaction controllers");
+}
+
 TEST_CASE("errors of spreadsheets are neither comments nor values") {
   for (const std::string error : {"#N/A", "#DIV/0!", "#NAME?", "#WERT!"}) {
     CHECK(column_of("ms\n1\n" + error + "\n", "ms").starts_with("f:3: \"" + error + "\" is not"));

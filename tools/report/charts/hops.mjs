@@ -6,13 +6,16 @@ import {roughPercent, span} from '../words.mjs';
 /** @typedef {{hop: string, part: string, seconds: number}} Segment */
 
 const retries = 'timeouts, backoff';
-const colours = {network: palette[5], queue: palette[1], work: palette[0], [retries]: '#888888'};
+const inService = 'in service';
+const colours = {network: palette[5], queue: palette[1], [inService]: palette[0], [retries]: '#888888'};
 
 /** @param {Json} path @returns {Segment[]} in call order */
 const segmentsOf = ({hops, client}) => [
   ...(client > 0 ? [{hop: 'client', part: retries, seconds: client}] : []),
   ...hops.flatMap((/** @type {Json} */ hop) =>
-    ['network', 'queue', 'work'].map((part) => ({hop: hop.service, part, seconds: hop[part]})),
+    Object.entries({network: hop.network, queue: hop.queue, [inService]: hop.work}).map(
+      ([part, seconds]) => ({hop: hop.service, part, seconds}),
+    ),
   ),
 ];
 
@@ -20,7 +23,7 @@ const segmentsOf = ({hops, client}) => [
 function largestPart(path) {
   const {hop, part, seconds} = segmentsOf(path).reduce((a, b) => (b.seconds > a.seconds ? b : a));
   const places = {network: `the network to ${hop}`, queue: `queueing at ${hop}`};
-  const place = {...places, work: `work at ${hop}`}[part] ?? 'client timeouts and backoff';
+  const place = {...places, [inService]: `in ${hop}`}[part] ?? 'client timeouts and backoff';
   return {place, share: roughPercent(seconds / path.total)};
 }
 

@@ -1,0 +1,43 @@
+#include "sim/engine/link_meter.hpp"
+
+#include <utility>
+
+#include "sim/engine/message_network.hpp"
+
+namespace faultline {
+
+// Rarely needed, so kept out of the code that every message goes through.
+[[gnu::noinline]] void LinkMeter::add(const PlatformRoute& route, Bytes size) {
+  for (const PlatformLink* link : route.links) {
+    if (!link->shared) continue;
+    if (link->number >= open_.size()) open_.resize(link->number + 1);
+    Link& counted = open_[link->number];
+    if (counted.name.empty()) counted.name = link->name;
+    counted.load.bytes += size;
+    counted.load.busy += static_cast<double>(size) / link->bandwidth;
+  }
+}
+
+void LinkMeter::close_phase(std::size_t phase, std::size_t phases) {
+  closed_.resize(phases + 1);
+  for (Link& link : open_) {
+    const Load load = std::exchange(link.load, {});
+    if (phase == phases || load.bytes == 0) continue;
+    for (const std::size_t each : {phase, phases}) {
+      Load& sum = closed_[each][link.name];
+      sum.bytes += load.bytes;
+      sum.busy += load.busy;
+    }
+  }
+}
+
+const LinkMeter::Loads& LinkMeter::loads(std::size_t phase) const {
+  static const Loads none;
+  return phase < closed_.size() ? closed_[phase] : none;
+}
+
+LinkMeter& link_meter_of(Simulation& simulation) {
+  return dynamic_cast<MessageNetwork&>(simulation.network()).link_meter();
+}
+
+}  // namespace faultline
