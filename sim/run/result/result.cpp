@@ -356,11 +356,11 @@ class Analyst {
     for (std::size_t i = 0; i < tallies.size(); ++i) {
       json["phases"][phase_name(i)] = service_phase(index, tallies[i], i);
     }
+    if (const Json regions = leader_regions(index); !regions.empty())
+      json["leader_regions"] = regions;
     json["request_rate_by_node"] = load_.request_rates(index);
     json["calls"] = load_.call_rates(index);
     json["convergence"] = convergence(index);
-    if (const Json regions = leader_regions(index); !regions.empty())
-      json["leader_regions"] = regions;
     return json;
   }
 
