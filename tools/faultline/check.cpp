@@ -118,7 +118,7 @@ void require_sense(const History& history, const JudgeOptions& options) {
   std::string ignored = ignored_in_words(request.notes);
   if (request.notes.other_lines > 0)
     ignored += " (a file in EDN or JSON must start with its events)";
-  if (request.notes.unknown_functions.contains("poll")) ignored += " (use --model kafka)";
+  if (request.notes.unknown_functions.contains("send")) ignored += " (use --model kafka)";
   refuse(request.history, fmt::format("has no {}, so there is nothing to check{}", missing,
                                       ignored.empty() ? "" : "; ignored: " + ignored));
 }
