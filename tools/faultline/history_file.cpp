@@ -11,8 +11,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/check/history/event_source.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/core/encoding.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/experiment/refuse.hpp"
 
 namespace faultline {
@@ -87,6 +89,13 @@ History parse_history(const std::string& path, const std::string& text, const Ev
   }
 }
 
+std::vector<std::size_t> lines_of_events(std::string_view text) {
+  std::vector<std::size_t> lines;
+  const auto source = make_event_source(text);
+  for (Event event; source->next(event);) lines.push_back(event.line);
+  return lines;
+}
+
 std::string unknown_functions_in_words(const ReadingNotes& notes) {
   return first_names(notes.unknown_functions, ":");
 }
@@ -94,8 +103,7 @@ std::string unknown_functions_in_words(const ReadingNotes& notes) {
 std::string ignored_in_words(const ReadingNotes& notes) {
   std::vector<std::string> parts;
   const auto add = [&](std::size_t count, std::string_view noun, const std::string& rest) {
-    if (count > 0)
-      parts.push_back(fmt::format("{} {}{} {}", count, noun, count == 1 ? "" : "s", rest));
+    if (count > 0) parts.push_back(with_count(count, noun) + " " + rest);
   };
   add(total_count(notes.other_processes), "event",
       fmt::format("of non-client processes ({})", first_names(notes.other_processes, "")));

@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 #include "sim/engine/platform_file.hpp"
 #include "sim/experiment/hunt/hunt.hpp"
@@ -95,16 +96,13 @@ int run_command(const RunOptions& options) {
 }
 
 int validate_command(const RunOptions& options) {
-  const auto count = [](std::size_t number, const char* noun) {
-    return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
-  };
   for (const Scenario& scenario : read_all(options)) {
     const std::size_t hosts = scenario.topology.hosts.size() - scenario.client_hosts.size();
     fmt::print("{}", layout::sentence(fmt::format("{}: valid ({}, {}, {}, {})", scenario.name,
-                                                  count(hosts, "host"),
-                                                  count(scenario.services.size(), "service"),
-                                                  count(scenario.workloads.size(), "workload"),
-                                                  count(scenario.faults.size(), "fault"))));
+                                                  with_count(hosts, "host"),
+                                                  with_count(scenario.services.size(), "service"),
+                                                  with_count(scenario.workloads.size(), "workload"),
+                                                  with_count(scenario.faults.size(), "fault"))));
     for (const ServiceSettings& service : scenario.services) {
       for (const std::string& note : service.notes) {
         fmt::print("{}", layout::wrap("  ", service.name + ": " + note, 4));
@@ -135,18 +133,20 @@ void add_check_options(CLI::App& command, JudgeOptions& options) {
   command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
       ->required();
   const std::vector<std::string> models = checked_object_names();
-  complete_with(command
-                    .add_option("--model", options.model,
-                                fmt::format("the type of object: {}", fmt::join(models, ", ")))
-                    ->type_name("TYPE")
-                    ->capture_default_str(),
-                models);
+  complete_with(
+      command
+          .add_option(
+              "--model", options.model,
+              fmt::format("the type of object, by default the one that fits the operations: {}",
+                          fmt::join(models, ", ")))
+          ->type_name("TYPE"),
+      models);
   add_initial_option(command, options.initial);
   complete_with(command
                     .add_option("--level", options.level,
                                 "the consistency model: linearizable (default), sequential, "
                                 "causal, ... or all; with --model txn the isolation level: "
-                                "serializable (default), snapshot-isolation, ...")
+                                "serializable (default), snapshot-isolation, ... or all")
                     ->type_name("LEVEL"),
                 checked_level_names());
   command.add_option("--workload", options.workloads, "check only this workload (repeatable)")
@@ -160,6 +160,7 @@ void add_check_options(CLI::App& command, JudgeOptions& options) {
   command.add_flag("--json", options.json, "print verdict.json instead of text");
   command.footer(
       "exit status: 0 the guarantee holds, 1 violated, 2 bad input, 4 unknown\n"
+      "--model kafka and total-queue look for lost, duplicated and other anomalous messages.\n"
       "example: faultline check history.edn --model cas-register --initial 0");
 }
 
@@ -252,8 +253,7 @@ void add_output_options(CLI::App& command, RunOptions& options) {
   command.add_flag("--json", options.json, "print result.json and the scenario instead of text");
   command
       .add_flag("--trace", options.trace,
-                "record every message in messages.jsonl, trace.json (Perfetto), and otlp.json and "
-                "spans.jsonl (OpenTelemetry)")
+                "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
       ->needs(out);
   command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
 }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/jmeter_controllers.hpp"
 #include "sim/core/text.hpp"
 #include "sim/model/request.hpp"
 #include "sim/scenario/workload/trace_times.hpp"
@@ -51,7 +52,7 @@ std::optional<std::uint64_t> whole_number_in(const CsvCell& cell) {
   if (*value < max_exact) return static_cast<std::uint64_t>(*value);
   throw CsvError(cell, fmt::format("\"{}\" has lost digits in a spreadsheet (export the column as "
                                    "text)",
-                                   shown_cell(cell.text)));
+                                   shown_text(cell.text)));
 }
 
 void add_trace_problem(RecordedTrace& trace, const CsvError& error) {
@@ -70,10 +71,10 @@ class TraceKeys {
     if (is_spreadsheet_error(cell.text)) {
       throw CsvError(cell, fmt::format("\"{}\" is an error of a spreadsheet, not a key (mend or "
                                        "remove the row)",
-                                       shown_cell(cell.text)));
+                                       shown_text(cell.text)));
     }
     const auto number = whole_number_in(cell);
-    if (!number && !example_) example_ = fmt::format("\"{}\"", shown_cell(cell.text));
+    if (!number && !example_) example_ = fmt::format("\"{}\"", shown_text(cell.text));
     const auto [found, is_new] =
         positions_.try_emplace(number ? std::to_string(*number) : cell.text, keys_.size());
     if (is_new) keys_.push_back({&found->first, number});
@@ -117,7 +118,11 @@ class TraceKeys {
 class TraceReader {
  public:
   TraceReader(CsvTable& table, const TraceFormat& format, RecordedTrace& trace)
-      : table_(table), layout_(table, format), trace_(trace), times_(table, layout_, format) {
+      : table_(table),
+        layout_(table, format),
+        trace_(trace),
+        times_(table, layout_, format),
+        controllers_(table) {
     keep_hash_rows();
   }
 
@@ -195,6 +200,7 @@ class TraceReader {
       ++other_metrics_;
       return;
     }
+    if (controllers_.skip(cells)) return;
     const CsvCell& time = cell(TraceFormat::time);
     if (first_row && table_.header().empty() && !starts_like_number(time.text) &&
         !is_spreadsheet_error(time.text)) {
@@ -215,7 +221,7 @@ class TraceReader {
 
   void read_kind(const CsvCell& cell, TraceArrivals::Entry& entry) {
     if (cell.text.empty()) return;
-    const std::string name = folded_case(cell.text);
+    const std::string name = in_lower_case(cell.text);
     entry.has_kind = true;
     for (const OperationKind kind : kinds_of_traces) {
       entry.kind = kind;
@@ -229,13 +235,17 @@ class TraceReader {
     entry.has_kind = false;
     std::vector<std::string> known;
     for (const OperationKind each : kinds_of_traces) known.emplace_back(name_of(each));
-    throw CsvError(cell, fmt::format("unknown kind \"{}\" ({})", shown_cell(cell.text),
-                                     suggestion(shown_cell(name), known)));
+    throw CsvError(cell, fmt::format("unknown kind \"{}\" ({})", shown_text(cell.text),
+                                     suggestion(shown_text(name), known)));
   }
 
   /// One key; those of a transaction, with blanks between them.
   void read_keys(const CsvCell& cell, TraceArrivals::Entry& entry) {
     if (cell.text.empty()) return;
+    if (layout_.tool == TraceLayout::Tool::jmeter && cell.text == "null") {
+      ++null_keys_;
+      return;
+    }
     entry.has_key = true;
     if (!entry.has_kind || entry.kind != OperationKind::transaction) {
       entry.key = keys_.position_of(cell);
@@ -249,7 +259,7 @@ class TraceReader {
       if (word.text.empty()) continue;
       const Key key = keys_.position_of(word);
       if (std::ranges::count(keys, key) > 0) {
-        throw CsvError(word, fmt::format("duplicate key {} (remove one)", shown_cell(word.text)));
+        throw CsvError(word, fmt::format("duplicate key {} (remove one)", shown_text(word.text)));
       }
       if (keys.size() == Statements::most_keys) {
         throw CsvError(word, fmt::format("too many keys (a transaction has at most {})",
@@ -273,7 +283,7 @@ class TraceReader {
     if (!writes || *writes > keys) {
       throw CsvError(cell,
                      fmt::format("\"{}\" is not a valid number of writes for {} keys (0 to {})",
-                                 shown_cell(cell.text), keys, keys));
+                                 shown_text(cell.text), keys, keys));
     }
     entry.writes = static_cast<std::uint32_t>(*writes);
   }
@@ -285,6 +295,14 @@ class TraceReader {
     if (other_metrics_ > 0) {
       notes.push_back(fmt::format("skipped {} of k6 metrics other than http_reqs",
                                   with_count(other_metrics_, "row")));
+    }
+    if (controllers_.skipped() > 0) {
+      notes.push_back(fmt::format("skipped {} of JMeter's transaction controllers",
+                                  with_count(controllers_.skipped(), "row")));
+    }
+    if (null_keys_ > 0) {
+      notes.push_back(fmt::format("the workload chooses the key of {} with \"null\"",
+                                  with_count(null_keys_, "row")));
     }
     notes.insert(notes.end(), layout_.notes.begin(), layout_.notes.end());
     std::size_t used = 0;
@@ -327,11 +345,13 @@ class TraceReader {
   TraceLayout layout_;
   RecordedTrace& trace_;
   TraceTimes times_;
+  JmeterControllers controllers_;
   TraceKeys keys_;
   std::vector<TraceStamp> stamps_;  ///< of the entries
   std::map<std::pair<std::string, OperationKind>, std::size_t> synonyms_;
   std::size_t width_ = 0;
   std::size_t other_metrics_ = 0;
+  std::size_t null_keys_ = 0;
   bool skipped_header_ = false;
 };
 

@@ -6,13 +6,16 @@ import {listed, roughPercent, span} from '../words.mjs';
 /** @typedef {{hop: string, part: string, seconds: number}} Segment */
 
 const retries = 'timeouts, backoff';
-const colours = {network: palette[5], queue: palette[1], work: palette[0], [retries]: '#888888'};
+const inService = 'in service';
+const colours = {network: palette[5], queue: palette[1], [inService]: palette[0], [retries]: '#888888'};
 
 /** @param {Json} path @returns {Segment[]} in call order */
 const segmentsOf = ({hops, client}) => [
   ...(client > 0 ? [{hop: 'client', part: retries, seconds: client}] : []),
   ...hops.flatMap((/** @type {Json} */ hop) =>
-    ['network', 'queue', 'work'].map((part) => ({hop: hop.service, part, seconds: hop[part]})),
+    Object.entries({network: hop.network, queue: hop.queue, [inService]: hop.work}).map(
+      ([part, seconds]) => ({hop: hop.service, part, seconds}),
+    ),
   ),
 ];
 
@@ -38,8 +41,8 @@ function untracedCalls(services, name) {
 function largestPart(path, services) {
   const {hop, part, seconds} = segmentsOf(path).reduce((a, b) => (b.seconds > a.seconds ? b : a));
   const places = {network: `the network to ${hop}`, queue: `queueing at ${hop}`};
-  const work = `work at ${hop}${untracedCalls(services, hop)}`;
-  const place = {...places, work}[part] ?? 'client timeouts and backoff';
+  const inside = `in ${hop}${untracedCalls(services, hop)}`;
+  const place = {...places, [inService]: inside}[part] ?? 'client timeouts and backoff';
   return {place, share: roughPercent(seconds / path.total)};
 }
 
