@@ -38,8 +38,8 @@ const ParameterTable<Parameters>& Worker::parameters() {
            "upstreams, or else at its own"),
       number("output_fraction", &Parameters::output_fraction, Unit::fraction,
              "share of records that have an output"),
-      included(&Parameters::on_queue, queue::consumer_parameters()),
       included(&Parameters::log, commit_log::consumer_parameters()),
+      included(&Parameters::on_queue, queue::consumer_parameters()),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -51,9 +51,9 @@ void Worker::settle(Parameters& parameters, const ServiceView& service, Settleme
     return out.problems.push_back(
         {"upstream", "a worker consumes from a broker (name one as its first upstream)"});
   }
-  queue::settle_consumer(parameters.on_queue, service.upstreams.front(), out);
   commit_log::settle_consumer(parameters.log, service, parameters.ack == Ack::early,
                               parameters.output_topic.has_value(), out);
+  queue::settle_consumer(parameters.on_queue, service.upstreams.front(), out);
   bool has_output = parameters.output_topic.has_value();
   const auto kind = parameters.calls == Calls::write ? OperationKind::put : OperationKind::get;
   for (const Upstream& called : std::span(service.upstreams).subspan(1)) {

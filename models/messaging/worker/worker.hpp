@@ -42,8 +42,8 @@ struct Parameters {
   Calls calls = Calls::write;
   std::optional<std::string> output_topic;
   double output_fraction = 1;
-  queue::ConsumerSettings on_queue;
   commit_log::ConsumerSettings log;
+  queue::ConsumerSettings on_queue;
   CallSettings call;
 };
 
