@@ -243,10 +243,13 @@ void GroupMonitor::add_delivery_finding(MonitorReport& report, Semantics claimed
 void GroupMonitor::add_lag_finding(MonitorReport& report, Time last_published) const {
   const std::string& name = service().name();
   if (const auto growth = lags_.growth(last_published)) {
+    const std::string state = growth->since ? fmt::format("has been falling behind since {:.0f} s:",
+                                                          seconds(*growth->since))
+                                            : "cannot keep up: it processes {processing_rate}, and";
     report.findings.push_back(
-        {fmt::format("{} cannot keep up: it processes {{processing_rate}}, and its lag grows by "
-                     "{:.0f} records/s, to {{consumer_lag}} records and {{consumer_lag_time}}.",
-                     name, *growth),
+        {fmt::format("{} {} its lag grows by {:.0f} records/s, to {{consumer_lag}} records and "
+                     "{{consumer_lag_time}}.",
+                     name, state, growth->rate),
          Tone::bad, "consumer_lag"});
     return;
   }

@@ -18,6 +18,10 @@ class LagHistory {
     std::uint64_t records = 0;
     Duration age{0};  ///< of the oldest of them
   };
+  struct Growth {
+    double rate = 0;              ///< records per second
+    std::optional<Time> since{};  ///< none if it grew from the start
+  };
   struct Backlog {
     Time peak{};
     std::optional<Duration> drain{};  ///< from the peak; none if it had not drained by the end
@@ -25,19 +29,24 @@ class LagHistory {
 
   void add(Sample sample) { samples_.push_back(sample); }
 
-  /// Records per second, if the lag rose through each of the last three sixths of the time up to
-  /// `until`, and the oldest record had by then waited for a second.
-  std::optional<double> growth(Time until) const {
+  /// If the lag rose through each of the last three sixths of the time up to `until`, and the
+  /// oldest record had by then waited for a second.
+  std::optional<Growth> growth(Time until) const {
     const auto count = static_cast<std::size_t>(
         std::ranges::upper_bound(samples_, until, {}, &Sample::at) - samples_.begin());
     if (count < 6) return std::nullopt;
-    const auto sixth = [&](std::size_t i) -> const Sample& { return samples_[count * i / 6 - 1]; };
+    const auto sixth = [&](std::size_t i) { return count * i / 6 - 1; };
     for (std::size_t i = 3; i < 6; ++i) {
-      if (sixth(i + 1).records <= sixth(i).records) return std::nullopt;
+      if (samples_[sixth(i + 1)].records <= samples_[sixth(i)].records) return std::nullopt;
     }
-    if (sixth(6).age < noticeable) return std::nullopt;
-    return static_cast<double>(sixth(6).records - sixth(3).records) /
-           seconds(sixth(6).at - sixth(3).at);
+    const Sample& last = samples_[count - 1];
+    if (last.age < noticeable) return std::nullopt;
+    // It began where the lag was last below 1 % of what it came to.
+    std::size_t start = count - 1;
+    while (start > 0 && samples_[start].records > last.records / 100) --start;
+    const Sample& from = samples_[std::max(start, sixth(3))];
+    return Growth{static_cast<double>(last.records - from.records) / seconds(last.at - from.at),
+                  start > sixth(1) ? std::optional(samples_[start].at) : std::nullopt};
   }
 
   /// The largest one in which a record had waited for a second. It has drained when the lag is

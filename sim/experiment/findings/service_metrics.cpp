@@ -14,9 +14,6 @@
 namespace faultline {
 namespace {
 
-/// How a monitor says that a backlog grows without end.
-constexpr std::string_view unbounded_backlog = " cannot keep up";
-
 std::string with_values(const Json& service, const Json& finding, const Json& values) {
   auto text = finding.at("text").get<std::string>();
   for (const std::string& metric : metrics_quoted(service, finding)) {
@@ -135,12 +132,11 @@ std::vector<Finding> findings_of_monitors(const Json& result) {
                       Finding::Tone::plain, "metrics", name, each.at("metric").get<std::string>()};
       if (each.at("tone") == "good") finding.tone = Finding::Tone::good;
       if (each.at("tone") == "bad") finding.tone = Finding::Tone::bad;
-      const bool unbounded = finding.text.find(unbounded_backlog) != std::string::npos;
       const auto quoted = metrics_quoted(service, each);
       const bool counts =
           !quoted.empty() && member_at(service, {"metrics", quoted[0], "type"}) == "counter";
-      if (!unbounded) rank += 2;
-      ranked.emplace_back(unbounded ? 0 : rank - (counts ? 1 : 0), std::move(finding));
+      rank += 2;
+      ranked.emplace_back(rank - (counts ? 1 : 0), std::move(finding));
     }
   }
   std::ranges::stable_sort(ranked, {}, [](const auto& each) { return each.first; });

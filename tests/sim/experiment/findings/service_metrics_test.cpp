@@ -44,7 +44,7 @@ TEST_CASE("monitors: placeholders get their units, and other braces stay") {
   CHECK(found.at(0).metric == "lost");
 }
 
-TEST_CASE("monitors: a growing backlog leads, then what is bad, and their checks are not listed") {
+TEST_CASE("monitors: what is bad leads, the first of each before the rest; checks are not listed") {
   Json result = result_with(
       {{"a", monitored(0, 1, {reported("a is fine.", "plain")})},
        {"b", monitored(1, 1, {reported("b lost.", "bad"), reported("b was slow.", "bad")})},
@@ -53,7 +53,7 @@ TEST_CASE("monitors: a growing backlog leads, then what is bad, and their checks
                   {reported("c lost {lost}.", "bad"), reported("c cannot keep up.", "bad")})}});
   result["checks"]["none_lost of b"] = {{"verdict", "invalid"}, {"service", "b"}};
   CHECK(texts_of(findings_of_run(result)) ==
-        "c cannot keep up.\nc lost 1.\nb lost.\nb was slow.\na is fine.\n");
+        "c lost 1.\nb lost.\nb was slow.\nc cannot keep up.\na is fine.\n");
 }
 
 TEST_CASE("monitors: only a finding of all trials has their means") {
