@@ -32,7 +32,7 @@ struct Fetch {
   Key key = 0;
 };
 struct Broker {
-  static constexpr std::string_view interface_name = "broker";
+  static constexpr std::string_view interface_name = "message bus";
   virtual ~Broker() = default;
   virtual Fetched on(EndpointId from, Fetch fetch) = 0;
 };
@@ -110,7 +110,7 @@ class Consumer : public Stateless<Consumer> {
 class Producer final : public Workload {
  public:
   using Parameters = NoParameters;
-  static constexpr std::string_view name = "produce";
+  static constexpr std::string_view name = "post";
   static constexpr std::string_view summary = "Made up.";
   static const ParameterTable<Parameters>& parameters() { return no_parameters(); }
   static WorkloadTraits traits() { return {.kinds = {publish()}}; }
@@ -168,7 +168,7 @@ Document design(const std::string& pointer = "", const std::string& value = "") 
       "front": {"model": "load_balancer", "nodes": 1, "upstream": "orders"},
       "billing": {"model": "consumer", "nodes": 1, "upstream": "orders"},
       "store": {"model": "raft"}},
-    "workloads": {"shop": {"target": "front", "produce": {}}},
+    "workloads": {"shop": {"target": "front", "post": {}}},
     "expect": [
       {"check": "right_lengths"},
       {"metric": "kinds.publish.ok", "above": 89, "below": 91},
@@ -227,8 +227,8 @@ TEST_CASE("a check is expected of the service that is named, or of all that are 
 
 TEST_CASE("a service that lacks what its caller needs is refused") {
   CHECK(refusal("/services/billing/upstream", "store")
-            .find("\"store\" is not a broker (choose a service with one of these models: topic)") !=
-        std::string::npos);
+            .find("\"store\" is not a message bus (choose a service with one of these models: "
+                  "topic)") != std::string::npos);
   CHECK(refusal("/workloads/shop/target", "store").find(R"("store" does not support publish)") !=
         std::string::npos);
   CHECK(refusal("/workloads/shop/arrivals", R"({"closed": {}})").find("cannot be closed-loop") !=
