@@ -66,6 +66,8 @@ expect 0 run early.json --out early
 fits
 [[ $(sed -n 3p out) == "- billing missed 1 of the acknowledged records"* ]] || complain "$(< out)"
 says "delivery: measured at-most-once"
+node -e 'process.exit(require("./early/result.json").services.billing.phases.before.lost_records)' ||
+  complain "the loss counts before its fault"
 says "violated: no lost records (1 of"
 says "witness:  The publisher of record"
 says "end to end p99"
@@ -127,6 +129,8 @@ warns '"linger.ms" means "linger", which is also set'
 (( $(wc -l < err) == 1 )) || complain "more than one message: $(< err)"
 expect 2 run kafka.json --set /services/k/lingr.ms=1
 warns 'did you mean "linger.ms"'
+expect 2 models flink
+warns "see the model stream_processor"
 expect 0 models log
 says "also as linger.ms"
 expect 0 schema

@@ -11,6 +11,7 @@
 #include "sim/components/rpc/settings.hpp"
 #include "sim/components/storage/settings.hpp"
 #include "sim/components/transactions/partitioning.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -176,8 +177,15 @@ int models_command(const std::string& name) {
   } else if (type != registry().workloads().end()) {
     print_workload_type(**type);
   } else {
+    // A summary ends with the real systems that the model stands for.
+    const auto like = std::ranges::find_if(catalog(), [&](const Model* each) {
+      const std::string summary = in_lower_case(each->summary());
+      return summary.find(in_lower_case(name), summary.rfind('(')) != std::string::npos;
+    });
     refuse(name, fmt::format("unknown model, preset or workload type ({})",
-                             suggestion(name, documented_names())));
+                             like != catalog().end() && name.size() > 3
+                                 ? fmt::format("see the model {}", (*like)->name())
+                                 : suggestion(name, documented_names())));
   }
   return exit_ok;
 }

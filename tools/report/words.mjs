@@ -81,7 +81,7 @@ export function counted(number, thing) {
 /** "12.1 to 13.4 ms": two figures as texts; one if they are alike. */
 export function range(least, most) {
   if (least === most) return least;
-  const unit = most.slice(most.lastIndexOf(space));
+  const unit = most.slice(most.indexOf(space));
   const alike = most.includes(space) && least.endsWith(unit);
   return `${alike ? least.slice(0, -unit.length) : least} to ${most}`;
 }

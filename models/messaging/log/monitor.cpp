@@ -231,6 +231,13 @@ MonitorReport LogMonitor::finish() {
   return report;
 }
 
+std::string LogMonitor::cause_of_wait(Duration longest) const {
+  const Duration timeout = parameters_.producer.request_timeout;
+  if (longest < timeout) return {};
+  return fmt::format(": a producer waits {:g} s (request_timeout) for a silent broker",
+                     seconds(timeout));
+}
+
 void LogMonitor::report_offline(MonitorReport& report) const {
   const auto count =
       std::ranges::count_if(offline_, [](Duration span) { return span.count() > 0; });
@@ -256,7 +263,7 @@ void LogMonitor::report_pauses(MonitorReport& report, GroupId id, const Group& g
   }
   if (paused == 0 || group.settings == nullptr) return;
   std::string text =
-      fmt::format("{} had no consumer for {} of its {} partitions, for up to {:.1f} s",
+      fmt::format("{} had no consumer for {} of its {} partitions, one of them for {:.1f} s",
                   groups()[id]->service().name(), paused, all.size(), seconds(longest));
   // Without a member that has gone silent, a rebalance takes two rounds of heartbeats at most.
   if (longest > 2 * group.settings->heartbeat) {

@@ -59,6 +59,7 @@ class LogMonitor final : public messaging::BrokerMonitor {
   void visit_from(PartitionId partition, Offset offset,
                   const messaging::RecordVisitor& visit) const;
   std::vector<PartitionId> partitions(const messaging::GroupMonitor& group) const;
+  std::string cause_of_wait(Duration longest) const override;
   void report_offline(MonitorReport& report) const;
   void report_hot_partition(MonitorReport& report, messaging::TopicId topic) const;
   void report_pauses(MonitorReport& report, GroupId id, const Group& group) const;

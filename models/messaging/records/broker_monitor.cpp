@@ -1,5 +1,7 @@
 #include "models/messaging/records/broker_monitor.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "models/messaging/records/checks.hpp"
@@ -27,12 +29,31 @@ void BrokerMonitor::tell(std::span<const RecordId> records, Outcome outcome) {
     Record& told = records_[id];
     if (told.outcome == Outcome::ok) continue;
     told.outcome = outcome;
+    note_wait(told);
     ++count;
     bytes += told.size;
   }
   if (outcome != Outcome::ok || count == 0) return;
   emit(records_published, count);
   emit(bytes_published, bytes);
+}
+
+void BrokerMonitor::note_wait(const Record& record) {
+  const Duration wait = now() - record.published;
+  if (wait < std::chrono::seconds(1)) return;
+  ++long_waits_;
+  longest_wait_ = std::max(longest_wait_, wait);
+}
+
+void BrokerMonitor::report_waits(MonitorReport& report, std::uint64_t unanswered) const {
+  if (long_waits_ == 0) return;
+  const double share = 100 * static_cast<double>(long_waits_) / size();
+  report.findings.push_back(
+      {fmt::format("{:.3g} % of the records waited over a second for {} to acknowledge them, up to "
+                   "{:.1f} s{}{}.",
+                   share, service().name(), seconds(longest_wait_), cause_of_wait(longest_wait_),
+                   unanswered > 0 ? "; some still waited at the end, and count as timed out" : ""),
+       MonitorReport::Finding::Tone::bad, "publish_rate"});
 }
 
 void BrokerMonitor::superseded(RecordId id) {
@@ -46,8 +67,10 @@ MonitorReport BrokerMonitor::finish() {
   for_each_stored([&](RecordId id) { stored[id] = true; });
   MonitorReport report;
   CheckResult& check = report.checks.emplace_back(check_named(no_lost_records));
+  const std::uint64_t answered_late = long_waits_;
   for (RecordId id = 0; id < size(); ++id) {
     const Record& each = records_[id];
+    if (each.outcome != Outcome::ok && is_in_flight(each)) note_wait(each);
     if (each.outcome != Outcome::ok) continue;
     ++check.checked;
     if (stored[id] || each.removed || is_in_flight(each)) continue;
@@ -63,6 +86,13 @@ MonitorReport BrokerMonitor::finish() {
     report.findings.push_back(
         {fmt::format("{} lost {{lost_records}} of the acknowledged records.", service().name()),
          MonitorReport::Finding::Tone::bad, "publish_rate"});
+  }
+  report_waits(report, long_waits_ - answered_late);
+  if (check.checked > 0 && check.violations == 0 && claims().loses) {
+    report.findings.push_back(
+        {fmt::format("{} lost no acknowledged record in this run, but its settings allow that; "
+                     "`faultline hunt` searches for such a fault.",
+                     service().name())});
   }
   return report;
 }

@@ -85,12 +85,21 @@ class BrokerMonitor : public Monitor {
   /// Called at every sample, so it must not go through the records.
   virtual std::vector<PartitionLag> lag(const GroupMonitor& group) const = 0;
 
-  /// Reports lost records.
+  /// Reports lost records, and publishers that had to wait.
   MonitorReport finish() override;
+
+ protected:
+  /// Why a publisher may have waited so long, as the end of a sentence; or nothing.
+  virtual std::string cause_of_wait(Duration /*longest*/) const { return {}; }
 
  private:
   friend class Producer;
 
+  void note_wait(const Record& record);
+  void report_waits(MonitorReport& report, std::uint64_t unanswered) const;
+
+  std::uint64_t long_waits_ = 0;  ///< records that waited a second or more for their outcome
+  Duration longest_wait_{0};
   std::vector<std::string> topics_;
   RecordTable records_;
   std::vector<bool> superseded_;

@@ -213,6 +213,11 @@ MonitorReport GroupMonitor::finish() {
   return report;
 }
 
+std::string_view GroupMonitor::performance() const {
+  return "processes {processing_rate}, end to end in {end_to_end_p50} at the median and "
+         "{end_to_end_p99} at p99";
+}
+
 void GroupMonitor::add_delivery_finding(MonitorReport& report, Semantics claimed,
                                         Semantics measured) const {
   const std::string& name = service().name();
@@ -220,15 +225,13 @@ void GroupMonitor::add_delivery_finding(MonitorReport& report, Semantics claimed
       key_order_.violations > 0 ? "; {out_of_order} came out of order for their key" : "";
   if (!measured.loses && !measured.duplicates) {
     report.findings.push_back(
-        {fmt::format(
-             "{} processes {{processing_rate}}, end to end in {{end_to_end_p50}} at the "
-             "median and {{end_to_end_p99}} at p99; each {}record took effect exactly once{}{}.",
-             name, dead_letters_ > 0 ? "other " : "",
-             claimed.loses || claimed.duplicates
-                 ? fmt::format(" (its settings claim {})", claimed.name())
-                 : "",
-             order),
-         Tone::plain, "end_to_end_p99"});
+        {fmt::format("{} {}; each {}record took effect exactly once{}{}.", name, performance(),
+                     has_given_up_records() ? "other " : "",
+                     claimed.loses || claimed.duplicates
+                         ? fmt::format(" (its settings claim {})", claimed.name())
+                         : "",
+                     order),
+         Tone::plain, latency_metric()});
     return;
   }
   std::string what = measured.loses ? "missed {lost_records} of the acknowledged records" : "";

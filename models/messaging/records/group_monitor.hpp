@@ -63,6 +63,13 @@ class GroupMonitor : public Monitor {
   std::vector<ServicePart> parts() const override;
   MonitorReport finish() override;
 
+ protected:
+  /// How a group that has lost and repeated nothing performs, as a finding has it after its name.
+  virtual std::string_view performance() const;
+  virtual std::string_view latency_metric() const { return "end_to_end_p99"; }
+  /// Whether it has left out records on purpose.
+  virtual bool has_given_up_records() const { return dead_letters_ > 0; }
+
  private:
   friend class Consumer;
   enum class Mark : std::uint8_t { delivered, processed, applied, dead, pending };

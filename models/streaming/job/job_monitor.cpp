@@ -1,7 +1,5 @@
 #include "models/streaming/job/job_monitor.hpp"
 
-#include <fmt/format.h>
-
 #include "models/messaging/records/metrics.hpp"
 #include "sim/model/service.hpp"
 
@@ -65,15 +63,13 @@ MonitorReport JobMonitor::finish() {
   for (const auto& transaction : store().transactions) {
     for (const Output& output : transaction->outputs) held(output.record);
   }
-  MonitorReport report = GroupMonitor::finish();
-  if (has_results_) {
-    report.findings.push_back(
-        {fmt::format("{} shows a record in its results after {{freshness_mean}} on average and "
-                     "{{freshness_p99}} at p99, and holds {{cores_held}} cores on average.",
-                     service().name()),
-         MonitorReport::Finding::Tone::plain, "freshness_p99"});
-  }
-  return report;
+  return GroupMonitor::finish();
+}
+
+std::string_view JobMonitor::performance() const {
+  if (!has_results_) return GroupMonitor::performance();
+  return "shows a record in its results after {freshness_mean} on average and {freshness_p99} at "
+         "p99, and holds {cores_held} cores";
 }
 
 }  // namespace faultline::streaming

@@ -71,6 +71,10 @@ class JobMonitor : public messaging::GroupMonitor {
   void sample() override;
   MonitorReport finish() override;
 
+ protected:
+  std::string_view performance() const override;
+  std::string_view latency_metric() const override { return "freshness_p99"; }
+
  private:
   std::vector<std::uint32_t> partitions_;
   TimeIntegral cores_;

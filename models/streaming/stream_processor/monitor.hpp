@@ -52,6 +52,8 @@ class StreamMonitor final : public streaming::JobMonitor {
   MonitorReport finish() override;
 
  private:
+  bool has_given_up_records() const override { return has_late_records_; }
+
   CheckpointStore store_;
   std::vector<StageTimes> stages_;
   streaming::TimeIntegral pipelines_;

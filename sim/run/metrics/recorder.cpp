@@ -216,6 +216,20 @@ void Recorder::start(Time end) {
   }
   if (!phases_.empty()) queue.at(phases_.back().to, on_phase_edge, this, phases_.size());
   queue.after(interval_, on_sample, this);
+  // A monitor sees a fault at once, and the fault that ends a phase strikes before its edge.
+  const auto sample_monitored = [](void* recorder, std::uint64_t service) {
+    static_cast<Recorder*>(recorder)->sample_levels(service, std::nullopt);
+  };
+  for (std::size_t service = 0; service < services_.size(); ++service) {
+    if (services_[service]->monitor() == nullptr) continue;
+    for (const Phase& phase : phases_) {
+      if (phase.from == phase.to) continue;
+      if (&phase == &phases_.front() && phase.from > queue.now()) {
+        queue.at(phase.from - closest, sample_monitored, this, service);
+      }
+      queue.at(phase.to - closest, sample_monitored, this, service);
+    }
+  }
 }
 
 void Recorder::on_phase_edge(void* recorder, std::uint64_t phase) {
@@ -242,7 +256,7 @@ void Recorder::enter_phase(std::size_t phase) {
   for (Service* service : services_) service->settle_accounts();
   for (std::size_t service = 0; service < services_.size(); ++service) {
     account_leaderless(service, simulation_.queue().now());
-    sample_levels(service, std::nullopt);
+    if (services_[service]->monitor() == nullptr) sample_levels(service, std::nullopt);
     Traffic now = traffic(service);
     if (ServiceTally* tally = current(service)) {
       const Traffic& before = traffic_at_edge_[service];
@@ -275,8 +289,11 @@ void Recorder::finish() {
     Monitor* const monitor = services_[i]->monitor();
     reports_.push_back(monitor != nullptr ? monitor->finish() : MonitorReport{});
     for (const MonitorReport::Event& event : reports_.back().events) {
-      tallies_[i][nearest_phase(event.at)].record(position_in(figures_[i], *event.kind),
-                                                  event.number);
+      std::size_t phase = nearest_phase(event.at);
+      // What began before any fault and went wrong was caught by the first one.
+      const bool caught = event.kind->counts_while_settling && phase == 0 && phases_.size() > 1;
+      if (caught && phases_.front().active.empty()) ++phase;
+      tallies_[i][phase].record(position_in(figures_[i], *event.kind), event.number);
     }
   }
   for (auto& phases : tallies_) {

@@ -106,13 +106,16 @@ export function declaredChart(run, service, metric) {
   const {suffix, factor, y} = axisOf(metric, declaration, found);
   const name = metricName(metric);
   const points = found.map((/** @type {object} */ row) => pointOf(row, service, factor));
+  const values = withGaps(points, intervalOf(run));
   const spec = overTime({
     title: `${chart}: ${extent(points, suffix.replaceAll(' ', '\u00a0'), run.result)}`,
     subtitle: `${name} of ${service}, ${meanings[type]}${aboutExtent(run.result)}`,
     result: run.result,
-    values: withGaps(points, intervalOf(run)),
+    values,
     names: [service],
     y,
+    // A line does not show a value between two gaps.
+    mark: values.length - points.length >= points.length / 2 ? {point: true} : {},
   });
   return metric === 'hit_ratio' ? withBackendLoad(run, service, spec) : spec;
 }

@@ -8,6 +8,12 @@ import {faultLayers, intervalOf} from './common.mjs';
 /** @typedef {Record<string, any>} Json */
 /** @typedef {Map<string, (number | undefined)[]>} Samples by part, and by interval */
 
+const partNouns = new Map([
+  ['log', 'partitions'],
+  ['queue', 'queues'],
+  ['stream_processor', 'partitions and stages'],
+]);
+
 /** Of the same parts. The table of parts has all metrics. */
 const maxPanels = 3;
 const maxCells = 2400;
@@ -207,11 +213,13 @@ export function partsChart(run, name) {
   }
   if (shown.length === 0) return null;
   const followed = new Set(all.flatMap(([, samples]) => [...samples.keys()])).size;
-  const parts = `${count(service.parts.length)} parts`;
+  const source = run.result.services[service.consumes] ?? service;
+  const noun = partNouns.get(service.model) ?? partNouns.get(source.model) ?? 'parts';
+  const parts = `${count(service.parts.length)} ${noun}`;
   const facts = headline(service, shown).join('; ');
   const notes = [
     followed < service.parts.length ? `only the first ${followed} of ${parts} are shown` : '',
-    'a row for each part, as last sampled',
+    'a row for each, as last sampled',
     constant.length > 0 ? `the same throughout: ${listed(constant)}` : '',
   ];
   const panels = shown.map(([metric, samples], i) => panel(run, service, metric, samples, i === 0));

@@ -57,11 +57,12 @@ class Seen {
           return analyse(run).result.dump();
         })))) {}
 
-  /// A metric of a service or a workload over the whole run; "latency/p50" is a nested one.
-  double operator()(const std::string& name, const std::string& metric) const {
+  /// A metric of a service or a workload; "latency/p50" is a nested one.
+  double operator()(const std::string& name, const std::string& metric,
+                    const std::string& phase = "all") const {
     const Json& owners =
         result_.at(result_.at("services").contains(name) ? "services" : "workloads");
-    return owners.at(name).at("phases").at("all").at(Json::json_pointer("/" + metric));
+    return owners.at(name).at("phases").at(phase).at(Json::json_pointer("/" + metric));
   }
   bool holds(const std::string& check, const std::string& service = "w") const {
     const Json& checks = result_.at("checks");

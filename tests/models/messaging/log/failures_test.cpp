@@ -44,9 +44,21 @@ TEST_CASE("KIP-429: an eager rebalance stops all partitions, a cooperative one t
   // 6 s, and the others hear of it at 9 s. A quarter of the partitions stops at 5 s.
   const Seen seen(lesson("consumer_groups/restart"));
   CHECK(seen("eager", "rebalance_pause") == Within{18 * 0.25 + 14 * 0.75, 15.2});
-  CHECK(seen.finds("kafka", "eager had no consumer for 12 of its 12 partitions, for up to 18."));
+  CHECK(seen.finds("kafka",
+                   "eager had no consumer for 12 of its 12 partitions, one of them for 18."));
   CHECK(seen.finds("kafka", "cooperative had no consumer for 3 of its 12 partitions"));
   CHECK(seen("cooperative", "rebalance_pause") == Within{18 * 0.25, 4.6});
+}
+
+TEST_CASE("when the leader's host dies, the findings tell of the stall and of the risk") {
+  // The 600 records from 5 s on wait for the request that went to the dead host.
+  const Seen seen(cluster(R"({"duration": "45s", "services": {"k": {"acks": 1}},
+      "faults": [{"at": "5s", "crash": {"target": "k/0", "host": true}}]})"));
+  CHECK(seen.finds("k", "60 % of the records waited over a second for k to acknowledge them"));
+  CHECK(seen.finds("k", "a producer waits 30 s (request_timeout)"));
+  CHECK(seen.finds("k", "lost no acknowledged record in this run, but its settings allow that"));
+  CHECK(seen("k", "offline_partitions", "before") == 0);
+  CHECK(seen("k", "offline_partitions") == 2);
 }
 
 TEST_CASE("KIP-98: a zombie commits unless it is fenced") {
