@@ -67,7 +67,8 @@ fits
 [[ $(sed -n 3p out) == "- billing missed 1 of the acknowledged records"* ]] || complain "$(< out)"
 says "delivery: measured at-most-once"
 node -e 'const {services} = require("./early/result.json");
-  process.exit(services.billing.phases.before.lost_records)' || complain "the loss counts before its fault"
+  process.exit(services.billing.phases.before.lost_records)' ||
+  complain "the loss counts before its fault"
 says "violated: no lost records (1 of"
 says "witness:  The publisher of record"
 says "end to end p99"
