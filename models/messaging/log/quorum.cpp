@@ -66,13 +66,14 @@ Task<bool> Quorum::replicate() { return ask_majority(Replicate{}); }
 Task<bool> Quorum::replicate_as_controller() {
   if (!is_controller()) co_return false;
   const bool reached = co_await replicate();
-  co_return reached&& is_controller() && term_ == broker_.replicated.term;
+  co_return (reached && is_controller() && term_ == broker_.replicated.term);
 }
 
 Task<bool> Quorum::replicate_as_coordinator() {
   if (!is_coordinator()) co_return false;
   const bool reached = co_await replicate();
-  co_return reached&& is_coordinator() && broker_.replicated.metadata->coordinator == broker_.id();
+  co_return (reached && is_coordinator() &&
+             broker_.replicated.metadata->coordinator == broker_.id());
 }
 
 Ack Quorum::on(BrokerId from, const Announce& announce) {

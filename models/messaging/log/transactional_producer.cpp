@@ -67,8 +67,8 @@ Task<bool> TransactionalProducer::end(std::optional<Offsets> offsets) {
   request.action = failed_ ? UpdateTransaction::Action::abort : UpdateTransaction::Action::commit;
   if (offsets) request.offsets = std::move(*offsets);
   const bool committed = co_await update(request);
-  monitor_.end_transaction(producer_id(),
-                           committed);  // with what a zombie has added since the abort
+  // Again after the coordinator, for what a zombie has added since the abort.
+  monitor_.end_transaction(producer_id(), committed);
   request_.transaction = ++transaction_;
   outputs_.clear();
   unannounced_.clear();

@@ -2,15 +2,13 @@
 // records that have arrived in a log's topic since its last run.
 //
 // 1. The driver notes where the partitions end, starts the cluster, and splits the input into
-// tasks.
-//    Each slot of a node runs one task at a time. A run takes as long as its slowest task.
+//    tasks. Each slot of a node runs one task at a time. A run takes as long as its slowest task.
 // 2. With `speculation`, a task that takes much longer than most gets a backup on another node, and
 //    the first of the two to finish counts (Dean and Ghemawat, "MapReduce", 2004, section 3.6).
 // 3. The tasks of a lost node run again elsewhere. If the driver is lost, another node repeats the
 //    whole run.
 // 4. When all tasks have finished, the driver stores the new offsets and the results, one per key,
-// in
-//    one step. Nothing is visible before that, so each record takes effect exactly once.
+//    in one step. Nothing is visible before that, so each record takes effect exactly once.
 // 5. The job holds its nodes' cores only during a run. It is cheaper than a stream job, and its
 //    results are older by half a period and a run.
 //
