@@ -29,10 +29,7 @@ bool QueueMonitor::has_dead_letter(RecordId id) const {
 
 std::optional<RecordId> QueueMonitor::make_dead_letter(RecordId id) {
   if (!has_dead_letter(id)) return std::nullopt;
-  messaging::Record letter = record(id);
-  letter.topic = *parameters_.dead_letters;
-  letter.outcome = Outcome::unknown;
-  letter.in_producer = letter.removed = false;
+  const messaging::Record letter = record(id).forwarded_to(*parameters_.dead_letters);
   return create(letter, letter.origin);
 }
 

@@ -18,6 +18,15 @@ using RecordVisitor = std::function<void(RecordId)>;
 inline constexpr OperationId no_operation = ~OperationId{0};
 
 struct Record {
+  /// A new record for another topic, with this one's key, size and origin.
+  Record forwarded_to(TopicId other) const {
+    Record next = *this;
+    next.topic = other;
+    next.outcome = Outcome::unknown;
+    next.in_producer = next.removed = false;
+    return next;
+  }
+
   Key key = 0;
   Time published{};  ///< when the application handed it to a producer
   Time origin{};     ///< when the first record of its pipeline was published

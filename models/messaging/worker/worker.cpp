@@ -5,7 +5,6 @@
 #include "models/messaging/log/consumer.hpp"
 #include "models/messaging/log/reader.hpp"
 #include "models/messaging/queue/consumer.hpp"
-#include "models/messaging/records/topics.hpp"
 #include "sim/components/storage/lot.hpp"
 
 namespace faultline::worker {
@@ -18,21 +17,8 @@ Worker::Worker(Context& context, const Parameters& parameters)
     : ModelNode(context),
       parameters_(parameters),
       group_(messaging::GroupMonitor::of(context)),
+      outputs_(context, parameters.output_topic, parameters.call),
       acknowledged_(context.endpoint()) {
-  const std::vector<Upstream>& upstreams = context.service().upstreams;
-  const auto add_output = [&](const Upstream& broker) {
-    const auto& topics = messaging::BrokerMonitor::of(broker).topics();
-    outputs_.push_back({Producer::of(context.endpoint(), broker),
-                        messaging::find_topic(topics, parameters.output_topic)});
-  };
-  for (const Upstream& upstream : std::span(upstreams).subspan(1)) {
-    if (messaging::is_broker(*upstream.model)) {
-      add_output(upstream);
-    } else {
-      callers_.push_back(std::make_unique<Caller>(context, upstream, parameters.call));
-    }
-  }
-  if (outputs_.empty() && parameters.output_topic) add_output(upstreams.front());
   consumer_ = make_consumer();
 }
 
@@ -78,7 +64,7 @@ Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
   if (wait > Duration::zero()) co_await sleep(wait);
   bool good = lot(id, context_.endpoint().world().seed) >= parameters_.poison_fraction &&
               !random().chance(parameters_.failure_fraction);
-  if (good && !callers_.empty()) good = co_await call_upstreams(id);
+  if (good && !outputs_.services.empty()) good = co_await call_upstreams(id);
   occupy(-1);
   if (!good) co_return false;
   group_.processed(delivery);
@@ -90,20 +76,11 @@ Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
 }
 
 Task<bool> Worker::call_upstreams(RecordId id) {
-  // The history has no writes of workers, so these keep away from the keys and values in it.
-  constexpr std::uint64_t apart = std::uint64_t{1} << 62U;
   const Record& record = group_.broker().record(id);
-  Request request;
-  request.key = record.key;
-  request.operation = id;
-  request.session = messaging::session_of(context_);
-  if (parameters_.calls == Calls::write) {
-    request.kind = OperationKind::put;
-    request.key |= apart;
-    request.value = apart | id;
-    request.size = record.size;
-  }
-  for (const auto& caller : callers_) {
+  const Request request = parameters_.calls == Calls::write
+                              ? messaging::write_for(context_, id, record)
+                              : messaging::read_for(context_, id, record);
+  for (const auto& caller : outputs_.services) {
     const Response response = co_await caller->call(request);
     if (!response.accepted()) co_return false;
   }
@@ -113,12 +90,9 @@ Task<bool> Worker::call_upstreams(RecordId id) {
 void Worker::publish_outputs(RecordId id, Producer* transaction) {
   // The same records have an output in every attempt.
   const std::uint64_t salt = context_.endpoint().world().seed + 1 + group_.id();
-  if (outputs_.empty() || lot(id, scatter(salt)) >= parameters_.output_fraction) return;
-  for (const Output& output : outputs_) {
-    Record record = group_.broker().record(id);
-    record.topic = output.topic;
-    record.outcome = Outcome::unknown;
-    record.removed = false;
+  if (outputs_.topics.empty() || lot(id, scatter(salt)) >= parameters_.output_fraction) return;
+  for (const messaging::Outputs::Topic& output : outputs_.topics) {
+    const Record record = group_.broker().record(id).forwarded_to(output.id);
     messaging::BrokerMonitor& broker = output.producer->broker();
     if (transaction != nullptr && &transaction->broker() == &broker) {
       transaction->publish(broker.create(record, record.origin));

@@ -17,13 +17,12 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "models/messaging/log/settings.hpp"
 #include "models/messaging/queue/consumer_settings.hpp"
 #include "models/messaging/records/consumer.hpp"
+#include "models/messaging/records/outputs.hpp"
 #include "models/messaging/records/publish.hpp"
-#include "sim/components/rpc/caller.hpp"
 
 namespace faultline::worker {
 
@@ -72,11 +71,6 @@ class Worker final : public ModelNode<Worker>, private messaging::Handler {
   void hang_up() override { consumer_->disconnect(); }
 
  private:
-  struct Output {
-    std::unique_ptr<messaging::Producer> producer;
-    messaging::TopicId topic;
-  };
-
   Task<bool> handle(messaging::Delivery delivery, messaging::Producer* transaction) override;
   Task<> flush() override;
   std::unique_ptr<messaging::Consumer> make_consumer();
@@ -87,8 +81,7 @@ class Worker final : public ModelNode<Worker>, private messaging::Handler {
 
   const Parameters& parameters_;
   messaging::GroupMonitor& group_;
-  std::vector<std::unique_ptr<Caller>> callers_;
-  std::vector<Output> outputs_;
+  messaging::Outputs outputs_;
   std::uint64_t outputs_begun_ = 0;
   std::set<std::uint64_t> unacknowledged_;  ///< outputs, by their number
   messaging::Signal acknowledged_;

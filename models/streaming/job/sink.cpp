@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "models/messaging/records/publish.hpp"
-#include "models/messaging/records/topics.hpp"
 #include "models/streaming/job/job_monitor.hpp"
 #include "sim/components/rpc/together.hpp"
 
@@ -39,22 +37,7 @@ std::vector<Output> aggregate_by_key(const std::vector<RecordId>& records,
 }
 
 Sink::Sink(Context& context, JobMonitor& monitor, const std::optional<std::string>& output_topic)
-    : context_(context), monitor_(monitor) {
-  const std::vector<Upstream>& upstreams = context.service().upstreams;
-  const auto add_topic = [&](const Upstream& broker) {
-    const auto& names = messaging::BrokerMonitor::of(broker).topics();
-    topics_.push_back({messaging::Producer::of(context.endpoint(), broker),
-                       messaging::find_topic(names, output_topic)});
-  };
-  for (const Upstream& upstream : std::span(upstreams).subspan(1)) {
-    if (messaging::is_broker(*upstream.model)) {
-      add_topic(upstream);
-    } else {
-      stores_.push_back(std::make_unique<Caller>(context, upstream, calls_));
-    }
-  }
-  if (topics_.empty() && output_topic) add_topic(upstreams.front());
-}
+    : context_(context), monitor_(monitor), upstreams_(context, output_topic, calls_) {}
 
 Task<> Sink::write(std::span<const Output> outputs) {
   co_await send(outputs);
@@ -75,18 +58,18 @@ Task<> Sink::commit(std::shared_ptr<Transaction> transaction) {
 }
 
 Task<> Sink::send(std::span<const Output> outputs) {
-  if (topics_.empty() && stores_.empty()) co_return;
+  if (upstreams_.topics.empty() && upstreams_.services.empty()) co_return;
   std::vector<RecordId> results;
   for (const Output& output : outputs) {
     if (output.kind == Output::Kind::result) results.push_back(output.record);
   }
-  for (const Topic& topic : topics_) {
+  for (const Topic& topic : upstreams_.topics) {
     std::vector<Record> records;
     records.reserve(results.size());
     for (const RecordId id : results) records.push_back(monitor_.broker().record(id));
     co_await publish(topic, std::move(records));
   }
-  for (const auto& store : stores_) {
+  for (const auto& store : upstreams_.services) {
     for (std::size_t next = 0; next < results.size();) {
       std::vector<Task<bool>> puts;
       while (next < results.size() && puts.size() < max_puts_in_flight) {
@@ -101,12 +84,8 @@ Task<> Sink::publish(const Topic& topic, std::vector<Record> results) {
   messaging::BrokerMonitor& broker = topic.producer->broker();
   while (!results.empty()) {
     const RecordId first = broker.size();
-    for (Record& result : results) {
-      result.topic = topic.id;
-      result.outcome = Outcome::unknown;
-      result.removed = false;
-      broker.create(result, result.origin);
-    }
+    for (const Record& result : results)
+      broker.create(result.forwarded_to(topic.id), result.origin);
     const RecordId end = broker.size();
     co_await topic.producer->publish_and_wait(first, end - first);
     results.clear();
@@ -118,16 +97,7 @@ Task<> Sink::publish(const Topic& topic, std::vector<Record> results) {
 }
 
 Task<bool> Sink::put(Caller& store, RecordId result) {
-  // The history has no writes of jobs, so these keep away from the keys and values in it.
-  constexpr std::uint64_t apart = std::uint64_t{1} << 62U;
-  const Record& record = monitor_.broker().record(result);
-  Request request;
-  request.kind = OperationKind::put;
-  request.key = apart | record.key;
-  request.value = apart | result;
-  request.size = record.size;
-  request.operation = result;
-  request.session = messaging::session_of(context_);
+  const Request request = messaging::write_for(context_, result, monitor_.broker().record(result));
   for (;;) {
     const Response response = co_await store.call(request);
     if (response.accepted()) co_return true;

@@ -12,8 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "models/messaging/records/producer.hpp"
-#include "sim/components/rpc/caller.hpp"
+#include "models/messaging/records/outputs.hpp"
 
 namespace faultline::streaming {
 
@@ -53,10 +52,7 @@ class Sink {
   Task<> commit(std::shared_ptr<Transaction> transaction);
 
  private:
-  struct Topic {
-    std::unique_ptr<messaging::Producer> producer;
-    messaging::TopicId id;
-  };
+  using Topic = messaging::Outputs::Topic;
 
   /// Each of these tries until it has succeeded.
   Task<> send(std::span<const Output> outputs);
@@ -66,8 +62,7 @@ class Sink {
   Context& context_;
   JobMonitor& monitor_;
   CallSettings calls_;
-  std::vector<Topic> topics_;
-  std::vector<std::unique_ptr<Caller>> stores_;
+  messaging::Outputs upstreams_;
 };
 
 }  // namespace faultline::streaming
