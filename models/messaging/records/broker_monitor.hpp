@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "models/messaging/records/record.hpp"
+#include "sim/core/flat_map.hpp"
 #include "sim/model/context.hpp"
 #include "sim/model/monitor.hpp"
 
@@ -59,6 +60,13 @@ class BrokerMonitor : public Monitor {
 
   /// A new record, published now. `origin`: see Record; now by default.
   RecordId create(const Record& record, std::optional<Time> origin = std::nullopt);
+  /// The record says the same as an earlier one: its publisher has processed its input again.
+  void repeats(RecordId id, RecordId first) { originals_.emplace(id, first); }
+  /// The first record that says the same. Its number is the id that consumers deduplicate by.
+  RecordId original(RecordId id) const {
+    const auto found = originals_.empty() ? originals_.end() : originals_.find(id);
+    return found == originals_.end() ? id : found->second;
+  }
   /// The application is told the outcome. An acknowledgement is final.
   void tell(std::span<const RecordId> records, Outcome outcome);
   /// The broker has deleted it on purpose: by retention, by compaction, or after its delivery.
@@ -102,6 +110,7 @@ class BrokerMonitor : public Monitor {
   Duration longest_wait_{0};
   std::vector<std::string> topics_;
   RecordTable records_;
+  FlatMap<RecordId, RecordId> originals_;
   std::vector<bool> superseded_;
   std::vector<bool> producer_runs_;
   bool has_unawaited_records_ = false;

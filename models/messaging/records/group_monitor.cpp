@@ -27,6 +27,7 @@ bool GroupMonitor::wants(const Record& record) const {
 
 bool GroupMonitor::set(RecordId id, Mark mark) {
   const bool had = has(id, mark);
+  id = marked(id, mark);
   if (marks_.size() <= id) marks_.resize(broker_->size());
   marks_[id] |= static_cast<std::uint8_t>(1U << static_cast<unsigned>(mark));
   return had;
@@ -38,6 +39,7 @@ void GroupMonitor::delivered(RecordId id) {
 
 void GroupMonitor::processed(Delivery delivery) {
   const Record& record = broker_->record(delivery.record);
+  set(delivery.record, Mark::read);
   if (set(delivery.record, Mark::processed)) {
     emit(duplicates);
     add_violation(duplicates_, record, [&] {
@@ -107,6 +109,20 @@ void GroupMonitor::dead_lettered(RecordId id) {
   ++dead_letters_;
 }
 
+RecordId GroupMonitor::create_output(RecordId id, BrokerMonitor& target, TopicId topic) {
+  const Record output = broker_->record(id).forwarded_to(topic);
+  const RecordId created = target.create(output, output.origin);
+  std::vector<RecordId>& firsts = outputs_[&target];
+  if (firsts.size() <= id) firsts.resize(broker_->size());
+  RecordId& first = firsts[broker_->original(id)];
+  if (first == 0) {
+    first = created + 1;
+  } else {
+    target.repeats(created, first - 1);
+  }
+  return created;
+}
+
 LagHistory::Sample GroupMonitor::total_lag() const {
   LagHistory::Sample total{now()};
   for (const PartitionLag& lag : broker_->lag(*this)) {
@@ -154,20 +170,21 @@ Time GroupMonitor::check_outcomes(MonitorReport& report, CheckResult& lost, Chec
     const Record& record = broker_->record(id);
     if (!wants(record)) continue;
     last_published = record.published;
-    if (has(id, Mark::processed)) ++aborted.checked;
-    if (has(id, Mark::processed) && record.outcome == Outcome::failed) {
+    if (has(id, Mark::read)) ++aborted.checked;
+    if (has(id, Mark::read) && record.outcome == Outcome::failed) {
       add_violation(aborted, record, [&] {
         return fmt::format("{} processed {}, which was refused or whose transaction was aborted.",
                            service().name(), in_words(id, record));
       });
     }
     if (has(id, Mark::applied)) {
-      ++lost.checked;
+      if (broker_->original(id) == id) ++lost.checked;
       continue;
     }
     const bool excused = has(id, Mark::pending) || has(id, Mark::dead) ||
                          broker_->is_in_flight(record) || broker_->is_superseded(id);
     if (record.outcome != Outcome::ok || excused) continue;
+    set(id, Mark::dead);  // so that a repeat of it is not lost once more
     ++lost.checked;
     report.events.push_back({record.published, &lost_records});
     const auto explain = [&] {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -56,6 +57,8 @@ class GroupMonitor : public Monitor {
   void held(RecordId id) { set(id, Mark::pending); }
   /// The group has given it up, and says so.
   void dead_lettered(RecordId id);
+  /// A new record at `target` for the input `id`, which repeats any made for that input before.
+  RecordId create_output(RecordId id, BrokerMonitor& target, TopicId topic);
 
   void connect() override;
   void sample() override;
@@ -72,9 +75,14 @@ class GroupMonitor : public Monitor {
 
  private:
   friend class Consumer;
-  enum class Mark : std::uint8_t { delivered, processed, applied, dead, pending };
+  /// `read` is of the very record; the others are shared by all that say the same.
+  enum class Mark : std::uint8_t { read, delivered, processed, applied, dead, pending };
 
+  RecordId marked(RecordId id, Mark mark) const {
+    return mark == Mark::read ? id : broker_->original(id);
+  }
   bool has(RecordId id, Mark mark) const {
+    id = marked(id, mark);
     return id < marks_.size() && (marks_[id] >> static_cast<unsigned>(mark) & 1U) != 0;
   }
   /// Returns whether it had the mark already.
@@ -95,6 +103,8 @@ class GroupMonitor : public Monitor {
   std::vector<std::uint8_t> marks_;          ///< by record
   std::vector<std::uint64_t> next_offsets_;  ///< by partition: after the highest one processed
   FlatMap<std::uint64_t, RecordId> newest_;  ///< processed, by a hash of producer, topic and key
+  /// By the broker of the output, then by input: the first output, from 1.
+  std::map<const BrokerMonitor*, std::vector<RecordId>> outputs_;
   LagHistory lags_;
   std::uint64_t duplicate_effects_ = 0;
   std::uint64_t dead_letters_ = 0;

@@ -20,6 +20,9 @@ struct Broker {
 };
 
 inline bool is_broker(const Model& model) { return implements(model, Broker::interface_name); }
+inline bool is_broker(const Upstream& upstream) {
+  return upstream.model != nullptr && is_broker(*upstream.model);
+}
 
 inline OperationKind publish_kind() {
   static const OperationKind kind = custom_kind("publish");

@@ -62,7 +62,8 @@ Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
   co_await compute(parameters_.work);
   const Duration wait = parameters_.wait.sample_duration(random());
   if (wait > Duration::zero()) co_await sleep(wait);
-  bool good = lot(id, context_.endpoint().world().seed) >= parameters_.poison_fraction &&
+  bool good = lot(group_.broker().original(id), context_.endpoint().world().seed) >=
+                  parameters_.poison_fraction &&
               !random().chance(parameters_.failure_fraction);
   if (good && !outputs_.services.empty()) good = co_await call_upstreams(id);
   occupy(-1);
@@ -90,24 +91,26 @@ Task<bool> Worker::call_upstreams(RecordId id) {
 void Worker::publish_outputs(RecordId id, Producer* transaction) {
   // The same records have an output in every attempt.
   const std::uint64_t salt = context_.endpoint().world().seed + 1 + group_.id();
-  if (outputs_.topics.empty() || lot(id, scatter(salt)) >= parameters_.output_fraction) return;
+  if (outputs_.topics.empty() ||
+      lot(group_.broker().original(id), scatter(salt)) >= parameters_.output_fraction)
+    return;
   for (const messaging::Outputs::Topic& output : outputs_.topics) {
-    const Record record = group_.broker().record(id).forwarded_to(output.id);
     messaging::BrokerMonitor& broker = output.producer->broker();
     if (transaction != nullptr && &transaction->broker() == &broker) {
-      transaction->publish(broker.create(record, record.origin));
+      transaction->publish(group_.create_output(id, broker, output.id));
     } else {
-      spawn(publish(*output.producer, record));
+      spawn(publish(id, output));
     }
   }
 }
 
 /// Publishes again until it is acknowledged, which holds up the acknowledgement of its input.
-Task<> Worker::publish(Producer& producer, Record output) {
+Task<> Worker::publish(RecordId input, const messaging::Outputs::Topic& output) {
+  Producer& producer = *output.producer;
   const std::uint64_t number = outputs_begun_++;
   unacknowledged_.insert(unacknowledged_.end(), number);
   for (;;) {
-    const RecordId id = producer.broker().create(output, output.origin);
+    const RecordId id = group_.create_output(input, producer.broker(), output.id);
     const Response response = co_await producer.publish_and_wait(id, 1);
     if (response.accepted()) break;
     co_await sleep(parameters_.call.retry.cap);

@@ -76,7 +76,7 @@ class Worker final : public ModelNode<Worker>, private messaging::Handler {
   std::unique_ptr<messaging::Consumer> make_consumer();
   Task<bool> call_upstreams(messaging::RecordId id);
   void publish_outputs(messaging::RecordId id, messaging::Producer* transaction);
-  Task<> publish(messaging::Producer& producer, messaging::Record output);
+  Task<> publish(messaging::RecordId input, const messaging::Outputs::Topic& output);
   void occupy(std::int64_t change);
 
   const Parameters& parameters_;

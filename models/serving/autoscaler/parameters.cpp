@@ -69,9 +69,11 @@ void Autoscaler::settle(Parameters& parameters, const ServiceView& service, Sett
     parameters.target_utilisation = 0.8;
   }
   const Upstream& behind = service.upstreams.front();
-  const Figures metrics = behind.model->figures(behind.parameters);
-  if (parameters.target_lag &&
-      metrics.position(messaging::consumer_lag) == metrics.kinds().size()) {
+  const auto has_lag = [&] {
+    const Figures metrics = behind.model->figures(behind.parameters);
+    return metrics.position(messaging::consumer_lag) < metrics.kinds().size();
+  };
+  if (parameters.target_lag && !has_lag()) {
     problem("target_lag", fmt::format("\"{}\" consumes from no broker, so it has no lag (use "
                                       "target_utilisation or target_requests)",
                                       behind.name));

@@ -100,7 +100,7 @@ void Microservice::settle(Parameters& parameters, const ServiceView& service, Se
                     {"queue_discipline", "queue_target", "queue_interval"},
                     "has no effect without a queue (set queue above 0, or remove it)", out);
   }
-  const auto is_broker = [](const Upstream& each) { return messaging::is_broker(*each.model); };
+  const auto is_broker = [](const Upstream& each) { return messaging::is_broker(each); };
   if (!std::ranges::is_sorted(service.upstreams, {}, is_broker)) {
     out.problems.push_back({"upstream", "a broker is published to last (move it to the end)"});
   }
@@ -148,7 +148,7 @@ Microservice::Microservice(Context& context, const Parameters& parameters)
       parameters_(parameters),
       threads_(context.endpoint(), threads_of(parameters)) {
   for (const Upstream& upstream : context.service().upstreams) {
-    auto& callers = messaging::is_broker(*upstream.model) ? brokers_ : behind_;
+    auto& callers = messaging::is_broker(upstream) ? brokers_ : behind_;
     callers.push_back(std::make_unique<Caller>(context, upstream, parameters.call));
   }
   if (parameters.calls == Calls::look_aside) {

@@ -18,8 +18,8 @@ std::string metric_text(const Json& service, const std::string& metric, double v
 /// The metrics whose values a monitor's finding quotes, in order.
 std::vector<std::string> metrics_quoted(const Json& service, const Json& finding);
 
-/// The findings of all monitors, with their numbers. First is a service that cannot keep up; then
-/// comes the most important finding of each service, then the second of each, and so on. Among
+/// The findings of all monitors, with their numbers. First comes the
+/// most important finding of each service, then the second of each, and so on. Among
 /// equals, those that count something, such as losses, come first.
 std::vector<Finding> findings_of_monitors(const Json& result);
 

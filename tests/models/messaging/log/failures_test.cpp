@@ -61,6 +61,21 @@ TEST_CASE("when the leader's host dies, the findings tell of the stall and of th
   CHECK(seen("k", "offline_partitions") == 2);
 }
 
+TEST_CASE("what a worker repeats is a duplicate for the next group of the pipeline") {
+  // No offset is committed before the crash at 4 s, so the 300 records until then come again.
+  const Json pipeline = cluster(R"({"services": {
+      "w": {"output_topic": "b", "session_timeout": "6s", "commit_interval": "8s"},
+      "next": {"model": "worker", "on": "dc/w/1", "upstream": "k", "topic": "b"}},
+      "faults": [{"at": "4s", "for": "1s", "crash": "w/0"}]})");
+  const Seen plain(pipeline);
+  CHECK(plain("w", "duplicates") == Within{298, 300});
+  CHECK(plain("next", "duplicate_effects") == Within{297, 300});
+  CHECK(plain("next", "processed") == 1000);
+  const Seen idempotent(patched(pipeline, R"({"services": {"next": {"idempotent": true}}})"));
+  CHECK(idempotent("next", "duplicates") == plain("next", "duplicates"));
+  CHECK(idempotent.holds("exactly_once", "next"));
+}
+
 TEST_CASE("KIP-98: a zombie commits unless it is fenced") {
   const Seen fenced(lesson("consumer_groups/zombie"));
   CHECK(fenced.holds("exactly_once", "billing"));
