@@ -58,7 +58,7 @@ TEST_CASE("when the leader's host dies, the findings tell of the stall and of th
   CHECK(seen.finds("k", "a producer waits 30 s (request_timeout)"));
   CHECK(seen.finds("k", "lost no acknowledged record in this run, but its settings allow that"));
   CHECK(seen("k", "offline_partitions", "before") == 0);
-  CHECK(seen("k", "offline_partitions") == 2);
+  CHECK(seen("k", "offline_partitions") == 1);  // broker 1 leads the partition of "b"
 }
 
 TEST_CASE("what a worker repeats is a duplicate for the next group of the pipeline") {
