@@ -201,7 +201,8 @@ platform "$(pair '' $'\n\n'"$(link l 1ms 1parsec)")"
 answers 2 "p.xml:4: "
 platform "<config><prop id=\"network/model\" value=\"Constant\"/></config>$(pair)"
 answers 0 "<config> (line 2) has no effect"
-answers 0 "p.xml: the platform's <config> (line 2) has no effect" run --trials 2
+answers 0 "p.xml: the platform's <config> (line 2) has no effect" \
+  run --trials 2 --set '/expect=[]'
 round_trip "with <config>" 2
 iconv -t UTF-16 p.xml > wide.xml && mv wide.xml p.xml
 round_trip UTF-16 2

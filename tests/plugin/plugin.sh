@@ -83,10 +83,12 @@ grep -qF "$work/prefix/share/faultline/report/report.mjs is missing" err ||
   complain "without its report program: $(< err)"
 
 # ---- plug-ins can do what built-in models can ----------------------------------------------------
+# A folder "histories" has checkers for `faultline check`, which takes no plug-ins.
 tree=$source/../..
 while read -r header; do
   [[ -f prefix/include/faultline/$header ]] || complain "$header is needed, but not installed"
-done < <(grep -rhoP '^#include ("sim|<faultline)/\K[^">]+' "$tree/models" prefix/include | sort -u)
+done < <(grep -rhoP --exclude-dir=histories '^#include ("sim|<faultline)/\K[^">]+' \
+  "$tree/models" prefix/include | sort -u)
 build_project cache "$source/cache" -DMODEL="$tree/models/caching/cache"
 stampede=("$tree/scenarios/cache/stampede.json" --no-report --plugin cache/libcache_copy.so)
 expect 0 run "${stampede[@]}" --out built-in

@@ -135,7 +135,8 @@ const ParameterTable<Parameters>& Log::parameters() {
              {{"delete", Cleanup::remove, "retention deletes them"},
               {"compact", Cleanup::compact, "they keep only the last record of each key"}})
           .also("log.cleanup.policy"),
-      duration("work", &P::work, "a broker's CPU time per produce or fetch request"),
+      distribution("work", &P::work, Unit::duration,
+                   "a broker's CPU time per produce or fetch request"),
       included(&P::producer, producer_parameters()),
   };
   return table;
@@ -247,9 +248,10 @@ const ParameterTable<ConsumerSettings>& consumer_parameters() {
       integer("max_poll_records", &P::max_poll_records, "on a log: records that one poll returns")
           .between(1, 1'000'000)
           .also("max.poll.records"),
-      duration("commit_interval", &P::commit_interval,
-               "on a log: how often offsets are committed after processing, 0s for every poll; by "
-               "default 5s, or 100ms for transactions")
+      period_or_zero(
+          "commit_interval", &P::commit_interval,
+          "on a log: how often offsets are committed after processing, 0s for every poll; by "
+          "default 5s, or 100ms for transactions")
           .also("auto.commit.interval.ms"),
       choice("isolation", &P::isolation,
              "on a log: which records it reads; by default all, unless it is transactional",

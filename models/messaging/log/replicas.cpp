@@ -63,7 +63,7 @@ Task<Produced> Replicas::on(EndpointId from, const Produce& produce) {
   Turns& turns = turns_.try_emplace(from, broker_.node.endpoint()).first->second;
   const std::uint64_t turn = turns.taken++;
   while (turns.served != turn) co_await turns.next.wait();
-  co_await broker_.node.compute(broker_.parameters.work);
+  co_await broker_.node.compute(broker_.parameters.work.sample_duration(broker_.node.random()));
   const List<Produce::Item>& items = *produce.items;
   List<Replica::Appended> appended;
   appended.reserve(items.size());
@@ -120,7 +120,7 @@ Task<Fetched> Replicas::on(const Fetch& fetch) {
   for (const auto& [partition, position] : fetch.changes) move(session, partition, position);
   ++session.requests;
   if (!session.urgent) co_await session.wake.wait(Fetch::max_wait);
-  co_await broker_.node.compute(broker_.parameters.work);
+  co_await broker_.node.compute(broker_.parameters.work.sample_duration(broker_.node.random()));
   --session.requests;
   if (session.sequence != fetch.sequence) co_return reply;
   reply.status = Status::ok;

@@ -67,7 +67,7 @@ struct Parameters {
   Duration retention = std::chrono::hours(7 * 24);
   std::optional<Bytes> retention_size;
   Cleanup cleanup = Cleanup::remove;
-  Duration work = std::chrono::microseconds(50);
+  Distribution work = Distribution::constant(50e-6);
   ProducerSettings producer;
 
   std::shared_ptr<const Layout> layout;  ///< derived

@@ -17,9 +17,8 @@ const ParameterTable<Parameters>& BatchJob::parameters() {
           .between(1, 1000)
           .also("spark.executor.cores"),
       distribution("work", &JobSettings::work, Unit::duration, "CPU time per record"),
-      duration("heartbeat_timeout", &JobSettings::heartbeat_timeout,
-               "silence after which a node or the driver counts as lost")
-          .at_least(std::chrono::milliseconds(100))
+      period("heartbeat_timeout", &JobSettings::heartbeat_timeout,
+             "silence after which a node or the driver counts as lost")
           .also("spark.network.timeout"),
   };
   static const ParameterTable<Parameters> table{
@@ -50,7 +49,7 @@ const ParameterTable<Parameters>& BatchJob::parameters() {
 }
 
 void BatchJob::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
-  streaming::settle_upstreams(service, out);
+  streaming::settle_job(parameters, service, out);
   if (parameters.speculation) {
     if (service.nodes.size() > 1) return;
     return out.problems.push_back(

@@ -12,7 +12,11 @@ constexpr Duration shortest_wait = std::chrono::milliseconds(1);
 
 }  // namespace
 
-void settle_upstreams(const ServiceView& service, Settlement& out) {
+void settle_job(const JobSettings& settings, const ServiceView& service, Settlement& out) {
+  if (settings.heartbeat_timeout < std::chrono::milliseconds(100)) {
+    out.problems.push_back(
+        {"heartbeat_timeout", "every node would count as lost (use at least 100ms)"});
+  }
   if (service.upstreams.empty()) {
     return out.problems.push_back(
         {"upstream", "a job reads a topic of a log (name one as its first upstream)"});

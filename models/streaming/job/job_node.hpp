@@ -32,7 +32,7 @@ struct JobSettings {
 };
 
 /// For settle(): the first upstream is a log, and the others take writes.
-void settle_upstreams(const ServiceView& service, Settlement& out);
+void settle_job(const JobSettings& settings, const ServiceView& service, Settlement& out);
 
 /// A node, as the coordinator knows it.
 struct Member {

@@ -69,9 +69,8 @@ const ParameterTable<Parameters>& StreamProcessor::parameters() {
           .also("taskmanager.numberOfTaskSlots"),
       distribution("work", &JobSettings::work, Unit::duration,
                    R"(CPU time per record in the last stage, "process", which has the windows)"),
-      duration("heartbeat_timeout", &JobSettings::heartbeat_timeout,
-               "silence after which a node or the coordinator counts as lost")
-          .at_least(std::chrono::milliseconds(100))
+      period("heartbeat_timeout", &JobSettings::heartbeat_timeout,
+             "silence after which a node or the coordinator counts as lost")
           .also("heartbeat.timeout"),
   };
   static const ParameterTable<Parameters> table{
@@ -94,9 +93,10 @@ const ParameterTable<Parameters>& StreamProcessor::parameters() {
       period("watermark_interval", &Parameters::watermark_interval,
              "how often a source emits its watermark")
           .also("pipeline.auto-watermark-interval"),
-      duration("idle_timeout", &Parameters::idle_timeout,
-               "a partition without records for this long no longer holds back the watermark; 0s: "
-               "it always does")
+      period_or_zero(
+          "idle_timeout", &Parameters::idle_timeout,
+          "a partition without records for this long no longer holds back the watermark; 0s: "
+          "it always does")
           .also("table.exec.source.idle-timeout"),
       choice("guarantee", &Parameters::guarantee, "when results become visible",
              {{"exactly_once", Guarantee::exactly_once, "when the next checkpoint completes"},
@@ -115,7 +115,7 @@ const ParameterTable<Parameters>& StreamProcessor::parameters() {
 }
 
 void StreamProcessor::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
-  streaming::settle_upstreams(service, out);
+  streaming::settle_job(parameters, service, out);
   parameters.operators.clear();
   try {
     if (parameters.stages) parameters.operators = parse_stages(*parameters.stages);

@@ -57,7 +57,7 @@ std::uint64_t max_array_tasks(std::string config) {
 /// Calls a command of Slurm without the user's variables that would hide the job from squeue
 /// (SQUEUE_*), replace its array, or keep sbatch from returning.
 CommandResult call_slurm(const std::vector<std::string>& command) {
-  std::vector<std::string> words{"env", "-u", "SBATCH_ARRAY_INX", "-u", "SBATCH_WAIT"};
+  std::vector<std::string> words{"/usr/bin/env", "-u", "SBATCH_ARRAY_INX", "-u", "SBATCH_WAIT"};
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view variable(*entry);
     if (!variable.starts_with("SQUEUE_")) continue;

@@ -44,7 +44,8 @@ TEST_CASE("monitors: placeholders get their units, and other braces stay") {
   CHECK(found.at(0).metric == "lost");
 }
 
-TEST_CASE("monitors: what is bad leads, the first of each before the rest; checks are not listed") {
+TEST_CASE(
+    "monitors: what is bad leads, the first of each before the rest, and no check is listed") {
   Json result = result_with(
       {{"a", monitored(0, 1, {reported("a is fine.", "plain")})},
        {"b", monitored(1, 1, {reported("b lost.", "bad"), reported("b was slow.", "bad")})},
