@@ -18,7 +18,7 @@ namespace faultline::testing {
 inline std::optional<std::filesystem::path> reference_or_skip(const std::filesystem::path& name) {
   const char* const given = std::getenv("FAULTLINE_REFERENCES");
   std::filesystem::path path =
-      given != nullptr ? given : FAULTLINE_SOURCE_DIR "/../shared/references";
+      given != nullptr ? given : "../shared/references";  // tests run in the source tree
   path /= name;
   if (std::filesystem::exists(path)) return path;
   // tests/CMakeLists.txt looks for the first word.

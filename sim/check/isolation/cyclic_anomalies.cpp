@@ -22,6 +22,7 @@ Cyclic find_cyclic(const TransactionHistory& history, const IsolationOptions& op
   Cyclic result;
   result.dependencies = graph.edges();
   std::vector<bool> doubtful;
+  doubtful.reserve(history.transactions.size());
   for (const Transaction& each : history.transactions) {
     doubtful.push_back(each.outcome == Outcome::unknown);
   }

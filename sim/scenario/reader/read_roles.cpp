@@ -111,6 +111,7 @@ void read_role(Reading& reading, const std::string& name, const std::string& poi
   const RoleWord* known = role_word(word);
   if (known == nullptr) {
     std::vector<std::string> names;
+    names.reserve(std::size(role_words));
     for (const RoleWord& each : role_words) {
       names.push_back(fmt::format("{}/{}", deployment, each.word));
     }

@@ -27,10 +27,10 @@ std::vector<Estimate> over_seeds(int seeds, const std::function<Json(int)>& scen
 }
 
 std::vector<Estimate> batches(const char* settings) {
-  const Json scenario = patched(cluster(R"({"services": {"w": null},
+  Json scenario = patched(cluster(R"({"services": {"w": null},
       "workloads": {"p": {"arrivals": {"constant": null, "poisson": "1000/s"},
           "produce": {"size": "90B"}, "stop": "6s"}}})"),
-                                fmt::format(R"({{"services": {{"k": {}}}}})", settings));
+                          fmt::format(R"({{"services": {{"k": {}}}}})", settings));
   return over_seeds(10, [&](int) { return scenario; }, "k", {"records_per_batch", "batch_wait"});
 }
 
@@ -47,7 +47,7 @@ TEST_CASE("batches by size: B records wait (B - 1)/2L") {
 
 TEST_CASE("an outage D leaves a backlog of LD, which is gone after LD/(M - L)") {
   // L = 80/s, M = 100/s, D = 5 s. The backlog counts as drained at 1 % of its peak.
-  const Json scenario =
+  Json scenario =
       cluster(R"({"duration": "50s", "interval": "50ms", "services": {"w": {"work": "10ms"}},
       "workloads": {"p": {"arrivals": {"constant": null, "poisson": "80/s"}, "stop": "50s"}},
       "faults": [{"at": "3s", "for": "5s", "pause": "w/0"}]})");
