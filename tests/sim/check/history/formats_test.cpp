@@ -225,6 +225,7 @@ TEST_CASE("a history of transactions is the same in every format") {
     settings.transactions = 10;
     const TransactionHistory history = TransactionStore(dice, settings).run();
     std::vector<WrittenCall> calls;
+    calls.reserve(history.transactions.size());
     for (const Transaction& each : history.transactions) {
       calls.push_back({each.invoked, each.completed, each.outcome, "txn",
                        steps_written(history, each, false), steps_written(history, each, true)});
