@@ -76,9 +76,8 @@ ssize_t write_filtered(void* cookie, const char* data, std::size_t size) {
 }
 
 /// What it allocates is in use until the process ends.
-void filter_stream(FILE*& file, std::ostream& stream, int descriptor, int buffering) {
-  FILE* const filtered = fopencookie(new FilteredStream{descriptor, {}}, "w",
-                                     {nullptr, write_filtered, nullptr, nullptr});
+void filter_stream(FILE*& file, std::ostream& stream, FilteredStream* state, int buffering) {
+  FILE* const filtered = fopencookie(state, "w", {nullptr, write_filtered, nullptr, nullptr});
   if (filtered == nullptr) throw std::bad_alloc();
   std::setvbuf(filtered, nullptr, buffering, 0);
   file = filtered;  // glibc's standard streams are variables
@@ -89,8 +88,11 @@ void filter_stream(FILE*& file, std::ostream& stream, int descriptor, int buffer
 
 void install_output_filter() {
   marker_prefix();  // before any fork
-  filter_stream(stdout, std::cout, STDOUT_FILENO, isatty(STDOUT_FILENO) != 0 ? _IOLBF : _IOFBF);
-  filter_stream(stderr, std::cerr, STDERR_FILENO, _IONBF);
+  // Never freed either, and still reachable after a stream has been closed.
+  static auto* const out = new FilteredStream{STDOUT_FILENO, {}};
+  static auto* const err = new FilteredStream{STDERR_FILENO, {}};
+  filter_stream(stdout, std::cout, out, isatty(STDOUT_FILENO) != 0 ? _IOLBF : _IOFBF);
+  filter_stream(stderr, std::cerr, err, _IONBF);
 }
 
 std::string unfiltered(char control) {
