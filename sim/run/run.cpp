@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/workload/population.hpp"
 
 namespace faultline {
@@ -60,7 +61,8 @@ Run::Run(const Scenario& scenario, std::optional<FilmSettings> film)
       phases_(faultline::phases(scenario.faults, spans_, Time{scenario.warmup},
                                 Time{scenario.duration})),
       simulation_(std::make_unique<Simulation>(scenario.topology)),
-      world_(world_of(*simulation_, scenario.seed)) {
+      world_(world_of(*simulation_, scenario.seed)),
+      history_(exact_operations_of(scenario)) {
   if (scenario.detect_warmup) throw std::invalid_argument("the warm-up is not known yet");
   if (film) film_.emplace(*film);
   build_services();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/check/consistency/replica_states.hpp"
+#include "sim/check/history/run_history.hpp"
 #include "sim/run/metrics/recorder.hpp"
 #include "sim/run/metrics/request_sampler.hpp"
 #include "sim/run/tracing/film.hpp"
@@ -30,7 +31,9 @@ class Run {
   void simulate(std::function<void(double)> progress = {});
 
   const Scenario& scenario() const { return scenario_; }
-  const History& history() const { return history_; }
+  const RunHistory& history() const { return history_; }
+  /// Whether it has recorded more than the scenario's `exact_operations`.
+  bool large() const { return history_.large(); }
   const std::vector<FaultSpan>& spans() const { return spans_; }
   const std::vector<Strike>& strikes() const { return injector_->strikes(); }
   const std::vector<Phase>& phases() const { return phases_; }
@@ -75,7 +78,7 @@ class Run {
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::unique_ptr<FaultInjector> injector_;
   std::unique_ptr<Recorder> recorder_;
-  History history_;
+  RunHistory history_;
   SessionNumbers numbers_;
   double wall_seconds_ = 0;
 };

@@ -49,7 +49,7 @@ int main(int argc, char** argv) {
     const Analysis analysis = analyse(run);
     const double seconds = stopwatch.seconds();
     const bench::Stopwatch judging;
-    const Verdict verdict = check_linearizable(run.history()).verdict;
+    const Verdict verdict = check_linearizable(run.history().in_memory()).verdict;
     const double judged = judging.seconds();
     const std::uint64_t done = run.history().operations.size();
     bench::print_result(

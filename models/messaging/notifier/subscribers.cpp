@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/check/history/run_history.hpp"
 #include "sim/components/transport/handshake.hpp"
 #include "sim/components/transport/many_connections.hpp"
 #include "sim/core/flat_map.hpp"
@@ -299,7 +300,7 @@ std::vector<Subscribers::Publication>::iterator Subscribers::place_of(Topic& top
 void Subscribers::receive(std::uint32_t number, NewsId news) {
   const Subscriber& self = subscribers_[number];
   const auto write = static_cast<OperationId>(news - 1);
-  if (history_.operations[write].intended < self.since) return;
+  if (std::as_const(history_).operations[write].intended < self.since) return;
   Topic& topic = topics_[self.topic];
   auto publication = place_of(topic, news);
   if (publication == topic.published.end() || publication->news != news) {
@@ -320,11 +321,11 @@ bool Subscribers::record(std::uint32_t number, OperationId write, Time completed
   ++recorded_;
   Subscriber& self = subscribers_[number];
   Operation operation;
-  operation.intended = history_.operations[write].intended;
+  operation.intended = std::as_const(history_).operations[write].intended;
   operation.invoked = now();
   operation.completed = completed;
   operation.key = topics_[self.topic].key;
-  operation.observed = completed == never ? nil : history_.operations[write].written;
+  operation.observed = completed == never ? nil : std::as_const(history_).operations[write].written;
   operation.session = first_session_ + number;
   operation.workload = index_;
   operation.region = regions_[self.region]->number;
@@ -348,7 +349,7 @@ void Subscribers::finish() {
   }
   std::vector<std::vector<Due>> due(topics_.size());
   for (OperationId id = 0; id < history_.operations.size(); ++id) {
-    const Operation& write = history_.operations[id];
+    const Operation& write = std::as_const(history_).operations[id];
     if (!write.writes() && !write.updates()) continue;
     const bool comes_here =
         std::find(authors_.begin(), authors_.end(), write.workload) != authors_.end();
@@ -363,7 +364,7 @@ void Subscribers::finish() {
   for (std::uint32_t number = 0; number < subscribers_.size(); ++number) {
     const Subscriber& self = subscribers_[number];
     for (const Due& each : due[self.topic]) {
-      if (history_.operations[each.write].intended < self.since) continue;
+      if (std::as_const(history_).operations[each.write].intended < self.since) continue;
       if (each.publication != nullptr && each.publication->received[self.seat]) continue;
       if (!record(number, each.write, never)) return;
     }

@@ -138,7 +138,7 @@ class Subscribers final : public Workload {
   World& world_;
   const WorkloadSettings& settings_;
   const SubscriptionSettings& subscription_;
-  History& history_;
+  RunHistory& history_;
   const std::uint16_t index_;
   const std::vector<std::uint16_t> authors_;
   Streams streams_;

@@ -14,6 +14,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "sim/check/history/run_history.hpp"
+
 namespace faultline {
 namespace {
 
@@ -55,7 +57,9 @@ bool has_result(const Operation& operation) {
          operation.more_count > 0;
 }
 
-void append_observed(fmt::memory_buffer& line, const History& history, const Operation& operation) {
+template <class AnyHistory>
+void append_observed(fmt::memory_buffer& line, const AnyHistory& history,
+                     const Operation& operation) {
   if (!has_result(operation)) return;
   append_value(line, operation.observed);
   for (const Value value : history.siblings(operation)) {
@@ -317,18 +321,19 @@ void check_parts(const History& history) {
 
 }  // namespace
 
-void write_history(const History& history, std::ostream& out) {
+template <class AnyHistory>
+static void write_lines(const AnyHistory& history, std::ostream& out) {
   constexpr std::size_t flush_size = std::size_t{1} << 20;
   const std::vector<std::string> workloads = quoted(history.workloads);
   const std::vector<std::string> regions = quoted(history.regions);
   fmt::memory_buffer lines;
-  for (std::size_t id = 0; id < history.operations.size(); ++id) {
-    const Operation& operation = history.operations[id];
+  std::size_t id = 0;
+  for (const Operation& operation : history.operations) {
     fmt::format_to(
         std::back_inserter(lines),
         FMT_COMPILE(
             R"({{"id":{},"session":{},"workload":{},"region":{},"kind":"{}","key":{},"written":)"),
-        id, operation.session, at_or_empty(workloads, operation.workload),
+        id++, operation.session, at_or_empty(workloads, operation.workload),
         at_or_empty(regions, operation.region), name_of(operation.kind), operation.key);
     append_value(lines, operation.written);
     append(lines, R"(,"observed":[)");
@@ -348,10 +353,14 @@ void write_history(const History& history, std::ostream& out) {
     if (lines.size() >= flush_size) {
       out.write(lines.data(), static_cast<std::streamsize>(lines.size()));
       lines.clear();
+      if (!out) return;
     }
   }
   out.write(lines.data(), static_cast<std::streamsize>(lines.size()));
 }
+
+void write_history(const History& history, std::ostream& out) { write_lines(history, out); }
+void write_history(const RunHistory& history, std::ostream& out) { write_lines(history, out); }
 
 History read_history(std::istream& in) {
   History history;

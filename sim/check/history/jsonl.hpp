@@ -19,6 +19,8 @@
 
 namespace faultline {
 
+class RunHistory;
+
 /// A line that is not an operation; the message begins with its number.
 class HistoryFormatError : public std::runtime_error {
  public:
@@ -27,6 +29,7 @@ class HistoryFormatError : public std::runtime_error {
 
 /// Writes every operation of `history`. The stream's state tells whether that succeeded.
 void write_history(const History& history, std::ostream& out);
+void write_history(const RunHistory& history, std::ostream& out);
 
 /// Reads what write_history wrote, or a file by hand: `kind`, `key`, `session`, `invoked`,
 /// `completed` and `outcome` are required, the rest has defaults (`intended` = `invoked`). `id`, if

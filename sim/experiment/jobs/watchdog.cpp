@@ -15,6 +15,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "sim/core/spill_file.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/memory.hpp"
@@ -248,6 +249,8 @@ void stop_if_exhausted() {
     throw;
   } catch (const std::bad_alloc&) {
     stop_out_of_memory();
+  } catch (const SpillError& error) {
+    stop_run("{}: {}", watch->name, error.what());
   } catch (const std::length_error& error) {
     stop_run("{}: the run is too large ({}): {}", watch->name, error.what(), watch->memory_remedy);
   } catch (const std::system_error& error) {  // no room for a thread's stack

@@ -50,7 +50,10 @@ void require_origin(const Json& result, const std::string& path) {
 void add_scenario(Original& original, Scenario scenario, Json stored, const Json& result,
                   const std::string& path) {
   const Json& digest = result["digests"]["scenario"];
-  if (digest != digest_of(stored.dump()) && digest != digest_of(scenario.as_run.dump())) {
+  const auto stands_for = [&](const Json& as_run) {
+    return as_run.is_object() && digest == digest_of(digested_scenario(as_run).dump());
+  };
+  if (!stands_for(stored) && !stands_for(scenario.as_run)) {
     refuse(
         path,
         "is not the scenario that the result came from (it was edited: use faultline run instead)");

@@ -75,15 +75,15 @@ Json measured_in(const Json& result) {
 /// Adds "ended_early" to every phase of every workload: 1 if the workload reached most_operations
 /// before the end of the phase, else 0.
 void mark_phases_cut_short(Json& measured, const Run& run) {
-  const History& history = run.history();
+  const RunHistory& history = run.history();
   for (std::size_t workload = 0; workload < history.workloads.size(); ++workload) {
     const bool ended_early = run.workloads()[workload]->exhausted();
     Time end = never;
     if (ended_early) {
-      const auto last =
-          std::find_if(history.operations.rbegin(), history.operations.rend(),
-                       [&](const Operation& operation) { return operation.workload == workload; });
-      end = last == history.operations.rend() ? Time{} : last->intended;
+      end = Time{};
+      for (const Operation& operation : history.operations) {
+        if (operation.workload == workload) end = operation.intended;
+      }
     }
     Json& phases = measured["workloads"][history.workloads[workload]]["phases"];
     for (const Phase& phase : run.phases())

@@ -104,7 +104,8 @@ void add_origin(Json& summary, const Scenario& scenario, const std::vector<Trial
   std::string results;
   for (const Trial& trial : trials) results += trial.digest;
   const Json as_run = with_seed(scenario, trials.front().seed).as_run;
-  summary["digests"] = {{"scenario", digest_of(as_run.dump())}, {"results", digest_of(results)}};
+  summary["digests"] = {{"scenario", digest_of(digested_scenario(as_run).dump())},
+                        {"results", digest_of(results)}};
   summary["engine"] = {{"compiler", compiler}};
 }
 

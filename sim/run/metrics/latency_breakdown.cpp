@@ -130,7 +130,7 @@ class SpanTree {
 struct SampledOperation {
   Duration latency;
   double weight;
-  const Operation* operation;
+  Time intended;
   SpanIds attempts;
 };
 
@@ -149,8 +149,8 @@ Waterfall waterfall_at(const SpanTree& tree, const std::vector<SampledOperation>
     if (share <= 0) continue;
     waterfall.total += share * seconds(each.latency);
     waterfall.client +=
-        share * seconds(tree.add_calls(each.attempts, each.operation->intended,
-                                       each.operation->completed, share, waterfall.hops, true));
+        share * seconds(tree.add_calls(each.attempts, each.intended, each.intended + each.latency,
+                                       share, waterfall.hops, true));
   }
   return waterfall;
 }
@@ -176,7 +176,7 @@ void add_breakdown(LatencyBreakdown& sum, const LatencyBreakdown& part) {
 
 }  // namespace
 
-std::vector<LatencyBreakdown> break_down_latency(const History& history,
+std::vector<LatencyBreakdown> break_down_latency(const RunHistory& history,
                                                  std::span<const RequestSpan> spans,
                                                  const std::vector<Phase>& phases,
                                                  std::size_t services) {
@@ -210,7 +210,7 @@ std::vector<LatencyBreakdown> break_down_latency(const History& history,
     if (!operation.answered() || operation.part) continue;
     for (const std::size_t i : {*phase, phases.size()}) {
       answered[i][operation.workload].push_back(
-          {operation.latency(), static_cast<double>(first.weight), &operation, attempts});
+          {operation.latency(), static_cast<double>(first.weight), operation.intended, attempts});
     }
   }
   for (std::size_t i = 0; i < result.size(); ++i) {

@@ -47,7 +47,7 @@ struct LatencyBreakdown {
 };
 
 /// By the phase in which operations were to start; the last entry is of all phases.
-std::vector<LatencyBreakdown> break_down_latency(const History& history,
+std::vector<LatencyBreakdown> break_down_latency(const RunHistory& history,
                                                  std::span<const RequestSpan> spans,
                                                  const std::vector<Phase>& phases,
                                                  std::size_t services);

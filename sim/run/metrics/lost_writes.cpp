@@ -1,6 +1,7 @@
 #include "sim/run/metrics/lost_writes.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sim/check/history/real_time.hpp"
@@ -9,11 +10,12 @@
 namespace faultline {
 namespace {
 
-/// Workloads write the number of the operation, from 1. Null for nil and for digests of siblings.
-const Operation* write_of(const History& history, Key key, Value value) {
-  if (value == nil || value > history.operations.size()) return nullptr;
+/// Workloads write the number of the operation, from 1. None for nil and for digests of siblings.
+std::optional<Operation> write_of(const RunHistory& history, Key key, Value value) {
+  if (value == nil || value > history.operations.size()) return std::nullopt;
   const Operation& write = history.operations[value - 1];
-  return write.writes() && write.key == key && write.written == value ? &write : nullptr;
+  return write.writes() && write.key == key && write.written == value ? std::optional(write)
+                                                                      : std::nullopt;
 }
 
 }  // namespace
@@ -27,7 +29,7 @@ class LostWriteFinder::KeyLineage {
     bool survives = false;
   };
 
-  explicit KeyLineage(const History& history) : history_(history) {}
+  explicit KeyLineage(const RunHistory& history) : history_(history) {}
 
   void add(const Holding& now) {
     const bool first = writes_.try_emplace(now.value, Write{now.node, {}, false}).second;
@@ -35,10 +37,10 @@ class LostWriteFinder::KeyLineage {
     if (held == latest_.end()) return latest_.push_back(now);
     const Holding before = std::exchange(*held, now);
     if (before.incarnation != now.incarnation || now.value == nil) return;
-    const Operation* old_write = write_of(history_, now.key, before.value);
-    const Operation* new_write = write_of(history_, now.key, now.value);
-    if (old_write == nullptr) return;
-    if (new_write == nullptr) return merged_.push_back(before.value);
+    const auto old_write = write_of(history_, now.key, before.value);
+    const auto new_write = write_of(history_, now.key, now.value);
+    if (!old_write) return;
+    if (!new_write) return merged_.push_back(before.value);
     const bool rolled_back = precedes(*new_write, *old_write);
     // A deposed leader takes over its successor's data, whether that knew of its writes or not.
     const bool overruled = before.depositions != now.depositions && !first;
@@ -61,7 +63,7 @@ class LostWriteFinder::KeyLineage {
   }
 
  private:
-  const History& history_;
+  const RunHistory& history_;
   FlatMap<Value, Write> writes_;
   std::vector<Holding> latest_;
   std::vector<Value> merged_;  ///< into siblings, which cannot be followed further
@@ -99,12 +101,12 @@ bool LostWriteFinder::left_behind(EndpointId node, const std::vector<EndpointId>
          });
 }
 
-std::vector<LostWrite> LostWriteFinder::find(const History& history,
+std::vector<LostWrite> LostWriteFinder::find(const RunHistory& history,
                                              const ReplicasOf& replicas_of) {
   for (const Holding& holding : log_) {
-    const Operation* write = write_of(history, holding.key, holding.value);
+    const auto write = write_of(history, holding.key, holding.value);
     Time& progress = nodes_[holding.node].progress;
-    if (write != nullptr) progress = std::max(progress, write->invoked);
+    if (write) progress = std::max(progress, write->invoked);
   }
   std::ranges::stable_sort(log_, {}, &Holding::key);
   std::ranges::sort(counted_);
@@ -121,8 +123,8 @@ std::vector<LostWrite> LostWriteFinder::find(const History& history,
       kept.push_back(held.value);
     }
     for (const auto& [value, fate] : lineage.resolve(std::move(kept))) {
-      const Operation* write = write_of(history, key, value);
-      if (fate.survives || write == nullptr || write->outcome != Outcome::ok) continue;
+      const auto write = write_of(history, key, value);
+      if (fate.survives || !write || write->outcome != Outcome::ok) continue;
       if (std::ranges::binary_search(counted_, value)) continue;
       const std::vector<Time>& failures = nodes_[fate.first_holder].failures;
       const auto failure = std::ranges::lower_bound(failures, write->invoked);

@@ -10,7 +10,7 @@
 #include <map>
 #include <vector>
 
-#include "sim/check/history/operation.hpp"
+#include "sim/check/history/run_history.hpp"
 #include "sim/model/observer.hpp"
 
 namespace faultline {
@@ -36,7 +36,7 @@ class LostWriteFinder {
   /// The nodes that should hold `key`, in the replica group of a node.
   using ReplicasOf = std::function<std::vector<EndpointId>(Key, EndpointId)>;
   /// Once, after the run: the lost writes that the model has not counted.
-  std::vector<LostWrite> find(const History& history, const ReplicasOf& replicas_of);
+  std::vector<LostWrite> find(const RunHistory& history, const ReplicasOf& replicas_of);
 
  private:
   struct Holding {

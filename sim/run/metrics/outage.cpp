@@ -10,7 +10,7 @@ namespace faultline {
 namespace {
 
 /// The operations that were to start in [from, to).
-OperationIds intended_in(const History& history, OperationIds operations, Time from, Time to) {
+OperationIds intended_in(const RunHistory& history, OperationIds operations, Time from, Time to) {
   const auto intended = [&](OperationId id) { return history.operations[id].intended; };
   const auto first = std::ranges::lower_bound(operations, from, {}, intended);
   return {first, std::ranges::lower_bound(first, operations.end(), to, {}, intended)};
@@ -31,7 +31,7 @@ struct AnswerGap {
 
 /// The gaps of at least `shortest_outage`. Answers come nearly in order, so that merging them into
 /// runs as they come is cheaper than sorting them.
-std::vector<AnswerGap> gaps_between_answers(const History& history, OperationIds operations) {
+std::vector<AnswerGap> gaps_between_answers(const RunHistory& history, OperationIds operations) {
   struct Run {
     Time first;
     Time last;
@@ -61,7 +61,7 @@ std::vector<AnswerGap> gaps_between_answers(const History& history, OperationIds
 
 /// A failure belongs to the gap in which its operation started, a late answer to each gap through
 /// which it was awaited.
-void assign_suspects(const History& history, OperationIds operations, Duration late,
+void assign_suspects(const RunHistory& history, OperationIds operations, Duration late,
                      std::vector<AnswerGap>& gaps) {
   for (const OperationId id : operations) {
     const Operation& operation = history.operations[id];
@@ -75,7 +75,7 @@ void assign_suspects(const History& history, OperationIds operations, Duration l
 }
 
 /// Of the operations that were over before `completed_by`.
-double failure_share(const History& history, OperationIds operations, Time completed_by) {
+double failure_share(const RunHistory& history, OperationIds operations, Time completed_by) {
   double completed = 0;
   double failed = 0;
   for (const OperationId id : operations) {
@@ -93,7 +93,7 @@ struct Surroundings {
   Duration median_latency_after{0};
 };
 
-Surroundings surroundings_of(const History& history, OperationIds operations,
+Surroundings surroundings_of(const RunHistory& history, OperationIds operations,
                              const AnswerGap& gap) {
   constexpr std::size_t sample = 30;
   OperationIds before = intended_in(history, operations, Time{}, gap.from);
@@ -111,8 +111,9 @@ Surroundings surroundings_of(const History& history, OperationIds operations,
 /// Where requests are few, a service that is merely slow, or that fails some of them, leaves gaps
 /// too. So a gap is an outage only if more operations suffered in a row than its surroundings
 /// explain. Where a fault began, little evidence is enough.
-std::optional<Outage> outage_in(const History& history, const AnswerGap& gap, Surroundings around,
-                                Duration late, std::span<const FaultSpan> faults) {
+std::optional<Outage> outage_in(const RunHistory& history, const AnswerGap& gap,
+                                Surroundings around, Duration late,
+                                std::span<const FaultSpan> faults) {
   const Duration held = std::max(late, around.median_latency_after + shortest_outage);
   Outage outage{never, Time{}};
   double suffered = 0;
@@ -143,7 +144,7 @@ std::optional<Outage> outage_in(const History& history, const AnswerGap& gap, Su
 
 /// When clients were served again after a fault at `from`; none if not by `to`. Failures end where
 /// their running excess over the `tolerated` share peaks (a CUSUM change point).
-std::optional<Time> recovered_at(const History& history, OperationIds operations,
+std::optional<Time> recovered_at(const RunHistory& history, OperationIds operations,
                                  std::span<const Outage> outages, double tolerated, Time from,
                                  Time to) {
   Time recovered = from;
@@ -177,7 +178,7 @@ std::optional<Time> recovered_at(const History& history, OperationIds operations
 
 }  // namespace
 
-Duration late_threshold(const History& history, OperationIds operations) {
+Duration late_threshold(const RunHistory& history, OperationIds operations) {
   constexpr std::size_t max_sample = 500;  // of each part
   const std::size_t parts = std::clamp<std::size_t>(operations.size() / 20, 4, 32);
   std::vector<Duration> tails;
@@ -194,7 +195,7 @@ Duration late_threshold(const History& history, OperationIds operations) {
   return shortest_outage + (tails.empty() ? Duration::zero() : 2 * select_quantile(tails, 0.25));
 }
 
-std::vector<Outage> find_outages(const History& history, OperationIds operations,
+std::vector<Outage> find_outages(const RunHistory& history, OperationIds operations,
                                  std::span<const FaultSpan> faults, Time from, Time to) {
   const Duration late = late_threshold(history, operations);
   std::vector<AnswerGap> gaps = gaps_between_answers(history, operations);
@@ -211,7 +212,7 @@ std::vector<Outage> find_outages(const History& history, OperationIds operations
   return outages;
 }
 
-std::vector<Recovery> find_recoveries(const History& history, OperationIds operations,
+std::vector<Recovery> find_recoveries(const RunHistory& history, OperationIds operations,
                                       std::span<const Outage> outages,
                                       std::span<const FaultSpan> faults, Time from, Time to) {
   std::vector<Recovery> recoveries;

@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "sim/check/history/operation.hpp"
+#include "sim/check/history/run_history.hpp"
 #include "sim/scenario/fault/settings.hpp"
 
 namespace faultline {
@@ -31,10 +31,10 @@ struct Outage {
 
 /// The latency above which an answer counts as late: twice the p99 of the calmer parts of the run,
 /// plus `shortest_outage`.
-Duration late_threshold(const History& history, OperationIds operations);
+Duration late_threshold(const RunHistory& history, OperationIds operations);
 
 /// The outages of `operations` between `from` and `to`, in order. `faults` ascend by start.
-std::vector<Outage> find_outages(const History& history, OperationIds operations,
+std::vector<Outage> find_outages(const RunHistory& history, OperationIds operations,
                                  std::span<const FaultSpan> faults, Time from, Time to);
 
 /// For each fault that starts between `from` and `to`: how long it took until `outages` (of any
@@ -43,7 +43,7 @@ struct Recovery {
   std::size_t span = 0;           ///< index into `faults`
   std::optional<Duration> after;  ///< none: not before the next fault, or the end
 };
-std::vector<Recovery> find_recoveries(const History& history, OperationIds operations,
+std::vector<Recovery> find_recoveries(const RunHistory& history, OperationIds operations,
                                       std::span<const Outage> outages,
                                       std::span<const FaultSpan> faults, Time from, Time to);
 

@@ -312,7 +312,7 @@ void Recorder::watch_writes() {
   }
 }
 
-void Recorder::count_lost_writes(const History& history, const std::vector<FaultSpan>& faults) {
+void Recorder::count_lost_writes(const RunHistory& history, const std::vector<FaultSpan>& faults) {
   for (std::size_t i = 0; i < services_.size(); ++i) {
     auto& finder = lost_writes_[i];
     if (!finder) continue;

@@ -65,7 +65,7 @@ class Recorder : public Observer {
   void watch_writes();
   /// After finish(): adds the writes that were lost with a node to those that models have counted,
   /// each in the phase of the latest fault before its loss.
-  void count_lost_writes(const History& history, const std::vector<FaultSpan>& faults);
+  void count_lost_writes(const RunHistory& history, const std::vector<FaultSpan>& faults);
 
   struct Healing {
     std::size_t service = 0;

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/check/history/operation.hpp"
+#include "sim/check/history/run_history.hpp"
 #include "sim/core/event_queue.hpp"
 #include "sim/model/observer.hpp"
 #include "sim/run/metrics/call_counter.hpp"
@@ -38,7 +38,7 @@ class RequestSampler : public MessageObserver {
 
   /// `services`: of each node, by endpoint; clients come after all nodes. `next` sees every message
   /// as if it were the only observer, and must number them below 2^32; it may be null.
-  RequestSampler(const EventQueue& queue, const History& history,
+  RequestSampler(const EventQueue& queue, const RunHistory& history,
                  std::vector<std::uint32_t> services, CallCounter calls, MessageObserver* next)
       : queue_(queue),
         history_(history),
@@ -70,7 +70,7 @@ class RequestSampler : public MessageObserver {
   RequestSpan* span_for(Cause cause);
 
   const EventQueue& queue_;
-  const History& history_;
+  const RunHistory& history_;
   std::vector<std::uint32_t> services_;
   CallCounter calls_;
   MessageObserver* next_;

@@ -65,7 +65,7 @@ std::size_t stretch_of(const Operation& operation, std::uint16_t workload, const
   return stretch_at(operation.intended, phase);
 }
 
-Sums sums_of(const History& history, std::uint16_t workload, const Phase& phase,
+Sums sums_of(const RunHistory& history, std::uint16_t workload, const Phase& phase,
              std::span<const Duration> values, Duration late) {
   Sums sums;
   const Duration length = phase.to - phase.from;
@@ -158,7 +158,7 @@ bool is_undisturbed(const Phase& phase) {
   return phase.name == steady || phase.name == before_faults;
 }
 
-std::vector<RunFigure> intervals_of_run(const History& history, std::uint16_t workload,
+std::vector<RunFigure> intervals_of_run(const RunHistory& history, std::uint16_t workload,
                                         const Phase& phase, const Tally& tally, Duration late) {
   const Sums sums = sums_of(history, workload, phase, values_of_quantiles(tally.latencies), late);
   std::vector<RunFigure> figures;
@@ -177,9 +177,9 @@ std::vector<RunFigure> intervals_of_run(const History& history, std::uint16_t wo
   return figures;
 }
 
-RunFigure stale_fraction_of_run(const History& history, std::uint16_t workload, const Phase& phase,
-                                std::span<const OperationId> stale, const StalenessTally& tally,
-                                Duration late) {
+RunFigure stale_fraction_of_run(const RunHistory& history, std::uint16_t workload,
+                                const Phase& phase, std::span<const OperationId> stale,
+                                const StalenessTally& tally, Duration late) {
   constexpr const char* metric = "stale_fraction";
   if (tally.reads < least_operations) {
     return {metric, std::nullopt,

@@ -25,14 +25,14 @@ bool is_undisturbed(const Phase& phase);
 
 /// Availability, throughput, goodput, attempts, and the mean and quantiles of latencies. `tally` is
 /// that of the workload in the phase, latencies ascending; `late` as for tally_phases().
-std::vector<RunFigure> intervals_of_run(const History& history, std::uint16_t workload,
+std::vector<RunFigure> intervals_of_run(const RunHistory& history, std::uint16_t workload,
                                         const Phase& phase, const Tally& tally,
                                         Duration late = Duration::max());
 
 /// The share of reads that were `stale`, which only a judge of the history knows. Those of other
 /// workloads and phases are passed over; `tally` is that of the workload in the phase.
-RunFigure stale_fraction_of_run(const History& history, std::uint16_t workload, const Phase& phase,
-                                std::span<const OperationId> stale, const StalenessTally& tally,
-                                Duration late = Duration::max());
+RunFigure stale_fraction_of_run(const RunHistory& history, std::uint16_t workload,
+                                const Phase& phase, std::span<const OperationId> stale,
+                                const StalenessTally& tally, Duration late = Duration::max());
 
 }  // namespace faultline

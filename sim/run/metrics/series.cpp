@@ -51,7 +51,7 @@ Duration default_interval(Duration duration) {
   return from_seconds(10 * decade);
 }
 
-WorkloadSeries::WorkloadSeries(const History& history, std::uint16_t workload, Duration interval,
+WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload, Duration interval,
                                Time end)
     : history_(history), name_(history.workloads[workload]), length_(interval), end_(end) {
   intervals_.resize(static_cast<std::size_t>((end - Time{} + interval - Duration{1}) / interval));

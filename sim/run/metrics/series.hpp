@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/history/operation.hpp"
+#include "sim/check/history/run_history.hpp"
 #include "sim/core/time.hpp"
 #include "sim/run/metrics/tally.hpp"
 
@@ -31,7 +31,7 @@ Duration default_interval(Duration duration);
 class WorkloadSeries {
  public:
   /// Up to `end`. `history` must outlive it.
-  WorkloadSeries(const History& history, std::uint16_t workload, Duration interval, Time end);
+  WorkloadSeries(const RunHistory& history, std::uint16_t workload, Duration interval, Time end);
 
   /// Says that one of the workload's reads was stale, for how long and by how many versions.
   void add_stale(const Operation& read, Duration behind, std::uint32_t versions);
@@ -52,7 +52,7 @@ class WorkloadSeries {
     return static_cast<std::size_t>((operation.intended - Time{}) / length_);
   }
 
-  const History& history_;
+  const RunHistory& history_;
   const std::string& name_;
   Duration length_;
   Time end_;  ///< the last interval may be shorter

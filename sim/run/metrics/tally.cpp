@@ -122,7 +122,7 @@ void count_completion(const Operation& operation, const std::vector<Phase>& phas
 }  // namespace
 
 /// All successes are sorted once, so that every population gets its latencies in order.
-std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workload,
+std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t workload,
                                      const std::vector<Phase>& phases, Duration late) {
   std::vector<PhaseTally> tallies(phases.size() + 1);
   const std::size_t regions = std::max<std::size_t>(1, history.regions.size());

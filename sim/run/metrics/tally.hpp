@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sim/check/consistency/query_answers.hpp"
-#include "sim/check/history/operation.hpp"
+#include "sim/check/history/run_history.hpp"
 #include "sim/run/metrics/latency.hpp"
 #include "sim/scenario/fault/settings.hpp"
 
@@ -109,7 +109,7 @@ std::optional<std::size_t> phase_of(const std::vector<Phase>& phases, const Oper
                                     Duration late);
 
 /// One workload's figures by phase; the last entry is the whole of them ("all").
-std::vector<PhaseTally> tally_phases(const History& history, std::uint16_t workload,
+std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t workload,
                                      const std::vector<Phase>& phases,
                                      Duration late = Duration::max());
 

@@ -175,7 +175,7 @@ std::string names_of(const History& history, const std::vector<std::uint16_t>& w
 
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
                                      std::vector<std::uint16_t> workloads) {
-  const History& history = run.history();
+  const History& history = run.history().in_memory();
   const std::string of = names_of(history, workloads);
   CheckOptions options;
   options.workloads = std::move(workloads);
@@ -212,7 +212,7 @@ Json run_checkers(const Run& run) {
     if (options.workloads.empty()) continue;
     for (const Checker* checker : scenario.services[service].checkers) {
       CheckResult result = checker->check != nullptr
-                               ? checker->check(run.history(), options)
+                               ? checker->check(run.history().in_memory(), options)
                                : reported(run.recorder().reports()[service], checker->name);
       if (result.checked == 0) leave_unknown(result, "There was no operation to check.");
       const auto uses = std::ranges::count_if(scenario.services, [&](const ServiceSettings& other) {
@@ -220,7 +220,8 @@ Json run_checkers(const Run& run) {
       });
       const std::string suffix = uses > 1 ? " of " + scenario.services[service].name : "";
       checks[std::string(checker->name) + suffix] =
-          check_json(run.history(), result, names_of(run.history(), options.workloads));
+          check_json(run.history().in_memory(), result,
+                     names_of(run.history().in_memory(), options.workloads));
       if (checker->check == nullptr) {
         checks[std::string(checker->name) + suffix]["service"] = scenario.services[service].name;
       }
@@ -231,7 +232,7 @@ Json run_checkers(const Run& run) {
 
 std::set<OperationId> find_lost_updates(const Run& run, std::size_t service,
                                         const std::vector<std::uint16_t>& workloads) {
-  const History& history = run.history();
+  const History& history = run.history().in_memory();
   const KeyIndex index(history, workloads);
   std::set<OperationId> lost;
   for (const LostUpdate& update : find_overwritten_updates(history, index)) {

@@ -8,12 +8,24 @@
 #include <xxhash.h>
 
 #include "sim/run/result/digest.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 
 namespace faultline {
 
 std::string digest_of(std::string_view content) {
   const XXH128_hash_t hash = XXH3_128bits(content.data(), content.size());
   return fmt::format("{:016x}{:016x}", hash.high64, hash.low64);
+}
+
+Json digested_scenario(Json as_run) {
+  as_run.erase(exact_operations_key);
+  if (!as_run.contains("workloads")) return as_run;
+  for (Json& workload : as_run["workloads"]) {
+    const auto limit = workload.find("most_operations");
+    if (limit != workload.end() && *limit == WorkloadSettings{}.most_operations)
+      *limit = 10'000'000;
+  }
+  return as_run;
 }
 
 std::string digest_of_file(const std::string& path) {

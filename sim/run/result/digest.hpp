@@ -6,11 +6,17 @@
 #include <string_view>
 
 #include "sim/core/random.hpp"
+#include "sim/scenario/reader/document.hpp"
 
 namespace faultline {
 
 /// XXH3 with 128 bits (Collet, xxHash 0.8) as 32 hexadecimal digits: the same on every machine.
 std::string digest_of(std::string_view content);
+
+/// A scenario as run, in the form that digests are taken of: without "exact_operations", which does
+/// not change the simulation, and with the default "most_operations" of release 0.1, so that
+/// results keep their digests.
+Json digested_scenario(Json as_run);
 
 /// Of what is in a file; of nothing if it cannot be read.
 std::string digest_of_file(const std::string& path);

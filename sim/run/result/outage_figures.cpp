@@ -35,7 +35,7 @@ void add_understated(Json& names, const std::string& prefix, const Json& metrics
 }  // namespace
 
 WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload) : run_(run) {
-  const History& history = run.history();
+  const RunHistory& history = run.history();
   std::vector<OperationId> all;
   std::map<OperationKind, std::size_t> kinds;  // with the number of operations of each
   std::map<std::uint16_t, std::size_t> regions;

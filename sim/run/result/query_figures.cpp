@@ -16,7 +16,7 @@ std::vector<QueryAnswer> answers_to_queries(const Run& run, std::uint16_t worklo
       writers.push_back(other);
     }
   }
-  return measure_queries(run.history(), workload, asking.query.values, writers);
+  return measure_queries(run.history().in_memory(), workload, asking.query.values, writers);
 }
 
 Json figures_of_queries(const QueryTally& tally) {

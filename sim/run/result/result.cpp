@@ -102,7 +102,7 @@ class Analyst {
     result["scenario"] = scenario_.name;
     result["description"] = scenario_.description;
     result["seed"] = scenario_.seed;
-    result["digests"] = {{"scenario", digest_of(scenario_.as_run.dump())},
+    result["digests"] = {{"scenario", digest_of(digested_scenario(scenario_.as_run).dump())},
                          {"streams", digest_of(run_.stream_digests())}};
     result["duration"] = seconds(scenario_.duration);
     result["warmup"] = seconds(scenario_.warmup);
@@ -607,7 +607,7 @@ class Analyst {
 
   const Run& run_;
   const Scenario& scenario_;
-  const History& history_;
+  const RunHistory& history_;
   Analysis analysis_;
   Json workloads_;
   Json checks_ = Json::object();

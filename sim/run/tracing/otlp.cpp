@@ -30,7 +30,7 @@ std::string nanoseconds(Time at) {
 
 /// Differs between runs, and is the same for the same scenario and seed wherever its file is.
 std::string run_identity(const Run& run) {
-  Json scenario = run.scenario().as_run;
+  Json scenario = digested_scenario(run.scenario().as_run);
   scenario.erase("folder");
   return digest_of(fmt::format("{} {} {}", scenario.dump(), run.scenario().seed,
                                digest_of(run.stream_digests())));

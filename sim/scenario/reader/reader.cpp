@@ -8,6 +8,7 @@
 
 #include "sim/core/escape.hpp"
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/platform_use.hpp"
 #include "sim/scenario/reader/reading.hpp"
@@ -109,6 +110,9 @@ void read_all(Reading& reading, const Located& whole) {
     reading.fill("/name", scenario.name);
   }
   if (const auto at = root.take(max_events_key)) reading.whole_number(*at, 1, largest_max_events);
+  if (const auto at = root.take(exact_operations_key)) {
+    reading.whole_number(*at, 1, std::numeric_limits<OperationId>::max());
+  }
   read_length(reading);
   read_warmup(reading, root);
   read_topology(reading, root);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/reader/aliases.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/presets.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -540,6 +541,12 @@ Json schema_of(const Registry& registry) {
        {max_events_key,
         described({{"type", "integer"}, {"minimum", 1}},
                   "stop the run after this many events; default: stop it if it will not end")},
+       {exact_operations_key,
+        described({{"type", "integer"},
+                   {"minimum", 1},
+                   {"maximum", std::numeric_limits<OperationId>::max()},
+                   {"default", default_exact_operations}},
+                  "above this many operations, quantiles are approximate and checks are sampled")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",

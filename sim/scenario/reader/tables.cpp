@@ -135,7 +135,7 @@ const ParameterTable<WorkloadSettings>& workload() {
               {"by_key", Rule::by_key, "the node chosen by a hash of the key"}}),
       integer("most_operations", &WorkloadSettings::most_operations,
               "the workload stops after this many operations")
-          .between(1, 100'000'000),
+          .between(1, std::numeric_limits<OperationId>::max()),
   };
   return table;
 }

@@ -67,9 +67,7 @@ bool OperationLog::end(OperationId number, const Response& response) {
 void OperationLog::note_observed(Operation& operation, std::span<const Value> observed) {
   if (observed.empty()) return;
   operation.observed = observed.front();
-  operation.more_begin = static_cast<std::uint32_t>(history_.more.size());
-  operation.more_count = static_cast<std::uint16_t>(observed.size() - 1);
-  history_.more.insert(history_.more.end(), observed.begin() + 1, observed.end());
+  history_.set_siblings(operation, observed.subspan(1));
 }
 
 }  // namespace faultline

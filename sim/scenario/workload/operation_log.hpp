@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <span>
 
+#include "sim/check/history/run_history.hpp"
 #include "sim/model/request.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
@@ -26,7 +27,7 @@ class OperationLog {
   void note_observed(Operation& operation, std::span<const Value> observed);
 
   const EventQueue& queue_;
-  History& history_;
+  RunHistory& history_;
   std::uint16_t workload_;
 };
 

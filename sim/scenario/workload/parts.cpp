@@ -2,7 +2,8 @@
 
 namespace faultline {
 
-Shared<Statements> record_parts(History& history, std::span<const Key> keys, std::size_t writes,
+template <class AnyHistory>
+Shared<Statements> record_parts(AnyHistory& history, std::span<const Key> keys, std::size_t writes,
                                 Value first) {
   Operation& whole = history.operations.back();
   whole.key = keys.size() + writes;
@@ -22,21 +23,28 @@ Shared<Statements> record_parts(History& history, std::span<const Key> keys, std
   return Shared<Statements>::make(keys, writes, first);
 }
 
-std::span<Operation> parts_of(History& history, OperationId transaction) {
+std::span<const Operation> parts_of(const History& history, OperationId transaction) {
   const Operation& whole = history.operations[transaction];
   if (whole.kind != OperationKind::transaction) return {};
   return std::span(history.operations).subspan(transaction + 1, whole.key);
 }
 
-void close_parts(History& history, OperationId transaction, std::span<const Value> observed) {
+template <class AnyHistory>
+void close_parts(AnyHistory& history, OperationId transaction, std::span<const Value> observed) {
   const Operation& whole = history.operations[transaction];
-  const std::span<Operation> parts = parts_of(history, transaction);
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    parts[i].completed = whole.completed;
-    parts[i].outcome = whole.outcome;
-    parts[i].error = whole.error;
-    if (parts[i].reads() && i < observed.size()) parts[i].observed = observed[i];
+  if (whole.kind != OperationKind::transaction) return;
+  for (std::size_t i = 0; i < whole.key; ++i) {
+    Operation& part = history.operations[transaction + i + 1];
+    part.completed = whole.completed;
+    part.outcome = whole.outcome;
+    part.error = whole.error;
+    if (part.reads() && i < observed.size()) part.observed = observed[i];
   }
 }
+
+template Shared<Statements> record_parts(History&, std::span<const Key>, std::size_t, Value);
+template Shared<Statements> record_parts(RunHistory&, std::span<const Key>, std::size_t, Value);
+template void close_parts(History&, OperationId, std::span<const Value>);
+template void close_parts(RunHistory&, OperationId, std::span<const Value>);
 
 }  // namespace faultline

@@ -4,19 +4,24 @@
 
 #include <span>
 
+#include "sim/check/history/run_history.hpp"
 #include "sim/model/request.hpp"
 
 namespace faultline {
 
+// `AnyHistory` is History or RunHistory.
+
 /// Puts the parts of the transaction that was recorded last behind it; they have what it has in
 /// common with them. Returns the statements to ask for, whose values begin with `first`.
-Shared<Statements> record_parts(History& history, std::span<const Key> keys, std::size_t writes,
+template <class AnyHistory>
+Shared<Statements> record_parts(AnyHistory& history, std::span<const Key> keys, std::size_t writes,
                                 Value first);
 
 /// Of an operation that is no transaction: none.
-std::span<Operation> parts_of(History& history, OperationId transaction);
+std::span<const Operation> parts_of(const History& history, OperationId transaction);
 
 /// Once the whole has ended: the parts have ended with it, and have read this.
-void close_parts(History& history, OperationId transaction, std::span<const Value> observed);
+template <class AnyHistory>
+void close_parts(AnyHistory& history, OperationId transaction, std::span<const Value> observed);
 
 }  // namespace faultline

@@ -32,8 +32,7 @@ void Population::start() {
       std::min(arrivals_.expected() * 1.01 + 100, static_cast<double>(settings_.most_operations)) *
       generator_.records_per_operation();
   constexpr double most_reserved = 20e6;
-  history_.operations.reserve(history_.operations.capacity() +
-                              static_cast<std::size_t>(std::min(records, most_reserved)));
+  history_.operations.reserve_more(static_cast<std::size_t>(std::min(records, most_reserved)));
   if (open_) {
     schedule_next_arrival();
   } else if (settings_.start < settings_.stop) {

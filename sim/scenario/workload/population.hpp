@@ -63,7 +63,7 @@ class Population final : public Workload {
 
   World& world_;
   const WorkloadSettings& settings_;
-  History& history_;
+  RunHistory& history_;
   const bool open_;
   RandomStream arrival_stream_;
   ArrivalProcess arrivals_;

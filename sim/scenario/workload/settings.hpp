@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -150,7 +151,8 @@ struct WorkloadSettings {
   std::shared_ptr<void> parameters;  ///< of the type
   Time start{};
   Time stop = never;
-  std::uint64_t most_operations = 10'000'000;  ///< the workload ends there and the result says so
+  /// The workload ends there and the result says so. By default as many as a run can number.
+  std::uint64_t most_operations = std::numeric_limits<OperationId>::max();
 };
 
 }  // namespace faultline

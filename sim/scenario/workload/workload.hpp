@@ -32,13 +32,15 @@
 
 namespace faultline {
 
+class RunHistory;  // sim/check/history/run_history.hpp
+
 /// What a workload is made from. What it refers to outlives the workload.
 struct WorkloadContext {
   World& world;
   const WorkloadSettings& settings;
   const Service& target;
   std::span<const HostId> client_hosts;  ///< by site (WorkloadSettings::from)
-  History& history;
+  RunHistory& history;
   SessionNumbers& numbers;
   std::uint16_t index;  ///< in History::workloads
   /// The workloads whose requests reach the target.

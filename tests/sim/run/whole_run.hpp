@@ -21,7 +21,7 @@ class WholeRun {
     run_.simulate();
   }
   const Scenario& scenario() const { return scenario_; }
-  const History& history() const { return run_.history(); }
+  const History& history() const { return run_.history().in_memory(); }
   const Run& run() const { return run_; }
   Json result() const { return analyse(run_).result; }
   Analysis analysis() const { return analyse(run_); }
