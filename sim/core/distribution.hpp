@@ -52,7 +52,7 @@ class Distribution {
   double sample(RandomStream& random) const;
   /// Seconds as a span; draws below zero (a normal has them) become zero.
   Duration sample_duration(RandomStream& random) const {
-    const double drawn = sample(random);
+    const double drawn = is_constant() ? offset_ + first_ : sample(random);
     return drawn > 0 ? from_seconds(drawn) : Duration::zero();
   }
 

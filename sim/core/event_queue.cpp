@@ -1,5 +1,9 @@
 #include "sim/core/event_queue.hpp"
 
+#include <algorithm>
+
+#include "sim/core/cache_lines.hpp"
+
 namespace faultline {
 namespace {
 
@@ -17,16 +21,13 @@ constexpr std::uint32_t generation_in(std::uint64_t timer) {
 
 }  // namespace
 
-std::uint64_t EventQueue::claim(EventHandler handler, void* target, std::uint64_t argument) {
-  std::uint32_t slot;
-  if (free_slots_.empty()) {
-    slot = static_cast<std::uint32_t>(slots_.size());
+inline std::uint64_t EventQueue::claim(EventHandler handler, void* target, std::uint64_t argument) {
+  if (free_slot_ == no_slot) [[unlikely]] {
     slots_.emplace_back();
-  } else {
-    slot = free_slots_.back();
-    free_slots_.pop_back();
+    free_slot_ = static_cast<std::uint32_t>(slots_.size() - 1);
   }
-  Slot& claimed = slots_[slot];
+  Slot& claimed = slots_[free_slot_];
+  const std::uint32_t slot = std::exchange(free_slot_, claimed.next_free);
   claimed.handler = handler;
   claimed.target = target;
   claimed.argument = argument;
@@ -35,14 +36,6 @@ std::uint64_t EventQueue::claim(EventHandler handler, void* target, std::uint64_
 
 bool EventQueue::pending_timer(std::uint64_t timer) const {
   return slots_[slot_in(timer)].generation == generation_in(timer);
-}
-
-void EventQueue::cancel(TimerId timer) {
-  if (!timer) return;
-  Slot& slot = slots_[timer.slot_];
-  if (slot.generation != timer.generation_) return;
-  if (++slot.generation == 0) slot.generation = 1;
-  free_slots_.push_back(timer.slot_);
 }
 
 void EventQueue::fire(std::uint64_t timer) {
@@ -63,7 +56,7 @@ void EventQueue::on_timer(void* queue, std::uint64_t timer) {
   static_cast<EventQueue*>(queue)->fire(timer);
 }
 
-EventQueue::Lane* EventQueue::lane_of(Duration span) {
+inline EventQueue::Lane* EventQueue::lane_of(Duration span) {
   for (Lane& lane : lanes_) {
     if (lane.span == span) return &lane;
   }
@@ -77,9 +70,24 @@ TimerId EventQueue::timeout(Duration span, EventHandler handler, void* target,
   Lane* lane = lane_of(span);
   if (lane == nullptr) return timer(span, handler, target, argument);
   const std::uint64_t timer = claim(handler, target, argument);
+  if (lane->waiting.size() == lane->waiting.capacity()) make_room(*lane);
   lane->waiting.push_back({later(span), next_sequence(), timer});
   if (!lane->head_pending) advance(*lane);
   return {slot_in(timer), generation_in(timer)};
+}
+
+/// Drops what has expired or was cancelled, except a head that is a pending event. So a lane's
+/// memory follows the number of live timeouts, however long its span.
+void EventQueue::make_room(Lane& lane) {
+  constexpr std::size_t min_capacity = 256;
+  std::vector<Waiting>& waiting = lane.waiting;
+  std::size_t kept = 0;
+  for (std::size_t i = lane.head; i < waiting.size(); ++i) {
+    if (i == lane.head || pending_timer(waiting[i].timer)) waiting[kept++] = waiting[i];
+  }
+  waiting.resize(kept);
+  lane.head = 0;
+  if (2 * kept >= waiting.capacity()) waiting.reserve(std::max(min_capacity, 4 * kept));
 }
 
 /// Makes the lane's first live timeout a pending event, under the place that it was given when it
@@ -88,14 +96,10 @@ void EventQueue::advance(Lane& lane) {
   while (lane.head < lane.waiting.size() && !pending_timer(lane.waiting[lane.head].timer)) {
     ++lane.head;
   }
-  if (lane.head > 1024 && lane.head * 2 > lane.waiting.size()) {
-    lane.waiting.erase(lane.waiting.begin(),
-                       lane.waiting.begin() + static_cast<std::ptrdiff_t>(lane.head));
-    lane.head = 0;
-  }
   lane.head_pending = lane.head < lane.waiting.size();
   if (lane.head_pending) {
     const Waiting& first = lane.waiting[lane.head];
+    CacheLines(slots_[slot_in(first.timer)].target, 2 * cache_line).prefetch();
     push(first.when, first.sequence, on_lane, this,
          static_cast<std::uint64_t>(&lane - lanes_.data()));
   }

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "sim/core/pending_events.hpp"
@@ -53,7 +54,13 @@ class EventQueue {
 
   TimerId timer(Duration span, EventHandler handler, void* target, std::uint64_t argument = 0);
   TimerId timeout(Duration span, EventHandler handler, void* target, std::uint64_t argument = 0);
-  void cancel(TimerId timer);
+  void cancel(TimerId timer) {
+    if (!timer) return;
+    Slot& slot = slots_[timer.slot_];
+    if (slot.generation != timer.generation_) return;
+    if (++slot.generation == 0) slot.generation = 1;
+    slot.next_free = std::exchange(free_slot_, timer.slot_);
+  }
 
   bool empty() const { return pending_.empty(); }
   Time next_time() const { return empty() ? never : pending_.when(); }
@@ -89,11 +96,14 @@ class EventQueue {
   std::size_t pending() const { return pending_.size(); }
 
  private:
+  static constexpr std::uint32_t no_slot = UINT32_MAX;
+
   struct Slot {
     EventHandler handler = nullptr;
     void* target = nullptr;
     std::uint64_t argument = 0;
     std::uint32_t generation = 1;
+    std::uint32_t next_free = no_slot;
   };
   struct Waiting {
     Time when;
@@ -102,7 +112,7 @@ class EventQueue {
   };
   struct Lane {
     Duration span;
-    std::vector<Waiting> waiting;  // a ring would save the occasional shift; see advance()
+    std::vector<Waiting> waiting;  ///< from `head` on; see make_room()
     std::size_t head = 0;
     bool head_pending = false;
   };
@@ -122,13 +132,14 @@ class EventQueue {
   bool pending_timer(std::uint64_t timer) const;
   void fire(std::uint64_t timer);
   Lane* lane_of(Duration span);
+  void make_room(Lane& lane);
   void advance(Lane& lane);
   static void on_timer(void* queue, std::uint64_t timer);
   static void on_lane(void* queue, std::uint64_t lane);
 
   PendingEvents pending_;
   std::vector<Slot> slots_;
-  std::vector<std::uint32_t> free_slots_;
+  std::uint32_t free_slot_ = no_slot;
   std::vector<Lane> lanes_;
   Time now_{};
   std::uint64_t sequence_ = 0;

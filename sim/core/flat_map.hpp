@@ -4,11 +4,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <new>
 #include <utility>
 
 #include <tsl/robin_map.h>
 
+#include "sim/core/cache_lines.hpp"
 #include "sim/core/random.hpp"
 
 namespace faultline {
@@ -32,16 +34,17 @@ struct TablePlace {
 template <class T>
 struct LineAllocator {
   using value_type = T;
-  static constexpr std::align_val_t line{64};
   explicit LineAllocator(TablePlace* to = nullptr) : told(to) {}
   template <class U>
   LineAllocator(const LineAllocator<U>& other) : told(other.told) {}
   T* allocate(std::size_t count) {
-    T* const memory = static_cast<T*>(::operator new(count * sizeof(T), line));
+    T* const memory = static_cast<T*>(allocate_lines(count * sizeof(T)));
     if (told != nullptr) *told = {reinterpret_cast<std::uintptr_t>(memory), sizeof(T)};
     return memory;
   }
-  void deallocate(T* memory, std::size_t) noexcept { ::operator delete(memory, line); }
+  void deallocate(T* memory, std::size_t count) noexcept {
+    release_lines(memory, count * sizeof(T));
+  }
   friend bool operator==(LineAllocator a, LineAllocator b) { return a.told == b.told; }
 
   TablePlace* told;
@@ -61,6 +64,22 @@ void fetch(const FlatMap<Number, Value>& map, const TablePlace& place, Number nu
   const std::uintptr_t entry = place.begin + position * place.each;
   __builtin_prefetch(reinterpret_cast<const void*>(entry));
   __builtin_prefetch(reinterpret_cast<const void*>(entry + place.each));  // if that was taken
+  asm volatile("");  // see CacheLines::prefetch()
 }
+
+/// A FlatMap that can prefetch the entry of a number.
+template <class Number, class Value>
+class PrefetchingMap : public FlatMap<Number, Value> {
+ public:
+  PrefetchingMap() : PrefetchingMap(std::make_unique<TablePlace>()) {}
+  void prefetch(Number number) const { fetch(*this, *place_, number); }
+
+ private:
+  explicit PrefetchingMap(std::unique_ptr<TablePlace> place)
+      : FlatMap<Number, Value>(typename FlatMap<Number, Value>::allocator_type(place.get())),
+        place_(std::move(place)) {}
+
+  std::unique_ptr<TablePlace> place_;  ///< stays where it is when the map moves
+};
 
 }  // namespace faultline

@@ -34,8 +34,10 @@ std::int64_t earliest_of(const std::vector<EventKey>& keys) {
 void sort_latest_first(std::vector<EventKey>& bucket, std::vector<EventKey>& sorted) {
   constexpr std::size_t few = 40;
   if (bucket.size() > few) {
-    // Not a swap: of many events at one instant each bucket in turn would keep the room.
-    sorted = std::exchange(bucket, {});
+    sorted.assign(bucket.begin(), bucket.end());
+    bucket.clear();
+    // Of many events at one instant each bucket in turn would keep the room.
+    if (sorted.size() > 4 * few) bucket.shrink_to_fit();
     std::sort(sorted.begin(), sorted.end(),
               [](const EventKey& a, const EventKey& b) { return b.before(a); });
     return;

@@ -9,11 +9,13 @@
 #include <new>
 #include <utility>
 
+#include "sim/core/cache_lines.hpp"
+
 namespace faultline {
 
 class Pool {
  public:
-  static void* allocate(std::size_t size) {
+  [[gnu::always_inline]] static void* allocate(std::size_t size) {
     const std::size_t size_class = class_of(size);
     if (size_class >= classes || !pooled) return ::operator new(size);
     Free*& first = free_[size_class];
@@ -21,7 +23,7 @@ class Pool {
     return std::exchange(first, first->next);
   }
 
-  static void release(void* memory, std::size_t size) noexcept {
+  [[gnu::always_inline]] static void release(void* memory, std::size_t size) noexcept {
     const std::size_t size_class = class_of(size);
     if (size_class >= classes || !pooled) {
       ::operator delete(memory);
@@ -42,9 +44,9 @@ class Pool {
 #else
   static constexpr bool pooled = true;
 #endif
-  static constexpr std::size_t line = 64;
+  static constexpr std::size_t line = cache_line;
   static constexpr std::size_t classes = 64;
-  static constexpr std::size_t piece = 64 * 1024;
+  static constexpr std::size_t small_piece = 64 * 1024;
 
   /// Lies in the memory that is free.
   struct Free {
@@ -52,11 +54,13 @@ class Pool {
   };
 
   static constexpr std::size_t class_of(std::size_t size) { return (size + line - 1) / line; }
-  /// New memory, from pieces that are never given back.
-  static void* cut(std::size_t size) {
+  /// New memory, from pieces that are never given back: small ones while the pool is small.
+  [[gnu::noinline]] static void* cut(std::size_t size) {
     if (left_ < size) {
-      uncut_ = static_cast<std::byte*>(::operator new (piece, std::align_val_t{line}));
+      const std::size_t piece = allocated_ < huge_page / 2 ? small_piece : huge_page;
+      uncut_ = static_cast<std::byte*>(allocate_lines(piece));
       left_ = piece;
+      allocated_ += piece;
     }
     left_ -= size;
     return std::exchange(uncut_, uncut_ + size);
@@ -65,6 +69,7 @@ class Pool {
   static inline constinit Free* free_[classes] = {};
   static inline constinit std::byte* uncut_ = nullptr;
   static inline constinit std::size_t left_ = 0;
+  static inline constinit std::size_t allocated_ = 0;
 };
 
 /// Gives a class's objects, and those of the classes derived from it, pooled memory.

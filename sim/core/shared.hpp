@@ -29,8 +29,8 @@ class Shared {
     std::swap(counted_, other.counted_);
     return *this;
   }
-  ~Shared() {
-    if (counted_ != nullptr && --counted_->references == 0) delete counted_;
+  [[gnu::always_inline]] ~Shared() {
+    if (counted_ != nullptr) release(counted_);
   }
 
   const T* get() const { return counted_ == nullptr ? nullptr : &counted_->value; }
@@ -45,6 +45,11 @@ class Shared {
     T value;
     std::uint32_t references;
   };
+  /// Not inline: most that are destroyed are null, and every message has several.
+  [[gnu::noinline]] static void release(Counted* counted) noexcept {
+    if (--counted->references == 0) delete counted;
+  }
+
   Counted* counted_ = nullptr;
 };
 

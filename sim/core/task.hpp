@@ -21,6 +21,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "sim/core/cache_lines.hpp"
 #include "sim/core/pool.hpp"
 
 namespace faultline {
@@ -44,6 +45,12 @@ class Completion {
   ~Completion() = default;
 };
 
+/// What a task touches when it goes on: its frame, then that of whoever waits for it, and so on.
+struct Footprint {
+  CacheLines lines;
+  const Footprint* outer = nullptr;
+};
+
 namespace detail {
 
 /// A spawned task's place in its scope: a doubly linked list through the coroutine frames.
@@ -64,9 +71,16 @@ struct PromiseBase {
   std::coroutine_handle<> continuation;
   ScopeLink in_scope;
   std::exception_ptr failure;
+  Footprint footprint{newest_frame};
 
-  static void* operator new(std::size_t size) { return Pool::allocate(size); }
-  static void operator delete(void* memory, std::size_t size) noexcept {
+  /// A promise is constructed right after its frame is allocated, and is not told the frame's size.
+  static inline constinit CacheLines newest_frame{};
+  [[gnu::always_inline]] static void* operator new(std::size_t size) {
+    void* const frame = Pool::allocate(size);
+    newest_frame = {frame, size};
+    return frame;
+  }
+  [[gnu::always_inline]] static void operator delete(void* memory, std::size_t size) noexcept {
     Pool::release(memory, size);
   }
 
@@ -75,9 +89,14 @@ struct PromiseBase {
   struct FinalAwaiter {
     bool await_ready() noexcept { return false; }
     template <class Promise>
-    std::coroutine_handle<> await_suspend(std::coroutine_handle<Promise> finished) noexcept {
+    [[gnu::always_inline]] std::coroutine_handle<> await_suspend(
+        std::coroutine_handle<Promise> finished) noexcept {
+      const std::coroutine_handle<> next = finished.promise().continuation;
+      return next ? next : end_spawned(finished);
+    }
+    template <class Promise>
+    static std::coroutine_handle<> end_spawned(std::coroutine_handle<Promise> finished) noexcept {
       Promise& promise = finished.promise();
-      if (promise.continuation) return promise.continuation;
       if (promise.in_scope.linked()) {
         promise.in_scope.unlink();
         if (promise.failure) std::terminate();  // nobody is left to hear of it
@@ -90,6 +109,7 @@ struct PromiseBase {
   };
   FinalAwaiter final_suspend() noexcept { return {}; }
   void unhandled_exception() { failure = std::current_exception(); }
+  [[noreturn, gnu::noinline]] void rethrow() const { std::rethrow_exception(failure); }
 };
 
 template <class T>
@@ -116,7 +136,7 @@ struct Promise : ReportingPromise<T> {
   }
   void report() { this->report_result(&*value); }
   T take() {
-    if (this->failure) std::rethrow_exception(this->failure);
+    if (this->failure) this->rethrow();
     return std::move(*value);
   }
 };
@@ -126,11 +146,21 @@ struct Promise<void> : ReportingPromise<void> {
   void return_void() {}
   void report() { report_result(nullptr); }
   void take() {
-    if (failure) std::rethrow_exception(failure);
+    if (failure) rethrow();
   }
 };
 
 }  // namespace detail
+
+/// Null if the coroutine is no Task.
+template <class Promise>
+const Footprint* footprint_of(std::coroutine_handle<Promise> task) {
+  if constexpr (std::is_base_of_v<detail::PromiseBase, Promise>) {
+    return &task.promise().footprint;
+  } else {
+    return nullptr;
+  }
+}
 
 template <class T = void>
 class [[nodiscard]] Task {
@@ -150,8 +180,10 @@ class [[nodiscard]] Task {
   }
 
   bool await_ready() const noexcept { return false; }
-  std::coroutine_handle<> await_suspend(std::coroutine_handle<> awaiting) noexcept {
+  template <class Promise = void>
+  std::coroutine_handle<> await_suspend(std::coroutine_handle<Promise> awaiting) noexcept {
     task_.promise().continuation = awaiting;
+    task_.promise().footprint.outer = footprint_of(awaiting);
     return task_;
   }
   T await_resume() { return task_.promise().take(); }
@@ -171,9 +203,11 @@ class TaskScope {
 
   /// Starts `task` at once; it runs until its first wait before spawn() returns.
   void spawn(Task<void>&& task) { adopt(std::exchange(task.task_, nullptr)); }
-  /// The same; `completion` hears of its end, and must live until then.
+  /// The same; `completion` hears of its end, and must live until then, as must its
+  /// `footprint` if it has one.
   template <class T>
-  void spawn(Task<T>&& task, Completion<T>& completion) {
+  void spawn(Task<T>&& task, Completion<T>& completion, const Footprint* footprint = nullptr) {
+    task.task_.promise().footprint.outer = footprint;
     task.task_.promise().completion = &completion;
     adopt(std::exchange(task.task_, nullptr));
   }

@@ -39,14 +39,15 @@ constexpr double seconds(Time instant) { return seconds(instant.time_since_epoch
 inline Duration from_seconds(double value) {
   constexpr double limit = 9.2e18;
   const double nanoseconds = value * 1e9;
-  if (nanoseconds >= limit) return Duration::max();
-  if (nanoseconds <= -limit) return Duration::min();
-  if (std::isnan(nanoseconds)) return Duration::zero();
+  if (!(std::abs(nanoseconds) < limit)) [[unlikely]] {
+    if (std::isnan(nanoseconds)) return Duration::zero();
+    return nanoseconds > 0 ? Duration::max() : Duration::min();
+  }
   // As std::llround, half away from zero, without the call: every message comes by here. What is
   // cut off is exact.
   const auto whole = static_cast<Duration::rep>(nanoseconds);
   const double cut_off = nanoseconds - static_cast<double>(whole);
-  return Duration{whole + (cut_off >= 0.5 ? 1 : 0) - (cut_off <= -0.5 ? 1 : 0)};
+  return Duration{whole + static_cast<Duration::rep>(2 * cut_off)};
 }
 
 }  // namespace faultline

@@ -17,15 +17,16 @@ class Words {
  public:
   Words() = default;
   Words(const Words& other) : size_(other.size_), word_(other.word_) {
-    if (spilled()) std::copy(other.begin(), other.end(), spill());
+    if (spilled()) word_ = copy_of(other);
   }
-  Words(Words&& other) noexcept { swap(other); }
+  Words(Words&& other) noexcept : size_(std::exchange(other.size_, 0)), word_(other.word_) {}
   Words& operator=(Words other) noexcept {
     swap(other);
     return *this;
   }
-  ~Words() {
-    if (spilled()) Pool::release(spilt(), room);
+  [[gnu::always_inline]] ~Words() {
+    if (spilled()) [[unlikely]]
+      Pool::release(spilt(), room);
   }
 
   std::size_t size() const { return size_; }
@@ -61,6 +62,12 @@ class Words {
   bool spilled() const { return size_ > 1; }
   std::uint64_t* spilt() const {
     return reinterpret_cast<std::uint64_t*>(static_cast<std::uintptr_t>(word_));
+  }
+  /// The address of a copy of several.
+  [[gnu::noinline]] static std::uint64_t copy_of(const Words& other) {
+    auto* memory = static_cast<std::uint64_t*>(Pool::allocate(room));
+    std::copy_n(other.spilt(), other.size_, memory);
+    return reinterpret_cast<std::uintptr_t>(memory);
   }
   /// Makes room for several.
   std::uint64_t* spill() {

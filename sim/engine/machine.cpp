@@ -4,6 +4,7 @@
 #include <deque>
 #include <vector>
 
+#include "sim/core/pool.hpp"
 #include "sim/engine/hosts_at_work.hpp"
 
 namespace faultline {
@@ -16,9 +17,13 @@ class Machine::Station {
 
   void submit(std::uint64_t number, Duration work, EventHandler done, void* target,
               std::uint64_t argument) {
-    waiting_.push_back(
-        {number, std::max(work, Duration::zero()), done, target, argument, {queue_.now(), {}}});
-    start_next();
+    const Job job{
+        number, std::max(work, Duration::zero()), done, target, argument, {queue_.now(), {}}};
+    if (has_free_server()) {  // then nobody waits
+      start(job);
+    } else {
+      waiting_.push_back(job);
+    }
   }
 
   bool cancel(std::uint64_t number) {
@@ -30,8 +35,8 @@ class Machine::Station {
       start_next();
       return true;
     }
-    const auto job = std::find_if(waiting_.begin(), waiting_.end(), same);
-    if (job == waiting_.end()) return false;
+    const auto job = std::ranges::lower_bound(waiting_, number, {}, &Job::number);
+    if (job == waiting_.end() || job->number != number) return false;
     waiting_.erase(job);
     return true;
   }
@@ -88,27 +93,36 @@ class Machine::Station {
   };
   struct Running : Job {
     Time since;
-    TimerId timer;
+    std::uint64_t ticket;  ///< of the event at which it ends; 0 while it is stopped
   };
 
+  bool has_free_server() const {
+    return !paused_ && running_.size() < static_cast<std::size_t>(servers_);
+  }
+  void start(const Job& job) {
+    running_.push_back({job, Time{}, 0});
+    go_on(running_.back());
+  }
   void start_next() {
-    while (!paused_ && !waiting_.empty() && running_.size() < static_cast<std::size_t>(servers_)) {
-      running_.push_back({waiting_.front(), Time{}, TimerId{}});
+    while (!waiting_.empty() && has_free_server()) {
+      // After a long queue whoever waits for the job has left the cache.
+      CacheLines(waiting_.front().target, 3 * cache_line).prefetch();
+      start(waiting_.front());
       waiting_.pop_front();
-      go_on(running_.back());
     }
   }
   void go_on(Running& job) {
     job.since = queue_.now();
     const Duration lasts = speed_ == 1 ? job.work : from_seconds(seconds(job.work) / speed_);
-    job.timer = queue_.timer(lasts, on_done, this, job.number);
+    job.ticket = ++tickets_;
+    queue_.after(lasts, on_done, this, job.ticket);
   }
   void go_on() {
     for (Running& job : running_) go_on(job);
   }
-  /// Takes a running job's timer back and notes what remains of it.
+  /// Voids a running job's event and notes what remains of it.
   void stop(Running& job) {
-    queue_.cancel(job.timer);
+    job.ticket = 0;
     if (paused_) return;  // stopped already
     const Duration ran = queue_.now() - job.since;
     busy_ += ran;
@@ -120,17 +134,17 @@ class Machine::Station {
     for (Running& job : running_) stop(job);
   }
 
-  static void on_done(void* station, std::uint64_t number) {
-    static_cast<Station*>(station)->finish(number);
+  static void on_done(void* station, std::uint64_t ticket) {
+    static_cast<Station*>(station)->finish(ticket);
   }
-  void finish(std::uint64_t number) {
-    const auto job = std::find_if(running_.begin(), running_.end(),
-                                  [number](const Running& r) { return r.number == number; });
+  void finish(std::uint64_t ticket) {
+    const auto job = std::ranges::find(running_, ticket, &Running::ticket);
+    if (job == running_.end()) return;
     const Job finished = *job;
     busy_ += queue_.now() - job->since;
     finished_ = {finished.times.submitted, finished.times.busy + (queue_.now() - job->since)};
     running_.erase(job);
-    start_next();
+    if (!waiting_.empty()) start_next();
     finished.done(finished.target, finished.argument);
   }
 
@@ -138,7 +152,8 @@ class Machine::Station {
   int servers_;
   double speed_ = 1;
   bool paused_ = false;
-  std::deque<Job> waiting_;
+  std::uint64_t tickets_ = 0;
+  std::deque<Job, PoolAllocator<Job>> waiting_;  ///< in order of their numbers
   std::vector<Running> running_;
   Duration busy_{0};
   JobTimes finished_;

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -36,11 +37,7 @@ class NodeOrder {
 
   /// `places` in order of the nodes' numbers; at least one.
   NodeOrder(Contact rule, std::vector<Place> places) : rule_(rule), places_(std::move(places)) {
-    for (std::uint32_t number = 0; number < places_.size(); ++number) {
-      places_[number].number = number;
-    }
-    if (rule_ != Contact::nearest) return;
-    std::stable_sort(places_.begin(), places_.end(), is_nearer);
+    arrange();
   }
   std::size_t size() const { return places_.size(); }
   const std::vector<Place>& places() const { return places_; }
@@ -61,11 +58,27 @@ class NodeOrder {
     for (const EndpointId node : nodes) places.push_back({distance(node), node});
     return {rule, std::move(places)};
   }
+  /// The same, in the memory that this one has.
+  template <class Distance>
+  void assign(Contact rule, std::span<const EndpointId> nodes, Distance distance) {
+    rule_ = rule;
+    places_.clear();
+    for (const EndpointId node : nodes) places_.push_back({distance(node), node});
+    arrange();
+  }
 
  private:
   friend class Route;
 
   static bool is_nearer(const Place& a, const Place& b) { return a.distance < b.distance; }
+  void arrange() {
+    for (std::uint32_t number = 0; number < places_.size(); ++number) {
+      places_[number].number = number;
+    }
+    if (rule_ != Contact::nearest || std::is_sorted(places_.begin(), places_.end(), is_nearer))
+      return;
+    std::stable_sort(places_.begin(), places_.end(), is_nearer);
+  }
 
   Contact rule_;
   std::vector<Place> places_;
@@ -92,6 +105,7 @@ class Route {
   std::size_t choices() const { return order_->size(); }
 
   EndpointId next() {
+    if (order_->size() == 1) return order_->places_.front().node;
     switch (order_->rule_) {
       case Contact::nearest:
         position_ = nearest(step_ % order_->size());

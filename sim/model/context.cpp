@@ -67,8 +67,7 @@ void Context::holds(Key key, Value value) {
   for (const auto& listener : *service_.change_feed) listener(key, value);
 }
 
-void Context::Occupy::await_suspend(std::coroutine_handle<> waiting) {
-  waiter_.waiting = waiting;
+void Context::Occupy::submit() {
   Machine& machine = endpoint_.machine();
   switch (device_) {
     case Device::cpu:
@@ -89,6 +88,7 @@ void Context::Occupy::await_suspend(std::coroutine_handle<> waiting) {
 
 void Context::Occupy::on_done(void* target, std::uint64_t) {
   auto& self = *static_cast<Occupy*>(target);
+  self.waiter_.prefetch();
   self.job_ = {};
   Endpoint& endpoint = self.endpoint_;
   const JobTimes job = endpoint.machine().finished_job(self.device_ != Device::cpu);

@@ -172,10 +172,15 @@ class Context {
       if (job_) endpoint_.machine().cancel(job_);
     }
     bool await_ready() const { return device_ == Device::cpu && work_ <= Duration::zero(); }
-    void await_suspend(std::coroutine_handle<> waiting);
+    template <class Promise = void>
+    void await_suspend(std::coroutine_handle<Promise> waiting) {
+      waiter_.suspend(waiting);
+      submit();
+    }
     void await_resume() const {}
 
    private:
+    void submit();
     static void on_done(void* occupy, std::uint64_t);
 
     Endpoint& endpoint_;

@@ -11,13 +11,7 @@ void Waiter::arm(Duration simulated) {
   timer_ = endpoint_.queue().timer(simulated, on_time, this);
 }
 
-void Waiter::arm_timeout(Duration simulated) {
-  armed_ = true;
-  timer_ = endpoint_.queue().timeout(simulated, on_time, this);
-}
-
-void Waiter::disarm() {
-  if (!armed_) return;
+void Waiter::take_back() {
   armed_ = false;
   if (deferred_) {
     auto& deferred = endpoint_.deferred_;

@@ -4,6 +4,7 @@
 // process stands still: what arrives and what expires waits until it resumes).
 #pragma once
 
+#include <array>
 #include <coroutine>
 #include <cstdint>
 #include <functional>
@@ -52,11 +53,23 @@ class Waiter {
   Waiter& operator=(const Waiter&) = delete;
   ~Waiter() { disarm(); }
 
+  /// Sets `waiting`, and notes the task's footprint for prefetch().
+  template <class Promise>
+  void suspend(std::coroutine_handle<Promise> task) {
+    waiting = task;
+    note(footprint_of(task));
+  }
+  /// The task goes on soon. If it has waited for so long that its frames have left the cache, they
+  /// are fetched all at once, and not one miss after the other.
+  void prefetch();
+
   /// For a time that will probably pass: a sleep.
   void arm(Duration simulated);
   /// For one that probably will not: the bound on waiting for an answer (EventQueue::timeout).
   void arm_timeout(Duration simulated);
-  void disarm();
+  void disarm() {
+    if (armed_) take_back();
+  }
   bool armed() const { return armed_; }
   Cause cause() const { return cause_; }
   /// Goes on with the coroutine, for the cause for which it was doing what it waited for. Destroys
@@ -69,12 +82,20 @@ class Waiter {
   friend class Endpoint;
   static void on_time(void* waiter, std::uint64_t);
   void expire();
+  void take_back();
+  void note(const Footprint* footprint);
+
+  /// After so many events, little of what a task has touched is still in the level 2 cache.
+  static constexpr std::uint64_t events_until_cold = 300;
 
   Endpoint& endpoint_;
   Cause cause_;
   TimerId timer_;
   bool armed_ = false;
   bool deferred_ = false;
+  std::uint8_t frame_count_ = 0;
+  std::uint64_t cold_from_ = UINT64_MAX;  ///< in events of the queue
+  std::array<CacheLines, 5> frames_;      ///< the innermost first
 };
 
 /// Waits in a co_await for a span of simulated time.
@@ -82,8 +103,9 @@ class Sleep {
  public:
   Sleep(Endpoint& endpoint, Duration span) : waiter_(endpoint), span_(span) {}
   bool await_ready() const { return false; }
-  void await_suspend(std::coroutine_handle<> waiting) {
-    waiter_.waiting = waiting;
+  template <class Promise = void>
+  void await_suspend(std::coroutine_handle<Promise> waiting) {
+    waiter_.suspend(waiting);
     waiter_.arm(span_);
   }
   void await_resume() const {}
@@ -193,7 +215,28 @@ class Endpoint {
 
 inline Waiter::Waiter(Endpoint& endpoint) : endpoint_(endpoint), cause_(endpoint.world().cause) {}
 
+inline void Waiter::arm_timeout(Duration simulated) {
+  armed_ = true;
+  timer_ = endpoint_.queue().timeout(simulated, on_time, this);
+}
+
+inline void Waiter::note(const Footprint* footprint) {
+  std::size_t count = 0;
+  for (; footprint != nullptr && count < frames_.size(); footprint = footprint->outer) {
+    frames_[count++] = footprint->lines;
+  }
+  frame_count_ = static_cast<std::uint8_t>(count);
+  cold_from_ = endpoint_.queue().events() + events_until_cold;
+}
+
+inline void Waiter::prefetch() {
+  if (endpoint_.queue().events() < cold_from_) return;
+  cold_from_ = UINT64_MAX;
+  for (std::size_t i = 0; i < frame_count_; ++i) frames_[i].prefetch();
+}
+
 inline void Waiter::wake() {
+  prefetch();
   World& world = endpoint_.world();
   const Cause waker = std::exchange(world.cause, cause_);
   waiting.resume();

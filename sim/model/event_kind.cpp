@@ -1,5 +1,7 @@
 #include "sim/model/event_kind.hpp"
 
+#include <algorithm>
+
 #include "sim/model/connection_event.hpp"
 
 namespace faultline {
@@ -21,6 +23,24 @@ const Figures& figures_of_calls() {
                             &Kind::call_held_back, &Kind::call_withheld, &Kind::breaker_opened,
                             &connection_taken});
   return all;
+}
+
+void Figures::index() {
+  // Backwards: of a kind that is listed twice, the first position counts.
+  for (std::size_t i = std::min<std::size_t>(kinds_.size(), UINT8_MAX); i-- > 0;) {
+    guesses_[hash_of(kinds_[i])] = static_cast<std::uint8_t>(i);
+  }
+}
+
+std::size_t Figures::search(const EventKind& kind) const {
+  for (std::size_t i = 0; i < kinds_.size(); ++i) {
+    if (kinds_[i] == &kind) return i;
+  }
+  // A plug-in may have a constant of its own for the same kind.
+  for (std::size_t i = 0; i < kinds_.size(); ++i) {
+    if (*kinds_[i] == kind) return i;
+  }
+  return kinds_.size();
 }
 
 std::vector<std::pair<std::string_view, MetricStyle>> Figures::styles() const {

@@ -18,6 +18,7 @@
 //   inline constexpr EventKind backlog = gauge_metric("backlog", {.chart = "Unread messages"});
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -171,7 +172,9 @@ inline Ratio quantile_metric(std::string_view name, const EventKind& of, double 
 class Figures {
  public:
   explicit Figures(std::vector<const EventKind*> kinds, std::vector<Ratio> ratios = {})
-      : kinds_(std::move(kinds)), ratios_(std::move(ratios)) {}
+      : kinds_(std::move(kinds)), ratios_(std::move(ratios)) {
+    index();
+  }
 
   const std::vector<const EventKind*>& kinds() const { return kinds_; }
   const std::vector<Ratio>& ratios() const { return ratios_; }
@@ -186,24 +189,28 @@ class Figures {
   bool tell_regions() const { return by_region_; }
   /// kinds().size() if it is not among them.
   std::size_t position(const EventKind& kind) const {
-    for (std::size_t i = 0; i < kinds_.size(); ++i) {
-      if (kinds_[i] == &kind) return i;
-    }
-    // A plug-in may have a constant of its own for the same kind.
-    for (std::size_t i = 0; i < kinds_.size(); ++i) {
-      if (*kinds_[i] == kind) return i;
-    }
-    return kinds_.size();
+    const std::size_t guess = guesses_[hash_of(&kind)];
+    return guess < kinds_.size() && kinds_[guess] == &kind ? guess : search(kind);
   }
 
   friend Figures operator+(Figures first, const Figures& then) {
     first.kinds_.insert(first.kinds_.end(), then.kinds_.begin(), then.kinds_.end());
     first.ratios_.insert(first.ratios_.end(), then.ratios_.begin(), then.ratios_.end());
     first.by_region_ |= then.by_region_;
+    first.index();
     return first;
   }
 
  private:
+  static constexpr std::size_t hashes = 256;
+  static std::size_t hash_of(const EventKind* kind) {
+    return reinterpret_cast<std::uintptr_t>(kind) / 64 % hashes;
+  }
+  void index();
+  std::size_t search(const EventKind& kind) const;
+
+  std::array<std::uint8_t, hashes>
+      guesses_{};  ///< of positions, by hash_of(): asked at every event
   std::vector<const EventKind*> kinds_;
   std::vector<Ratio> ratios_;
   bool by_region_ = false;

@@ -98,13 +98,16 @@ struct Exchange : Pooled {
   bool reached() const { return accepted >= wanted; }
   bool hopeless() const { return accepted + (asked - answers.size()) < wanted; }
 
-  void receive(EndpointId from, const Reply& reply) {
+  /// Takes `reply` over, unless it is a duplicate.
+  void receive(EndpointId from, Reply&& reply) {
     if (!open) return;
     for (const auto& answer : answers) {
       if (answer.from == from) return;  // a duplicate
     }
-    answers.push_back({from, reply});
     if (counts(reply)) ++accepted;
+    // Not before the first reply: memory that was released a moment ago is still in the cache.
+    if (answers.empty()) answers.reserve(asked);
+    answers.push_back({from, std::move(reply)});
     if (waiter != nullptr && (reached() || hopeless())) {
       Waiter& woken = *std::exchange(waiter, nullptr);
       woken.disarm();
@@ -128,24 +131,28 @@ class ExchangeRef {
     return *this;
   }
   ~ExchangeRef() {
-    if (exchange_ != nullptr && --exchange_->references == 0) delete exchange_;
+    if (exchange_ != nullptr && --exchange_->references == 0) destroy(exchange_);
   }
   Exchange<Reply>* operator->() const { return exchange_; }
   Exchange<Reply>& operator*() const { return *exchange_; }
   explicit operator bool() const { return exchange_ != nullptr; }
 
  private:
+  [[gnu::noinline]] static void destroy(Exchange<Reply>* exchange) { delete exchange; }
+
   Exchange<Reply>* exchange_ = nullptr;
 };
 
 template <class Reply>
 struct ReplyPacket final : MessagePacket {
-  ReplyPacket(const Reply& content, ExchangeRef<Reply> of)
-      : reply(content), exchange(std::move(of)) {
+  ReplyPacket(Reply&& content, ExchangeRef<Reply>&& of)
+      : exchange(std::move(of)), reply(std::move(content)) {
     arrive = [](Packet& packet) { static_cast<ReplyPacket&>(packet).on_arrival(); };
     release = [](Packet& packet) { delete &static_cast<ReplyPacket&>(packet); };
     expect = [](const Packet& packet) {
-      __builtin_prefetch(static_cast<const ReplyPacket&>(packet).exchange->waiter);
+      const auto& self = static_cast<const ReplyPacket&>(packet);
+      CacheLines(&self, sizeof self).prefetch();
+      if (Waiter* const waiter = self.exchange->waiter) waiter->prefetch();
     };
   }
 
@@ -153,22 +160,23 @@ struct ReplyPacket final : MessagePacket {
     // The exchange may be gone with its asker, and the asker's world with it: look there first.
     if (!exchange->open || asker->defers(*this)) return;
     if (trace != 0) asker->world().tracer->received(asker->queue().now(), trace);
-    exchange->receive(sender, reply);
+    exchange->receive(sender, std::move(reply));
   }
 
-  Reply reply;
   ExchangeRef<Reply> exchange;
   Endpoint* asker = nullptr;
+  Reply reply;
 };
 
 template <class Reply>
-void send_reply(const MessagePacket& question, Endpoint& from, const Reply& reply,
+void send_reply(const MessagePacket& question, Endpoint& from, std::type_identity_t<Reply>&& reply,
                 ExchangeRef<Reply> exchange, Key key, bool bulk) {
-  auto* packet = new ReplyPacket<Reply>(reply, std::move(exchange));
+  const Bytes size = bytes_of(reply);
+  auto* packet = new ReplyPacket<Reply>(std::move(reply), std::move(exchange));
   packet->asker = &from.world().endpoint(question.sender);
   packet->trace = question.trace;
   packet->bulk = bulk;
-  from.send(*packet, question.sender, bytes_of(reply), Reply::name, key, question.by.get());
+  from.send(*packet, question.sender, size, Reply::name, key, question.by.get());
 }
 
 template <class Message>
@@ -198,18 +206,31 @@ Receiver& as(AnyNode& node) {
 /// reply when there is one.
 template <class Receiver, class Message>
 struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
+  static constexpr bool has_key = std::is_base_of_v<Node, Receiver> && requires(Message content) {
+    content.key;
+  };
+
   AskPacket(const Message& content, ExchangeOf<Message> of, World& in)
-      : message(content), exchange(std::move(of)), world(in) {
+      : world(in), exchange(std::move(of)), message(content) {
     bulk = is_bulk(content);
     arrive = [](Packet& packet) { static_cast<AskPacket&>(packet).on_arrival(); };
     release = [](Packet& packet) { delete &static_cast<AskPacket&>(packet); };
-    if constexpr (std::is_base_of_v<Node, Receiver> && requires { content.key; }) {
+    if constexpr (has_key) {
       expect = [](const Packet& packet) {
         const auto& self = static_cast<const AskPacket&>(packet);
-        const auto* node = static_cast<const Receiver*>(self.world.endpoint(self.receiver).node());
-        if (node != nullptr) node->expects(self.message.key);
+        self.announce_to(self.receiver);
       };
     }
+  }
+
+  void send(Endpoint& from, EndpointId to, Transport* way) {
+    // Where few events are pending nobody calls `expect`, or only just before the arrival.
+    if constexpr (has_key) announce_to(to);
+    from.send(*this, to, bytes_of(message), Message::name, key_of(message), way);
+  }
+  void announce_to(EndpointId to) const {
+    const auto* node = static_cast<const Receiver*>(world.endpoint(to).node());
+    if (node != nullptr) node->expects(key_of(message));
   }
 
   void on_arrival() {
@@ -230,15 +251,17 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
     if constexpr (std::is_same_v<Handled, void>) {
       node.on(sender, message);
     } else if constexpr (std::is_same_v<Handled, ReplyOf<Message>>) {
-      const Handled reply = node.on(sender, message);
-      answer(reply);
+      answer(node.on(sender, message), exchange);
     } else {
       hold(*this);
-      self.tasks().spawn(node.on(sender, message), *this);
+      self.tasks().spawn(node.on(sender, message), *this, &footprint);
     }
   }
   void completed(ReplyOf<Message>* reply) override {
-    if constexpr (!std::is_void_v<ReplyOf<Message>>) answer(*reply);
+    if constexpr (!std::is_void_v<ReplyOf<Message>>) {
+      // Its last holder hands the exchange on without touching it: it has left the cache.
+      answer(std::move(*reply), holders == 1 ? std::move(exchange) : ExchangeOf<Message>(exchange));
+    }
     let_go(*this);
   }
   void abandoned() override {
@@ -252,18 +275,20 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
       if (!message.sees_resets || !world.endpoint(receiver).refuses_connections()) return;
       if (std::exchange(was_reset, true)) return;
       by = {};
-      answer(Message::reset(delivered));
+      answer(Message::reset(delivered), exchange);
     }
   }
 
   template <class Reply>
-  void answer(const Reply& reply) {
-    send_reply(*this, world.endpoint(receiver), reply, exchange, key_of(message), is_bulk(message));
+  void answer(std::type_identity_t<Reply>&& reply, ExchangeRef<Reply> to) {
+    send_reply(*this, world.endpoint(receiver), std::move(reply), std::move(to), key_of(message),
+               is_bulk(message));
   }
 
-  Message message;
-  ExchangeOf<Message> exchange;
   World& world;
+  ExchangeOf<Message> exchange;
+  Message message;
+  Footprint footprint{{this, sizeof(AskPacket)}};
   bool delivered = false;  ///< once
   bool was_reset = false;
 };
@@ -298,8 +323,7 @@ class [[nodiscard]] Replies {
     static_assert(std::is_same_v<Reply, typename Message::Reply>);
     ++exchange_->asked;
     auto* packet = new detail::AskPacket<Receiver, Message>(message, exchange_, asker_->world());
-    asker_->send(*packet, receiver, detail::bytes_of(message), Message::name,
-                 detail::key_of(message), by);
+    packet->send(*asker_, receiver, by);
   }
 
   std::size_t accepted() const { return exchange_->accepted; }
@@ -318,8 +342,9 @@ class [[nodiscard]] Replies {
       if (exchange_->waiter == &waiter_) exchange_->waiter = nullptr;
     }
     bool await_ready() const { return exchange_->reached() || exchange_->hopeless(); }
-    void await_suspend(std::coroutine_handle<> waiting) {
-      waiter_.waiting = waiting;
+    template <class Promise = void>
+    void await_suspend(std::coroutine_handle<Promise> waiting) {
+      waiter_.suspend(waiting);
       exchange_->waiter = &waiter_;
       waiter_.arm_timeout(timeout_);
     }
@@ -346,11 +371,9 @@ Replies<typename Message::Reply> ask(Endpoint& asker, std::span<const EndpointId
   using Reply = typename Message::Reply;
   detail::ExchangeRef<Reply> exchange(new detail::Exchange<Reply>);
   exchange->asked = static_cast<std::uint32_t>(receivers.size());
-  exchange->answers.reserve(receivers.size());
   for (const EndpointId receiver : receivers) {
     auto* packet = new detail::AskPacket<Receiver, Message>(message, exchange, asker.world());
-    asker.send(*packet, receiver, detail::bytes_of(message), Message::name, detail::key_of(message),
-               by);
+    packet->send(asker, receiver, by);
   }
   return Replies<Reply>(asker, std::move(exchange));
 }
@@ -363,8 +386,7 @@ void tell(Endpoint& sender, EndpointId receiver, const Message& message, Transpo
                 "use ask() for a message that has a reply");
   auto* packet =
       new detail::AskPacket<Receiver, Message>(message, detail::NoExchange{}, sender.world());
-  sender.send(*packet, receiver, detail::bytes_of(message), Message::name, detail::key_of(message),
-              by);
+  packet->send(sender, receiver, by);
 }
 
 /// Asks one endpoint; nothing if no reply has come within `timeout`.

@@ -192,11 +192,7 @@ struct Request {
   /// Says one of the particulars: request.set(&Particulars::twin, node).
   template <class T>
   void set(T Particulars::*what, const std::type_identity_t<T>& changed_to) {
-    if (particulars().*what == changed_to) return;
-    Particulars changed = particulars();
-    changed.*what = changed_to;
-    particulars_ =
-        changed == no_particulars ? nullptr : Shared<Particulars>::make(std::move(changed));
+    if (particulars().*what != changed_to) change(what, changed_to);
   }
   /// It has arrived by a connection; or by none, if that is 0.
   void came_by(std::uint32_t connection, bool streamed) {
@@ -222,6 +218,14 @@ struct Request {
   }
 
  private:
+  template <class T>
+  [[gnu::noinline]] void change(T Particulars::*what, const T& changed_to) {
+    Particulars changed = particulars();
+    changed.*what = changed_to;
+    particulars_ =
+        changed == no_particulars ? nullptr : Shared<Particulars>::make(std::move(changed));
+  }
+
   Shared<Particulars> particulars_;  ///< null: no_particulars
 };
 static_assert(sizeof(Request) <= 80, "it is copied with every message");

@@ -48,27 +48,41 @@ Task<Response> Cache::serve(Request request) {
     emit(EventKind::request_expired, request.key);
     co_return refused(Error::overloaded);
   }
-  if (parameters_.passes_on) co_return co_await store_->call(request);
-  if (request.kind == OperationKind::get) co_return co_await read(request);
-  if (request.reads()) co_return co_await store_->call(request);  // a scan: no entry has its answer
-  co_return co_await write(request);
+  if (parameters_.passes_on || request.kind != OperationKind::get) {
+    co_return co_await pass_on(request);
+  }
+  if (auto known = answer_here(request)) co_return std::move(*known);
+  Response answer = co_await fetch(request);
+  if (!answer.accepted()) {
+    if (auto old = in_need(request)) answer = std::move(*old);
+  }
+  co_return answer;
+}
+
+void Cache::expects(Key key) const {
+  entries_.expect_use(key);
+  flights_.expect(key);
+}
+
+/// What no entry can answer: a write, a scan, or anything at a node that holds nothing.
+Task<Response> Cache::pass_on(const Request& request) {
+  return parameters_.passes_on || request.reads() ? store_->call(request) : write(request);
 }
 
 // ---- reads --------------------------------------------------------------------------------------
 
-Task<Response> Cache::read(Request request) {
-  if (const auto answer = look_here(request)) co_return *answer;
+/// Nothing if it is a miss.
+std::optional<Response> Cache::answer_here(const Request& request) {
+  std::optional<Response> answer = look_here(request);
+  if (answer) return answer;
   if (filter_ && !filter_->may_hold(request.key)) {
     emit(cache_hit, request.key);
     emit(miss_filtered, request.key);
-    co_return Response{};
+    answer.emplace();
+  } else {
+    emit(cache_miss, request.key);
   }
-  emit(cache_miss, request.key);
-  const Response answer = co_await fetch(request);
-  if (!answer.accepted()) {
-    if (const auto old = in_need(request)) co_return *old;
-  }
-  co_return answer;
+  return answer;
 }
 
 /// What is here, if it is good enough.
@@ -112,36 +126,49 @@ std::optional<Response> Cache::in_need(const Request& request) {
 }
 
 /// Asks the store, or waits with whoever asks it already.
-Task<Response> Cache::fetch(Request request) {
-  const Flights::Shared flight = parameters_.coalesce ? flights_.under_way(request.key) : nullptr;
-  if (flight == nullptr) co_return co_await ask_store(request);
+Task<Response> Cache::fetch(Request& request) {
+  Flights::Shared flight = parameters_.coalesce ? flights_.under_way(request.key) : nullptr;
+  return flight == nullptr ? ask_store(request) : wait_with(std::move(flight), request);
+}
+
+Task<Response> Cache::wait_with(Flights::Shared flight, Request& request) {
   emit(miss_coalesced, request.key);
   const Duration patience = std::clamp(request.deadline - elapsed(), Duration{0}, Duration(1h));
   const bool landed = co_await flight->landing.until(context_.endpoint(), 0, patience);
   if (!landed) co_return refused(Error::unavailable);
   // The first one's answer may be older than what this session has seen.
-  if (!flight->answer.accepted() || is_for(flight->answer, request)) {
-    co_return handed_on(flight->answer, request);
+  if (!flight->answer->accepted() || is_for(*flight->answer, request)) {
+    co_return handed_on(*flight->answer, request);
   }
   co_return co_await ask_store(request);
 }
 
-Task<Response> Cache::ask_store(Request request) {
+Task<Response> Cache::ask_store(Request& request) {
   const Time asked = elapsed();
   const Flights::Shared flight = flights_.take_off(request.key);
   // Others wait for the answer, too, or will find it here, however soon this one gives up.
   if (parameters_.coalesce) request.deadline = never;
-  Loan loan;
-  if (parameters_.summaries) loan = co_await borrow(request);
-  Response answer = loan.answer;
-  if (!loan.there) answer = co_await store_->call(request);
+  Time expires = never;
+  Response answer = co_await ask_behind(request, expires);
+  entries_.expect_put(request.key);
   const bool newest = flights_.land(request.key, flight);
   if (answer.accepted() && !answer.degraded() && (newest || flawed(Flaw::keeps_overtaken_reads))) {
-    keep(request.key, answer, elapsed() - asked, loan.expires);
+    keep(request.key, answer, elapsed() - asked, expires);
   }
-  flight->answer = answer;
-  flight->landing.reached(0);
+  flight->hand_out(answer);
   co_return answer;
+}
+
+/// `expires`: set if the answer is another node's entry.
+Task<Response> Cache::ask_behind(const Request& request, Time& expires) {
+  return parameters_.summaries ? borrow_or_ask(request, expires) : store_->call(request);
+}
+
+Task<Response> Cache::borrow_or_ask(const Request& request, Time& expires) {
+  const Loan loan = co_await borrow(request);
+  expires = loan.expires;
+  if (loan.there) co_return loan.answer;
+  co_return co_await store_->call(request);
 }
 
 /// Has the entry asked for anew while everybody goes on reading it.
@@ -182,17 +209,13 @@ void Cache::keep(Key key, const Response& answer, Duration fetched_in, Time at_m
     forget(key);
     return;
   }
-  Entry entry;
-  entry.answer = answer;
-  entry.kept_at = elapsed();
-  entry.fetched_in = fetched_in;
-  entry.expires = at_most_until;
+  Entry entry{{}, answer, elapsed(), at_most_until, fetched_in};
   if (ttl) {
     double share = 1;
     if (parameters_.ttl_jitter > 0) share -= parameters_.ttl_jitter * random().uniform();
     entry.expires = std::min(entry.expires, entry.kept_at + scaled(*ttl, share));
   }
-  for (const Evicted& victim : entries_.put(key, entry)) {
+  for (const Evicted& victim : entries_.put(key, std::move(entry))) {
     if (victim.key != key) emit(entry_evicted, victim.key);
   }
 }

@@ -161,6 +161,7 @@ class Cache : public ModelNode<Cache> {
 
   void start() override;
   Task<Response> serve(Request request) override;
+  void expects(Key key) const override;
   using ModelNode::on;
   void on(EndpointId, Invalidate invalidate);
   void on(EndpointId node, Summary summary);
@@ -172,11 +173,16 @@ class Cache : public ModelNode<Cache> {
 
  private:
   // ---- reads: cache.cpp
-  Task<Response> read(Request request);
+  Task<Response> pass_on(const Request& request);
+  std::optional<Response> answer_here(const Request& request);
   std::optional<Response> look_here(const Request& request);
   std::optional<Response> in_need(const Request& request);
-  Task<Response> fetch(Request request);
-  Task<Response> ask_store(Request request);
+  // What these take by reference lives in the frame of the task that awaits them.
+  Task<Response> fetch(Request& request);
+  Task<Response> wait_with(Flights::Shared flight, Request& request);
+  Task<Response> ask_store(Request& request);
+  Task<Response> ask_behind(const Request& request, Time& expires);
+  Task<Response> borrow_or_ask(const Request& request, Time& expires);
   void refresh(Request request);
   Task<> ask_again(Request request);
   Response stand_aside(const Request& request);

@@ -49,18 +49,27 @@ class Entries {
     return place == entries_.end() ? nullptr : place->second.get();
   }
 
+  /// These prefetch what use() and put() will need.
+  void expect_use(Key key) const { policy_->expect(key); }
+  void expect_put(Key key) const {
+    policy_->expect(key);
+    entries_.prefetch(key);
+  }
+
   /// Takes it in and returns what had to go, `key` itself perhaps: some policies prefer what they
   /// have. Valid until the next change.
-  std::span<const Evicted> put(Key key, const Entry& entry) {
+  std::span<const Evicted> put(Key key, Entry entry) {
     const auto size = static_cast<std::uint64_t>(entry.answer.bytes());
     auto& place = entries_[key];
     if (place == nullptr) {
-      place = std::make_unique<Entry>();
+      place = std::make_unique<Entry>(std::move(entry));
       if (keys_) keys_->add(key);
+    } else {
+      *place = std::move(entry);
     }
-    *place = entry;
     const auto victims = policy_->insert(key, bound_ == Bound::number ? 1 : size);
     for (const Evicted& victim : victims) drop(victim.key);
+    if (!victims.empty()) entries_.prefetch(policy_->likely_victim());
     return victims;
   }
   /// Whether it was here.
@@ -76,7 +85,7 @@ class Entries {
 
   std::unique_ptr<EvictionPolicy> policy_;
   Bound bound_;
-  FlatMap<Key, std::unique_ptr<Entry>> entries_;
+  PrefetchingMap<Key, std::unique_ptr<Entry>> entries_;
   std::optional<CountingBloomFilter> keys_;  ///< of these
 };
 

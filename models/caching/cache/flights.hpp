@@ -26,8 +26,14 @@ namespace faultline::cache {
 /// Reads of one key that are under way, none of them overtaken by a write.
 struct Flight {
   std::uint32_t asking = 0;
-  Response answer;           ///< once it has landed
-  WaitingLine<int> landing;  ///< of those who wait for it
+  const Response* answer = nullptr;  ///< valid while those who have waited are woken
+  WaitingLine<int> landing;          ///< of those who wait for it
+
+  void hand_out(const Response& landed) {
+    do {
+      answer = &landed;
+    } while (landing.wake_first());
+  }
 };
 
 class Flights {
@@ -40,17 +46,21 @@ class Flights {
     return place == flights_.end() ? nullptr : place->second;
   }
 
+  /// Prefetches what the next call for `key` needs.
+  void expect(Key key) const { flights_.prefetch(key); }
+
   /// A read goes to the store.
   Shared take_off(Key key) {
     Shared& flight = flights_[key];
-    if (flight == nullptr) flight = std::make_shared<Flight>();
+    if (flight == nullptr) flight = std::allocate_shared<Flight>(PoolAllocator<Flight>());
     ++flight->asking;
     return flight;
   }
   /// And is back; whether what it brings may be kept.
   bool land(Key key, const Shared& flight) {
     --flight->asking;
-    if (under_way(key) != flight) return false;
+    const auto place = flights_.find(key);
+    if (place == flights_.end() || place->second != flight) return false;
     if (flight->asking == 0) flights_.erase(key);
     return !writes_.contains(key);
   }
@@ -84,7 +94,7 @@ class Flights {
     std::uint32_t under_way = 0;
     bool met = false;  ///< some of them were under way at the same time
   };
-  FlatMap<Key, Shared> flights_;
+  PrefetchingMap<Key, Shared> flights_;
   FlatMap<Key, Writes> writes_;
 };
 

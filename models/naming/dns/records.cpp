@@ -37,7 +37,7 @@ bool Records::checked(std::size_t server, bool well) {
 
 Addresses Records::answer(std::uint64_t turn, const Distance& distance,
                           RandomStream& random) const {
-  std::vector<std::uint32_t> sites = sites_alive();
+  Sites sites = sites_alive();
   const bool all_dead = sites.empty();
   if (all_dead) {
     if (!settings_.fails_open) return {};
@@ -56,7 +56,7 @@ Addresses Records::answer(std::uint64_t turn, const Distance& distance,
       sites = {sites.front()};
       break;
   }
-  std::vector<EndpointId> named;
+  std::vector<EndpointId, PoolAllocator<EndpointId>> named;
   for (std::size_t server = 0; server < nodes_.size(); ++server) {
     const bool there = std::find(sites.begin(), sites.end(), site_[server]) != sites.end();
     if (there && (all_dead || alive(server))) named.push_back(nodes_[server]);
@@ -65,8 +65,8 @@ Addresses Records::answer(std::uint64_t turn, const Distance& distance,
 }
 
 /// Those where somebody is, in ascending order.
-std::vector<std::uint32_t> Records::sites_alive() const {
-  std::vector<std::uint32_t> sites;
+Records::Sites Records::sites_alive() const {
+  Sites sites;
   for (std::size_t server = 0; server < nodes_.size(); ++server) {
     if (alive(server)) sites.push_back(site_[server]);
   }

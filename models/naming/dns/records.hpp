@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/components/rpc/health.hpp"
+#include "sim/core/pool.hpp"
 #include "sim/core/random.hpp"
 #include "sim/model/addresses.hpp"
 #include "sim/model/context.hpp"
@@ -48,7 +49,9 @@ class Records {
   Addresses answer(std::uint64_t turn, const Distance& distance, RandomStream& random) const;
 
  private:
-  std::vector<std::uint32_t> sites_alive() const;
+  using Sites = std::vector<std::uint32_t, PoolAllocator<std::uint32_t>>;
+
+  Sites sites_alive() const;
   std::uint32_t draw(std::span<const std::uint32_t> sites, RandomStream& random) const;
   std::uint32_t nearest(std::span<const std::uint32_t> sites, const Distance& distance) const;
 

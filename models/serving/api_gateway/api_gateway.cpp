@@ -174,8 +174,10 @@ Task<Response> ApiGateway::serve(Request request) {
     co_return refused(Error::overloaded);
   }
   co_await compute(parameters_.work.sample_duration(random()));
-  const bool known = co_await knows(request);
-  if (!known) co_return refused(Error::unavailable);
+  if (parameters_.authentication == Authentication::token || sessions_) {
+    const bool known = co_await knows(request);
+    if (!known) co_return refused(Error::unavailable);
+  }
   Response answer = co_await compose(request);
   if (parameters_.translation) {
     co_await compute(from_seconds(static_cast<double>(answer.size) / *parameters_.translation));
@@ -194,17 +196,17 @@ Task<bool> ApiGateway::knows(Request request) {
   co_return session.accepted();
 }
 
-Task<Response> ApiGateway::compose(Request request) {
+Task<Response> ApiGateway::compose(const Request& request) {
   switch (parameters_.calls) {
     case Calls::routed:
       break;
     case Calls::in_turn:
     case Calls::at_once:
-      co_return co_await page_->call(request, services_.front()->call(request));
+      return page_->call(request, services_.front()->call(request));
     case Calls::nested:
-      co_return co_await ask_nested(request);
+      return ask_nested(request);
   }
-  co_return co_await services_[parameters_.ways.choose(request)]->call(request);
+  return services_[parameters_.ways.choose(request)]->call(request);
 }
 
 Task<Response> ApiGateway::ask_nested(Request request) {

@@ -83,7 +83,7 @@ class ApiGateway : public ModelNode<ApiGateway> {
 
  private:
   Task<bool> knows(Request request);
-  Task<Response> compose(Request request);
+  Task<Response> compose(const Request& request);
   Task<Response> ask_nested(Request request);
   Task<Response> ask_about_items(Request request);
 

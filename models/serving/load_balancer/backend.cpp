@@ -111,7 +111,8 @@ Backend::Backend(Context& context, const Upstream& upstream, const Parameters& p
       heard_(upstream.nodes.size()),
       caller_(context, upstream, parameters.call) {}
 
-Task<Response> Backend::call(Request request) {
+Task<Response> Backend::serve(Request request) {
+  co_await context_.compute(parameters_.work.sample_duration(context_.random()));
   Turn turn(*this, request);
   co_return co_await caller_.call(request, turn);
 }

@@ -21,7 +21,8 @@ class Backend {
 
   /// Begins to check the servers' health, if that is wanted.
   void start();
-  Task<Response> call(Request request);
+  /// Does the balancer's own work, and calls a server.
+  Task<Response> serve(Request request);
   bool any_fit() const { return fleet_.any_fit(); }
   /// Whoever had opened this connection to the balancer has closed it.
   void hung_up(std::uint32_t connection);

@@ -27,8 +27,8 @@ void LoadBalancer::start() {
 }
 
 Task<Response> LoadBalancer::serve(Request request) {
-  co_await compute(parameters_.work.sample_duration(random()));
-  co_return co_await backends_[parameters_.ways.choose(request)]->call(request);
+  Backend& backend = *backends_[parameters_.ways.choose(request)];
+  return backend.serve(std::move(request));
 }
 
 void LoadBalancer::hung_up(std::uint32_t connection) {

@@ -202,7 +202,7 @@ void Microservice::cancel(const Cancellation& cancellation) {
   (cancellation.by_twin ? begun_elsewhere_ : not_needed_).remember(cancellation.call);
 }
 
-Task<Response> Microservice::work_on(Request request) {
+Task<Response> Microservice::work_on(const Request& request) {
   if (const auto refusal = refuse_if_pointless(request)) co_return *refusal;
   co_await compute(from_seconds(work_of(request) * stretch()));
   const Duration wait =
@@ -213,7 +213,7 @@ Task<Response> Microservice::work_on(Request request) {
   }
   if (behind_.empty()) co_return answer_to(request);
   if (const auto refusal = refuse_if_pointless(request)) co_return *refusal;
-  const Response answer = co_await ask_behind(request);
+  Response answer = co_await ask_behind(request);
   if (answer.accepted() || !parameters_.fallback || !request.reads()) co_return answer;
   emit(EventKind::answer_degraded, request.key);
   Response standard = answer_to(request);
@@ -268,9 +268,9 @@ std::optional<Response> Microservice::refuse_if_pointless(const Request& request
   return refused(Error::overloaded);
 }
 
-Task<Response> Microservice::ask_behind(Request request) {
-  if (!page_) co_return co_await ask_many(request);
-  co_return co_await page_->call(request, ask_many(request));
+Task<Response> Microservice::ask_behind(const Request& request) {
+  if (page_) return page_->call(request, ask_many(request));
+  return parameters_.fan_out == 1 ? ask_for_data(request) : ask_many(request);
 }
 
 /// The request itself, and as many other reads beside it as a read becomes.
@@ -292,7 +292,7 @@ Task<Response> Microservice::ask_many(Request request) {
   co_return whole;
 }
 
-Task<Response> Microservice::ask_for_data(Request request) {
+Task<Response> Microservice::ask_for_data(const Request& request) {
   return look_aside_ ? look_aside_->call(request) : behind_.front()->call(request);
 }
 

@@ -123,11 +123,11 @@ class Microservice : public ModelNode<Microservice> {
   void cancel(const Cancellation& cancellation) override;
 
  private:
-  Task<Response> work_on(Request request);
+  Task<Response> work_on(const Request& request);
   Task<Response> publish(Request request, Response answer);
-  Task<Response> ask_behind(Request request);
+  Task<Response> ask_behind(const Request& request);
   Task<Response> ask_many(Request request);
-  Task<Response> ask_for_data(Request request);
+  Task<Response> ask_for_data(const Request& request);
   Response turn_away(const Request& request, Turn turn);
   std::optional<Response> refuse_if_pointless(const Request& request);
   double work_of(const Request& request);

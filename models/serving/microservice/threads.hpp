@@ -102,8 +102,9 @@ class Threads {
       }
       return !threads_.settings_.queues;
     }
-    bool await_suspend(std::coroutine_handle<> waiting) {
-      waiter_.waiting = waiting;
+    template <class Promise>
+    bool await_suspend(std::coroutine_handle<Promise> waiting) {
+      waiter_.suspend(waiting);
       since_ = threads_.now();
       const auto shed = threads_.queue_.push(since_, this, priority_);
       if (shed && *shed == this) return false;  // goes on at once, without a thread

@@ -2,15 +2,17 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cstdint>
+#include <cstring>
 #include <istream>
 #include <iterator>
 #include <limits>
 #include <ostream>
+#include <span>
 #include <string_view>
 #include <utility>
 
-#include <fmt/compile.h>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -36,17 +38,32 @@ std::string_view at_or_empty(const std::vector<std::string>& names, std::size_t 
   return index < names.size() ? std::string_view(names[index]) : std::string_view("\"\"");
 }
 
-void append(fmt::memory_buffer& line, std::string_view text) {
-  line.append(text.data(), text.data() + text.size());
-}
+/// Writes into memory that is known to be large enough.
+class LineCursor {
+ public:
+  explicit LineCursor(char* at) : at_(at) {}
+  char* at() const { return at_; }
 
-void append_value(fmt::memory_buffer& line, Value value) {
-  if (value == nil) {
-    append(line, "null");
-  } else {
-    fmt::format_to(std::back_inserter(line), FMT_COMPILE("{}"), value);
+  [[gnu::always_inline]] LineCursor& text(std::string_view text) {
+    std::memcpy(at_, text.data(), text.size());
+    at_ += text.size();
+    return *this;
   }
-}
+  template <class Number>
+  LineCursor& number(Number number) {
+    at_ = std::to_chars(at_, at_ + longest_number, number).ptr;
+    return *this;
+  }
+  LineCursor& value(Value value) { return value == nil ? text("null") : number(value); }
+  LineCursor& time(Time time) {
+    return time == never ? text("null") : number(time.time_since_epoch().count());
+  }
+
+  static constexpr std::size_t longest_number = 20;
+
+ private:
+  char* at_;
+};
 
 /// Whether the first observed value says something: a read that failed and one that found nothing
 /// both hold nil.
@@ -57,23 +74,35 @@ bool has_result(const Operation& operation) {
          operation.more_count > 0;
 }
 
-template <class AnyHistory>
-void append_observed(fmt::memory_buffer& line, const AnyHistory& history,
-                     const Operation& operation) {
-  if (!has_result(operation)) return;
-  append_value(line, operation.observed);
-  for (const Value value : history.siblings(operation)) {
-    line.push_back(',');
-    append_value(line, value);
-  }
-}
+/// No line is longer, without its names and siblings.
+constexpr std::size_t longest_plain_line = 512;
 
-void append_time(fmt::memory_buffer& line, Time time) {
-  if (time == never) {
-    append(line, "null");
-  } else {
-    fmt::format_to(std::back_inserter(line), FMT_COMPILE("{}"), time.time_since_epoch().count());
+/// `workload` and `region` are quoted. Returns the end of the line.
+char* write_line(char* to, std::size_t id, const Operation& operation, std::string_view workload,
+                 std::string_view region, std::span<const Value> siblings) {
+  LineCursor line(to);
+  line.text(R"({"id":)").number(id);
+  line.text(R"(,"session":)").number(operation.session);
+  line.text(R"(,"workload":)").text(workload);
+  line.text(R"(,"region":)").text(region);
+  line.text(R"(,"kind":")").text(name_of(operation.kind));
+  line.text(R"(","key":)").number(operation.key);
+  line.text(R"(,"written":)").value(operation.written);
+  line.text(R"(,"observed":[)");
+  if (has_result(operation)) {
+    line.value(operation.observed);
+    for (const Value value : siblings) line.text(",").value(value);
   }
+  line.text(R"(],"intended":)").time(operation.intended);
+  line.text(R"(,"invoked":)").time(operation.invoked);
+  line.text(R"(,"completed":)").time(operation.completed);
+  line.text(R"(,"outcome":")").text(name_of(operation.outcome));
+  line.text(R"(","error":")").text(name_of(operation.error));
+  line.text(R"(","attempts":)").number(unsigned{operation.attempts});
+  line.text(R"(,"part":)").text(operation.part ? "true" : "false");
+  if (is_custom(operation.kind)) line.text(R"(,"custom":true)");
+  if (operation.degraded) line.text(R"(,"degraded":true)");
+  return line.text("}\n").at();
 }
 
 // ---- reading ----------------------------------------------------------------------------------
@@ -323,40 +352,27 @@ void check_parts(const History& history) {
 
 template <class AnyHistory>
 static void write_lines(const AnyHistory& history, std::ostream& out) {
-  constexpr std::size_t flush_size = std::size_t{1} << 20;
+  constexpr std::size_t buffer_size = std::size_t{1} << 17;  // stays in the cache
   const std::vector<std::string> workloads = quoted(history.workloads);
   const std::vector<std::string> regions = quoted(history.regions);
-  fmt::memory_buffer lines;
+  std::vector<char> buffer(buffer_size);
+  char* end = buffer.data();
   std::size_t id = 0;
   for (const Operation& operation : history.operations) {
-    fmt::format_to(
-        std::back_inserter(lines),
-        FMT_COMPILE(
-            R"({{"id":{},"session":{},"workload":{},"region":{},"kind":"{}","key":{},"written":)"),
-        id++, operation.session, at_or_empty(workloads, operation.workload),
-        at_or_empty(regions, operation.region), name_of(operation.kind), operation.key);
-    append_value(lines, operation.written);
-    append(lines, R"(,"observed":[)");
-    append_observed(lines, history, operation);
-    append(lines, R"(],"intended":)");
-    append_time(lines, operation.intended);
-    append(lines, R"(,"invoked":)");
-    append_time(lines, operation.invoked);
-    append(lines, R"(,"completed":)");
-    append_time(lines, operation.completed);
-    fmt::format_to(std::back_inserter(lines),
-                   FMT_COMPILE(R"(,"outcome":"{}","error":"{}","attempts":{},"part":{})"),
-                   name_of(operation.outcome), name_of(operation.error), operation.attempts,
-                   operation.part);
-    if (is_custom(operation.kind)) append(lines, R"(,"custom":true)");
-    append(lines, operation.degraded ? ",\"degraded\":true}\n" : "}\n");
-    if (lines.size() >= flush_size) {
-      out.write(lines.data(), static_cast<std::streamsize>(lines.size()));
-      lines.clear();
-      if (!out) return;
+    const std::string_view workload = at_or_empty(workloads, operation.workload);
+    const std::string_view region = at_or_empty(regions, operation.region);
+    const auto& siblings = history.siblings(operation);
+    const std::size_t longest = longest_plain_line + workload.size() + region.size() +
+                                name_of(operation.kind).size() +
+                                siblings.size() * (LineCursor::longest_number + 1);
+    if (static_cast<std::size_t>(end - buffer.data()) + longest > buffer.size()) {
+      if (!out.write(buffer.data(), end - buffer.data())) return;
+      buffer.resize(std::max(buffer.size(), longest));
+      end = buffer.data();
     }
+    end = write_line(end, id++, operation, workload, region, siblings);
   }
-  out.write(lines.data(), static_cast<std::streamsize>(lines.size()));
+  out.write(buffer.data(), end - buffer.data());
 }
 
 void write_history(const History& history, std::ostream& out) { write_lines(history, out); }

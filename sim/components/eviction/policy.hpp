@@ -62,6 +62,11 @@ class EvictionPolicy {
   /// Whether `key` is held; no use of it.
   virtual bool holds(std::uint64_t key) const = 0;
 
+  /// Prefetches what the next call for `key` needs.
+  virtual void expect(std::uint64_t /*key*/) const {}
+  /// A guess at the next victim, good for prefetching only.
+  virtual std::uint64_t likely_victim() const { return 0; }
+
   /// In bytes. Where all entries have the size 1, it is their number.
   virtual std::uint64_t capacity() const = 0;
   /// The sizes of all that is held; never more than the capacity.

@@ -68,6 +68,10 @@ void QueuePolicy::move(Index index, QueueId to) {
 
 void QueuePolicy::evict(Index index) {
   victims_.push_back({entries_[index].key, entries_[index].size});
+  if (const Index next = entries_[index].newer; next != none) {
+    likely_victim_ = entries_[next].key;
+    table_.prefetch(likely_victim_);
+  }
   remove(index);
 }
 

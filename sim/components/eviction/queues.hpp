@@ -27,6 +27,8 @@ class QueuePolicy : public EvictionPolicy {
   std::span<const Evicted> insert(std::uint64_t key, std::uint64_t size) final;
   bool erase(std::uint64_t key) final;
   bool holds(std::uint64_t key) const final { return held(find(key)); }
+  void expect(std::uint64_t key) const final { table_.prefetch(key); }
+  std::uint64_t likely_victim() const final { return likely_victim_; }
   std::uint64_t capacity() const final { return capacity_; }
   std::uint64_t used() const final { return used_; }
   std::size_t count() const final { return count_; }
@@ -106,7 +108,8 @@ class QueuePolicy : public EvictionPolicy {
   std::vector<Entry> entries_;
   std::vector<Index> free_;
   std::vector<Queue> queues_;
-  FlatMap<std::uint64_t, Index> table_;
+  PrefetchingMap<std::uint64_t, Index> table_;
+  std::uint64_t likely_victim_ = 0;  ///< the one behind the last in its queue
   std::vector<Evicted> victims_;
 };
 

@@ -48,22 +48,40 @@ Task<Addresses> Resolver::ask(Duration patience) {
 
 /// Whoever has asked may be gone before there is an answer.
 Task<> Resolver::find_out() {
-  latest_ = co_await follow_referrals();
+  for (std::size_t step = first_step();; ++step) {
+    std::optional<NodeOrder> other_servers;
+    const NodeOrder& servers = servers_to_ask(step, other_servers);
+    Route route(servers, turn_++, 0, 0);
+    Addresses answer;
+    answer.of = Addresses::Of::nobody;
+    for (std::int64_t attempt = 0;
+         attempt < settings_.attempts && answer.of == Addresses::Of::nobody; ++attempt) {
+      const EndpointId server = route.next();
+      auto replies = faultline::ask<Node>(endpoint_, std::span(&server, 1), AddressQuery{});
+      co_await replies.until(1, settings_.timeout);
+      if (replies.size() > 0) {
+        answer = replies.begin()->reply;
+      } else if (known_ != nullptr && servers.size() > 1) {
+        known_->mark_down(server);
+      }
+    }
+    if (concludes(step, answer)) break;
+  }
   asking_ = false;
   answered_.reached(questions_);
 }
 
-Task<Addresses> Resolver::follow_referrals() {
-  for (std::size_t step = first_step();; ++step) {
-    const Addresses answer = co_await ask_any(servers_at(step));
-    if (answer.of == Addresses::Of::nobody) co_return in_need();
-    keep(step, answer);
-    if (answer.of == Addresses::Of::servers) {
-      Addresses found = answer;
-      found.ttl = way_[step].good_until - now();
-      co_return found;
-    }
+/// Notes what the name servers of a step have said. False if it is a referral.
+bool Resolver::concludes(std::size_t step, const Addresses& answer) {
+  if (answer.of == Addresses::Of::nobody) {
+    latest_ = in_need();
+    return true;
   }
+  keep(step, answer);
+  if (answer.of != Addresses::Of::servers) return false;
+  latest_ = answer;
+  latest_.ttl = way_[step].good_until - now();
+  return true;
 }
 
 /// The step behind the last name servers that are still known.
@@ -84,30 +102,20 @@ NodeOrder Resolver::in_order(Contact rule, const std::vector<EndpointId>& server
   });
 }
 
-NodeOrder Resolver::servers_at(std::size_t step) const {
-  if (step == 0) return servers_;
-  const auto named = way_[step - 1].answer.nodes();
-  return in_order(Contact::nearest, {named.begin(), named.end()});
-}
-
-Task<Addresses> Resolver::ask_any(NodeOrder servers) {
-  const auto is_up = [this](EndpointId node) {
-    return known_ == nullptr || !known_->is_down(node);
-  };
-  const auto& all = servers.places();
-  if (std::any_of(all.begin(), all.end(), [&](const auto& each) { return is_up(each.node); })) {
-    servers = servers.only(is_up);
+/// The name servers of a step, without those that are down unless all are. `other`: where they are
+/// kept if they are not simply the name's own.
+const NodeOrder& Resolver::servers_to_ask(std::size_t step, std::optional<NodeOrder>& other) const {
+  if (step > 0) {
+    const auto named = way_[step - 1].answer.nodes();
+    other = in_order(Contact::nearest, {named.begin(), named.end()});
   }
-  Route route(servers, turn_++, 0, 0);
-  for (std::int64_t attempt = 0; attempt < settings_.attempts; ++attempt) {
-    const EndpointId server = route.next();
-    const auto answer = co_await call<Node>(endpoint_, server, AddressQuery{}, settings_.timeout);
-    if (!answer && known_ != nullptr && servers.size() > 1) known_->mark_down(server);
-    if (answer && answer->of != Addresses::Of::nobody) co_return *answer;
-  }
-  Addresses unknown;
-  unknown.of = Addresses::Of::nobody;
-  co_return unknown;
+  const NodeOrder& all = other ? *other : servers_;
+  if (known_ == nullptr) return all;
+  const auto is_up = [this](EndpointId node) { return !known_->is_down(node); };
+  const auto up = std::ranges::count_if(all.places(), is_up, &NodeOrder::Place::node);
+  if (up == 0 || up == std::ssize(all.places())) return all;
+  other = all.only(is_up);
+  return *other;
 }
 
 void Resolver::keep(std::size_t step, const Addresses& answer) {

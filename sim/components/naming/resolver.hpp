@@ -79,10 +79,9 @@ class Resolver {
   };
 
   Task<> find_out();
-  Task<Addresses> follow_referrals();
-  Task<Addresses> ask_any(NodeOrder servers);
+  bool concludes(std::size_t step, const Addresses& answer);
   NodeOrder in_order(Contact rule, const std::vector<EndpointId>& servers) const;
-  NodeOrder servers_at(std::size_t step) const;
+  const NodeOrder& servers_to_ask(std::size_t step, std::optional<NodeOrder>& other) const;
   std::size_t first_step() const;
   void keep(std::size_t step, const Addresses& answer);
   Addresses in_need();

@@ -55,8 +55,9 @@ class WaitingLine {
     ~Place() { leave(); }
 
     bool await_ready() const { return false; }
-    void await_suspend(std::coroutine_handle<> waiting) {
-      waiter_.waiting = waiting;
+    template <class Promise = void>
+    void await_suspend(std::coroutine_handle<Promise> waiting) {
+      waiter_.suspend(waiting);
       waiter_.arm_timeout(timeout_);
       // In order of numbers, and among equals of arrival; most join at the end.
       Link* before = line_.ends_.previous;

@@ -88,18 +88,17 @@ bool Caller::may_repeat(const Request& request) const {
   return request.reads() || settings_.retry_writes;
 }
 
-Task<Response> Caller::call(Request request) {
-  if (driver_) return driver_->call(std::move(request), settings_.timeout);
-  return resolver_ ? call_by_name(std::move(request))
-                   : insist(std::move(request), nullptr, nullptr);
+Task<Response> Caller::call(const Request& request) {
+  if (driver_) return driver_->call(request, settings_.timeout);
+  return resolver_ ? call_by_name(request) : insist(request, nullptr, nullptr);
 }
 
-Task<Response> Caller::call(Request request, Candidates& candidates, Transport* by) {
+Task<Response> Caller::call(const Request& request, Candidates& candidates, Transport* by) {
   if (driver_) {
     candidates.next();  // counts the attempt
-    return driver_->call(std::move(request), settings_.timeout);
+    return driver_->call(request, settings_.timeout);
   }
-  return insist(std::move(request), &candidates, by);
+  return insist(request, &candidates, by);
 }
 
 Task<Response> Caller::call_by_name(Request request) {
@@ -134,7 +133,7 @@ Task<Response> Caller::insist(Request request, Candidates* chosen, Transport* by
   if (by == nullptr) by = connections_.get();
   request.sees_resets = settings_.client == ClientMode::failover;
   const Time deadline = settings_.deadlines ? request.deadline : never;
-  BackoffSequence backoff(settings_.retry);
+  std::optional<BackoffSequence> backoff;
   Failures failures;
   if (budget_) budget_->deposit(now());
   for (int attempts = 1;;) {
@@ -181,7 +180,8 @@ Task<Response> Caller::insist(Request request, Candidates* chosen, Transport* by
       break;
     }
     emit(EventKind::call_retried, request.key);
-    const Duration wait = backoff.next(random_);
+    if (!backoff) backoff.emplace(settings_.retry);
+    const Duration wait = backoff->next(random_);
     if (wait > Duration::zero()) co_await Sleep(endpoint_, endpoint_.machine().real(wait));
   }
   --under_way_;
@@ -253,7 +253,7 @@ Caller::Attempt Caller::begin(Request& request, EndpointId first, Time deadline,
 
 /// Notes that the request goes to `node`, and says by what. No connection to a dead process can be
 /// opened: the request stands for the first packet of the handshake, which is refused.
-Transport* Caller::way_to(EndpointId node, const Request& request, Transport* by) {
+inline Transport* Caller::way_to(EndpointId node, const Request& request, Transport* by) {
   if (health_) health_->sending(node, request.reads());
   if (by == nullptr || !request.sees_resets) return by;
   return endpoint_.world().endpoint(node).refuses_connections() ? nullptr : by;
@@ -322,7 +322,8 @@ const Response* Caller::judge(const Request& request, const Attempt& attempt, bo
 
 bool Caller::may_ask_two(const Request& request) const { return request.reads() && !alone_; }
 
-std::optional<Duration> Caller::hedging_delay(const Request& request, Duration timeout) const {
+inline std::optional<Duration> Caller::hedging_delay(const Request& request,
+                                                     Duration timeout) const {
   if (!may_ask_two(request)) return std::nullopt;
   auto delay = hedging_ ? hedging_->delay() : settings_.hedge_after;
   // Longer than that quantile: answers that all take the same are not raced.

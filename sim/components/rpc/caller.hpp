@@ -63,10 +63,10 @@ class Caller {
   /// Asks the nodes in the order that the upstream's own rule gives (model/contact.hpp); if the
   /// upstream is a name, the addresses behind it, by the name's rule. To look them up takes no
   /// longer than an attempt may.
-  Task<Response> call(Request request);
+  Task<Response> call(const Request& request);
   /// Asks `candidates`, which must live until the answer; by the caller's own connections, unless
   /// others are given.
-  Task<Response> call(Request request, Candidates& candidates, Transport* by = nullptr);
+  Task<Response> call(const Request& request, Candidates& candidates, Transport* by = nullptr);
 
   /// Null for a naive client, and where there is only one node.
   NodeHealth* health() const { return health_.get(); }

@@ -77,7 +77,7 @@ Clients::Client::Client(Clients& all, const ClientSite& site, HostId host, NodeO
 
 struct Clients::Bearings {
   Resolver resolver;
-  std::optional<NodeOrder> order;  ///< of those that the last operation could ask
+  NodeOrder order;  ///< of those that the last operation could ask
 };
 
 Clients::Clients(const WorkloadContext& context)
@@ -208,16 +208,17 @@ Task<bool> Clients::look_up(std::size_t session, Route& route) {
   if (!bearings) {
     bearings.reset(new Bearings{
         {endpoint, *name_, sessions_[session].number, client_of(session).caller.health()},
-        std::nullopt});
+        {Contact::in_order, {}}});
   }
   Bearings& known = *bearings;
   std::optional<Addresses> found = known.resolver.kept();
   if (!found) found = co_await known.resolver.ask(settings_.timeout);
   const auto nodes = found->nodes();
   if (nodes.empty()) co_return false;
-  known.order = order_from(endpoint.host(), world_, rule_of(settings_, known.resolver.contact()),
-                           {nodes.begin(), nodes.end()});
-  route = route.over(*known.order);
+  known.order.assign(rule_of(settings_, known.resolver.contact()), nodes, [&](EndpointId node) {
+    return world_.distance(endpoint.host(), world_.endpoint(node).host());
+  });
+  route = route.over(known.order);
   co_return true;
 }
 

@@ -82,6 +82,24 @@ TEST_CASE("a mixture of events, timers and timeouts runs as a stable sort would 
   }
 }
 
+TEST_CASE("cancelled timeouts leave their lane without changing which events run") {
+  EventQueue queue;
+  Log log;
+  std::vector<std::uint64_t> live;
+  for (std::uint64_t i = 0; i < 10'000; ++i) {
+    const TimerId timer = queue.timeout(1h, Log::note, &log, i);
+    if (i % 10 == 7) {
+      live.push_back(i);
+    } else {
+      queue.cancel(timer);
+    }
+    queue.run_until(queue.now() + 1ms);
+  }
+  queue.run_until(Time{2h});
+  CHECK(log.ran == live);
+  CHECK(queue.events() == 1001);  // the first was a pending event when it was cancelled
+}
+
 TEST_CASE("cancelling a timer that fired, or none, does nothing to its successor in the slot") {
   EventQueue queue;
   Log log;

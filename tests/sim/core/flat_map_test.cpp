@@ -34,5 +34,19 @@ TEST_CASE("an entry lies where fetch() reckons, or a few places on") {
   CHECK(fetched > entries * 3 / 4);
 }
 
+TEST_CASE("a prefetching map keeps its entries when it moves and grows beyond a huge page") {
+  PrefetchingMap<std::uint64_t, std::uint64_t> first;
+  first.prefetch(1);
+  first[1] = 2;
+  PrefetchingMap<std::uint64_t, std::uint64_t> map = std::move(first);
+  for (std::uint64_t number = 2; number < 100'000; ++number) {
+    map.prefetch(number);
+    map[number] = 2 * number;
+  }
+  CHECK(map.bucket_count() * 16 >= huge_page);
+  CHECK(map.at(1) == 2);
+  CHECK(map.at(99'999) == 199'998);
+}
+
 }  // namespace
 }  // namespace faultline

@@ -28,6 +28,33 @@ struct Gate {
 };
 
 Task<int> add(int a, int b) { co_return a + b; }
+
+/// Counts the footprints of the task that awaits it, and does not wait.
+struct CountFootprints {
+  int count = 0;
+  bool await_ready() const { return false; }
+  template <class Promise>
+  bool await_suspend(std::coroutine_handle<Promise> task) {
+    for (const Footprint* each = footprint_of(task); each != nullptr; each = each->outer) ++count;
+    return false;
+  }
+  int await_resume() const { return count; }
+};
+
+Task<> count_footprints_below(int depth, int& count) {
+  if (depth > 0) {
+    co_await count_footprints_below(depth - 1, count);
+  } else {
+    count = co_await CountFootprints{};
+  }
+}
+
+TEST_CASE("a task's footprint leads through all tasks that wait for it") {
+  TaskScope scope;
+  int count = 0;
+  scope.spawn(count_footprints_below(2, count));
+  CHECK(count == 3);
+}
 Task<std::string> slowly(Gate& gate, std::string text) {
   co_await gate.wait();
   co_return text + "!";

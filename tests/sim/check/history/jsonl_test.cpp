@@ -70,6 +70,15 @@ Operation random_operation(Dice& dice) {
 
 }  // namespace
 
+TEST_CASE("a line of a megabyte is written whole, between short ones") {
+  History history;
+  history.workloads = {"short", std::string(1'000'000, 'w')};
+  history.regions = {"here"};
+  history.operations.resize(3);
+  history.operations[1].workload = 1;
+  require_same(history, parsed(written(history)));
+}
+
 TEST_CASE("one operation is one line") {
   History history;
   history.workloads = {"shoppers"};

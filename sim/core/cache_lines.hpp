@@ -1,0 +1,44 @@
+// Memory by cache lines: allocating it, and prefetching it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace faultline {
+
+inline constexpr std::size_t cache_line = 64;
+inline constexpr std::size_t huge_page = std::size_t{2} << 20U;
+
+/// Memory that begins with a cache line. From the size of a huge page on it is backed by huge pages
+/// where the system has them, so that random accesses do not miss the TLB as well as the cache.
+void* allocate_lines(std::size_t size);
+/// `size`: as it was allocated.
+void release_lines(void* memory, std::size_t size) noexcept;
+
+/// The first cache lines of an object, in one word. Only a hint: the object may be gone.
+class CacheLines {
+ public:
+  CacheLines() = default;
+  CacheLines(const void* object, std::size_t size)
+      : word_((reinterpret_cast<std::uintptr_t>(object) & ~count_bits) | count_of(size)) {}
+
+  void prefetch() const {
+    const std::uintptr_t first = word_ & ~count_bits;
+    for (std::uintptr_t line = 0; line < (word_ & count_bits); ++line) {
+      __builtin_prefetch(reinterpret_cast<const void*>(first + line * cache_line));
+    }
+    asm volatile("");  // g++ takes a function that only prefetches for one that does nothing
+  }
+
+ private:
+  static constexpr std::uintptr_t count_bits = cache_line - 1;
+  static constexpr std::size_t max_lines = 16;
+
+  static constexpr std::uintptr_t count_of(std::size_t size) {
+    return size < max_lines * cache_line ? (size + cache_line - 1) / cache_line : max_lines;
+  }
+
+  std::uintptr_t word_ = 0;  ///< the address of the first line, and in its low bits their number
+};
+
+}  // namespace faultline
