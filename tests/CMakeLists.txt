@@ -110,6 +110,8 @@ add_test(NAME plugin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plugin/plugin.sh ${CMAK
 # Nobody packages a sanitized build. Of executors only waiting would be seen twice: what they run is
 # what `sweep` runs under the sanitizers. A sanitized program cannot start under ulimit -v.
 if(NOT FAULTLINE_SANITIZE)
+  add_test(NAME large_runs
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/large_runs.sh $<TARGET_FILE:faultline>)
   add_test(NAME executors
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/executors.sh $<TARGET_FILE:faultline>)
   add_test(NAME limits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/limits.sh $<TARGET_FILE:faultline>)

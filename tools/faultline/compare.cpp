@@ -60,7 +60,7 @@ bool draw_all(const std::string& out, const std::vector<std::string>& folders) {
 std::string caveats_of_run(const Json& result, bool verbose) {
   constexpr std::size_t max_phases = 3;
   const auto scenario = result["scenario"].get<std::string>();
-  std::string text;
+  std::string text = large_run_line(result, scenario + ": ");
   for (const auto& [name, workload] : result["workloads"].items()) {
     if (workload["ended_early"] == true) text += cut_short_line(name, "in " + scenario);
     if (!verbose) continue;  // the short table marks its percentiles itself
@@ -93,7 +93,8 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
   int status = exit_ok;
   std::vector<Json> results;
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    const int one = run_into(scenarios[i], folders[i], options.files(), console());
+    const int one =
+        run_into(scenarios[i], folders[i], options.files(), console(), !options.no_history);
     if (one > exit_unmet) return one;
     status = std::max(status, one);
     results.push_back(read_result(folders[i]));

@@ -58,6 +58,11 @@ std::string read_history_text(const std::string& path) {
     refuse(path, "is a folder (name a file, such as its history.jsonl or history.edn)");
   }
   std::ifstream in(path, std::ios::binary);
+  if (const std::filesystem::path file(path);
+      file.filename() == "history.jsonl" && !std::filesystem::exists(file, error) &&
+      std::filesystem::exists(file.parent_path() / "result.json", error)) {
+    refuse(path, "is not part of this result (run the scenario again without --no-history)");
+  }
   if (!in) refuse(path, "cannot be read (does it exist?)");
   std::string text;
   const std::uintmax_t size = std::filesystem::file_size(path, error);

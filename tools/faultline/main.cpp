@@ -69,7 +69,8 @@ int run_command(const RunOptions& options) {
   int status = exit_ok;
   Json all = Json::array();
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    const int one = run_into(scenarios[i], folders[i], options.files(), console());
+    const int one =
+        run_into(scenarios[i], folders[i], options.files(), console(), !options.no_history);
     if (one > exit_unmet) return one;
     status = std::max(status, one);
     Json result = read_result(folders[i]);
@@ -256,6 +257,8 @@ void add_output_options(CLI::App& command, RunOptions& options) {
                 "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
       ->needs(out);
   command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
+  command.add_flag("--no-history", options.no_history,
+                   "leave out history.jsonl, which takes 240 bytes per operation");
 }
 
 /// What is wrong with a number that counts something. (CLI11 takes -1 for the largest there is.)

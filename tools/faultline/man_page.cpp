@@ -61,8 +61,10 @@ std::string man_page(const CommandHelp& program, const std::vector<CommandHelp>&
          roff_item("4", "A check or a search could not decide within its limit.") +
          ".SH ENVIRONMENT\n" + roff_item("BROWSER", "The command that --open starts.") +
          roff_item("NO_COLOR", "Turns colours off.") +
-         roff_item("TMPDIR", "The folder for temporary files.") + ".SH FILES\n" +
-         roff_item("PREFIX/share/faultline/docs", "The manual.") +
+         roff_item("TMPDIR",
+                   "The folder for temporary files. By default /tmp, and /var/tmp for the "
+                   "operations of a large run.") +
+         ".SH FILES\n" + roff_item("PREFIX/share/faultline/docs", "The manual.") +
          roff_item("PREFIX/share/faultline/scenarios", "The lessons and their scenarios.");
 }
 

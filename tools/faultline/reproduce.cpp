@@ -76,6 +76,9 @@ bool report(const Scenario& scenario, const Json& stored_scenario, const Remains
   for (const auto& [file, changes] : changes_in_run(then, now, !defaults.empty())) {
     same &= print_changes(file, changes);
   }
+  if (!then.files.empty() && then.history.empty()) {
+    fmt::print("{:<21} not stored, so not compared\n", "history.jsonl");
+  }
   if (!then.trials.is_null()) {
     fmt::print("{} trials were run again{}\n", then.trials["seeds"].size(),
                then.files.empty() ? "" : "; the files without \"trials\" are from the first");

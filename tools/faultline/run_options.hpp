@@ -26,6 +26,7 @@ struct RunOptions {
   bool json = false;
   bool trace = false;
   bool no_report = false;
+  bool no_history = false;
   bool verbose = false;
   bool open = false;
 

@@ -429,7 +429,7 @@ std::string run_summary(const Json& result, bool verbose) {
                   result["seed"].get<std::uint64_t>());
   text += findings_text(findings_of_run(result)) + "\n" + about_strikes(result["strikes"]);
   add_workloads(text, result, verbose);
-  text += warmup_found(result);
+  text += large_run_line(result) + warmup_found(result);
   add_services(text, result, verbose);
   text += "\n" + load_summary(result, verbose);
   add_consistency(text, result, verbose);

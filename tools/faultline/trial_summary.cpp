@@ -47,7 +47,7 @@ std::string cell(const Json& phase, const std::string& path, const FigureStyle& 
 
 /// What limits the trials of a scenario have run into; `prefix` begins each line.
 std::string limits_reached(const Json& trials, const std::string& prefix) {
-  std::string text;
+  std::string text = large_run_line(trials, prefix);
   for (const auto& [name, workload] : trials["workloads"].items()) {
     std::vector<std::string> phases;
     for (const auto& [phase, figures] : workload["phases"].items()) {
@@ -405,6 +405,14 @@ std::string failures_footnote(const std::string& text) {
 std::string cut_short_line(const std::string& workload, const std::string& where) {
   return fmt::format("{} {} reached max_operations {} (raise it)\n",
                      tinted("cut short:", Tone::bad), workload, where);
+}
+
+std::string large_run_line(const Json& result, const std::string& prefix) {
+  if (!result.contains("sampling")) return "";
+  const Json& sampling = result["sampling"];
+  return fmt::format(
+      "{}large run ({} operations, above exact_operations): percentiles ± {:.1f} %\n", prefix,
+      sampling["operations"].get<std::uint64_t>(), 100 * sampling["quantile_error"].get<double>());
 }
 
 std::string alike_in_all(const std::string& figure, std::uint64_t trials) {

@@ -40,6 +40,10 @@ inline constexpr const char* failures_mark = " †";
 /// The line that explains the mark; empty if `text` has none.
 std::string failures_footnote(const std::string& text);
 
+/// The line that says that percentiles are approximate, of a large run or of its trials; else
+/// empty.
+std::string large_run_line(const Json& result, const std::string& prefix = "");
+
 /// The line that says that a workload reached most_operations; `where` is as "in 2 of 3 trials".
 std::string cut_short_line(const std::string& workload, const std::string& where);
 

@@ -45,6 +45,7 @@ TrialOptions trial_options(const RunOptions& options) {
   trials.precision = precision_of(options);
   trials.most_trials = options.most_trials;
   trials.trace = options.trace;
+  trials.history = !options.no_history;
   return trials;
 }
 

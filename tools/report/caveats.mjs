@@ -43,3 +43,12 @@ export const estimateNotes = ({services = {}}) =>
     .filter((note) => String(note).startsWith('latency estimated'))
     .map((note) => `<p class="dim">${escape(`L${String(note).slice(1)}`)}.</p>`)
     .join('');
+
+/**
+ * The note of a large run, or of its trials, that percentiles are approximate.
+ * @param {{scenario: string, sampling?: {operations: number, quantile_error: number}}} result
+ */
+export const largeRunNote = ({scenario, sampling}) =>
+  sampling
+    ? `<p class="dim">"${escape(scenario)}" is a large run (${sampling.operations.toLocaleString('en-US')} operations): latency percentiles are within ${(100 * sampling.quantile_error).toFixed(1)} % of their exact values.</p>`
+    : '';

@@ -12,10 +12,17 @@
 
 namespace faultline {
 
+/// The bucket of `value` where each power of two has 2^`bits` buckets.
+inline std::size_t log_bucket(std::uint64_t value, unsigned bits) {
+  const unsigned shift =
+      std::max(static_cast<unsigned>(std::bit_width(value)), bits + 1) - (bits + 1);
+  return (std::size_t{shift} << bits) + (value >> shift);
+}
+
 class LogHistogram {
  public:
   void add(std::uint64_t value) {
-    const std::size_t bucket = bucket_of(value);
+    const std::size_t bucket = log_bucket(value, bits);
     if (bucket >= counts_.size()) counts_.resize(bucket + 1);
     ++counts_[bucket];
     ++size_;
@@ -43,11 +50,6 @@ class LogHistogram {
  private:
   static constexpr unsigned bits = 7;
 
-  static std::size_t bucket_of(std::uint64_t value) {
-    const unsigned shift =
-        std::max(static_cast<unsigned>(std::bit_width(value)), bits + 1) - (bits + 1);
-    return (std::size_t{shift} << bits) + (value >> shift);
-  }
   static std::uint64_t middle_of(std::size_t bucket) {
     const std::size_t shift = std::max<std::size_t>(bucket >> bits, 1) - 1;
     return ((bucket - (shift << bits)) << shift) + (std::uint64_t{1} << shift) / 2;

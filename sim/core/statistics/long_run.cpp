@@ -83,11 +83,11 @@ Estimate ratio_of_stretches(std::span<const Stretch> stretches, double confidenc
   return {ratio, ratio - half, ratio + half, long_stretches};
 }
 
-Estimate quantile_of_stretches(std::span<const Duration> sorted, double p,
+Estimate quantile_of_stretches(const std::function<Duration(double)>& quantile, double p,
                                std::span<const Stretch> stretches, double confidence) {
   constexpr double unbounded = std::numeric_limits<double>::infinity();
   const double half = half_of_ratio(stretches, confidence);
-  const auto at = [&](double rank) { return seconds(sorted[nearest_rank(sorted.size(), rank)]); };
+  const auto at = [&](double rank) { return seconds(quantile(rank)); };
   return {at(p), p - half > 0 ? at(p - half) : -unbounded, p + half < 1 ? at(p + half) : unbounded,
           long_stretches};
 }

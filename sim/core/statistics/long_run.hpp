@@ -19,6 +19,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <span>
 
@@ -63,8 +64,9 @@ Estimate ratio_of_stretches(std::span<const Stretch> stretches,
 /// of those that exceed it is uncertain: order statistics, as of independent values, but with the
 /// variance of the share as it is found among stretches (Heidelberger and Lewis, "Quantile
 /// Estimation in Dependent Sequences", Operations Research 32(1), 1984, section 3). A rank beyond
-/// the first or last value leaves no bound. Preconditions as of `dependence`; `sorted` ascends.
-Estimate quantile_of_stretches(std::span<const Duration> sorted, double p,
+/// the first or last value leaves no bound. `quantile` gives any quantile of the values.
+/// Preconditions as of `dependence`.
+Estimate quantile_of_stretches(const std::function<Duration(double)>& quantile, double p,
                                std::span<const Stretch> stretches,
                                double confidence = usual_confidence);
 

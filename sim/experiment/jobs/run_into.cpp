@@ -35,6 +35,14 @@ void say_what_trace_lacks(const Run& run, Progress& progress) {
   if (!lacking.empty()) progress.warn(fmt::format("--trace: {}", lacking));
 }
 
+void warn_of_large_history(const Run& run, const std::string& folder, Progress& progress) {
+  const double gigabytes = history_file_size(run) / 1e9;
+  if (gigabytes <= 1) return;
+  progress.warn(
+      fmt::format("{}/history.jsonl will take {:.1f} GB (run with --no-history to leave it out)",
+                  folder, gigabytes));
+}
+
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress) {
   const auto violation = violation_in(folder);
   if (!violation) return exit_ok;
@@ -49,7 +57,7 @@ int film_into(const Scenario& scenario, const std::string& folder, Progress& pro
 }
 
 int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
-             Progress& progress) {
+             Progress& progress, bool history) {
   prepare_folder(folder);
   const SharedShare share;
   const auto bar = progress.stage(scenario.name);
@@ -62,7 +70,8 @@ int run_into(const Scenario& scenario, const std::string& folder, RunFiles files
         if (files == RunFiles::figures) {
           write_json(folder + "/result.json", analysis.result);
         } else {
-          try_to_write([&] { write_result(run, analysis, folder); }, progress);
+          if (history) warn_of_large_history(run, folder, progress);
+          try_to_write([&] { write_result(run, analysis, folder, history); }, progress);
           say_what_trace_lacks(run, progress);
         }
         if (!std::filesystem::exists(folder + "/result.json")) {

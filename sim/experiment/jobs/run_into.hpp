@@ -17,15 +17,18 @@ enum class RunFiles {
 };
 
 /// Simulates `scenario` and writes files into `folder`, as many as fit. The exit status; above
-/// unmet, there is no result.
+/// unmet, there is no result. `history`: whether a result directory has history.jsonl.
 int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
-             Progress& progress);
+             Progress& progress, bool history = true);
 
 /// Films the first violation in a result directory, if there is one, in a second run.
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress);
 
 /// Warns if the trace of a finished run is incomplete.
 void say_what_trace_lacks(const Run& run, Progress& progress);
+
+/// Warns if the history of a finished run will take more than a gigabyte in `folder`.
+void warn_of_large_history(const Run& run, const std::string& folder, Progress& progress);
 
 /// About how long one run takes, in seconds: from the first moments of it. Nothing if these say
 /// nothing.

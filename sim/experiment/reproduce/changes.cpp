@@ -1,6 +1,7 @@
 #include "sim/experiment/reproduce/changes.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -92,17 +93,21 @@ std::vector<std::string_view> split_lines(std::string_view text) {
   return lines;
 }
 
+Changes changed_line(std::size_t number, std::string_view stored, std::string_view now) {
+  Changes changes;
+  changes.lines.push_back(
+      fmt::format("line {}: {}, now {}", number, stored.substr(0, 120), now.substr(0, 120)));
+  return changes;
+}
+
 /// `extends(stored, now)` says whether a line has all that the stored one has.
 template <class Extends>
 Changes first_changed_line(const std::vector<std::string_view>& stored,
                            const std::vector<std::string_view>& now, Extends extends) {
-  Changes changes;
   const auto [a, b] = std::mismatch(stored.begin(), stored.end(), now.begin(), now.end(), extends);
-  if (a == stored.end() && b == now.end()) return changes;
-  changes.lines.push_back(fmt::format("line {}: {}, now {}", a - stored.begin() + 1,
-                                      a == stored.end() ? "the end" : a->substr(0, 120),
-                                      b == now.end() ? "the end" : b->substr(0, 120)));
-  return changes;
+  if (a == stored.end() && b == now.end()) return {};
+  return changed_line(static_cast<std::size_t>(a - stored.begin()) + 1,
+                      a == stored.end() ? "the end" : *a, b == now.end() ? "the end" : *b);
 }
 
 /// The scope and the metric of a line of a time series.
@@ -133,12 +138,21 @@ Changes changes_in_json(const Json& stored, const Json& now) {
 }
 
 Changes changes_in_history(const std::string& stored, const std::string& now) {
-  return first_changed_line(
-      split_lines(stored), split_lines(now), [](std::string_view a, std::string_view b) {
-        return a == b ||
-               changes_in_json(Json::parse(a, nullptr, false), Json::parse(b, nullptr, false))
-                   .lines.empty();
-      });
+  std::ifstream stored_file(stored, std::ios::binary);
+  std::ifstream file(now, std::ios::binary);
+  std::string a;
+  std::string b;
+  for (std::size_t number = 1;; ++number) {
+    const bool has_stored = static_cast<bool>(std::getline(stored_file, a));
+    const bool has_now = static_cast<bool>(std::getline(file, b));
+    if (!has_stored && !has_now) return {};
+    if (has_stored && has_now &&
+        (a == b || changes_in_json(Json::parse(a, nullptr, false), Json::parse(b, nullptr, false))
+                       .lines.empty())) {
+      continue;
+    }
+    return changed_line(number, has_stored ? a : "the end", has_now ? b : "the end");
+  }
 }
 
 Changes changes_in_series(const std::string& stored, const std::string& now) {

@@ -19,7 +19,7 @@ struct Changes {
 
 Changes changes_in_json(const Json& stored, const Json& now);
 
-/// Of history.jsonl: the first line that has changed.
+/// Of two files history.jsonl, by their paths: the first line that has changed.
 Changes changes_in_history(const std::string& stored, const std::string& now);
 
 /// Of a CSV file whose columns begin with time, scope, name and metric: the first line that has

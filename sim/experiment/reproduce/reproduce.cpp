@@ -1,6 +1,7 @@
 #include "sim/experiment/reproduce/reproduce.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -13,6 +14,7 @@
 #include "sim/experiment/trials/trial_file.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 
 namespace faultline {
 namespace {
@@ -26,14 +28,27 @@ Statement digests_in(const Database& tables) {
   }
 }
 
+Scenario without_sampling(Scenario scenario) {
+  scenario.as_run[exact_operations_key] = max_run_operations;
+  return scenario;
+}
+
+/// A result without "sampling" is exact at any size: release 0.1 had no other kind.
+Scenario scenario_to_repeat(const Original& original, std::size_t i) {
+  const Remains& then = original.results.runs[i];
+  const bool sampled = then.result.contains("sampling") || then.trials.contains("sampling");
+  return sampled ? original.scenarios[i] : without_sampling(original.scenarios[i]);
+}
+
 /// Runs each scenario again, once. The exit status; only ok leaves all results in `now`.
 int repeat_runs(const Original& original, const std::string& scratch, Progress& progress,
                 Repetition& now) {
   for (std::size_t i = 0; i < original.scenarios.size(); ++i) {
     const std::string folder = fmt::format("{}/{}", scratch, i);
     const bool whole = !original.results.runs[i].files.empty();
-    const int status = run_into(original.scenarios[i], folder,
-                                whole ? RunFiles::all : RunFiles::figures, progress);
+    const int status =
+        run_into(scenario_to_repeat(original, i), folder, whole ? RunFiles::all : RunFiles::figures,
+                 progress, !original.results.runs[i].history.empty());
     if (status > exit_unmet) return status;
     if (!all_written()) return exit_bad_input;
     now.runs.push_back(whole ? remains_in(folder) : Remains{read_result(folder), {}, {}});
@@ -48,11 +63,14 @@ int repeat_trials(const Original& original, std::int64_t jobs, const std::string
   options.seeds = original.results.runs[0].trials["seeds"].get<std::vector<std::uint64_t>>();
   options.trials = static_cast<std::int64_t>(options.seeds.size());
   options.jobs = jobs;
+  options.history = std::ranges::any_of(original.results.runs,
+                                        [](const Remains& run) { return !run.history.empty(); });
+  std::deque<Scenario> repeated;
   std::vector<const Scenario*> scenarios;
   std::vector<TrialFolders> places;
   for (std::size_t i = 0; i < original.scenarios.size(); ++i) {
     const std::string folder = fmt::format("{}/{}", scratch, i);
-    scenarios.push_back(&original.scenarios[i]);
+    scenarios.push_back(&repeated.emplace_back(scenario_to_repeat(original, i)));
     places.push_back({folder + "/trials", original.results.runs[i].files.empty() ? "" : folder});
     prepare_folder(places[i].scratch);
   }
@@ -115,9 +133,11 @@ std::vector<FileChanges> changes_in_run(const Remains& then, const Remains& now,
     all.push_back({"result.json", changes_in_figures(reproducible_part(then.result),
                                                      reproducible_part(now.result), new_defaults)});
   }
+  if (!then.history.empty()) {
+    all.push_back({"history.jsonl", changes_in_history(then.history, now.history)});
+  }
   for (const auto& [name, content] : then.files) {
-    const auto changes_in = name.ends_with(".csv") ? changes_in_series : changes_in_history;
-    all.push_back({name, changes_in(content, now.files.at(name))});
+    all.push_back({name, changes_in_series(content, now.files.at(name))});
   }
   if (!then.trials.is_null()) {
     all.push_back({"trials.json", changes_in_figures(figures_of_trials(then.trials),
@@ -171,7 +191,26 @@ int reproduce_run_of_sweep(const std::string& path, std::uint64_t number, const 
     return exit_ok;
   };
   if (const int status = in_child(work, progress); status != exit_ok) return status;
-  const Trial trial = read_trial(again.task_file(number));
+  Trial trial = read_trial(again.task_file(number));
+  // The tables do not say whether a run was sampled. One that release 0.1 could make may be exact.
+  const Scenario scenario = without_sampling(plan.scenario(task.point));
+  if (trial.digest != ask.text(0) && trial.outline.contains("sampling") &&
+      !plan.scenario(task.point).as_run.contains(exact_operations_key) &&
+      trial.outline["sampling"]["operations"] <= 10'000'000 * scenario.workloads.size()) {
+    TrialJob job;
+    job.scenario = &scenario;
+    job.seed = trial.seed;
+    job.file = scratch.path() + "/exact";
+    const auto exactly = [&] {
+      simulate_trial(job);
+      return exit_ok;
+    };
+    if (const int status = in_child(exactly, progress); status != exit_ok) return status;
+    Trial exact = read_trial(job.file);
+    if (exact.digest == ask.text(0) || changed_figures(tables, number, exact).size() <
+                                           changed_figures(tables, number, trial).size())
+      trial = std::move(exact);
+  }
   if (trial.digest != ask.text(0)) {
     for (const auto& [metric, line] : changed_figures(tables, number, trial)) {
       changes.metrics.insert(metric);

@@ -160,12 +160,16 @@ std::vector<Original> runs_of_file(const fs::path& path, const Registry& registr
 }  // namespace
 
 Remains remains_in(const std::string& folder) {
-  Remains remains{read_result(folder), {}, {{"history.jsonl", ""}, {"timeseries.csv", ""}}};
+  Remains remains{read_result(folder), {}, {{"timeseries.csv", ""}}};
   require_origin(remains.result, folder + "/result.json");
   if (const std::string path = folder + "/trials.json"; fs::exists(path)) {
     remains.trials = json_in(path);
     require_origin(remains.trials, path);
     remains.files["trials_timeseries.csv"];
+  }
+  if (const std::string path = folder + "/history.jsonl"; fs::exists(path)) {
+    if (!std::ifstream(path)) refuse(path, "cannot be read (check its permissions)");
+    remains.history = path;
   }
   for (auto& [name, content] : remains.files) {
     content = content_of(fmt::format("{}/{}", folder, name));

@@ -15,6 +15,7 @@ struct Remains {
   Json result;                               ///< result.json; null: trials were printed
   Json trials;                               ///< trials.json; null: it was run once
   std::map<std::string, std::string> files;  ///< what lies beside them, by name; none if printed
+  std::string history{};  ///< the path of history.jsonl, which may be huge; empty if there is none
 };
 
 /// What came out of scenarios that were run together.

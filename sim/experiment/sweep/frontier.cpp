@@ -273,17 +273,29 @@ RequestCounts requests_behind(const FigureName& figure, const Trial& trial) {
   return {count("operations"), count("ok") + count("degraded")};
 }
 
-std::vector<Duration> latencies_behind(const FigureName& figure, const Trial& trial) {
+Latencies latencies_behind(const FigureName& figure, const Trial& trial) {
   return trial.latencies(Json::json_pointer(figure.pointer).parent_pointer().to_string());
 }
 
 /// A quantile of `requests`, of which those without a latency take for ever.
-double quantile_of_all(std::vector<Duration>& latencies, std::uint64_t requests, double quantile) {
+double quantile_of_all(const Latencies& latencies, std::uint64_t requests, double quantile) {
   const std::size_t rank = nearest_rank(requests, quantile);
   if (rank >= latencies.size()) return for_ever;
-  const auto at = latencies.begin() + static_cast<std::ptrdiff_t>(rank);
-  std::nth_element(latencies.begin(), at, latencies.end());
-  return seconds(*at);
+  return seconds(latencies.at_rank(rank));
+}
+
+/// How many are shorter than `bound` seconds.
+std::uint64_t count_below(const Latencies& latencies, double bound) {
+  std::uint64_t low = 0;
+  for (std::uint64_t high = latencies.size(); low < high;) {
+    const std::uint64_t middle = low + (high - low) / 2;
+    if (seconds(latencies.at_rank(middle)) < bound) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low;
 }
 
 /// Judges "p99 < 200ms" as "99 % of all requests are answered within 200 ms", which has an interval
@@ -296,10 +308,7 @@ FrontierVerdict judge_share_in_time(const FrontierBound& bound, double quantile,
   for (const Trial& trial : trials) {
     const std::uint64_t all = requests_behind(bound.figure, trial).all;
     if (all == 0) continue;
-    const auto latencies = latencies_behind(bound.figure, trial);
-    const auto fast = static_cast<std::uint64_t>(
-        std::count_if(latencies.begin(), latencies.end(),
-                      [&](Duration latency) { return seconds(latency) < bound.bound; }));
+    const std::uint64_t fast = count_below(latencies_behind(bound.figure, trial), bound.bound);
     shares.push_back(static_cast<double>(fast) / static_cast<double>(all));
     requests += all;
     in_time += fast;
@@ -359,14 +368,14 @@ std::optional<Estimate> estimate_of_bound(const FrontierBound& bound,
   const auto quantile = quantile_named(Json::json_pointer(bound.figure.pointer));
   if (!quantile) return Estimate{for_ever, for_ever, for_ever, trials.size()};  // mean, max
   std::vector<double> each;
-  std::vector<Duration> together;
+  Latencies together;
   std::uint64_t requests = 0;
   for (const Trial& trial : trials) {
     const std::uint64_t all = requests_behind(bound.figure, trial).all;
     if (all == 0) continue;
-    std::vector<Duration> latencies = latencies_behind(bound.figure, trial);
+    const Latencies latencies = latencies_behind(bound.figure, trial);
     each.push_back(quantile_of_all(latencies, all, *quantile));
-    together.insert(together.end(), latencies.begin(), latencies.end());
+    together.add(latencies);
     requests += all;
   }
   const double whole = quantile_of_all(together, requests, *quantile);

@@ -1,38 +1,21 @@
 #include "sim/experiment/trials/latencies_of_trials.hpp"
 
-#include <span>
-
 #include "sim/run/metrics/latency.hpp"
 
 namespace faultline {
-namespace {
-
-/// The quantiles that so many latencies tell.
-std::vector<double> quantiles_told_by(std::span<const Duration> sorted) {
-  std::vector<double> quantiles;
-  for (const QuantilePoint& point : distribution_of(sorted)) {
-    if (point.quantile > 0 && point.quantile < 1) quantiles.push_back(point.quantile);
-  }
-  return quantiles;
-}
-
-}  // namespace
 
 Json latency_distribution(const std::vector<Trial>& trials, const std::string& pointer) {
-  std::vector<Duration> together;
-  for (const Trial& trial : trials) {
-    const std::vector<Duration> latencies = trial.latencies(pointer);
-    together.insert(together.end(), latencies.begin(), latencies.end());
-  }
+  std::vector<Latencies> each;
+  each.reserve(trials.size());
+  Latencies together;
+  for (const Trial& trial : trials) together.add(each.emplace_back(trial.latencies(pointer)));
   Json points = Json::array();
   if (together.empty()) return points;
-  sort_by_latency(together, [](Duration latency) { return latency; });
-  const std::size_t average = (together.size() + trials.size() - 1) / trials.size();
-  const std::vector<double> quantiles = quantiles_told_by(std::span(together).first(average));
+  std::vector<double> quantiles =
+      charted_quantiles((together.size() + trials.size() - 1) / trials.size());
+  std::erase_if(quantiles, [](double p) { return p == 0 || p == 1; });
   std::vector<std::vector<double>> of_trials(quantiles.size());
-  for (const Trial& trial : trials) {
-    // Read anew, since all trials' latencies twice may be more than memory holds.
-    const std::vector<Duration> latencies = trial.latencies(pointer);
+  for (const Latencies& latencies : each) {
     if (latencies.empty()) continue;
     for (std::size_t i = 0; i < quantiles.size(); ++i) {
       of_trials[i].push_back(seconds(quantile(latencies, quantiles[i])));

@@ -15,14 +15,14 @@ namespace {
 using Pointer = Json::json_pointer;
 
 /// Latencies and the pointer of their summary in the result.
-struct Latencies {
+struct NamedLatencies {
   std::string pointer;
-  std::span<const Duration> sorted;
+  Latencies latencies;
 };
 
 /// All that were summarised in the result.
-std::vector<Latencies> latencies_in(const Run& run, const Analysis& analysis) {
-  std::vector<Latencies> all;
+std::vector<NamedLatencies> latencies_in(const Run& run, const Analysis& analysis) {
+  std::vector<NamedLatencies> all;
   const auto add = [&](const Pointer& at, const Tally& tally) {
     all.push_back({(at / "latency").to_string(), tally.latencies});
   };
@@ -49,6 +49,7 @@ Json outline_of(const Json& result) {
   Json outline = {{"phases", result["phases"]},
                   {"faults", result["faults"]},
                   {"bottlenecks", result["bottlenecks"]}};
+  if (result.contains("sampling")) outline["sampling"] = result["sampling"];
   for (const auto& [name, service] : result["services"].items()) {
     for (const char* key : {"figures", "metrics", "findings", "guarantees"}) {
       if (service.contains(key)) outline["services"][name][key] = service[key];
@@ -96,13 +97,24 @@ void mark_phases_cut_short(Json& measured, const Run& run) {
   throw std::runtime_error(path + ": a trial's result cannot be read");
 }
 
-std::vector<Duration> read_latencies(const std::string& path, std::uint64_t offset,
-                                     std::size_t count) {
-  std::vector<Duration> latencies(count);
+/// Where the latencies of one summary are in a file.
+struct LatencyPlace {
+  std::uint64_t offset;
+  std::uint64_t bytes;
+  bool plain;  ///< a bare array of durations, as release 0.1 wrote
+};
+
+Latencies read_latencies(const std::string& path, const LatencyPlace& place) {
   std::ifstream in(path, std::ios::binary);
-  in.seekg(static_cast<std::streamoff>(offset));
-  in.read(reinterpret_cast<char*>(latencies.data()),
-          static_cast<std::streamsize>(count * sizeof(Duration)));
+  in.seekg(static_cast<std::streamoff>(place.offset));
+  Latencies latencies;
+  if (place.plain) {
+    std::vector<Duration> values(place.bytes / sizeof(Duration));
+    in.read(reinterpret_cast<char*>(values.data()), static_cast<std::streamsize>(place.bytes));
+    latencies = std::move(values);
+  } else {
+    latencies = Latencies::read(in, place.bytes);
+  }
   if (!in) unreadable(path);
   return latencies;
 }
@@ -111,7 +123,7 @@ std::vector<Duration> read_latencies(const std::string& path, std::uint64_t offs
 
 void write_trial(const Run& run, const Analysis& analysis, const std::string& path,
                  const std::string& label) {
-  const std::vector<Latencies> all = latencies_in(run, analysis);
+  const std::vector<NamedLatencies> all = latencies_in(run, analysis);
   Json head;
   head["label"] = label;
   head["seed"] = run.scenario().seed;
@@ -125,13 +137,11 @@ void write_trial(const Run& run, const Analysis& analysis, const std::string& pa
   head["expectations"] = analysis.result["expectations"];
   head["outline"] = outline_of(analysis.result);
   head["classes"] = analysis.result["measured"];
-  for (const Latencies& each : all) head["latencies"][each.pointer] = each.sorted.size();
+  for (const NamedLatencies& each : all)
+    head["latency_bytes"][each.pointer] = each.latencies.written_bytes();
   write_file(path, [&](std::ostream& out) {
     out << head.dump() << '\n';
-    for (const Latencies& each : all) {
-      out.write(reinterpret_cast<const char*>(each.sorted.data()),
-                static_cast<std::streamsize>(each.sorted.size_bytes()));
-    }
+    for (const NamedLatencies& each : all) each.latencies.write(out);
   });
 }
 
@@ -139,13 +149,13 @@ bool simulate_trial(const TrialJob& job, const std::function<void(const Run&)>& 
   const Scenario scenario = with_seed(*job.scenario, job.seed);
   WatchedRun watched(scenario, job.trace ? std::optional(FilmSettings{}) : std::nullopt);
   const Run& run = watched.simulate();
+  if (ended) ended(run);
   const Analysis analysis = analyse(run);
   if (!job.series.empty()) {
     write_file(job.series, [&](std::ostream& out) { write_series(analysis.series, out); });
   }
   if (!job.file.empty()) write_trial(run, analysis, job.file, job.label);
-  if (!job.folder.empty()) write_result(run, analysis, job.folder);
-  if (ended) ended(run);
+  if (!job.folder.empty()) write_result(run, analysis, job.folder, job.history);
   return analysis.expectations_met;
 }
 
@@ -155,16 +165,13 @@ Trial read_trial(const std::string& path) {
   if (!std::getline(in, line)) unreadable(path);
   Json head = Json::parse(line, nullptr, false);
   if (head.is_discarded()) unreadable(path);
-  struct Place {
-    std::uint64_t offset;
-    std::size_t count;
-  };
-  std::map<std::string, Place> places;
+  std::map<std::string, LatencyPlace> places;
   std::uint64_t offset = line.size() + 1;
-  for (const auto& [pointer, number] : head["latencies"].items()) {
-    const auto count = number.get<std::size_t>();
-    places[pointer] = {offset, count};
-    offset += count * sizeof(Duration);
+  const bool plain = head.contains("latencies");
+  for (const auto& [pointer, number] : head[plain ? "latencies" : "latency_bytes"].items()) {
+    const std::uint64_t bytes = number.get<std::uint64_t>() * (plain ? sizeof(Duration) : 1);
+    places[pointer] = {offset, bytes, plain};
+    offset += bytes;
   }
   std::error_code error;
   if (std::filesystem::file_size(path, error) != offset) unreadable(path);  // cut short
@@ -175,8 +182,8 @@ Trial read_trial(const std::string& path) {
           std::move(head["classes"]),
           [path, places = std::move(places)](const std::string& pointer) {
             const auto found = places.find(pointer);
-            if (found == places.end()) return std::vector<Duration>();
-            return read_latencies(path, found->second.offset, found->second.count);
+            if (found == places.end()) return Latencies();
+            return read_latencies(path, found->second);
           },
           head.value("label", ""),
           head.value("digest", ""),

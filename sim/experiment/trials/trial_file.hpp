@@ -1,5 +1,5 @@
 // What the process of a trial hands to the process that gathers them: one file, a line of JSON and
-// then the latencies as they lie in memory. An interrupted sweep keeps such files for --resume,
+// then the latencies (Latencies::write). An interrupted sweep keeps such files for --resume,
 // perhaps by a later version: keys may be added to the line, and none may become required.
 #pragma once
 
@@ -19,11 +19,13 @@ struct TrialJob {
   bool trace = false;      ///< the result has all messages, too
   std::string label;       ///< as of write_trial
   std::string series;      ///< for its time series, as in a result; empty = none
+  bool history = true;     ///< the result has history.jsonl
 };
 
 /// Simulates it and writes what it asks for; whether all expectations were met. One simulation in a
-/// process. `ended`, if given, sees the run when all is written. Throws CannotWrite; the trial is
-/// none the worse for that if `file` is there, which comes after `series` and before `folder`.
+/// process. `ended`, if given, sees the run before anything is written. Throws CannotWrite; the
+/// trial is none the worse for that if `file` is there, which comes after `series` and before
+/// `folder`.
 bool simulate_trial(const TrialJob& job, const std::function<void(const Run&)>& ended = {});
 
 /// `label`: anything by which the reader is to know whose trial it is. Throws CannotWrite.

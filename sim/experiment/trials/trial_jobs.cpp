@@ -9,7 +9,10 @@ namespace faultline {
 namespace {
 
 int work_on(const TrialJob& job, Progress& progress) {
-  const auto ended = [&](const Run& run) { say_what_trace_lacks(run, progress); };
+  const auto ended = [&](const Run& run) {
+    say_what_trace_lacks(run, progress);
+    if (!job.folder.empty() && job.history) warn_of_large_history(run, job.folder, progress);
+  };
   return simulate_trial(job, ended) ? exit_ok : exit_unmet;
 }
 

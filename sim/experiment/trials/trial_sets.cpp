@@ -35,7 +35,8 @@ class TrialRunner {
             trial == 1 ? folders_.result : "",
             trial == 1 && options_.trace,
             {},
-            over_time ? file + ".csv" : ""};
+            over_time ? file + ".csv" : "",
+            options_.history};
   }
 
   /// What the trials that are left measured over time.

@@ -18,6 +18,7 @@ struct TrialOptions {
   std::optional<Precision> precision;  ///< adds trials until it is reached
   std::int64_t most_trials = 200;      ///< the limit for `precision`
   bool trace = false;                  ///< records all messages of the first trial
+  bool history = true;                 ///< writes history.jsonl of the first trial
 };
 
 /// How many trials there are before anybody asks whether they suffice.

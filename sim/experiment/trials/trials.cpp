@@ -65,16 +65,13 @@ class Gatherer {
   mutable PooledLatencies pool_;
 };
 
-/// All latencies of a summary, in any order; of trials without any there is nothing to add.
-std::vector<Duration>& pooled(std::span<const Trial* const> trials, const std::string& pointer,
-                              PooledLatencies& pool) {
+/// All latencies of a summary; of trials without any there is nothing to add.
+const Latencies& pooled(std::span<const Trial* const> trials, const std::string& pointer,
+                        PooledLatencies& pool) {
   if (pool.pointer == pointer) return pool.together;
   pool.pointer = pointer;
-  pool.together.clear();
-  for (const Trial* trial : trials) {
-    const auto latencies = trial->latencies(pointer);
-    pool.together.insert(pool.together.end(), latencies.begin(), latencies.end());
-  }
+  pool.together = {};
+  for (const Trial* trial : trials) pool.together.add(trial->latencies(pointer));
   return pool.together;
 }
 
@@ -158,6 +155,18 @@ void add_monitors_of_all(Json& summary, const std::vector<Trial>& trials) {
   }
 }
 
+/// Adds the "sampling" of the largest trial, if any was large.
+void add_sampling_of_trials(Json& summary, const std::vector<Trial>& trials) {
+  for (const Trial& trial : trials) {
+    if (!trial.outline.contains("sampling")) continue;
+    const Json& sampling = trial.outline["sampling"];
+    if (summary["sampling"].is_null() ||
+        summary["sampling"]["operations"] < sampling["operations"]) {
+      summary["sampling"] = sampling;
+    }
+  }
+}
+
 }  // namespace
 
 std::uint64_t seed_of_trial(std::uint64_t seed, std::size_t trial) {
@@ -183,15 +192,12 @@ TrialFigure figure_of(std::span<const Trial* const> trials, const std::string& p
   if (figure.each.empty()) return figure;
   if (quantile_of) {
     PooledLatencies own;
-    std::vector<Duration>& together =
+    const Latencies& together =
         pooled(trials, at.parent_pointer().to_string(), pool != nullptr ? *pool : own);
     if (together.empty()) {
       throw std::invalid_argument(fmt::format("{}: a quantile without latencies", pointer));
     }
-    const auto at_rank =
-        together.begin() + static_cast<std::ptrdiff_t>(nearest_rank(together.size(), *quantile_of));
-    std::nth_element(together.begin(), at_rank, together.end());
-    figure.whole = seconds(*at_rank);
+    figure.whole = seconds(quantile(together, *quantile_of));
   } else {
     figure.whole = mean_interval(figure.each).value;
   }
@@ -243,6 +249,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
     summary["warmup"] = seconds(scenario.warmup);
     summary["warmup_detection"] = scenario.warmup_detection;
   }
+  add_sampling_of_trials(summary, trials);
   const std::vector<const Trial*> pointers = pointers_to(trials);
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;

@@ -27,9 +27,9 @@ struct Trial {
   Json verdicts;      ///< by the name of a check: "valid", "invalid", "unknown"
   Json expectations;  ///< as in result.json
   Json classes;       ///< by service: its PACELC class, "measured" in result.json
-  /// The latencies behind a summary in `measured`, ascending, by its JSON pointer
+  /// The latencies behind a summary in `measured`, by its JSON pointer
   /// ("/workloads/clients/phases/all/latency"). Empty if there are none.
-  std::function<std::vector<Duration>(const std::string& pointer)> latencies;
+  std::function<Latencies(const std::string& pointer)> latencies;
   std::string label;     ///< as write_trial was given it
   std::string digest;    ///< of its result (reproducible_part)
   std::string series{};  ///< the file that its job was given for its time series; empty = none
@@ -54,7 +54,7 @@ struct TrialFigure {
 /// The latencies of the same trials together, kept from one quantile to the next.
 struct PooledLatencies {
   std::string pointer;  ///< of their summary; empty = none yet
-  std::vector<Duration> together;
+  Latencies together;
 };
 
 /// The figure at a JSON pointer into `Trial::measured`. Empty if no trial has it. `pool`, if given,

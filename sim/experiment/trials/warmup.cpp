@@ -9,13 +9,36 @@
 
 #include "sim/core/random.hpp"
 #include "sim/core/statistics/long_run.hpp"
+#include "sim/run/metrics/arrival_log.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr std::size_t five = 5;
+/// Of a workload in a large run.
+constexpr std::size_t max_pilot_batches = 100'000;
+
+/// Joins batches until they have `batch` operations each.
+void coarsen(PilotFives& fives, std::size_t batch) {
+  for (; fives.batch < batch; fives.batch *= 2) {
+    const std::size_t pairs = fives.took.size() / 2;
+    for (std::size_t i = 0; i < pairs; ++i) {
+      fives.begin[i] = fives.begin[2 * i];
+      fives.took[i] = (fives.took[2 * i] + fives.took[2 * i + 1]) / 2;
+    }
+    fives.begin.resize(pairs);
+    fives.took.resize(pairs);
+  }
+}
+
+/// Gives a workload's batches the same size in all pilots, and returns that.
+std::size_t equalize_batches(std::vector<Pilot>& pilots, std::size_t workload) {
+  std::size_t batch = 0;
+  for (const Pilot& pilot : pilots) batch = std::max(batch, pilot[workload].batch);
+  for (Pilot& pilot : pilots) coarsen(pilot[workload], batch);
+  return batch;
+}
 
 /// How long the scenario goes on before its first fault.
 Duration stretch_of(const Scenario& scenario) {
@@ -89,23 +112,23 @@ Scenario pilot_of(const Scenario& scenario, std::size_t number) {
 
 Pilot measure_pilot(const Run& run) {
   Pilot pilot(run.history().workloads.size());
-  std::vector<std::vector<const Operation*>> wanted(pilot.size());
-  for (const Operation& operation : run.history().operations) {
-    if (!operation.part) wanted[operation.workload].push_back(&operation);
-  }
   for (std::size_t workload = 0; workload < pilot.size(); ++workload) {
-    auto& operations = wanted[workload];
-    std::stable_sort(
-        operations.begin(), operations.end(),
-        [](const Operation* a, const Operation* b) { return a->intended < b->intended; });
-    for (std::size_t i = 0; i + five <= operations.size(); i += five) {
-      Duration took{0};
-      for (std::size_t each = i; each < i + five; ++each) {
-        const Operation& operation = *operations[each];
-        took += std::min(operation.completed, run.end()) - operation.intended;
-      }
-      pilot[workload].begin.push_back(seconds(operations[i]->intended));
-      pilot[workload].took.push_back(seconds(took) / five);
+    const auto operations = arrivals_of(run.history(), static_cast<std::uint16_t>(workload));
+    PilotFives& fives = pilot[workload];
+    while (run.large() && operations->items.size() / fives.batch > max_pilot_batches) {
+      fives.batch *= 2;
+    }
+    std::size_t count = 0;
+    Time begin{};
+    Duration took{0};
+    for (const LoggedArrival& operation : operations->items) {
+      if (count == 0) begin = operation.intended;
+      took += std::min(operation.completed, run.end()) - operation.intended;
+      if (++count < fives.batch) continue;
+      fives.begin.push_back(seconds(begin));
+      fives.took.push_back(seconds(took) / static_cast<double>(fives.batch));
+      count = 0;
+      took = Duration::zero();
     }
   }
   return pilot;
@@ -113,7 +136,7 @@ Pilot measure_pilot(const Run& run) {
 
 void write_pilot(const Pilot& pilot, const std::string& path) {
   Json all = Json::array();
-  for (const PilotFives& fives : pilot) all.push_back({fives.begin, fives.took});
+  for (const PilotFives& fives : pilot) all.push_back({fives.begin, fives.took, fives.batch});
   write_file(path, [&](std::ostream& out) { out << all.dump(); });
 }
 
@@ -123,16 +146,19 @@ Pilot read_pilot(const std::string& path) {
   if (all.is_discarded()) throw std::runtime_error(path + ": a pilot run's result is truncated");
   Pilot pilot;
   for (const Json& fives : all) {
-    pilot.push_back({fives[0].get<std::vector<double>>(), fives[1].get<std::vector<double>>()});
+    pilot.push_back({fives[0].get<std::vector<double>>(), fives[1].get<std::vector<double>>(),
+                     fives[2].get<std::size_t>()});
   }
   return pilot;
 }
 
-FoundWarmup find_warmup(const Scenario& scenario, const std::vector<Pilot>& pilots) {
+FoundWarmup find_warmup(const Scenario& scenario, std::vector<Pilot> pilots) {
   FoundWarmup found;
+  std::size_t batch = 0;
   double longest = 0;
   Json by_workload = Json::object();
   for (std::size_t workload = 0; workload < scenario.workloads.size(); ++workload) {
+    batch = std::max(batch, equalize_batches(pilots, workload));
     if (asked_nothing(pilots, workload)) continue;
     const double end = warmup_of(pilots, workload, scenario);
     by_workload[scenario.workloads[workload].name] = end;
@@ -144,7 +170,7 @@ FoundWarmup find_warmup(const Scenario& scenario, const std::vector<Pilot>& pilo
         "duration)");
   }
   found.span = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>(longest));
-  found.detection = {{"method", "MSER-5"},
+  found.detection = {{"method", fmt::format("MSER-{}", batch)},
                      {"pilots", pilots.size()},
                      {"stretch", seconds(stretch_of(scenario))},
                      {"workloads", by_workload}};

@@ -30,10 +30,12 @@ inline constexpr std::size_t warmup_pilots = 5;
 Scenario pilot_of(const Scenario& scenario, std::size_t number);
 
 /// What a pilot measured of a workload: its operations in the order in which they were wanted, in
-/// fives; what does not fill the last is left out.
+/// fives; what does not fill the last is left out. A large run has batches of 10, 20, 40, ...
+/// instead, so that their number is bounded.
 struct PilotFives {
   std::vector<double> begin;  ///< seconds: when the first of the five was wanted
   std::vector<double> took;   ///< seconds: the mean of them
+  std::size_t batch = 5;      ///< operations
 };
 /// By workload.
 using Pilot = std::vector<PilotFives>;
@@ -58,7 +60,7 @@ struct FoundWarmup {
 
 /// MSER-5 for each workload. Throws WarmupNotFound if for some workload no cut in the first half is
 /// best: then what looks settled may be chance, and every figure behind it wrong in silence.
-FoundWarmup find_warmup(const Scenario& scenario, const std::vector<Pilot>& pilots);
+FoundWarmup find_warmup(const Scenario& scenario, std::vector<Pilot> pilots);
 
 /// The scenario with this warm-up, as if it had been given.
 Scenario with_warmup(Scenario scenario, const FoundWarmup& found);

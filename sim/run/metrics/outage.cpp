@@ -2,18 +2,38 @@
 
 #include <algorithm>
 #include <cmath>
+#include <deque>
 
 #include "sim/core/statistics/interval.hpp"
-#include "sim/run/metrics/tally.hpp"
 
 namespace faultline {
 namespace {
 
+/// The positions [first, end) of a log.
+struct ArrivalRange {
+  std::size_t first;
+  std::size_t end;
+
+  std::size_t size() const { return end - first; }
+};
+
+/// The position of the first operation that was to start at `instant` or later.
+std::size_t first_intended_at(const ArrivalLog& operations, Time instant) {
+  ArrivalRange range{0, operations.items.size()};
+  while (range.size() > 0) {
+    const std::size_t middle = range.first + range.size() / 2;
+    if (operations.items[middle].intended < instant) {
+      range.first = middle + 1;
+    } else {
+      range.end = middle;
+    }
+  }
+  return range.first;
+}
+
 /// The operations that were to start in [from, to).
-OperationIds intended_in(const RunHistory& history, OperationIds operations, Time from, Time to) {
-  const auto intended = [&](OperationId id) { return history.operations[id].intended; };
-  const auto first = std::ranges::lower_bound(operations, from, {}, intended);
-  return {first, std::ranges::lower_bound(first, operations.end(), to, {}, intended)};
+ArrivalRange intended_in(const ArrivalLog& operations, Time from, Time to) {
+  return {first_intended_at(operations, from), first_intended_at(operations, std::max(from, to))};
 }
 
 Duration select_quantile(std::vector<Duration>& values, double p) {
@@ -22,24 +42,45 @@ Duration select_quantile(std::vector<Duration>& values, double p) {
   return values[static_cast<std::size_t>(rank)];
 }
 
-/// A stretch without any answer, and the operations that suffered in it.
+/// Of the operations that were served; none if none was.
+std::optional<Duration> latency_quantile(const ArrivalLog& operations, ArrivalRange range,
+                                         double p) {
+  std::vector<Duration> latencies;
+  for (std::size_t i = range.first; i < range.end; ++i) {
+    const LoggedArrival operation = operations.items[i];
+    if (operation.served) latencies.push_back(operation.latency());
+  }
+  return latencies.empty() ? std::nullopt : std::optional(select_quantile(latencies, p));
+}
+
+/// A stretch without any answer.
 struct AnswerGap {
   Time from{};
   Time to{};
-  std::vector<OperationId> suspects;
 };
 
 /// The gaps of at least `shortest_outage`. Answers come nearly in order, so that merging them into
 /// runs as they come is cheaper than sorting them.
-std::vector<AnswerGap> gaps_between_answers(const RunHistory& history, OperationIds operations) {
+void find_gaps(const ArrivalLog& operations, SpillVector<AnswerGap>& gaps) {
   struct Run {
     Time first;
     Time last;
   };
-  std::vector<Run> runs;
-  for (const OperationId id : operations) {
-    if (!was_served(history.operations[id])) continue;
-    const Time at = history.operations[id].completed;
+  std::deque<Run> runs;
+  Time previous{};
+  const auto close_first_run = [&] {
+    const Run& run = runs.front();
+    if (run.first - previous >= shortest_outage) gaps.push_back({previous, run.first});
+    previous = run.last;
+    runs.pop_front();
+  };
+  for (const LoggedArrival& operation : operations.items) {
+    if (!operation.served) continue;
+    // No later operation is answered before this one was to start.
+    while (!runs.empty() && operation.intended - runs.front().last >= shortest_outage) {
+      close_first_run();
+    }
+    const Time at = operation.completed;
     const auto next = runs.empty() || runs.back().first <= at
                           ? runs.end()
                           : std::ranges::upper_bound(runs, at, {}, &Run::first);
@@ -49,39 +90,19 @@ std::vector<AnswerGap> gaps_between_answers(const RunHistory& history, Operation
       runs.insert(next, {at, at});
     }
   }
-  std::vector<AnswerGap> gaps;
-  Time previous{};
-  for (const Run& run : runs) {
-    if (run.first - previous >= shortest_outage) gaps.push_back({previous, run.first, {}});
-    previous = run.last;
-  }
-  gaps.push_back({previous, never, {}});
-  return gaps;
-}
-
-/// A failure belongs to the gap in which its operation started, a late answer to each gap through
-/// which it was awaited.
-void assign_suspects(const RunHistory& history, OperationIds operations, Duration late,
-                     std::vector<AnswerGap>& gaps) {
-  for (const OperationId id : operations) {
-    const Operation& operation = history.operations[id];
-    if (was_served(operation) && operation.latency() <= late) continue;
-    const Time until = was_served(operation) ? operation.completed - late : operation.intended;
-    for (auto gap = std::ranges::upper_bound(gaps, operation.intended, {}, &AnswerGap::to);
-         gap != gaps.end() && gap->from <= until; ++gap) {
-      gap->suspects.push_back(id);
-    }
-  }
+  while (!runs.empty()) close_first_run();
+  gaps.push_back({previous, never});
 }
 
 /// Of the operations that were over before `completed_by`.
-double failure_share(const RunHistory& history, OperationIds operations, Time completed_by) {
+double failure_share(const ArrivalLog& operations, ArrivalRange range, Time completed_by) {
   double completed = 0;
   double failed = 0;
-  for (const OperationId id : operations) {
-    if (history.operations[id].completed >= completed_by) continue;
+  for (std::size_t i = range.first; i < range.end; ++i) {
+    const LoggedArrival operation = operations.items[i];
+    if (operation.completed >= completed_by) continue;
     ++completed;
-    if (!was_served(history.operations[id])) ++failed;
+    if (!operation.served) ++failed;
   }
   return completed == 0 ? 0 : failed / completed;
 }
@@ -93,41 +114,71 @@ struct Surroundings {
   Duration median_latency_after{0};
 };
 
-Surroundings surroundings_of(const RunHistory& history, OperationIds operations,
-                             const AnswerGap& gap) {
+Surroundings surroundings_of(const ArrivalLog& operations, const AnswerGap& gap) {
   constexpr std::size_t sample = 30;
-  OperationIds before = intended_in(history, operations, Time{}, gap.from);
-  OperationIds after = intended_in(history, operations, gap.to, never);
-  before = before.last(std::min(sample, before.size()));
-  after = after.first(std::min(sample, after.size()));
-  std::vector<Duration> latencies;
-  for (const OperationId id : after) {
-    if (was_served(history.operations[id])) latencies.push_back(history.operations[id].latency());
+  const ArrivalRange within = intended_in(operations, gap.from, gap.to);
+  const ArrivalRange before{within.first - std::min(sample, within.first), within.first};
+  const ArrivalRange after{within.end, std::min(within.end + sample, operations.items.size())};
+  return {failure_share(operations, before, never), failure_share(operations, after, never),
+          latency_quantile(operations, after, 0.5).value_or(Duration::zero())};
+}
+
+/// A gap in which operations failed or were late, and which of them suffered from it.
+struct SuspectGap {
+  AnswerGap gap;
+  Surroundings around;
+  Outage outage{never, Time{}};
+  double suffered = 0;
+
+  void add(const LoggedArrival& operation, Duration late) {
+    const Duration held = std::max(late, around.median_latency_after + shortest_outage);
+    const Time from = std::max(operation.intended, gap.from);
+    const Time to = std::min(operation.completed, gap.to);
+    if (operation.served && to - from <= held) return;
+    outage.from = std::min(outage.from, from);
+    outage.to = std::max(outage.to, to);
+    ++suffered;
   }
-  return {failure_share(history, before, never), failure_share(history, after, never),
-          latencies.empty() ? Duration::zero() : select_quantile(latencies, 0.5)};
+};
+
+/// Gives `judge` the suspect gaps in order. A failure belongs to the gap in which its operation
+/// started, a late answer to each gap through which it was awaited.
+template <class Judge>
+void for_each_suspect_gap(const ArrivalLog& operations, Duration late, const Judge& judge) {
+  ScratchVector<AnswerGap> gaps(operations.limit);
+  find_gaps(operations, gaps.items);
+  auto next = gaps.items.begin();
+  const std::size_t count = gaps.items.size();
+  std::deque<SuspectGap> open;  // the gaps before `next` that are not over
+  for (const LoggedArrival& operation : operations.items) {
+    if (operation.served && operation.latency() <= late) continue;
+    for (; !open.empty() && open.front().gap.to <= operation.intended; open.pop_front()) {
+      judge(open.front());
+    }
+    const Time until = operation.served ? operation.completed - late : operation.intended;
+    for (; next.index() < count && next->from <= until; ++next) {
+      if (next->to > operation.intended)
+        open.push_back({*next, surroundings_of(operations, *next)});
+    }
+    for (SuspectGap& suspect : open) {
+      if (suspect.gap.from > until) break;
+      suspect.add(operation, late);
+    }
+  }
+  for (const SuspectGap& suspect : open) judge(suspect);
 }
 
 /// Where requests are few, a service that is merely slow, or that fails some of them, leaves gaps
 /// too. So a gap is an outage only if more operations suffered in a row than its surroundings
 /// explain. Where a fault began, little evidence is enough.
-std::optional<Outage> outage_in(const RunHistory& history, const AnswerGap& gap,
-                                Surroundings around, Duration late,
+std::optional<Outage> outage_in(const SuspectGap& suspect, Duration late,
                                 std::span<const FaultSpan> faults) {
-  const Duration held = std::max(late, around.median_latency_after + shortest_outage);
-  Outage outage{never, Time{}};
-  double suffered = 0;
-  for (const OperationId id : gap.suspects) {
-    const Operation& operation = history.operations[id];
-    const Time from = std::max(operation.intended, gap.from);
-    const Time to = std::min(operation.completed, gap.to);
-    if (was_served(operation) && to - from <= held) continue;
-    outage.from = std::min(outage.from, from);
-    outage.to = std::max(outage.to, to);
-    ++suffered;
-  }
+  const Surroundings& around = suspect.around;
+  const double suffered = suspect.suffered;
+  Outage outage = suspect.outage;
   if (suffered == 0) return std::nullopt;
-  const auto fault = std::ranges::lower_bound(faults, gap.from - late, {}, &FaultSpan::from);
+  const auto fault =
+      std::ranges::lower_bound(faults, suspect.gap.from - late, {}, &FaultSpan::from);
   const bool at_fault = fault != faults.end() && fault->from < outage.to;
   const auto by_chance = [&](double share) { return std::pow(std::min(share, 0.5), suffered); };
   const bool certain =
@@ -144,23 +195,22 @@ std::optional<Outage> outage_in(const RunHistory& history, const AnswerGap& gap,
 
 /// When clients were served again after a fault at `from`; none if not by `to`. Failures end where
 /// their running excess over the `tolerated` share peaks (a CUSUM change point).
-std::optional<Time> recovered_at(const RunHistory& history, OperationIds operations,
-                                 std::span<const Outage> outages, double tolerated, Time from,
-                                 Time to) {
+std::optional<Time> recovered_at(const ArrivalLog& operations, std::span<const Outage> outages,
+                                 double tolerated, Time from, Time to) {
   Time recovered = from;
   for (const Outage& outage : outages) {
     if (outage.to <= from || outage.from >= to) continue;
     if (outage.ongoing) return std::nullopt;
     recovered = std::max(recovered, outage.to);
   }
-  const OperationIds window = intended_in(history, operations, from, to);
-  if (window.empty() && recovered == from) return std::nullopt;
+  const ArrivalRange window = intended_in(operations, from, to);
+  if (window.size() == 0 && recovered == from) return std::nullopt;
   double failures = 0;
   double peak = 0;
   double failures_at_peak = 0;
   std::size_t up_to_peak = 0;
   for (std::size_t i = 0; i < window.size(); ++i) {
-    if (was_served(history.operations[window[i]])) continue;
+    if (operations.items[window.first + i].served) continue;
     const double excess = ++failures - tolerated * static_cast<double>(i + 1);
     if (excess <= peak) continue;
     peak = excess;
@@ -168,7 +218,7 @@ std::optional<Time> recovered_at(const RunHistory& history, OperationIds operati
     up_to_peak = i + 1;
   }
   if (up_to_peak == 0) return recovered;
-  const Time last_failure = history.operations[window[up_to_peak - 1]].intended;
+  const Time last_failure = operations.items[window.first + up_to_peak - 1].intended;
   if (last_failure <= recovered) return recovered;
   // The quiet that follows has to be long enough for several more failures at the same rate.
   const double expected = failures_at_peak / static_cast<double>(up_to_peak) *
@@ -178,48 +228,40 @@ std::optional<Time> recovered_at(const RunHistory& history, OperationIds operati
 
 }  // namespace
 
-Duration late_threshold(const RunHistory& history, OperationIds operations) {
+Duration late_threshold(const ArrivalLog& operations) {
   constexpr std::size_t max_sample = 500;  // of each part
-  const std::size_t parts = std::clamp<std::size_t>(operations.size() / 20, 4, 32);
+  const std::size_t size = operations.items.size();
+  const std::size_t parts = std::clamp<std::size_t>(size / 20, 4, 32);
   std::vector<Duration> tails;
-  std::vector<Duration> latencies;
   for (std::size_t part = 0; part < parts; ++part) {
-    const std::size_t first = operations.size() * part / parts;
-    const std::size_t end = std::min(operations.size() * (part + 1) / parts, first + max_sample);
-    latencies.clear();
-    for (const OperationId id : operations.subspan(first, end - first)) {
-      if (was_served(history.operations[id])) latencies.push_back(history.operations[id].latency());
-    }
-    if (!latencies.empty()) tails.push_back(select_quantile(latencies, 0.99));
+    const std::size_t first = size * part / parts;
+    const std::size_t end = std::min(size * (part + 1) / parts, first + max_sample);
+    if (const auto tail = latency_quantile(operations, {first, end}, 0.99)) tails.push_back(*tail);
   }
   return shortest_outage + (tails.empty() ? Duration::zero() : 2 * select_quantile(tails, 0.25));
 }
 
-std::vector<Outage> find_outages(const RunHistory& history, OperationIds operations,
-                                 std::span<const FaultSpan> faults, Time from, Time to) {
-  const Duration late = late_threshold(history, operations);
-  std::vector<AnswerGap> gaps = gaps_between_answers(history, operations);
-  assign_suspects(history, operations, late, gaps);
+std::vector<Outage> find_outages(const ArrivalLog& operations, std::span<const FaultSpan> faults,
+                                 Time from, Time to) {
+  const Duration late = late_threshold(operations);
   std::vector<Outage> outages;
-  for (const AnswerGap& gap : gaps) {
-    if (gap.suspects.empty()) continue;
-    const auto outage =
-        outage_in(history, gap, surroundings_of(history, operations, gap), late, faults);
-    if (!outage || outage->length() < shortest_outage) continue;
-    if (outage->to <= from || outage->from >= to) continue;
-    outages.push_back({std::max(outage->from, from), std::min(outage->to, to), gap.to > to});
-  }
+  for_each_suspect_gap(operations, late, [&](const SuspectGap& suspect) {
+    const auto outage = outage_in(suspect, late, faults);
+    if (!outage || outage->length() < shortest_outage) return;
+    if (outage->to <= from || outage->from >= to) return;
+    outages.push_back(
+        {std::max(outage->from, from), std::min(outage->to, to), suspect.gap.to > to});
+  });
   return outages;
 }
 
-std::vector<Recovery> find_recoveries(const RunHistory& history, OperationIds operations,
-                                      std::span<const Outage> outages,
+std::vector<Recovery> find_recoveries(const ArrivalLog& operations, std::span<const Outage> outages,
                                       std::span<const FaultSpan> faults, Time from, Time to) {
   std::vector<Recovery> recoveries;
   if (faults.empty()) return recoveries;
   const Time calm_until = faults.front().from;
   const double usual =
-      failure_share(history, intended_in(history, operations, from, calm_until), calm_until);
+      failure_share(operations, intended_in(operations, from, calm_until), calm_until);
   const double tolerated = std::min(2 * usual + 0.01, (1 + usual) / 2);
   for (std::size_t span = 0; span < faults.size(); ++span) {
     const FaultSpan& fault = faults[span];
@@ -227,10 +269,9 @@ std::vector<Recovery> find_recoveries(const RunHistory& history, OperationIds op
     const auto next = std::ranges::upper_bound(faults, fault.from, {}, &FaultSpan::from);
     const Time end = next == faults.end() ? to : std::min(to, next->from);
     // If clients recovered while the fault lasted, trouble at its end is another matter.
-    auto at =
-        recovered_at(history, operations, outages, tolerated, fault.from, std::min(fault.to, end));
+    auto at = recovered_at(operations, outages, tolerated, fault.from, std::min(fault.to, end));
     if (!at && fault.to < end) {
-      at = recovered_at(history, operations, outages, tolerated, fault.from, end);
+      at = recovered_at(operations, outages, tolerated, fault.from, end);
     }
     recoveries.push_back({span, at ? std::optional(*at - fault.from) : std::nullopt});
   }

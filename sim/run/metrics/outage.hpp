@@ -10,16 +10,13 @@
 #include <span>
 #include <vector>
 
-#include "sim/check/history/run_history.hpp"
+#include "sim/run/metrics/arrival_log.hpp"
 #include "sim/scenario/fault/settings.hpp"
 
 namespace faultline {
 
 /// Shorter interruptions show in availability and latency only.
 inline constexpr Duration shortest_outage = std::chrono::milliseconds(100);
-
-/// Some operations of a history, ascending by `intended`.
-using OperationIds = std::span<const OperationId>;
 
 struct Outage {
   Time from{};
@@ -31,11 +28,11 @@ struct Outage {
 
 /// The latency above which an answer counts as late: twice the p99 of the calmer parts of the run,
 /// plus `shortest_outage`.
-Duration late_threshold(const RunHistory& history, OperationIds operations);
+Duration late_threshold(const ArrivalLog& operations);
 
 /// The outages of `operations` between `from` and `to`, in order. `faults` ascend by start.
-std::vector<Outage> find_outages(const RunHistory& history, OperationIds operations,
-                                 std::span<const FaultSpan> faults, Time from, Time to);
+std::vector<Outage> find_outages(const ArrivalLog& operations, std::span<const FaultSpan> faults,
+                                 Time from, Time to);
 
 /// For each fault that starts between `from` and `to`: how long it took until `outages` (of any
 /// subset of the operations, in any order) were over and failures were as rare as before.
@@ -43,8 +40,7 @@ struct Recovery {
   std::size_t span = 0;           ///< index into `faults`
   std::optional<Duration> after;  ///< none: not before the next fault, or the end
 };
-std::vector<Recovery> find_recoveries(const RunHistory& history, OperationIds operations,
-                                      std::span<const Outage> outages,
+std::vector<Recovery> find_recoveries(const ArrivalLog& operations, std::span<const Outage> outages,
                                       std::span<const FaultSpan> faults, Time from, Time to);
 
 }  // namespace faultline

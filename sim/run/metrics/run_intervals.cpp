@@ -41,10 +41,10 @@ struct Sums {
 };
 
 /// The quantiles themselves; empty if no operation went well.
-std::vector<Duration> values_of_quantiles(std::span<const Duration> sorted) {
+std::vector<Duration> values_of_quantiles(const Latencies& latencies) {
   std::vector<Duration> values;
   for (const Quantile& each : quantiles) {
-    if (!sorted.empty()) values.push_back(quantile(sorted, each.p));
+    if (!latencies.empty()) values.push_back(quantile(latencies, each.p));
   }
   return values;
 }
@@ -141,6 +141,7 @@ void add_latencies(std::vector<RunFigure>& figures, const Sums& sums, const Tall
     return;
   }
   figures.push_back(figure("latency.mean", sums.latency));
+  const auto quantile_at = [&](double p) { return quantile(tally.latencies, p); };
   for (std::size_t q = 0; q < quantiles.size(); ++q) {
     const double needed = std::round(least_beyond / (1 - quantiles[q].p));
     if (static_cast<double>(tally.answered()) < needed) {
@@ -148,7 +149,7 @@ void add_latencies(std::vector<RunFigure>& figures, const Sums& sums, const Tall
       continue;
     }
     figures.push_back({quantiles[q].metric,
-                       quantile_of_stretches(tally.latencies, quantiles[q].p, sums.beyond[q]), ""});
+                       quantile_of_stretches(quantile_at, quantiles[q].p, sums.beyond[q]), ""});
   }
 }
 

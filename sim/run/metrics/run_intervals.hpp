@@ -24,7 +24,7 @@ struct RunFigure {
 bool is_undisturbed(const Phase& phase);
 
 /// Availability, throughput, goodput, attempts, and the mean and quantiles of latencies. `tally` is
-/// that of the workload in the phase, latencies ascending; `late` as for tally_phases().
+/// that of the workload in the phase; `late` as for tally_phases().
 std::vector<RunFigure> intervals_of_run(const RunHistory& history, std::uint16_t workload,
                                         const Phase& phase, const Tally& tally,
                                         Duration late = Duration::max());

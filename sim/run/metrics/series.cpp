@@ -60,15 +60,49 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
     if (operation.workload != workload || operation.intended >= end) continue;
     Interval& its = intervals_[interval_of(operation)];
     if (operation.reads() && operation.outcome == Outcome::ok) ++its.staleness.reads;
-    if (!operation.part) its.regions[operation.region].tally.add(operation);
+    if (!operation.part) its.regions[operation.region].tally.count(operation);
   }
   for (Interval& each : intervals_) {
-    Tally& all = each.all.tally;
-    for (Population& region : each.regions) {
-      region.latency = summarise(region.tally.latencies);  // in order, so one alone is sorted once
-      all.add(region.tally);
+    for (const Population& region : each.regions) each.all.tally.count(region.tally);
+  }
+  measure_latencies(workload);
+}
+
+void WorkloadSeries::Population::summarise(const Latencies& latencies) {
+  if (latencies.empty()) return;
+  p50 = seconds(quantile(latencies, 0.5));
+  p99 = seconds(quantile(latencies, 0.99));
+  max = seconds(quantile(latencies, 1));
+}
+
+/// The counts tell when an interval has all its latencies, so only a few intervals hold any at
+/// once.
+void WorkloadSeries::measure_latencies(std::uint16_t workload) {
+  struct Open {
+    std::uint64_t missing = 0;
+    std::vector<LatencyCollector> regions;
+  };
+  std::vector<Open> open(intervals_.size());
+  for (const Operation& operation : history_.operations) {
+    if (operation.workload != workload || operation.intended >= end_) continue;
+    if (operation.part || !operation.answered()) continue;
+    const std::size_t index = interval_of(operation);
+    Interval& interval = intervals_[index];
+    Open& its = open[index];
+    if (its.missing == 0) {
+      its.missing = interval.all.tally.answered();
+      its.regions.resize(interval.regions.size(), LatencyCollector(history_.large()));
     }
-    each.all.latency = summarise(all.latencies);
+    its.regions[operation.region].add(operation.latency());
+    if (--its.missing > 0) continue;
+    Latencies all;
+    for (std::size_t region = 0; region < its.regions.size(); ++region) {
+      const Latencies latencies = its.regions[region].take();
+      interval.regions[region].summarise(latencies);
+      all.add(latencies);
+    }
+    interval.all.summarise(all);
+    its = Open();
   }
 }
 
@@ -90,21 +124,21 @@ Series WorkloadSeries::rows() const {
     rows.add_rate("workload", name_, "failed", all.tally.failed);
     rows.add_rate("workload", name_, "unknown", all.tally.unknown);
     rows.add("workload", name_, "availability", *all.tally.availability());
-    if (all.latency.count > 0) {
-      rows.add("workload", name_, "latency_p50", all.latency.p50);
-      rows.add("workload", name_, "latency_p99", all.latency.p99);
-      rows.add("workload", name_, "latency_max", all.latency.max);
+    if (all.tally.answered() > 0) {
+      rows.add("workload", name_, "latency_p50", all.p50);
+      rows.add("workload", name_, "latency_p99", all.p99);
+      rows.add("workload", name_, "latency_max", all.max);
     }
     rows.add_staleness(name_, staleness);
     for (std::size_t region = 0; region < regions.size(); ++region) {
-      const auto& [tally, latency] = regions[region];
+      const OutcomeCounts& tally = regions[region].tally;
       if (tally.operations == 0) continue;
       const std::string name = name_ + "@" + history_.regions[region];
       rows.add_rate("region", name, "goodput", tally.answered());
       rows.add("region", name, "availability", *tally.availability());
-      if (latency.count == 0) continue;
-      rows.add("region", name, "latency_p50", latency.p50);
-      rows.add("region", name, "latency_p99", latency.p99);
+      if (tally.answered() == 0) continue;
+      rows.add("region", name, "latency_p50", regions[region].p50);
+      rows.add("region", name, "latency_p99", regions[region].p99);
     }
   }
   return series;

@@ -39,8 +39,13 @@ class WorkloadSeries {
 
  private:
   struct Population {
-    Tally tally;
-    LatencySummary latency;
+    OutcomeCounts tally;
+    /// Of latencies, in seconds.
+    double p50 = 0;
+    double p99 = 0;
+    double max = 0;
+
+    void summarise(const Latencies& latencies);
   };
   /// What happened in one interval.
   struct Interval {
@@ -51,6 +56,8 @@ class WorkloadSeries {
   std::size_t interval_of(const Operation& operation) const {
     return static_cast<std::size_t>((operation.intended - Time{}) / length_);
   }
+
+  void measure_latencies(std::uint16_t workload);
 
   const RunHistory& history_;
   const std::string& name_;

@@ -1,16 +1,10 @@
 #include "sim/run/metrics/tally.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace faultline {
 
-void Tally::add(const Operation& operation) {
-  count(operation);
-  if (operation.answered()) latencies.push_back(operation.latency());
-}
-
-void Tally::count(const Operation& operation) {
+void OutcomeCounts::count(const Operation& operation) {
   ++operations;
   attempts += operation.attempts;
   if (operation.degraded) {
@@ -30,17 +24,16 @@ void Tally::count(const Operation& operation) {
   }
 }
 
-void Tally::add(const Tally& other) {
+void OutcomeCounts::count(const OutcomeCounts& other) {
   operations += other.operations;
   ok += other.ok;
   degraded += other.degraded;
   failed += other.failed;
   unknown += other.unknown;
   attempts += other.attempts;
-  latencies.insert(latencies.end(), other.latencies.begin(), other.latencies.end());
 }
 
-std::optional<double> Tally::by_operation(std::uint64_t count) const {
+std::optional<double> OutcomeCounts::by_operation(std::uint64_t count) const {
   if (operations == 0) return std::nullopt;
   return static_cast<double>(count) / static_cast<double>(operations);
 }
@@ -99,14 +92,9 @@ namespace {
 /// The operations of one phase, region and kind. Each belongs to six populations: those of its
 /// region, of its kind and of all, in its phase and in all phases.
 struct Cell {
-  Tally counts;
+  OutcomeCounts counts;
   std::uint64_t answered_gets = 0;
-  std::array<Tally*, 6> populations{};
-};
-
-struct Success {
-  Duration latency;
-  std::uint32_t cell;
+  LatencyCollector latencies;
 };
 
 void count_completion(const Operation& operation, const std::vector<Phase>& phases,
@@ -121,15 +109,13 @@ void count_completion(const Operation& operation, const std::vector<Phase>& phas
 
 }  // namespace
 
-/// All successes are sorted once, so that every population gets its latencies in order.
 std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t workload,
                                      const std::vector<Phase>& phases, Duration late) {
   std::vector<PhaseTally> tallies(phases.size() + 1);
   const std::size_t regions = std::max<std::size_t>(1, history.regions.size());
   const std::size_t kinds = known_operation_kinds();
-  std::vector<Cell> cells(phases.size() * regions * kinds);
-  std::vector<Success> successes;
-  successes.reserve(history.operations.size());
+  std::vector<Cell> cells(phases.size() * regions * kinds,
+                          {{}, 0, LatencyCollector(history.large())});
   for (const Operation& operation : history.operations) {
     if (operation.workload != workload) continue;
     const bool read_data = operation.reads() && operation.outcome == Outcome::ok;
@@ -146,31 +132,22 @@ std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t wo
       ++tallies[*phase].in_flight_at_fault;
       ++tallies.back().in_flight_at_fault;
     }
-    if (!operation.answered()) continue;
-    successes.push_back({operation.latency(), static_cast<std::uint32_t>(place)});
+    if (operation.answered()) cells[place].latencies.add(operation.latency());
   }
   for (std::size_t place = 0; place < cells.size(); ++place) {
     Cell& cell = cells[place];
     const auto kind = static_cast<OperationKind>(place % kinds);
     const std::size_t row = place / kinds;
     const auto region = static_cast<std::uint32_t>(row % regions);
-    auto population = cell.populations.begin();
+    const Latencies latencies = cell.latencies.take();
     for (PhaseTally* tally : {&tallies[row / regions], &tallies.back()}) {
       tally->answered_gets += cell.answered_gets;
       if (cell.counts.operations == 0) continue;
       for (Tally* each : {&tally->all, &tally->kinds[kind], &tally->regions[region]}) {
-        each->add(cell.counts);
-        *population++ = each;
+        each->count(cell.counts);
+        each->latencies.add(latencies);
       }
     }
-  }
-  for (const Cell& cell : cells) {
-    if (cell.counts.operations == 0) continue;
-    for (Tally* each : cell.populations) each->latencies.reserve(each->answered());
-  }
-  sort_by_latency(successes, [](const Success& success) { return success.latency; });
-  for (const Success& success : successes) {
-    for (Tally* each : cells[success.cell].populations) each->latencies.push_back(success.latency);
   }
   return tallies;
 }

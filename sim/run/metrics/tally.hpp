@@ -18,25 +18,26 @@
 
 namespace faultline {
 
-/// Counts by outcome, and the latencies of those that were answered.
-struct Tally {
+/// Counts by outcome.
+struct OutcomeCounts {
   std::uint64_t operations = 0;
   std::uint64_t ok = 0;        ///< answered with all that was asked for
   std::uint64_t degraded = 0;  ///< or with less
   std::uint64_t failed = 0;
   std::uint64_t unknown = 0;
   std::uint64_t attempts = 0;
-  std::vector<Duration> latencies;  ///< of the operations that were answered
 
-  void add(const Operation& operation);
-  void add(const Tally& other);
-  /// Leaves the latency out.
   void count(const Operation& operation);
+  void count(const OutcomeCounts& other);
   std::uint64_t answered() const { return ok + degraded; }
   /// The share of operations that were answered; none if there were no operations.
   std::optional<double> availability() const { return by_operation(answered()); }
   /// `count` / operations.
   std::optional<double> by_operation(std::uint64_t count) const;
+};
+
+struct Tally : OutcomeCounts {
+  Latencies latencies;  ///< of the operations that were answered
 };
 
 /// Stale reads of a population (see check/consistency/staleness.hpp for what stale means).

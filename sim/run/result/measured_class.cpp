@@ -81,8 +81,8 @@ Json measured_class(const Run& run, std::size_t service,
   evidence.linearizable = linearizable;
   StalenessTally during;
   StalenessTally otherwise;
-  std::vector<Duration> latencies;
-  std::vector<Duration> of_writes;
+  Latencies latencies;
+  Latencies of_writes;
   // After a fault a service may still suffer from it.
   const bool begins_well = run.phases().front().active.empty();
   for (const std::uint16_t workload : workloads) {
@@ -94,11 +94,10 @@ Json measured_class(const Run& run, std::size_t service,
       into.reads += tallies[i].staleness.reads;
       into.stale += tallies[i].staleness.stale;
       if (!cut) {
-        latencies.insert(latencies.end(), tallies[i].all.latencies.begin(),
-                         tallies[i].all.latencies.end());
+        latencies.add(tallies[i].all.latencies);
         for (const auto& [kind, tally] : tallies[i].kinds) {
           if (!writes(kind)) continue;
-          of_writes.insert(of_writes.end(), tally.latencies.begin(), tally.latencies.end());
+          of_writes.add(tally.latencies);
         }
         continue;
       }

@@ -1,7 +1,7 @@
 #include "sim/run/result/outage_figures.hpp"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -35,48 +35,51 @@ void add_understated(Json& names, const std::string& prefix, const Json& metrics
 }  // namespace
 
 WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload) : run_(run) {
-  const RunHistory& history = run.history();
-  std::vector<OperationId> all;
-  std::map<OperationKind, std::size_t> kinds;  // with the number of operations of each
-  std::map<std::uint16_t, std::size_t> regions;
+  const auto all = arrivals_of(run.history(), workload);
+  std::set<OperationKind> kinds;
+  std::set<std::uint16_t> regions;
+  std::vector<bool> seen(run.history().regions.size() * known_operation_kinds());
   bool all_prompt = true;
-  for (OperationId id = 0; id < history.operations.size(); ++id) {
-    const Operation& operation = history.operations[id];
-    if (operation.workload != workload || operation.part) continue;
-    all.push_back(id);
-    ++kinds[operation.kind];
-    ++regions[operation.region];
-    all_prompt = all_prompt && was_served(operation) && operation.latency() <= shortest_outage;
+  for (const LoggedArrival& operation : all->items) {
+    all_prompt = all_prompt && operation.served && operation.latency() <= shortest_outage;
+    auto known = seen[static_cast<std::size_t>(operation.kind) * run.history().regions.size() +
+                      operation.region];
+    if (known) continue;
+    known = true;
+    kinds.insert(operation.kind);
+    regions.insert(operation.region);
   }
-  const auto intended = [&](OperationId id) { return history.operations[id].intended; };
-  if (!std::ranges::is_sorted(all, {}, intended)) std::ranges::stable_sort(all, {}, intended);
-  late_ = late_threshold(history, all);
+  late_ = late_threshold(*all);
 
   groups_.emplace_back();
-  for (const auto& kind : kinds) groups_.push_back({kind.first, std::nullopt, {}});
-  for (const auto& region : regions) {
-    groups_.push_back({std::nullopt, region.first, {}});
+  for (const OperationKind kind : kinds) groups_.push_back({kind, std::nullopt, {}});
+  for (const std::uint16_t region : regions) {
+    groups_.push_back({std::nullopt, region, {}});
     if (kinds.size() == 1 || regions.size() == 1) continue;
-    for (const auto& kind : kinds) groups_.push_back({kind.first, region.first, {}});
+    for (const OperationKind kind : kinds) groups_.push_back({kind, region, {}});
   }
   const Time from{run.scenario().warmup};
   const Time to = run.cut_short_at(workload).value_or(Time{run.scenario().duration});
   std::vector<Outage> of_any_group;
-  std::vector<OperationId> members;
   for (Group& group : groups_) {
     if (all_prompt || to <= from) break;
-    members.clear();
-    std::ranges::copy_if(all, std::back_inserter(members), [&](OperationId id) {
-      const Operation& operation = history.operations[id];
-      return group.kind.value_or(operation.kind) == operation.kind &&
-             group.region.value_or(operation.region) == operation.region;
-    });
-    const bool repeats_first = (group.kind || group.region) && members.size() == all.size();
-    group.outages = repeats_first ? groups_.front().outages
-                                  : find_outages(history, members, run.spans(), from, to);
+    if (!group.kind && !group.region) {
+      group.outages = find_outages(*all, run.spans(), from, to);
+    } else if ((!group.kind || kinds.size() == 1) && (!group.region || regions.size() == 1)) {
+      group.outages = groups_.front().outages;
+    } else {
+      ArrivalLog members(all->limit);
+      for (const LoggedArrival& operation : all->items) {
+        if (group.kind.value_or(operation.kind) != operation.kind) continue;
+        if (group.region.value_or(operation.region) == operation.region) {
+          members.items.push_back(operation);
+        }
+      }
+      group.outages = find_outages(members, run.spans(), from, to);
+    }
     of_any_group.insert(of_any_group.end(), group.outages.begin(), group.outages.end());
   }
-  recoveries_ = find_recoveries(history, all, of_any_group, run.spans(), from, to);
+  recoveries_ = find_recoveries(*all, of_any_group, run.spans(), from, to);
 }
 
 void WorkloadOutages::add_to_phase(Json& metrics, std::size_t phase) const {

@@ -20,6 +20,7 @@
 #include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/query_figures.hpp"
 #include "sim/run/result/usage_figures.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 
 namespace faultline {
@@ -34,7 +35,7 @@ Json to_json(LatencySummary latency) {
           {"p99", latency.p99},   {"p999", latency.p999}, {"max", latency.max}};
 }
 
-Json to_json(Tally& tally) {
+Json to_json(const Tally& tally) {
   return {{"operations", tally.operations},
           {"ok", tally.ok},
           {"degraded", tally.degraded},
@@ -44,9 +45,9 @@ Json to_json(Tally& tally) {
           {"latency", to_json(summarise(tally.latencies))}};
 }
 
-Json distribution_json(std::span<const Duration> sorted) {
+Json distribution_json(const Latencies& latencies) {
   Json points = Json::array();
-  for (const QuantilePoint& point : distribution_of(sorted)) {
+  for (const QuantilePoint& point : distribution_of(latencies)) {
     points.push_back({point.quantile, point.seconds});
   }
   return points;
@@ -108,6 +109,11 @@ class Analyst {
     result["warmup"] = seconds(scenario_.warmup);
     if (!scenario_.warmup_detection.is_null()) {
       result["warmup_detection"] = scenario_.warmup_detection;
+    }
+    if (run_.large()) {
+      result["sampling"]["operations"] = history_.operations.size();
+      result["sampling"]["exact_operations"] = exact_operations_of(scenario_);
+      result["sampling"]["quantile_error"] = quantile_error;
     }
     result["phases"] = phases();
     result["faults"] = faults();

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iterator>
 #include <optional>
+#include <sstream>
 #include <string_view>
 #include <vector>
 
@@ -140,7 +141,26 @@ void forget_result(const fs::path& folder) {
 
 }  // namespace
 
-void write_result(const Run& run, const Analysis& analysis, const std::string& folder) {
+double history_file_size(const Run& run) {
+  constexpr std::size_t samples = 1000;
+  const RunHistory& history = run.history();
+  const std::size_t size = history.operations.size();
+  if (size == 0) return 0;
+  RunHistory sample;
+  sample.workloads = history.workloads;
+  sample.regions = history.regions;
+  for (std::size_t i = 0; i < samples; ++i) {
+    const Operation operation = history.operations[size * i / samples];
+    sample.operations.push_back(operation);
+    sample.set_siblings(sample.operations.back(), history.siblings(operation));
+  }
+  std::ostringstream text;
+  write_history(sample, text);
+  return static_cast<double>(text.view().size()) / samples * static_cast<double>(size);
+}
+
+void write_result(const Run& run, const Analysis& analysis, const std::string& folder,
+                  bool history) {
   if (holds_result(folder)) forget_result(folder);
   std::optional<CannotWrite> first_lost;
   const auto keep = [&](const std::string& name, const auto& write, const auto& content) {
@@ -154,9 +174,12 @@ void write_result(const Run& run, const Analysis& analysis, const std::string& f
   keep("result.json", write_json, analysis.result);
   keep("scenario.json", write_json, run.scenario().as_run);
   keep("architecture.json", write_json, architecture_of(run.scenario()));
-  keep("history.jsonl", write_file, [&](std::ostream& out) { write_history(run.history(), out); });
   keep("timeseries.csv", write_file,
        [&](std::ostream& out) { write_series(analysis.series, out); });
+  if (history) {
+    keep("history.jsonl", write_file,
+         [&](std::ostream& out) { write_history(run.history(), out); });
+  }
   if (run.film() != nullptr) {
     keep("messages.jsonl", write_file, [&](std::ostream& out) { write_messages(run, out); });
     keep("trace.json", write_file, [&](std::ostream& out) { write_chrome_trace(run, out); });

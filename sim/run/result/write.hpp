@@ -32,11 +32,15 @@ bool holds_result(const std::string& folder);
 /// Writes a file through `write`, beside its place, then renames it. Throws CannotWrite.
 void write_file(const std::string& path, const std::function<void(std::ostream&)>& write);
 
-/// Writes result.json, scenario.json, history.jsonl, timeseries.csv; if the run was filmed, also
-/// messages.jsonl, trace.json and otlp.json. They replace all that an earlier run has left there,
-/// its report and the charts in that included; other files stay. On a disk that gets full as many
-/// are written as fit. Throws CannotWrite if not all do.
-void write_result(const Run& run, const Analysis& analysis, const std::string& folder);
+/// Writes result.json, scenario.json, timeseries.csv and, with `history`, history.jsonl; if the run
+/// was filmed, also messages.jsonl, trace.json and otlp.json. They replace all that an earlier run
+/// has left there, its report and the charts in that included; other files stay. On a disk that
+/// gets full as many are written as fit. Throws CannotWrite if not all do.
+void write_result(const Run& run, const Analysis& analysis, const std::string& folder,
+                  bool history = true);
+
+/// About how many bytes history.jsonl has.
+double history_file_size(const Run& run);
 
 /// Writes `json` to a file, readable, in the way of write_file.
 void write_json(const std::string& path, const Json& json);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <queue>
 #include <set>
 
@@ -127,7 +128,6 @@ class ChromeTraceWriter {
   }
 
   void place_spans() {
-    operations_.resize(run_.history().operations.size());
     handlings_.resize(run_.film()->messages().size() + 1);
     std::vector<Lanes> lanes(run_.world().endpoints.size());
     for (const Span& span : spans_) {
@@ -136,7 +136,7 @@ class ChromeTraceWriter {
     }
   }
   Slice& slice_of(const Span& span) {
-    return (span.kind == SpanKind::operation ? operations_ : handlings_)[span.number];
+    return span.kind == SpanKind::operation ? operations_[span.number] : handlings_[span.number];
   }
 
   void write_slice(const Span& span) {
@@ -158,7 +158,7 @@ class ChromeTraceWriter {
 
   const Slice* slice_of(Cause cause) const {
     if (cause.none()) return nullptr;
-    return &(cause.is_operation() ? operations_ : handlings_)[cause.number()];
+    return cause.is_operation() ? &operations_.at(cause.number()) : &handlings_[cause.number()];
   }
 
   /// From the slice that sent a message to the one that it went to. An arrow needs a slice at
@@ -187,9 +187,9 @@ class ChromeTraceWriter {
 
   const Run& run_;
   std::ostream& out_;
-  std::vector<Span> spans_;        ///< operations and handlings, in order of their beginning
-  std::vector<Slice> operations_;  ///< by number
-  std::vector<Slice> handlings_;   ///< by number of the message
+  std::vector<Span> spans_;  ///< operations and handlings, in order of their beginning
+  std::map<std::uint64_t, Slice> operations_;  ///< by number
+  std::vector<Slice> handlings_;               ///< by number of the message
   bool first_ = true;
 };
 

@@ -1,6 +1,7 @@
 #include "sim/run/tracing/spans.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include <fmt/format.h>
@@ -47,19 +48,15 @@ class SpanBuilder {
 
   /// An operation is at the client that sends its first message.
   void add_operations() {
-    const auto& operations = run_.history().operations;
-    std::vector<std::optional<EndpointId>> clients(operations.size());
+    std::map<std::uint64_t, EndpointId> clients;  // by operation; only those in the film
     for (const FilmedMessage& message : messages_) {
-      if (!message.cause.is_operation()) continue;
-      auto& client = clients[message.cause.number()];
-      if (!client) client = message.from;
+      if (message.cause.is_operation()) clients.try_emplace(message.cause.number(), message.from);
     }
-    for (std::uint64_t number = 0; number < operations.size(); ++number) {
-      const Operation& operation = operations[number];
-      if (!clients[number]) continue;  // before the film began, after it was full, or not sent
+    for (const auto& [number, client] : clients) {
+      const Operation& operation = run_.history().operations[number];
       const std::uint64_t id = operation_id(number);
       spans_.push_back({id, 0, id, SpanKind::operation, operation.invoked,
-                        std::min(operation.completed, run_.end()), *clients[number], number, true});
+                        std::min(operation.completed, run_.end()), client, number, true});
     }
   }
 

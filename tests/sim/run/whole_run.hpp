@@ -21,7 +21,19 @@ class WholeRun {
     run_.simulate();
   }
   const Scenario& scenario() const { return scenario_; }
-  const History& history() const { return run_.history().in_memory(); }
+  /// Of a large run, a copy.
+  const History& history() const {
+    if (!run_.large()) return run_.history().in_memory();
+    if (copy_) return copy_->in_memory();
+    RunHistory& copy = copy_.emplace();
+    copy.workloads = run_.history().workloads;
+    copy.regions = run_.history().regions;
+    for (const Operation& operation : run_.history().operations) {
+      copy.operations.push_back(operation);
+      copy.set_siblings(copy.operations.back(), run_.history().siblings(operation));
+    }
+    return copy.in_memory();
+  }
   const Run& run() const { return run_; }
   Json result() const { return analyse(run_).result; }
   Analysis analysis() const { return analyse(run_); }
@@ -29,6 +41,7 @@ class WholeRun {
  private:
   Scenario scenario_;
   Run run_;
+  mutable std::optional<RunHistory> copy_;
 };
 
 }  // namespace faultline::testing

@@ -1,6 +1,6 @@
 // The page of several scenarios, side by side: a run of each, or many trials and what differs in
 // them beyond chance.
-import {cutShortInTrials, cutShortNote, withFootnote} from '../caveats.mjs';
+import {cutShortInTrials, cutShortNote, largeRunNote, withFootnote} from '../caveats.mjs';
 import {namesIn, unitOf} from '../charts/differences.mjs';
 import {spoken} from '../charts/promises.mjs';
 import {aboutRepeats, escape, faults, figures, folded, notDrawn, page, table} from '../html.mjs';
@@ -294,9 +294,10 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   );
   const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
+  const large = (comparison?.scenarios ?? runs.map(({result}) => result)).map(largeRunNote).join('');
   const named = namedCharts(findings, charts);
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
-${unmetList(unmet)}${cutShort(runs, comparison)}
+${unmetList(unmet)}${cutShort(runs, comparison)}${large}
 ${settingsTable(settings, names, folders)}
 ${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}
 ${diagramsOf(diagrams)}

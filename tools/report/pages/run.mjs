@@ -1,5 +1,5 @@
 // The page of a run; of a run that is the first of several trials, all trials' figures.
-import {cutShortInTrials, cutShortNote, estimateNotes} from '../caveats.mjs';
+import {cutShortInTrials, cutShortNote, estimateNotes, largeRunNote} from '../caveats.mjs';
 import {escape, faults, folded, notDrawn, page, table} from '../html.mjs';
 import {bottleneckPhase, resources} from '../resources.mjs';
 import {
@@ -188,7 +188,7 @@ ${notDrawn(charts)}
 </footer>`;
   const body = `<h1>${escape(result.scenario)}</h1>
 <p class="dim">${escape(result.description)}</p>
-${findingsList(findings, charts, rest)}${estimateNotes(result)}
+${findingsList(findings, charts, rest)}${estimateNotes(result)}${largeRunNote(trials ?? result)}
 ${rest}`;
   return page(result.scenario, body, charts, runtime, diagram ?? {});
 }

@@ -155,12 +155,13 @@ OneRun judge_run(std::vector<double> values, double mean, double p99) {
     beyond[i / length].part += values[i] > found ? 1 : 0;
     beyond[i / length].whole += 1;
   }
+  const auto quantile = [&](double p) { return sorted[nearest_rank(sorted.size(), p)]; };
   const auto covers = [](const Estimate& estimate, double truth) {
     return estimate.low <= truth && truth <= estimate.high;
   };
   return {std::max(dependence(sums), dependence(beyond)) <= most_dependence,
           covers(ratio_of_stretches(sums), mean),
-          covers(quantile_of_stretches(sorted, 0.99, beyond), p99)};
+          covers(quantile_of_stretches(quantile, 0.99, beyond), p99)};
 }
 
 /// What became of many runs.

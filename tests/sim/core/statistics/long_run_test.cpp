@@ -141,13 +141,14 @@ TEST_CASE("a quantile's bounds are values as many ranks away as its share is unc
   const auto beyond = [](std::size_t i) { return i / 20 % 2 == 0 ? 12.0 : 8.0; };
   const auto twenty = [](std::size_t) { return 20.0; };
   const std::vector<Stretch> stretches = stretches_of(beyond, twenty);
-  const Estimate median = quantile_of_stretches(sorted, 0.5, stretches);
+  const auto quantile = [&](double p) { return sorted[nearest_rank(sorted.size(), p)]; };
+  const Estimate median = quantile_of_stretches(quantile, 0.5, stretches);
   const double ranks = 2.0930 * 40 / std::sqrt(19.0) * 20;
   CHECK(median.value == close_to(4000.0));
   CHECK(median.low == close_to(std::ceil(4000 - ranks)));
   CHECK(median.high == close_to(std::ceil(4000 + ranks)));
   // No value is that far beyond the last but one percent.
-  CHECK(std::isinf(quantile_of_stretches(sorted, 0.99, stretches).high));
+  CHECK(std::isinf(quantile_of_stretches(quantile, 0.99, stretches).high));
 }
 
 }  // namespace

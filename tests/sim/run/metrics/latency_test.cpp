@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <random>
+#include <sstream>
 
 #include <doctest/doctest.h>
 
@@ -33,19 +34,63 @@ TEST_CASE("many latencies are sorted as few are, whatever their spread") {
   std::mt19937_64 bits(6);
   for (const unsigned width : {1U, 7U, 11U, 12U, 30U, 62U}) {
     for (const std::size_t count : {10U, 5000U}) {
-      std::vector<std::pair<Duration, std::size_t>> values;
-      for (std::size_t i = 0; i < count; ++i) {
-        values.emplace_back(static_cast<std::int64_t>(bits() >> (64U - width)) + 1'000, i);
+      std::vector<Duration> values(count);
+      for (Duration& value : values) {
+        value = Duration{static_cast<std::int64_t>(bits() >> (64U - width)) + 1'000};
       }
-      auto sorted = values;
-      std::sort(sorted.begin(), sorted.end());
-      sort_by_latency(values, [](const auto& value) { return value.first; });
-      REQUIRE(std::equal(values.begin(), values.end(), sorted.begin(), sorted.end(),
-                         [](const auto& a, const auto& b) { return a.first == b.first; }));
+      const Latencies latencies(values);
       std::sort(values.begin(), values.end());
-      REQUIRE(values == sorted);  // none came or went
+      for (std::size_t i = 0; i < count; ++i) REQUIRE(latencies.at_rank(i) == values[i]);
     }
   }
+}
+
+/// `count` values over five decades, with many ties, dealt out to `parts` collectors.
+Latencies spread_over(std::size_t parts, bool bounded, std::size_t count) {
+  std::mt19937_64 bits(7);
+  std::vector<LatencyCollector> collectors(parts, LatencyCollector(bounded));
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::uint64_t digits = 1 + bits() % 9'999;
+    const std::uint64_t value = digits << (bits() % 17);
+    collectors[i % parts].add(Duration{static_cast<std::int64_t>(value)});
+  }
+  Latencies all;
+  for (LatencyCollector& collector : collectors) all.add(collector.take());
+  return all;
+}
+
+TEST_CASE("a union of populations has the order statistics of all their values") {
+  const Latencies whole = spread_over(1, false, 2000);
+  const Latencies joined = spread_over(7, false, 2000);
+  for (std::size_t i = 0; i < 2000; ++i) REQUIRE(joined.at_rank(i) == whole.at_rank(i));
+}
+
+TEST_CASE("histograms keep quantiles within their error, and count, mean and extremes exact") {
+  const Latencies exact = spread_over(1, false, 200'000);
+  const Latencies bucketed = spread_over(2, true, 200'000);
+  CHECK(bucketed.written_bytes() < exact.written_bytes() / 4);
+  CHECK(bucketed.size() == 200'000);
+  CHECK(bucketed.mean() == exact.mean());
+  CHECK(quantile(bucketed, 0) == quantile(exact, 0));
+  CHECK(quantile(bucketed, 1) == quantile(exact, 1));
+  std::stringstream file;
+  bucketed.write(file);
+  const Latencies read = Latencies::read(file, bucketed.written_bytes());
+  REQUIRE(file.good());
+  for (std::size_t rank = 0; rank < 200'000; rank += 97) {
+    const Duration found = bucketed.at_rank(rank);
+    REQUIRE(std::chrono::abs(found - exact.at_rank(rank)) * 256 <= exact.at_rank(rank));
+    REQUIRE(read.at_rank(rank) == found);
+  }
+}
+
+TEST_CASE("a constant latency is exact in a histogram, and its sum does not overflow") {
+  constexpr std::chrono::hours latency{8'000};  // 10,000 of them are 2.9e20 ns
+  LatencyCollector collector(true);
+  for (int i = 0; i < 10'000; ++i) collector.add(latency);
+  const LatencySummary summary = summarise(collector.take());
+  CHECK(summary.p50 == 28'800'000);
+  CHECK(summary.mean == close_to(28'800'000, 1e-12));
 }
 
 TEST_CASE("a quantile is the least value that enough of the population does not exceed") {

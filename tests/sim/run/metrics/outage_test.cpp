@@ -2,7 +2,6 @@
 #include "sim/run/metrics/outage.hpp"
 
 #include <functional>
-#include <numeric>
 
 #include <doctest/doctest.h>
 
@@ -28,18 +27,15 @@ struct Clients {
       operation.completed = Time{at + fate.latency};
       operation.outcome = fate.outcome;
     }
-    ids.resize(history.operations.size());
-    std::iota(ids.begin(), ids.end(), 0U);
+    log = arrivals_of(history, 0);
   }
-  std::vector<Outage> outages() const {
-    return find_outages(history, ids, faults, Time{}, Time{60s});
-  }
+  std::vector<Outage> outages() const { return find_outages(*log, faults, Time{}, Time{60s}); }
   std::optional<Duration> recovery() const {
-    return find_recoveries(history, ids, outages(), faults, Time{}, Time{60s}).at(0).after;
+    return find_recoveries(*log, outages(), faults, Time{}, Time{60s}).at(0).after;
   }
 
-  History history;
-  std::vector<OperationId> ids;
+  RunHistory history;
+  std::unique_ptr<const ArrivalLog> log;
   std::vector<FaultSpan> faults{{0, Time{20s}, never}};
 };
 
@@ -106,11 +102,10 @@ TEST_CASE("in flight: what a fault fails or holds counts in the fault's phase") 
     if (at == 19970ms) return Fate{500ms, Outcome::unknown};
     return at == 19980ms ? Fate{1500ms} : Fate{40ms};
   });
-  const auto tallies =
-      tally_phases(clients.history, 0, phases, late_threshold(clients.history, clients.ids));
+  const auto tallies = tally_phases(clients.history, 0, phases, late_threshold(*clients.log));
   CHECK(tallies[0].all.operations == 1998);
   CHECK(tallies[0].all.availability() == 1);
-  CHECK(tallies[0].all.latencies.back() == 40ms);
+  CHECK(quantile(tallies[0].all.latencies, 1) == 40ms);
   CHECK(tallies[1].in_flight_at_fault == 2);
   CHECK(tallies[1].all.unknown == 1);
   CHECK(tallies[2].all.operations == 6000);

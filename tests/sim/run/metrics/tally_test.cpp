@@ -44,11 +44,12 @@ TEST_CASE("operations count in the phase in which they were wanted, parts not at
                         operation(3s, 1ms, Outcome::unknown)};
   history.operations.push_back(operation(3s, 1ms, Outcome::ok));
   history.operations.back().part = true;
-  auto tallies = tally_phases(history, 0, two_phases);
+  auto tallies = tally_phases(RunHistory(history), 0, two_phases);
   REQUIRE(tallies.size() == 3);
   CHECK(tallies[0].all.operations == 2);
   CHECK(tallies[0].all.availability() == 0.5);
-  CHECK(tallies[0].all.latencies == std::vector<Duration>{900ms});
+  REQUIRE(tallies[0].all.latencies.size() == 1);
+  CHECK(tallies[0].all.latencies.at_rank(0) == 900ms);
   CHECK(tallies[0].kinds[OperationKind::put].failed == 1);
   CHECK(tallies[1].all.unknown == 1);
   CHECK(tallies[2].all.operations == 3);
@@ -63,12 +64,13 @@ TEST_CASE("who was answered with less than he asked for counts as neither ok nor
                         operation(1s, 3ms, Outcome::failed), operation(1s, 4ms, Outcome::failed)};
   history.operations[1].degraded = true;  // without a part, say
   history.operations[2].degraded = true;  // with a default
-  const Tally all = tally_phases(history, 0, two_phases).back().all;
+  const Tally all = tally_phases(RunHistory(history), 0, two_phases).back().all;
   CHECK(all.ok == 1);
   CHECK(all.degraded == 2);
   CHECK(all.failed == 1);
   CHECK(all.availability() == 0.75);
-  CHECK(all.latencies == std::vector<Duration>{1ms, 2ms, 3ms});
+  REQUIRE(all.latencies.size() == 3);
+  for (const unsigned rank : {0U, 1U, 2U}) CHECK(all.latencies.at_rank(rank) == (rank + 1) * 1ms);
 }
 
 TEST_CASE("series rows hold rates per second of each interval, in order of time") {
@@ -77,7 +79,8 @@ TEST_CASE("series rows hold rates per second of each interval, in order of time"
   history.regions = {"here"};
   for (int i = 0; i < 10; ++i) history.operations.push_back(operation(i * 100ms, 5ms, Outcome::ok));
   history.operations.push_back(operation(1200ms, 5ms, Outcome::failed));
-  WorkloadSeries measured(history, 0, 500ms, Time{2s});
+  const RunHistory recorded(history);
+  WorkloadSeries measured(recorded, 0, 500ms, Time{2s});
   measured.add_stale(history.operations[3], 300ms, 2);
   measured.add_stale(history.operations[4], 100ms, 1);
   const Series series = measured.rows();

@@ -58,7 +58,7 @@ class Stage {
     settings.mix = {1, 0, 0, 0, 0};
     director.queue = &queue;
     director.script = [](const Call&) { return after(Duration{0}); };
-    history.workloads = {settings.name};
+    recorded.workloads = {settings.name};
   }
 
   /// Runs the workload from the settings' start until `stop`, and then on until `end`.
@@ -77,7 +77,8 @@ class Stage {
   Contact model_contact = Contact::nearest;
   EventQueue queue;
   Director director;
-  History history;
+  RunHistory recorded;
+  const History& history = recorded.in_memory();
   SessionNumbers numbers;
 
  private:
@@ -107,7 +108,7 @@ class Stage {
     service = std::make_unique<Service>(world_, topology, deployed);
     settings_ = settings;
     population = std::make_unique<Population>(
-        WorkloadContext{world_, settings_, *service, clients, history, numbers, 0});
+        WorkloadContext{world_, settings_, *service, clients, recorded, numbers, 0});
   }
 
   Duration latency(HostId from, HostId to) const {

@@ -1,0 +1,73 @@
+#include "sim/run/metrics/arrival_log.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <queue>
+#include <utility>
+
+#include "sim/run/metrics/tally.hpp"
+
+namespace faultline {
+namespace {
+
+/// An external merge sort, which is stable: sorts each `limit` items in memory, then merges these
+/// runs.
+std::unique_ptr<ArrivalLog> sorted_arrivals(std::unique_ptr<ArrivalLog> log) {
+  const auto sort = [](std::vector<LoggedArrival>& items) {
+    std::ranges::stable_sort(items, {}, &LoggedArrival::intended);
+  };
+  if (!log->items.spilled()) {
+    sort(log->memory);
+    return log;
+  }
+  const std::size_t limit = log->limit;
+  const std::size_t size = log->items.size();
+  ArrivalLog runs(limit);
+  std::vector<LoggedArrival> run;
+  for (const LoggedArrival& arrival : log->items) {
+    run.push_back(arrival);
+    if (run.size() < limit && runs.items.size() + run.size() < size) continue;
+    sort(run);
+    for (const LoggedArrival& each : run) runs.items.push_back(each);
+    run.clear();
+  }
+  log = std::make_unique<ArrivalLog>(limit);
+  std::vector<SpillVector<LoggedArrival>::Iterator> heads;
+  using Next = std::pair<Time, std::size_t>;  // with its run
+  std::priority_queue<Next, std::vector<Next>, std::greater<>> queue;
+  for (std::size_t first = 0; first < size; first += limit) {
+    heads.emplace_back(runs.items, first);
+    queue.emplace(heads.back()->intended, heads.size() - 1);
+  }
+  while (!queue.empty()) {
+    const std::size_t from = queue.top().second;
+    queue.pop();
+    auto& head = heads[from];
+    log->items.push_back(*head);
+    ++head;
+    if (head.index() < size && head.index() % limit != 0) queue.emplace(head->intended, from);
+  }
+  return log;
+}
+
+}  // namespace
+
+std::unique_ptr<const ArrivalLog> arrivals_of(const RunHistory& history, std::uint16_t workload) {
+  constexpr std::size_t max_in_memory = 500'000;
+  const std::size_t size = history.operations.size();
+  auto log = std::make_unique<ArrivalLog>(history.large() ? std::min(size / 8 + 1, max_in_memory)
+                                                          : SpillVector<LoggedArrival>::unlimited);
+  log->items.reserve_more(size);
+  bool ascending = true;
+  Time last = Time::min();
+  for (const Operation& operation : history.operations) {
+    if (operation.workload != workload || operation.part) continue;
+    ascending = ascending && last <= operation.intended;
+    last = operation.intended;
+    log->items.push_back({operation.intended, operation.completed, operation.region, operation.kind,
+                          was_served(operation)});
+  }
+  return ascending ? std::move(log) : sorted_arrivals(std::move(log));
+}
+
+}  // namespace faultline
