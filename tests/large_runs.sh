@@ -19,9 +19,9 @@ source "$tests/asking.sh"
 cat > run.json <<'JSON'
 {"duration": "6s", "settle": "2s", "interval": "3s",
  "topology": {"regions": {"a": 2, "b": 2}, "within": {"latency": "exponential(1ms)"},
-              "between": {"latency": "2ms + exponential(1ms)"}},
+              "links": [{"between": ["a", "b"], "latency": "2ms + exponential(1ms)"}]},
  "services": {"s": {"model": "microservice", "nodes": 1}},
- "workloads": {"w": {"arrivals": {"poisson": "5000/s"}, "from": ["a", "b"], "sessions": 100,
+ "workloads": {"w": {"arrivals": {"poisson": "3200/s"}, "from": ["a", "b"], "sessions": 100,
                      "max_sessions": 100, "timeout": "200ms", "mix": {"get": 0.9, "put": 0.1}}},
  "faults": [{"at": "4s", "for": "500ms", "pause": "s/0"}]}
 JSON
@@ -73,6 +73,7 @@ warns "without --no-history"
 
 TMPDIR=$work/missing expect 2 run run.json --out lost "${large[@]}"
 warns "missing: cannot hold the temporary file of a large run"
+trap "" XFSZ
 ulimit -f 100
 expect 2 run run.json "${large[@]}"
 warns "set TMPDIR to a folder"
