@@ -101,7 +101,7 @@ void Run::build_services() {
   }
   recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_);
   world_.observer = recorder_.get();
-  if (can_lose_writes(scenario_)) recorder_->watch_writes();
+  if (can_lose_writes(scenario_)) recorder_->watch_writes(exact_operations_of(scenario_));
   injector_ = std::make_unique<FaultInjector>(*simulation_, services, scenario_.faults, spans_);
 }
 

@@ -54,7 +54,13 @@ function aggregate(outcome, path, name, window = '0s to Infinitys') {
 }
 
 /** @type {Record<string, string>} */
-const verdicts = {valid: 'holds', invalid: 'violated', true: 'yes', false: 'no'};
+const verdicts = {
+  valid: 'holds',
+  valid_in_sample: 'holds in a sample',
+  invalid: 'violated',
+  true: 'yes',
+  false: 'no',
+};
 
 /**
  * @param {Outcome} outcome

@@ -12,6 +12,7 @@
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 #include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/summary.hpp"
@@ -27,6 +28,7 @@ std::string number_cell(double value, NumberFormat format) {
 
 std::string verdict_cell(const Json& verdict) {
   if (verdict == "valid") return "holds";
+  if (verdict == valid_in_sample) return "holds in a sample";
   if (verdict == "invalid") return "violated";
   return verdict.is_null() ? "-" : "unknown";
 }
@@ -38,6 +40,7 @@ std::string pacelc_cell(const Json& result, bool claimed) {
     const Json& letters = claimed ? result["services"][name]["claims"] : measured;
     if (measured["partition"].is_null()) continue;
     classes.push_back(pacelc_word(letters["partition"], letters["else"]));
+    if (letters.contains("sampled")) classes.back() += " in a sample";
   }
   return classes.empty() ? "-" : fmt::format("{}", fmt::join(classes, ", "));
 }

@@ -8,6 +8,7 @@
 
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/wording.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 #include "tools/faultline/terminal.hpp"
 
@@ -34,15 +35,18 @@ void add_level(Table& table, const Json& level) {
     return;
   }
   const std::string verdict = level["verdict"];
-  if (verdict == "valid") {
-    table.add({"  " + in_words(name), "holds"});
+  if (passed(verdict)) {
+    table.add({"  " + in_words(name), verdict == "valid" ? "holds" : "holds in a sample"});
     table.tint(1, Tone::good);
   } else if (verdict == "unknown") {
     table.add({"  " + in_words(name), "unknown"});
     table.tint(1, Tone::dim);
   } else {
-    table.add({"  " + in_words(name), "violated", first_broken(level),
-               level["because"].is_string() ? "" : level["violations"].dump()});
+    table.add(
+        {"  " + in_words(name), "violated", first_broken(level),
+         level["because"].is_string()
+             ? ""
+             : level["violations"].dump() + (level.contains("sampled") ? " in a sample" : "")});
     table.tint(1, Tone::bad);
   }
 }
@@ -81,13 +85,15 @@ std::string verdicts_in_brief(const std::string& service, const Json& levels, bo
       by_verdict[level["verdict"]].push_back(in_words(level["level"]));
   }
   const std::string lead = "consistency of " + service + ":";
-  if (by_verdict.size() == 1 && by_verdict.contains("valid")) {
+  if (!by_verdict.contains("invalid") && !by_verdict.contains("unknown")) {
     if (!meaningful)
       return terminal::paragraph(lead + " nothing to check without both reads and writes", "");
-    const auto& names = by_verdict["valid"];
-    return terminal::paragraph(fmt::format("{} all checks hold ({}{})", lead, names.front(),
-                                           names.size() > 1 ? " and weaker" : ""),
-                               "");
+    const bool sampled = by_verdict.contains(valid_in_sample);
+    const auto& names = by_verdict[sampled ? valid_in_sample : "valid"];
+    return terminal::paragraph(
+        fmt::format("{} all checks hold{} ({}{})", lead, sampled ? " in a sample" : "",
+                    names.front(), names.size() > 1 ? " and weaker" : ""),
+        "");
   }
   std::string text = lead + "\n";
   const auto add = [&](const char* verdict, const char* word, Tone tone) {
@@ -97,7 +103,16 @@ std::string verdicts_in_brief(const std::string& service, const Json& levels, bo
   add("invalid", "  violated: ", Tone::bad);
   add("unknown", "  unknown:  ", Tone::dim);
   add("valid", "  holds:    ", Tone::plain);
+  add(valid_in_sample, "  holds in a sample: ", Tone::plain);
   return text;
+}
+
+std::string about_sample(const Json& sample) {
+  if (sample.is_null()) return "";
+  return terminal::paragraph(fmt::format(
+      "The checks saw {} of {} reads and writes; stale reads and lost updates are counted in all. "
+      "To check all, raise \"exact_operations\" or run `faultline check` on the history.",
+      wording::number(sample["sampled_operations"]), wording::number(sample["operations"])));
 }
 
 }  // namespace
@@ -118,6 +133,7 @@ void add_consistency(std::string& text, const Json& result, bool verbose) {
     text += verbose
                 ? table.text()
                 : verdicts_in_brief(service, consistency["levels"], has_reads_and_writes(result));
+    text += about_sample(member_at(result, {"sampling", "checks", service}));
     for (const std::string& reason : reasons) text += terminal::paragraph("unknown: " + reason);
     if (weakest.empty() || !verbose) continue;
     const Json& check = check_of(result, weakest, service);

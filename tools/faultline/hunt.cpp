@@ -21,18 +21,19 @@ std::string faults_in_words(const Json& scenario) {
 }
 
 int run_hunt(const HuntCommandOptions& options) {
-  const auto [smallest, undecided] =
+  const auto [smallest, undecided, sampled] =
       hunt_for_violation(options, registry(), console(), [&](const Json& found) {
         fmt::print("{} is violated with seed {} and {}\n", options.claim,
                    found["seed"].get<std::uint64_t>(), faults_in_words(found));
       });
+  const char* const holds = sampled ? "holds in a sample of each of" : "holds in";
   if (!smallest && undecided > 0) {
-    fmt::print("{2} is unknown in {0} of {1} runs and holds in the others\n", undecided,
-               options.seeds, options.claim);
+    fmt::print("{2} is unknown in {0} of {1} runs and {3} the others\n", undecided, options.seeds,
+               options.claim, holds);
     return exit_undecided;
   }
   if (!smallest) {
-    fmt::print("{} holds in {} random fault schedules (try more with --seeds)\n", options.claim,
+    fmt::print("{} {} {} random fault schedules (try more with --seeds)\n", options.claim, holds,
                options.seeds);
     return exit_ok;
   }

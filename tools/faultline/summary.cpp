@@ -11,6 +11,7 @@
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
+#include "sim/run/result/verdicts.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 
 #include "tools/faultline/consistency_summary.hpp"
@@ -338,6 +339,7 @@ void add_services(std::string& text, const Json& result, bool verbose) {
 /// The value that an expectation found, in the unit of its metric.
 std::string found_value(const Json& expectation, const Json& result) {
   const Json& value = expectation["value"];
+  if (value == valid_in_sample) return "valid in a sample";
   if (value.is_string()) return value.get<std::string>();
   const auto text = expectation["text"].get<std::string>();  // "METRIC of NAME, PHASE: BOUND"
   const std::string metric = text.substr(0, text.find(' '));
@@ -372,8 +374,9 @@ void add_classes(std::string& text, const Json& result, bool verbose) {
   for (const auto& [name, of_service] : result["measured"].items()) {
     if (!verbose && of_service["partition"].is_null()) continue;
     const Json& claims = result["services"][name]["claims"];
-    text += fmt::format("PACELC of {}: measured {}, claimed {}\n", name,
+    text += fmt::format("PACELC of {}: measured {}{}, claimed {}\n", name,
                         pacelc_word(of_service["partition"], of_service["else"]),
+                        of_service.contains("sampled") ? " in a sample" : "",
                         pacelc_word(claims["partition"], claims["else"]));
     for (const Json& why : of_service["why"]) {
       if (verbose) text += terminal::paragraph(why);

@@ -126,7 +126,8 @@ std::vector<std::string> share_cells(const Json& share) {
   const double trials = number(share, "trials");
   const double many = std::round(number(share, "value") * trials);
   return {
-      fmt::format("{:.0f} of {:.0f}", many, trials),
+      fmt::format("{:.0f} of {:.0f}{}", many, trials,
+                  share.contains("sampled") ? ", in a sample" : ""),
       fmt::format("{:.0f} to {:.0f} %", number(share, "low") * 100, number(share, "high") * 100)};
 }
 
@@ -164,9 +165,10 @@ void add_classes_found(std::string& text, const Json& trials) {
       found.push_back(fmt::format("{} in {}", letters, count.get<std::uint64_t>()));
     }
     if (found.empty()) continue;
-    text += fmt::format("\nPACELC{}: measured {} of {}\n",
+    text += fmt::format("\nPACELC{}: measured {} of {}{}\n",
                         trials["measured"].size() > 1 ? " of " + service : "",
-                        fmt::join(found, ", "), trials["trials"].get<std::uint64_t>());
+                        fmt::join(found, ", "), trials["trials"].get<std::uint64_t>(),
+                        measured.contains("sampled") ? ", in a sample" : "");
   }
 }
 

@@ -60,7 +60,12 @@ export const kindName = (kind) =>
   Object.hasOwn(kindNames, kind) ? kindNames[kind] : kind.replaceAll('_', ' ');
 
 /** The verdicts of checks and the outcomes of operations, by their values in files. */
-export const verdictNames = {valid: 'holds', invalid: 'violated', unknown: 'unknown'};
+export const verdictNames = {
+  valid: 'holds',
+  valid_in_sample: 'holds in a sample',
+  invalid: 'violated',
+  unknown: 'unknown',
+};
 export const outcomeName = (outcome) =>
   outcome === 'unknown' ? 'timed out' : outcome;
 
@@ -128,10 +133,10 @@ export const intervalName = (confidence) =>
   `${Number((confidence * 100).toPrecision(6))}${space}% confidence interval`;
 
 /** "18 of 20" and "70 to 99 %": in how many of the trials that can tell it was so. */
-export function shareOfTrials({value, low, high, trials}) {
+export function shareOfTrials({value, low, high, trials, sampled = false}) {
   if (value === null) return {times: 'unknown', interval: ''};
   return {
-    times: `${Math.round(value * trials)} of ${trials}`,
+    times: `${Math.round(value * trials)} of ${trials}${sampled ? ', in a sample' : ''}`,
     interval:
       low === null || high === null
         ? ''

@@ -15,8 +15,8 @@ BrokerMonitor::BrokerMonitor(const Service& service)
     : Monitor(service),
       topics_(topics_of(*service.settings().model, service.settings().parameters.get())) {}
 
-RecordId BrokerMonitor::create(const Record& record, std::optional<Time> origin) {
-  Record& created = records_.emplace_back(record);
+RecordId BrokerMonitor::create(Record record, std::optional<Time> origin) {
+  Record& created = records_.emplace_back() = record;
   created.published = now();
   created.origin = origin.value_or(created.published);
   return size() - 1;
@@ -65,15 +65,16 @@ void BrokerMonitor::superseded(RecordId id) {
 MonitorReport BrokerMonitor::finish() {
   std::vector<bool> stored(size());
   for_each_stored([&](RecordId id) { stored[id] = true; });
+  removed_.resize(size());
   MonitorReport report;
   CheckResult& check = report.checks.emplace_back(check_named(no_lost_records));
   const std::uint64_t answered_late = long_waits_;
   for (RecordId id = 0; id < size(); ++id) {
-    const Record& each = records_[id];
+    const Record each = record(id);
     if (each.outcome != Outcome::ok && is_in_flight(each)) note_wait(each);
     if (each.outcome != Outcome::ok) continue;
     ++check.checked;
-    if (stored[id] || each.removed || is_in_flight(each)) continue;
+    if (stored[id] || removed_[id] || is_in_flight(each)) continue;
     report.events.push_back({each.published, &lost_records});
     add_violation(check, each, [&] {
       return fmt::format(

@@ -2,6 +2,7 @@
 // told. Each model of a broker derives its own, which can look at the disks of its nodes.
 #pragma once
 
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -9,6 +10,7 @@
 
 #include "models/messaging/records/record.hpp"
 #include "sim/core/flat_map.hpp"
+#include "sim/core/spill_vector.hpp"
 #include "sim/model/context.hpp"
 #include "sim/model/monitor.hpp"
 
@@ -25,24 +27,6 @@ struct PartitionLag {
   std::optional<std::uint64_t> committed_offset{};
 };
 
-/// Records by their number. They never move, and a look-up is a shift and a mask.
-class RecordTable {
- public:
-  RecordId size() const { return size_; }
-  Record& operator[](RecordId id) { return pages_[id / page][id % page]; }
-  const Record& operator[](RecordId id) const { return pages_[id / page][id % page]; }
-  Record& emplace_back(const Record& record) {
-    if (size_++ % page == 0) pages_.emplace_back().reserve(page);
-    return pages_.back().emplace_back(record);
-  }
-
- private:
-  static constexpr RecordId page = 1024;
-
-  std::vector<std::vector<Record>> pages_;
-  RecordId size_ = 0;
-};
-
 class BrokerMonitor : public Monitor {
  public:
   explicit BrokerMonitor(const Service& service);
@@ -52,14 +36,14 @@ class BrokerMonitor : public Monitor {
   }
 
   const std::vector<std::string>& topics() const { return topics_; }
-  const Record& record(RecordId id) const { return records_[id]; }
-  RecordId size() const { return records_.size(); }
+  Record record(RecordId id) const { return records_[id]; }
+  RecordId size() const { return static_cast<RecordId>(records_.size()); }
   /// The services that consume from it, known before any node starts.
   const std::vector<GroupMonitor*>& groups() const { return groups_; }
   void add_group(GroupMonitor& group) { groups_.push_back(&group); }
 
   /// A new record, published now. `origin`: see Record; now by default.
-  RecordId create(const Record& record, std::optional<Time> origin = std::nullopt);
+  RecordId create(Record record, std::optional<Time> origin = std::nullopt);
   /// The record says the same as an earlier one: its publisher has processed its input again.
   void repeats(RecordId id, RecordId first) { originals_.emplace(id, first); }
   /// The first record that says the same. Its number is the id that consumers deduplicate by.
@@ -70,7 +54,10 @@ class BrokerMonitor : public Monitor {
   /// The application is told the outcome. An acknowledgement is final.
   void tell(std::span<const RecordId> records, Outcome outcome);
   /// The broker has deleted it on purpose: by retention, by compaction, or after its delivery.
-  void removed(RecordId id) { records_[id].removed = true; }
+  void removed(RecordId id) {
+    if (removed_.size() <= id) removed_.resize(size());
+    removed_[id] = true;
+  }
   /// A later record replaces it, so no group has to process it.
   void superseded(RecordId id);
   bool is_superseded(RecordId id) const { return id < superseded_.size() && superseded_[id]; }
@@ -102,6 +89,7 @@ class BrokerMonitor : public Monitor {
 
  private:
   friend class Producer;
+  static constexpr std::size_t max_records_in_memory = std::size_t{1} << 20U;
 
   void note_wait(const Record& record);
   void report_waits(MonitorReport& report, std::uint64_t unanswered) const;
@@ -109,7 +97,11 @@ class BrokerMonitor : public Monitor {
   std::uint64_t long_waits_ = 0;  ///< records that waited a second or more for their outcome
   Duration longest_wait_{0};
   std::vector<std::string> topics_;
-  RecordTable records_;
+  std::vector<Record> recent_records_;
+  SpillVector<Record> records_{recent_records_, max_records_in_memory,
+                               std::numeric_limits<RecordId>::max(),
+                               "more than 4,294,967,295 records"};
+  std::vector<bool> removed_;
   FlatMap<RecordId, RecordId> originals_;
   std::vector<bool> superseded_;
   std::vector<bool> producer_runs_;

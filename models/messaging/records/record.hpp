@@ -23,7 +23,7 @@ struct Record {
     Record next = *this;
     next.topic = other;
     next.outcome = Outcome::unknown;
-    next.in_producer = next.removed = false;
+    next.in_producer = false;
     return next;
   }
 
@@ -38,7 +38,6 @@ struct Record {
   Outcome outcome = Outcome::unknown;
   bool keyed : 1 = true;
   bool in_producer : 1 = false;  ///< its producer has not finished with it
-  bool removed : 1 = false;      ///< see BrokerMonitor::removed()
 };
 
 /// A record on its way to a consumer. Offsets ascend within a partition; a FIFO queue counts as one

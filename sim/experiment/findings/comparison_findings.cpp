@@ -34,6 +34,7 @@ std::string outage_length(double length) { return length == 0 ? "0 s" : wording:
 struct CapSides {
   std::vector<std::string> consistent;
   std::vector<std::string> available;
+  bool sampled = false;  ///< some of the consistent ones are known to be so only in a sample
 
   explicit CapSides(const std::vector<ComparedRun>& runs) {
     for (const ComparedRun& run : runs) {
@@ -41,6 +42,7 @@ struct CapSides {
       if (measured.size() != 1) continue;
       const Json& choice = member_at(measured.front(), {"partition"});
       if (choice == "C") consistent.push_back(run.name);
+      if (choice == "C" && measured.front().contains("sampled")) sampled = true;
       // Class A only needs linearizability to be unproven.
       if (choice == "A" &&
           member_at(run.result, {"checks", "linearizable", "verdict"}) == "invalid")
@@ -51,9 +53,10 @@ struct CapSides {
   bool has_both() const { return !consistent.empty() && !available.empty(); }
 
   Finding trade_off() const {
-    return {fmt::format("In the network partition, {} stayed linearizable but lost availability "
+    return {fmt::format("In the network partition, {} stayed linearizable{} but lost availability "
                         "(CP); {} stayed available but not linearizable (AP).",
-                        wording::listed(consistent), wording::listed(available)),
+                        wording::listed(consistent), sampled ? " in a sample" : "",
+                        wording::listed(available)),
             Finding::Tone::plain, "availability"};
   }
 

@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "sim/run/result/verdicts.hpp"
+
 namespace faultline {
 namespace {
 
@@ -96,7 +98,9 @@ Json means_of_trials(const Json& trials) {
   }
   for (Json& check : result["checks"]) {
     check["verdict"] = "unknown";
-    if (check["unknown"] == 0) check["verdict"] = "valid";
+    if (check["unknown"] == 0) {
+      check["verdict"] = check.contains(valid_in_sample) ? valid_in_sample : "valid";
+    }
     if (check["invalid"] > 0) check["verdict"] = "invalid";
   }
   return result;

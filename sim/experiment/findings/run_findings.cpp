@@ -9,6 +9,7 @@
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 namespace faultline {
 namespace {
@@ -270,12 +271,14 @@ class RunFindings {
                                    wording::counted(worst.value, "acknowledged write"));
     if (number_at(services_.at(worst.name), {"phases", "all", "conflicts"}) > 0) {
       const auto checks = checks_of_service(result_, worst.name);
-      const bool unnoticed = !checks.empty() && checks.front().second->at("verdict") == "valid" &&
+      const bool unnoticed = !checks.empty() && passed(checks.front().second->at("verdict")) &&
                              has_reads_and_writes(result_);
       // Ordinary overwrites: the history is as if they had happened in that order.
       if (unnoticed && member_at(result_, {"faults"}).empty()) return std::nullopt;
       text += ", counting those that a concurrent write overwrote";
       if (unnoticed) text += "; no client saw an anomaly";
+      if (unnoticed && checks.front().second->at("verdict") == valid_in_sample)
+        text += " in a sample";
     }
     if (losses.back().value == 0) text += fmt::format("; {} lost none", losses.back().name);
     return Finding{wording::sentence(text), Tone::bad, "consistency", worst.name};
@@ -304,13 +307,15 @@ class RunFindings {
     std::vector<std::string> holding;
     std::vector<std::string> failing;
     std::string check;
+    const char* scope = "";
     for (const auto& [service, unused] : member_at(result_, {"measured"}).items()) {
       const auto checks = checks_of_service(result_, service);
       if (checks.empty() || (!check.empty() && checks.front().first != check)) continue;
       check = checks.front().first;
       const Json& verdict = checks.front().second->at("verdict");
       if (verdict == "invalid") failing.push_back(service);
-      if (verdict == "valid" && has_reads_and_writes(result_)) holding.push_back(service);
+      if (passed(verdict) && has_reads_and_writes(result_)) holding.push_back(service);
+      if (verdict == valid_in_sample) scope = " in a sample";
     }
     if (holding.empty() && failing.empty()) return "";
     // Most checks are named by an adjective.
@@ -318,10 +323,10 @@ class RunFindings {
     const auto are = [](const std::vector<std::string>& names) {
       return wording::listed(names) + (names.size() > 1 ? " are" : " is");
     };
-    if (failing.empty()) return fmt::format("{} {}", are(holding), property);
+    if (failing.empty()) return fmt::format("{} {}{}", are(holding), property, scope);
     violator = failing.front();
     return fmt::format("{} not {}{}", are(failing), property,
-                       holding.empty() ? "" : ", " + are(holding));
+                       holding.empty() ? "" : ", " + are(holding) + scope);
   }
 
   std::string other_violations() const {

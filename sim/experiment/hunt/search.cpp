@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/run/result/verdicts.hpp"
 #include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
@@ -18,6 +19,9 @@
 
 namespace faultline {
 namespace {
+
+/// Of a child process, beside those of the program: the check passed on a sample.
+constexpr int exit_ok_in_sample = 10;
 
 /// The exit status that a result deserves by a check, of whichever service.
 int status_by(const std::string& claim, const Json& checks) {
@@ -28,6 +32,7 @@ int status_by(const std::string& claim, const Json& checks) {
     if (verdict == "invalid") return exit_unmet;
     if (verdict == "unknown") status = exit_undecided;
     if (verdict == "valid" && status == exit_bad_input) status = exit_ok;
+    if (verdict == valid_in_sample && status != exit_undecided) status = exit_ok_in_sample;
   }
   return status;
 }
@@ -76,7 +81,7 @@ class Hunt {
 
   HuntResult run(const HuntFound& found) {
     const std::optional<Json> broken = find_broken(found);
-    if (!broken) return {std::nullopt, undecided_};
+    if (!broken) return {std::nullopt, undecided_, sampled_};
     Json smallest = shrink(*broken);
     smallest["description"] = fmt::format(
         "The smallest scenario found by faultline hunt that violates \"{}\".", options_.claim);
@@ -165,7 +170,11 @@ class Hunt {
       if (statuses[run] == exit_bad_input && limit_was_reported()) {
         refuse(options_.scenario, "the hunt stopped at that limit");
       }
-      if (statuses[run] != exit_ok) ++undecided_;
+      if (statuses[run] == exit_ok_in_sample) {
+        sampled_ = true;
+      } else if (statuses[run] != exit_ok) {
+        ++undecided_;
+      }
       if (statuses[run] == exit_internal) throw std::runtime_error("a run of the hunt failed");
     }
     tried_ += candidates.size();
@@ -219,6 +228,7 @@ class Hunt {
   std::optional<Scenario> scenario_;
   Hazards hazards_;
   std::size_t undecided_ = 0;
+  bool sampled_ = false;
   std::size_t tried_ = 0;  ///< candidates, counted alike for any number of jobs
 };
 

@@ -26,6 +26,7 @@ struct HuntOptions {
 struct HuntResult {
   std::optional<Json> smallest;  ///< the smallest violating scenario found; none if the check held
   std::size_t undecided = 0;     ///< if there is none: the runs that the checker could not decide
+  bool sampled = false;          ///< if there is none: some runs were checked only in a sample
 };
 
 /// Receives the first violating scenario, before it is shrunk.

@@ -17,7 +17,7 @@
 //   metrics      run, kind, subject, phase,        one row for each figure of a run: of which
 //                metric, value                     workload or service, in which phase; dotted as
 //                                                  expectations name them: latency.p99
-//   checks       run, name, verdict                'valid', 'invalid', 'unknown'
+//   checks       run, name, verdict                'valid', 'valid_in_sample', 'invalid', 'unknown'
 //   expectations run, position, text, met
 //   estimates    point, kind, subject, phase,      the figures of all trials of a point together,
 //                metric, value, low, high, trials  with their 95 % intervals

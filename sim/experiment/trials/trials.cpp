@@ -11,6 +11,7 @@
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/measured_class.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 namespace faultline {
 namespace {
@@ -90,13 +91,15 @@ Json checks_json(const std::vector<Trial>& trials) {
         checks[name] = {{"valid", 0U}, {"invalid", 0U}, {"unknown", 0U}};
       }
       Json& count = checks[name][verdict.get<std::string>()];
-      count = count.get<std::uint64_t>() + 1;
+      count = (count.is_null() ? 0U : count.get<std::uint64_t>()) + 1;
     }
   }
   for (auto& [name, counts] : checks.items()) {
-    const auto valid = counts["valid"].get<std::uint64_t>();
+    const auto sampled = counts.value(valid_in_sample, std::uint64_t{0});
+    const auto valid = counts["valid"].get<std::uint64_t>() + sampled;
     const auto decided = valid + counts["invalid"].get<std::uint64_t>();
     counts["held"] = decided == 0 ? estimate_json(std::nullopt) : share_json(valid, decided);
+    if (sampled > 0) counts["held"]["sampled"] = true;
   }
   return checks;
 }
@@ -109,6 +112,11 @@ Json expectations_json(const std::vector<Trial>& trials) {
     });
     list.push_back({{"text", trials.front().expectations[i]["text"]},
                     {"met", share_json(static_cast<std::uint64_t>(met), trials.size())}});
+    const auto in_sample = [&](const Trial& trial) {
+      return trial.expectations[i]["met"] == true &&
+             trial.expectations[i]["value"] == valid_in_sample;
+    };
+    if (std::ranges::any_of(trials, in_sample)) list.back()["met"]["sampled"] = true;
   }
   return list;
 }
@@ -123,6 +131,7 @@ Json classes_json(const std::vector<Trial>& trials) {
       const Json& its = trial.classes[service];
       Json& count = found["classes"][pacelc_word(its["partition"], its["else"])];
       count = (count.is_null() ? 0U : count.get<std::uint64_t>()) + 1;
+      if (its.contains("sampled")) found["sampled"] = true;
     }
     for (const char* name : {"worst_region_availability", "stale_fraction_during",
                              "stale_fraction_otherwise", "median_latency_otherwise"}) {

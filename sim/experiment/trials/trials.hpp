@@ -24,7 +24,7 @@ namespace faultline {
 struct Trial {
   std::uint64_t seed = 0;
   Json measured;      ///< "workloads", "services", "hosts", "links": their phases in result.json
-  Json verdicts;      ///< by the name of a check: "valid", "invalid", "unknown"
+  Json verdicts;      ///< by the name of a check: its verdict in result.json
   Json expectations;  ///< as in result.json
   Json classes;       ///< by service: its PACELC class, "measured" in result.json
   /// The latencies behind a summary in `measured`, ascending, by its JSON pointer

@@ -20,53 +20,80 @@ std::optional<Operation> write_of(const RunHistory& history, Key key, Value valu
 
 }  // namespace
 
-/// Which write of one key replaced which.
-class LostWriteFinder::KeyLineage {
+/// Which write replaced which.
+class LostWriteFinder::Lineage {
  public:
-  struct Write {
-    EndpointId first_holder{};
-    std::vector<Value> replaced;
-    bool survives = false;
+  /// What a node held last of a key.
+  struct Latest {
+    Holding holding;
+    std::optional<Time> invoked;  ///< of the write, if the value is one
   };
 
-  explicit KeyLineage(const RunHistory& history) : history_(history) {}
+  Lineage(std::size_t operations, std::size_t max_in_memory)
+      : held_(operations),
+        survives_(operations),
+        replacements_(memory_, max_in_memory, SpillVector<Replacement>::unlimited, "") {}
 
-  void add(const Holding& now) {
-    const bool first = writes_.try_emplace(now.value, Write{now.node, {}, false}).second;
-    const auto held = std::ranges::find(latest_, now.node, &Holding::node);
-    if (held == latest_.end()) return latest_.push_back(now);
-    const Holding before = std::exchange(*held, now);
-    if (before.incarnation != now.incarnation || now.value == nil) return;
-    const auto old_write = write_of(history_, now.key, before.value);
-    const auto new_write = write_of(history_, now.key, now.value);
-    if (!old_write) return;
-    if (!new_write) return merged_.push_back(before.value);
-    const bool rolled_back = precedes(*new_write, *old_write);
+  void add(const Holding& now, const std::optional<Operation>& write) {
+    const bool first = write && !held_[now.value - 1];
+    if (first) held_[now.value - 1] = true;
+    std::vector<Latest>& of_key = latest_[now.key];
+    const Latest latest{now, write ? std::optional(write->invoked) : std::nullopt};
+    const auto held = std::ranges::find_if(
+        of_key, [&](const Latest& each) { return each.holding.node == now.node; });
+    if (held == of_key.end()) return of_key.push_back(latest);
+    const auto [before, invoked] = std::exchange(*held, latest);
+    if (before.incarnation != now.incarnation || now.value == nil || !invoked) return;
+    if (!write) return keep(before.value);  // merged into siblings, which cannot be followed
+    const bool rolled_back = answered(*write) < Moment{*invoked, 1};
     // A deposed leader takes over its successor's data, whether that knew of its writes or not.
     const bool overruled = before.depositions != now.depositions && !first;
-    if (!rolled_back && !overruled) writes_[now.value].replaced.push_back(before.value);
+    if (rolled_back || overruled) return;
+    replacements_.push_back(
+        {static_cast<OperationId>(now.value - 1), static_cast<OperationId>(before.value - 1)});
   }
 
-  /// What each node held last.
-  const std::vector<Holding>& latest() const { return latest_; }
+  const FlatMap<Key, std::vector<Latest>>& latest() const { return latest_; }
+  void keep(Value written) { survives_[written - 1] = true; }
+  bool is_lost(Value value) const {
+    return value != nil && value <= held_.size() && held_[value - 1] && !survives_[value - 1];
+  }
 
-  /// Marks `kept`, and whatever they have replaced.
-  const FlatMap<Value, Write>& resolve(std::vector<Value> kept) {
-    kept.insert(kept.end(), merged_.begin(), merged_.end());
-    while (!kept.empty()) {
-      Write& write = writes_[kept.back()];
-      kept.pop_back();
-      if (std::exchange(write.survives, true)) continue;
-      kept.insert(kept.end(), write.replaced.begin(), write.replaced.end());
+  /// Keeps whatever the kept writes have replaced. Going back in time decides nearly all.
+  void resolve() {
+    std::vector<Replacement> open;
+    for (std::size_t place = replacements_.size(); place-- > 0;) {
+      const Replacement each = std::as_const(replacements_)[place];
+      if (survives_[each.by]) survives_[each.replaced] = true;
+      if (!survives_[each.replaced]) open.push_back(each);
     }
-    return writes_;
+    std::ranges::sort(open, {}, &Replacement::by);
+    std::vector<OperationId> kept;
+    for (const Replacement& each : open) {
+      if (survives_[each.by]) kept.push_back(each.replaced);
+    }
+    while (!kept.empty()) {
+      const OperationId write = kept.back();
+      kept.pop_back();
+      if (survives_[write]) continue;
+      survives_[write] = true;
+      for (const Replacement& each : std::ranges::equal_range(open, write, {}, &Replacement::by)) {
+        kept.push_back(each.replaced);
+      }
+    }
   }
 
  private:
-  const RunHistory& history_;
-  FlatMap<Value, Write> writes_;
-  std::vector<Holding> latest_;
-  std::vector<Value> merged_;  ///< into siblings, which cannot be followed further
+  struct Replacement {
+    OperationId by;
+    OperationId replaced;
+  };
+
+  FlatMap<Key, std::vector<Latest>> latest_;
+  std::vector<bool> held_;      ///< by write: some node has held it
+  std::vector<bool> survives_;  ///< by write
+  std::vector<Replacement> memory_;
+  SpillVector<Replacement> replacements_;
 };
 
 void LostWriteFinder::holds(EndpointId node, Key key, Value value) {
@@ -103,36 +130,36 @@ bool LostWriteFinder::left_behind(EndpointId node, const std::vector<EndpointId>
 
 std::vector<LostWrite> LostWriteFinder::find(const RunHistory& history,
                                              const ReplicasOf& replicas_of) {
+  Lineage lineage(history.operations.size(), max_in_memory_);
   for (const Holding& holding : log_) {
     const auto write = write_of(history, holding.key, holding.value);
     Time& progress = nodes_[holding.node].progress;
     if (write) progress = std::max(progress, write->invoked);
+    lineage.add(holding, write);
   }
-  std::ranges::stable_sort(log_, {}, &Holding::key);
+  for (const auto& [key, of_key] : lineage.latest()) {
+    for (const auto& [held, invoked] : of_key) {
+      const NodeRecord& holder = nodes_[held.node];
+      if (!invoked || held.incarnation != holder.incarnation) continue;
+      if (holder.cut_off != never && left_behind(held.node, replicas_of(key, held.node))) continue;
+      lineage.keep(held.value);
+    }
+  }
+  lineage.resolve();
   std::ranges::sort(counted_);
   std::vector<LostWrite> lost;
-  for (std::size_t next = 0; next < log_.size();) {
-    const Key key = log_[next].key;
-    KeyLineage lineage(history);
-    while (next < log_.size() && log_[next].key == key) lineage.add(log_[next++]);
-    std::vector<Value> kept;
-    for (const Holding& held : lineage.latest()) {
-      const NodeRecord& holder = nodes_[held.node];
-      if (held.incarnation != holder.incarnation) continue;
-      if (holder.cut_off != never && left_behind(held.node, replicas_of(key, held.node))) continue;
-      kept.push_back(held.value);
-    }
-    for (const auto& [value, fate] : lineage.resolve(std::move(kept))) {
-      const auto write = write_of(history, key, value);
-      if (fate.survives || !write || write->outcome != Outcome::ok) continue;
-      if (std::ranges::binary_search(counted_, value)) continue;
-      const std::vector<Time>& failures = nodes_[fate.first_holder].failures;
-      const auto failure = std::ranges::lower_bound(failures, write->invoked);
-      lost.push_back({static_cast<OperationId>(value - 1),
-                      failure == failures.end() ? write->completed : *failure});
-    }
+  for (const Holding& holding : log_) {
+    if (!lineage.is_lost(holding.value)) continue;
+    const auto write = write_of(history, holding.key, holding.value);
+    if (!write) continue;
+    lineage.keep(holding.value);  // so that only its first holder reports it
+    if (write->outcome != Outcome::ok || std::ranges::binary_search(counted_, holding.value))
+      continue;
+    const std::vector<Time>& failures = nodes_[holding.node].failures;
+    const auto failure = std::ranges::lower_bound(failures, write->invoked);
+    lost.push_back({static_cast<OperationId>(holding.value - 1),
+                    failure == failures.end() ? write->completed : *failure});
   }
-  log_ = {};
   std::ranges::sort(lost, {}, &LostWrite::write);
   return lost;
 }

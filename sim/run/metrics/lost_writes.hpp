@@ -23,6 +23,10 @@ struct LostWrite {
 /// Of one service.
 class LostWriteFinder {
  public:
+  /// Beyond `max_in_memory` changes of what nodes hold, they are logged in a temporary file.
+  explicit LostWriteFinder(std::size_t max_in_memory = SpillVector<Value>::unlimited)
+      : max_in_memory_(max_in_memory) {}
+
   void holds(EndpointId node, Key key, Value value);
   /// The node has nothing but what it reports from now on: it restarts, or its disk is gone.
   void forgets(Time at, EndpointId node);
@@ -54,11 +58,13 @@ class LostWriteFinder {
     Time progress{};             ///< its latest election, or the start of its newest write
     bool up = true;
   };
-  class KeyLineage;
+  class Lineage;
 
   bool left_behind(EndpointId node, const std::vector<EndpointId>& replicas);
 
-  std::vector<Holding> log_;
+  std::size_t max_in_memory_;
+  std::vector<Holding> log_memory_;
+  SpillVector<Holding> log_{log_memory_, max_in_memory_, SpillVector<Holding>::unlimited, ""};
   std::map<EndpointId, NodeRecord> nodes_;
   std::vector<Value> counted_;
 };

@@ -301,14 +301,15 @@ void Recorder::finish() {
   }
 }
 
-void Recorder::watch_writes() {
+void Recorder::watch_writes(std::size_t max_in_memory) {
   for (std::size_t i = 0; i < services_.size(); ++i) {
     const Service::Settings& settings = services_[i]->settings();
     const bool counts_them =
         figures_[i].position(EventKind::lost_write) < figures_[i].kinds().size();
     if (!settings.model->keeps_data() || !counts_them) continue;
     const DataKind kind = settings.model->data_kind(settings.parameters.get());
-    if (kind == DataKind::registers || kind == DataKind::transactional) lost_writes_[i].emplace();
+    if (kind == DataKind::registers || kind == DataKind::transactional)
+      lost_writes_[i].emplace(max_in_memory);
   }
 }
 

@@ -62,7 +62,7 @@ class Recorder : public Observer {
   /// After the run: closes the last phase.
   void finish();
   /// Before the run: keeps what count_lost_writes() needs.
-  void watch_writes();
+  void watch_writes(std::size_t max_in_memory);
   /// After finish(): adds the writes that were lost with a node to those that models have counted,
   /// each in the phase of the latest fault before its loss.
   void count_lost_writes(const RunHistory& history, const std::vector<FaultSpan>& faults);

@@ -178,7 +178,7 @@ std::vector<RunFigure> intervals_of_run(const RunHistory& history, std::uint16_t
 }
 
 RunFigure stale_fraction_of_run(const RunHistory& history, std::uint16_t workload,
-                                const Phase& phase, std::span<const OperationId> stale,
+                                const Phase& phase, const std::vector<bool>& stale,
                                 const StalenessTally& tally, Duration late) {
   constexpr const char* metric = "stale_fraction";
   if (tally.reads < least_operations) {
@@ -186,12 +186,14 @@ RunFigure stale_fraction_of_run(const RunHistory& history, std::uint16_t workloa
             fmt::format("{} reads are too few, {} are needed", tally.reads, least_operations)};
   }
   Stretches reads(short_stretches + 1);  // the last for all that do not count
+  std::size_t id = 0;
   for (const Operation& operation : history.operations) {
+    const bool was_stale = stale[id++];
     if (!operation.reads() || operation.outcome != Outcome::ok) continue;
-    reads[stretch_of(operation, workload, phase, late)].whole += 1;
+    auto& stretch = reads[stretch_of(operation, workload, phase, late)];
+    stretch.whole += 1;
+    if (was_stale) stretch.part += 1;
   }
-  for (const OperationId read : stale)
-    reads[stretch_of(history.operations[read], workload, phase, late)].part += 1;
   reads.pop_back();
   return share_of(metric, reads, tally.stale, tally.reads);
 }

@@ -11,11 +11,13 @@
 #include "sim/check/consistency/strong_eventual.hpp"
 #include "sim/check/isolation/isolation_checks.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/run/result/verdicts.hpp"
+#include "sim/run/sampling/sample.hpp"
 
 namespace faultline {
 namespace {
 
-Json operation_json(const History& history, OperationId id) {
+Json operation_json(const RunHistory& history, OperationId id) {
   const Operation& operation = history.operations[id];
   const auto value = [](Value v) { return v == nil ? Json(nullptr) : Json(v); };
   Json observed = Json::array();
@@ -36,7 +38,7 @@ Json operation_json(const History& history, OperationId id) {
           {"outcome", std::string(name_of(operation.outcome))}};
 }
 
-Json check_json(const History& history, const CheckResult& result, const std::string& of) {
+Json check_json(const RunHistory& history, const CheckResult& result, const std::string& of) {
   Json witnesses = Json::array();
   for (const Witness& witness : result.witnesses) {
     Json operations = Json::array();
@@ -55,32 +57,32 @@ Json check_json(const History& history, const CheckResult& result, const std::st
   return json;
 }
 
-/// The operation with whose answer the first violation was there; null if no operation broke it.
-const Operation* first_offender(const History& history, const CheckResult& result) {
-  const Operation* last = nullptr;
-  if (result.witnesses.empty()) return nullptr;
+/// The operation with whose answer the first violation was there; none if no operation broke it.
+std::optional<Operation> first_offender(const RunHistory& history, const CheckResult& result) {
+  std::optional<Operation> last;
+  if (result.witnesses.empty()) return last;
   for (const OperationId id : result.witnesses.front().operations) {
     const Operation& operation = history.operations[id];
     if (operation.outcome != Outcome::ok) continue;
-    if (last == nullptr || last->completed < operation.completed) last = &operation;
+    if (!last || last->completed < operation.completed) last = operation;
   }
   return last;
 }
 
-Json level_json(const History& history, const ConsistencyVerdict& level) {
+Json level_json(const RunHistory& history, const ConsistencyVerdict& level) {
   Json json = {
       {"level", std::string(level.result.check)},
       {"verdict", std::string(name_of(level.result.verdict))},
       {"because", level.because.empty() ? Json(nullptr) : Json(std::string(level.because))},
       {"violations", level.result.violations}};
-  const Operation* offender = first_offender(history, level.result);
-  json["at"] = offender == nullptr ? Json(nullptr) : instant(offender->completed);
-  json["region"] = offender == nullptr ? Json(nullptr) : Json(history.regions[offender->region]);
-  json["session"] = offender == nullptr ? Json(nullptr) : Json(offender->session);
+  const std::optional<Operation> offender = first_offender(history, level.result);
+  json["at"] = !offender ? Json(nullptr) : instant(offender->completed);
+  json["region"] = !offender ? Json(nullptr) : Json(history.regions[offender->region]);
+  json["session"] = !offender ? Json(nullptr) : Json(offender->session);
   return json;
 }
 
-Json hierarchy_json(const History& history, const Hierarchy& hierarchy) {
+Json hierarchy_json(const RunHistory& history, const Hierarchy& hierarchy) {
   Json strongest = Json::array();
   for (const std::string_view name : hierarchy.strongest()) {
     strongest.push_back(std::string(name));
@@ -103,12 +105,13 @@ Json hierarchy_json(const History& history, const Hierarchy& hierarchy) {
 
 /// Of data types that merge: there are no values that are read as they were written, so nothing
 /// above strong eventual consistency is judged.
-ConsistencyReport report_objects(const History& history, const ReplicaStates& states, DataKind kind,
+ConsistencyReport report_objects(const RunHistory& history, const History& updates,
+                                 const ReplicaStates& states, DataKind kind,
                                  const CheckOptions& options, const std::string& of) {
   ConsistencyReport report;
   Json levels = Json::array();
   Json strongest = Json::array();
-  for (const CheckResult& result : {check_strong_eventual(history, states, kind, options),
+  for (const CheckResult& result : {check_strong_eventual(updates, states, kind, options),
                                     check_convergence(states, options)}) {
     const std::string name(result.check);
     report.checks[name] = check_json(history, result, of);
@@ -122,11 +125,12 @@ ConsistencyReport report_objects(const History& history, const ReplicaStates& st
 }
 
 /// Of transactions: the levels of isolation.
-ConsistencyReport report_transactions(const History& history, const CheckOptions& options,
+ConsistencyReport report_transactions(const RunHistory& history,
+                                      const std::vector<CheckResult>& results,
                                       const std::string& of) {
   ConsistencyReport report;
   Json levels = Json::array();
-  for (const CheckResult& result : check_isolation_levels(history, options)) {
+  for (const CheckResult& result : results) {
     report.checks[std::string(result.check)] = check_json(history, result, of);
     levels.push_back(level_json(history, {result, {}}));
   }
@@ -151,9 +155,6 @@ ConsistencyReport report_transactions(const History& history, const CheckOptions
   }
   report.hierarchy = {{"strongest", strongest}, {"levels", levels}, {"implies", lines}};
   report.linearizable = held(IsolationLevel::strict_serializable);
-  report.stale_reads = report.linearizable ? std::vector<ReadStaleness>{}
-                                           : measure_staleness(history, options.workloads);
-  std::erase_if(*report.stale_reads, [](const ReadStaleness& each) { return !each.stale(); });
   return report;
 }
 
@@ -163,7 +164,7 @@ CheckResult reported(const MonitorReport& report, std::string_view check) {
   throw std::logic_error(std::string(check) + ": the service's monitor must report this check");
 }
 
-std::string names_of(const History& history, const std::vector<std::uint16_t>& workloads) {
+std::string names_of(const RunHistory& history, const std::vector<std::uint16_t>& workloads) {
   std::string of;
   for (const std::uint16_t workload : workloads) {
     of += (of.empty() ? "" : ", ") + history.workloads[workload];
@@ -171,20 +172,8 @@ std::string names_of(const History& history, const std::vector<std::uint16_t>& w
   return of;
 }
 
-}  // namespace
-
-ConsistencyReport report_consistency(const Run& run, std::size_t service,
-                                     std::vector<std::uint16_t> workloads) {
-  const History& history = run.history().in_memory();
-  const std::string of = names_of(history, workloads);
-  CheckOptions options;
-  options.workloads = std::move(workloads);
-  const ReplicaStates states = run.replica_states(service);
-  const Service& judged = *run.services()[service];
-  const DataKind kind = judged.settings().model->data_kind(judged.settings().parameters.get());
-  if (kind == DataKind::transactional) return report_transactions(history, options, of);
-  if (kind != DataKind::registers) return report_objects(history, states, kind, options, of);
-  Hierarchy hierarchy = judge_hierarchy(history, options, &states);
+ConsistencyReport report_registers(const RunHistory& history, Hierarchy hierarchy,
+                                   const std::string& of) {
   ConsistencyReport report;
   for (const ConsistencyVerdict& level : hierarchy.levels) {
     const std::string name(level.result.check);
@@ -199,8 +188,114 @@ ConsistencyReport report_consistency(const Run& run, std::size_t service,
   return report;
 }
 
+DataKind data_kind_of(const Run& run, std::size_t service) {
+  const Service::Settings& settings = run.services()[service]->settings();
+  return settings.model->data_kind(settings.parameters.get());
+}
+
+ConsistencyReport report_sample(const RunHistory& history, const Sample& sample,
+                                const Anomalies& anomalies, const ReplicaStates& states,
+                                DataKind kind, const CheckOptions& options) {
+  const std::string of = names_of(history, options.workloads);
+  if (kind == DataKind::transactional) {
+    std::vector<CheckResult> results = check_isolation_levels(sample.history, options);
+    for (CheckResult& result : results) sample.translate(result);
+    return report_transactions(history, results, of);
+  }
+  Hierarchy hierarchy = judge_hierarchy(sample.history, options, &states);
+  hierarchy.staleness = anomalies.staleness;
+  for (ConsistencyVerdict& level : hierarchy.levels) {
+    sample.translate(level.result);
+    if (level.result.check != "bounded_staleness" || sample.complete) continue;
+    level.result.checked = anomalies.reads;
+    level.because = {};
+  }
+  return report_registers(history, std::move(hierarchy), of);
+}
+
+/// Convergence and the bounds of staleness are of the whole run.
+void mark_as_sampled(ConsistencyReport& report) {
+  for (Json& level : report.hierarchy["levels"]) {
+    const std::string name = level["level"];
+    if (name == "convergence" || name == "bounded_staleness") continue;
+    for (Json* each : {&level, &report.checks[name]}) {
+      if ((*each)["verdict"] == "valid") (*each)["verdict"] = valid_in_sample;
+      (*each)["sampled"] = true;
+    }
+  }
+}
+
+History load_history(const RunHistory& history) {
+  History loaded;
+  loaded.workloads = history.workloads;
+  loaded.regions = history.regions;
+  loaded.operations.reserve(history.operations.size());
+  for (const Operation& operation : history.operations) append_to(loaded, history, operation);
+  return loaded;
+}
+
+}  // namespace
+
+ConsistencyReport report_consistency(const Run& run, std::size_t service,
+                                     std::vector<std::uint16_t> workloads) {
+  const History& history = run.history().in_memory();
+  const std::string of = names_of(run.history(), workloads);
+  CheckOptions options;
+  options.workloads = std::move(workloads);
+  const ReplicaStates states = run.replica_states(service);
+  const DataKind kind = data_kind_of(run, service);
+  if (kind == DataKind::registers) {
+    return report_registers(run.history(), judge_hierarchy(history, options, &states), of);
+  }
+  if (kind != DataKind::transactional) {
+    return report_objects(run.history(), history, states, kind, options, of);
+  }
+  ConsistencyReport report =
+      report_transactions(run.history(), check_isolation_levels(history, options), of);
+  report.stale_reads = report.linearizable ? std::vector<ReadStaleness>{}
+                                           : measure_staleness(history, options.workloads);
+  std::erase_if(*report.stale_reads, [](const ReadStaleness& each) { return !each.stale(); });
+  return report;
+}
+
+ConsistencyReport report_sampled_consistency(const Run& run, std::size_t service,
+                                             std::vector<std::uint16_t> workloads,
+                                             const AnomalyListener& listener) {
+  const RunHistory& history = run.history();
+  CheckOptions options;
+  options.workloads = std::move(workloads);
+  const ReplicaStates states = run.replica_states(service);
+  const DataKind kind = data_kind_of(run, service);
+  if (kind != DataKind::registers && kind != DataKind::transactional) {
+    return report_objects(history, condense_updates(history, options.workloads, kind), states, kind,
+                          options, names_of(history, options.workloads));
+  }
+  const SamplePlan plan = plan_sample(run, service);
+  const Anomalies anomalies =
+      find_anomalies(history, options.workloads, states, plan.max_suspects(), listener.stale_read);
+  for (OperationId id = 0; id < anomalies.lost_updates.size(); ++id) {
+    if (anomalies.lost_updates[id]) listener.lost_update(id);
+  }
+  const Sample sample = draw_sample(history, options.workloads, plan, anomalies);
+  ConsistencyReport report = report_sample(history, sample, anomalies, states, kind, options);
+  report.stale_reads.emplace();
+  if (sample.complete) return report;
+  mark_as_sampled(report);
+  report.sampling = {
+      {"operations", anomalies.operations},  {"sampled_operations", sample.operations},
+      {"windows", plan.instants.size()},     {"windows_omitted", plan.instants_omitted},
+      {"key_fraction", sample.key_fraction}, {"suspects", anomalies.suspects.size()}};
+  return report;
+}
+
 Json run_checkers(const Run& run) {
   const Scenario& scenario = run.scenario();
+  // Nobody knows which operations such a checker can do without.
+  std::optional<History> loaded;
+  const auto whole_history = [&]() -> const History& {
+    if (!run.large()) return run.history().in_memory();
+    return loaded ? *loaded : loaded.emplace(load_history(run.history()));
+  };
   Json checks = Json::object();
   for (std::uint32_t service = 0; service < scenario.services.size(); ++service) {
     CheckOptions options;
@@ -212,7 +307,7 @@ Json run_checkers(const Run& run) {
     if (options.workloads.empty()) continue;
     for (const Checker* checker : scenario.services[service].checkers) {
       CheckResult result = checker->check != nullptr
-                               ? checker->check(run.history().in_memory(), options)
+                               ? checker->check(whole_history(), options)
                                : reported(run.recorder().reports()[service], checker->name);
       if (result.checked == 0) leave_unknown(result, "There was no operation to check.");
       const auto uses = std::ranges::count_if(scenario.services, [&](const ServiceSettings& other) {
@@ -220,8 +315,7 @@ Json run_checkers(const Run& run) {
       });
       const std::string suffix = uses > 1 ? " of " + scenario.services[service].name : "";
       checks[std::string(checker->name) + suffix] =
-          check_json(run.history().in_memory(), result,
-                     names_of(run.history().in_memory(), options.workloads));
+          check_json(run.history(), result, names_of(run.history(), options.workloads));
       if (checker->check == nullptr) {
         checks[std::string(checker->name) + suffix]["service"] = scenario.services[service].name;
       }

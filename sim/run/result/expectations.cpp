@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 namespace faultline {
 namespace {
@@ -148,12 +149,12 @@ Json judge_check(const Scenario& scenario, const Expectation& expectation, const
   std::string verdict = "valid";
   for (const auto service : checked_services(scenario, expectation.of, expectation.check)) {
     const std::string own = verdict_of(scenario.services[service].name, expectation, result);
-    if (verdict != "invalid" && own != "valid") verdict = own;
+    if (verdict != "invalid" && own != "valid" && (passed(verdict) || !passed(own))) verdict = own;
   }
   return {{"text", expectation.text},
           {"value", verdict},
           {"bound", expectation.verdict},
-          {"met", verdict == expectation.verdict}};
+          {"met", (passed(verdict) ? "valid" : verdict) == expectation.verdict}};
 }
 
 }  // namespace

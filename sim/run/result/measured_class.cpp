@@ -133,6 +133,14 @@ Json measured_class(const Run& run, std::size_t service,
           {"why", measured.why}};
 }
 
+void mark_class_as_sampled(Json& measured) {
+  measured["sampled"] = true;
+  for (Json& why : measured["why"]) {
+    auto& text = why.get_ref<std::string&>();
+    if (text.ends_with("stayed linearizable")) text += " in a sample";
+  }
+}
+
 std::string pacelc_word(const Json& partition, const Json& otherwise) {
   const auto letter = [](const Json& value) {
     return value.is_string() ? value.get<std::string>() : std::string("?");

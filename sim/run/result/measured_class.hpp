@@ -17,6 +17,9 @@ Json measured_class(const Run& run, std::size_t service,
                     const std::vector<std::uint16_t>& workloads,
                     const std::vector<std::vector<PhaseTally>>& by_workload, bool linearizable);
 
+/// Says of a measured class that only a sample was found to be linearizable.
+void mark_class_as_sampled(Json& measured);
+
 /// "PA/EL", with a question mark for what nothing told (null).
 std::string pacelc_word(const Json& partition, const Json& otherwise);
 

@@ -1,14 +1,19 @@
 #include "sim/run/result/query_figures.hpp"
 
+#include <algorithm>
+
 #include "sim/run/result/result.hpp"
+#include "sim/run/sampling/query_batches.hpp"
+#include "sim/scenario/reader/exact_operations.hpp"
 
 namespace faultline {
 
-std::vector<QueryAnswer> answers_to_queries(const Run& run, std::uint16_t workload) {
+void for_each_query_answer(const Run& run, std::uint16_t workload,
+                           const std::function<void(const QueryAnswer&)>& visit) {
   const Scenario& scenario = run.scenario();
   const WorkloadSettings& asking = scenario.workloads[workload];
   const auto keeper = keeper_seen_by(scenario, asking.name);
-  if (!keeper || asking.mix[static_cast<std::size_t>(OperationKind::query)] <= 0) return {};
+  if (!keeper || asking.mix[static_cast<std::size_t>(OperationKind::query)] <= 0) return;
   // Others may have written the rows.
   std::vector<std::uint16_t> writers;
   for (std::uint16_t other = 0; other < scenario.workloads.size(); ++other) {
@@ -16,7 +21,13 @@ std::vector<QueryAnswer> answers_to_queries(const Run& run, std::uint16_t worklo
       writers.push_back(other);
     }
   }
-  return measure_queries(run.history().in_memory(), workload, asking.query.values, writers);
+  if (run.large()) {
+    const std::size_t batch = std::min<std::size_t>(100'000, exact_operations_of(scenario));
+    return measure_queries_in_batches(run.history(), workload, asking.query.values, writers, batch,
+                                      visit);
+  }
+  std::ranges::for_each(
+      measure_queries(run.history().in_memory(), workload, asking.query.values, writers), visit);
 }
 
 Json figures_of_queries(const QueryTally& tally) {

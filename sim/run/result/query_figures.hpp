@@ -2,7 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <vector>
+#include <functional>
 
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/run.hpp"
@@ -10,8 +10,9 @@
 
 namespace faultline {
 
-/// The answered queries of a workload; none if it has no queries, or nobody keeps the data.
-std::vector<QueryAnswer> answers_to_queries(const Run& run, std::uint16_t workload);
+/// Visits the answered queries of a workload; none if nobody keeps the data.
+void for_each_query_answer(const Run& run, std::uint16_t workload,
+                           const std::function<void(const QueryAnswer&)>& visit);
 
 Json figures_of_queries(const QueryTally& tally);
 

@@ -120,6 +120,7 @@ class Analyst {
     result["checks"] = std::move(checks_);
     result["consistency"] = std::move(consistency_);
     result["measured"] = std::move(measured_);
+    if (run_.large()) result["sampling"]["checks"] = std::move(sampled_checks_);
     result["expectations"] = judge_expectations(scenario_, result, analysis_.expectations_met);
     result["events"] = events();
     result["events_omitted"] = run_.recorder().events_dropped() + run_.recorder().events().size() -
@@ -181,9 +182,9 @@ class Analyst {
   // ---- workloads ----------------------------------------------------------------------------
 
   void add_workload(std::uint16_t workload) {
-    for (const QueryAnswer& answer : answers_to_queries(run_, workload)) {
+    for_each_query_answer(run_, workload, [&](const QueryAnswer& answer) {
       for_each_tally_of(answer.query, [&](PhaseTally& tally) { tally.queries.add(answer); });
-    }
+    });
     std::vector<PhaseTally>& tallies = tallies_[workload];
     const Series series = series_[workload].rows();
     analysis_.series.insert(analysis_.series.end(), series.begin(), series.end());
@@ -233,27 +234,28 @@ class Analyst {
     return by_phase;
   }
 
+  void add_stale_read(const ReadStaleness& read) {
+    stale_[read.read] = true;
+    const Operation& operation = history_.operations[read.read];
+    series_[operation.workload].add_stale(operation, read.behind, read.versions);
+    for_each_tally_of(read.read,
+                      [&](PhaseTally& tally) { tally.staleness.add(read.behind, read.versions); });
+  }
+
   /// Of those who saw one service's data together.
   void add_staleness(const std::vector<std::uint16_t>& workloads,
                      const std::vector<ReadStaleness>& stale_reads) {
     for (const std::uint16_t workload : workloads) {
       for (PhaseTally& tally : tallies_[workload]) tally.staleness.reads = tally.answered_gets;
     }
-    std::vector<OperationId> stale;
-    for (const ReadStaleness& read : stale_reads) {
-      stale.push_back(read.read);
-      const Operation& operation = history_.operations[read.read];
-      series_[operation.workload].add_stale(operation, read.behind, read.versions);
-      for_each_tally_of(
-          read.read, [&](PhaseTally& tally) { tally.staleness.add(read.behind, read.versions); });
-    }
+    for (const ReadStaleness& read : stale_reads) add_stale_read(read);
     const Phase& first = run_.phases().front();
     if (!is_undisturbed(first)) return;
     for (const std::uint16_t workload : workloads) {
       const StalenessTally& tally = tallies_[workload].front().staleness;
       if (tally.reads == 0) continue;
       const RunFigure figure =
-          stale_fraction_of_run(history_, workload, first, stale, tally, late(workload));
+          stale_fraction_of_run(history_, workload, first, stale_, tally, late(workload));
       intervals_[workload][first.name][figure.metric] = interval_json(figure);
     }
   }
@@ -550,6 +552,7 @@ class Analyst {
 
   std::vector<OperationId> find_all_lost_updates() const {
     std::vector<OperationId> all;
+    if (run_.large()) return all;
     for (const auto& [service, workloads] : judged_data()) {
       const auto lost = find_lost_updates(run_, service, workloads);
       all.insert(all.end(), lost.begin(), lost.end());
@@ -559,13 +562,27 @@ class Analyst {
 
   std::vector<ConsistencyReport> judge_all() const {
     std::vector<ConsistencyReport> reports;
+    if (run_.large()) return reports;  // see judge_samples()
     for (const auto& [service, workloads] : judged_data()) {
       reports.push_back(report_consistency(run_, service, workloads));
     }
     return reports;
   }
 
+  /// Counts stale reads and lost updates as it finds them, so the tallies must be there.
+  std::vector<ConsistencyReport> judge_samples() {
+    const AnomalyListener listener{[this](const ReadStaleness& read) { add_stale_read(read); },
+                                   [this](OperationId write) { add_lost_updates({write}); }};
+    std::vector<ConsistencyReport> reports;
+    for (const auto& [service, workloads] : judged_data()) {
+      reports.push_back(report_sampled_consistency(run_, service, workloads, listener));
+    }
+    return reports;
+  }
+
   void add_consistency(std::vector<ConsistencyReport> reports) {
+    stale_.resize(history_.operations.size());
+    if (run_.large()) reports = judge_samples();
     const auto data = judged_data();
     auto report = reports.begin();
     for (const auto& [service, workloads] : data) {
@@ -575,6 +592,10 @@ class Analyst {
       consistency_[name] = std::move(report->hierarchy);
       if (report->stale_reads) add_staleness(workloads, *report->stale_reads);
       measured_[name] = measured_class(run_, service, workloads, tallies_, report->linearizable);
+      if (!report->sampling.is_null()) {
+        sampled_checks_[name] = std::move(report->sampling);
+        if (report->linearizable) mark_class_as_sampled(measured_[name]);
+      }
       ++report;
     }
   }
@@ -617,7 +638,9 @@ class Analyst {
   std::vector<WorkloadOutages> outages_;          ///< by workload
   std::vector<WorkloadSeries> series_;            ///< by workload
   LoadAnalysis load_;
-  std::vector<Json> intervals_;  ///< by workload
+  Json sampled_checks_ = Json::object();  ///< by service
+  std::vector<bool> stale_;               ///< by operation
+  std::vector<Json> intervals_;           ///< by workload
 };
 
 }  // namespace

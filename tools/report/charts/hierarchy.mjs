@@ -90,6 +90,7 @@ export const promise = (level) => names[level] ?? level.replaceAll('_', ' ');
 
 const looks = {
   valid: {sign: '✓', word: 'holds', fill: '#e3f3ec', line: good},
+  valid_in_sample: {sign: '(✓)', word: 'holds in a sample', fill: '#f1f9f5', line: good},
   invalid: {sign: '✗', word: 'violated', fill: '#fbe6da', line: bad},
   unknown: {sign: '?', word: 'unknown', fill: '#f2f2f2', line: '#888888'},
 };
@@ -103,7 +104,7 @@ function where(level, result) {
     return `${level.versions} versions, ${span(level.within)}`;
   }
   if (level.because !== null) {
-    return level.verdict === 'valid'
+    return level.verdict.startsWith('valid')
       ? `implied by ${promise(level.because)}`
       : `as is ${promise(level.because)}`;
   }
@@ -154,15 +155,18 @@ function lines(consistency, boxes) {
     }));
 }
 
+const isSampled = ({levels}) => levels.some(({verdict}) => verdict === 'valid_in_sample');
+
 function titleOf(consistency) {
   const strongest = consistency.strongest.map(promise);
   const broken = consistency.levels.some((level) => level.verdict === 'invalid');
+  const scope = isSampled(consistency) ? ' in a sample' : '';
   if (strongest.length === 0) return 'No consistency guarantee is known to hold';
   if (!broken && ['linearizable', 'strict serializable'].includes(strongest[0])) {
-    return `Every consistency guarantee holds: the history is ${strongest[0]}`;
+    return `Every consistency guarantee holds${scope}: ${scope ? 'it' : 'the history'} is ${strongest[0]}`;
   }
   const last = strongest.pop();
-  return `The strongest ${strongest.length > 0 ? 'guarantees that hold' : 'guarantee that holds'}: ${strongest.length > 0 ? `${strongest.join(', ')} and ` : ''}${last}`;
+  return `The strongest ${strongest.length > 0 ? 'guarantees that hold' : 'guarantee that holds'}${scope}: ${strongest.length > 0 ? `${strongest.join(', ')} and ` : ''}${last}`;
 }
 
 const axis = (domain) => ({type: 'quantitative', axis: null, scale: {domain, nice: false}});
@@ -281,7 +285,7 @@ export function hierarchy(run, service) {
     config,
     title: titled(
       titleOf(consistency),
-      `consistency models of ${service}: ✓ holds, ✗ violated (first at this time), ? unknown; ${about}`,
+      `consistency models of ${service}: ✓ holds, ${isSampled(consistency) ? '(✓) holds in a sample, ' : ''}✗ violated (first at this time), ? unknown; ${about}`,
     ),
     ...picture,
   });

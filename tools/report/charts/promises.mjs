@@ -39,13 +39,14 @@ export function promisesHeld(trials) {
   const never = values.filter(({value}) => value === 0).length;
   const always = values.filter(({value}) => value === 1).length;
   const unsure = values.length - never - always;
+  const scope = values.some(({sampled}) => sampled) ? ' (in a sample)' : '';
   const title =
     always === values.length
       ? `Every consistency guarantee holds in all ${trials.trials} trials`
       : `${always} of ${values.length} guarantees hold in every trial, ${never} in none` +
         (unsure > 0 ? `, ${unsure} in some` : '');
   return intervals({
-    title,
+    title: title + scope,
     subtitle: `share of the trials in which each guarantee holds, of those with a verdict; ${note(trials)}`,
     values,
     rows: values.map(({row}) => row),

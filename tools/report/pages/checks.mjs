@@ -9,7 +9,7 @@ import {count, counted, listed, operationText, outcomeName, verdictNames} from '
 /** @param {string} verdict @returns {{text: string, tone?: string}} a cell of a table */
 export const verdictCell = (verdict) => ({
   text: /** @type {Json} */ (verdictNames)[verdict] ?? '–',
-  tone: {valid: 'good', invalid: 'bad'}[verdict],
+  tone: {valid: 'good', valid_in_sample: 'good', invalid: 'bad'}[verdict],
 });
 
 /**
@@ -28,6 +28,9 @@ export function pacelcText({partition, else: otherwise}) {
   if (halves.length === 0) return 'unknown';
   return `${halves.map(([letters]) => letters).join('/')} (${halves.map(([, words]) => words).join(', ')})`;
 }
+
+/** @param {Json} measured a class @returns {string} what follows it if it rests on a sample */
+export const classScope = ({sampled}) => (sampled ? ' in a sample' : '');
 
 /**
  * @param {Json} measured of trials
@@ -52,28 +55,43 @@ export function pacelc({result, trials}) {
     const whys = (measured.why ?? []).map(
       (/** @type {string} */ why) => `${why[0].toUpperCase()}${why.slice(1)}.`,
     );
-    return `<p><strong>PACELC of ${escape(name)}:</strong> ${escape(found + claim)}. <span class="dim">${escape(whys.join(' '))}</span></p>`;
+    return `<p><strong>PACELC of ${escape(name)}:</strong> ${escape(found + classScope(measured) + claim)}. <span class="dim">${escape(whys.join(' '))}</span></p>`;
   });
   return hasPartition(result)
     ? html.join('\n')
     : folded('PACELC: no network partition in this run', html.join('\n'));
 }
 
+/** @param {Json} result @returns {string} what the checks of a large run saw */
+export const sampleNote = ({sampling}) =>
+  Object.entries(sampling?.checks ?? {})
+    .map(
+      ([name, sample]) =>
+        `<p class="dim">The checks of ${escape(name)} saw ${count(sample.sampled_operations)} of ${count(sample.operations)} reads and writes; stale reads and lost updates are counted in all. To check all, raise <code>exact_operations</code> or run <code>faultline check</code> on the history.</p>`,
+    )
+    .join('');
+
 /** @param {Json} result @returns {string} the verdicts, folded behind their summary */
 export function checksTable({checks}) {
   const all = Object.entries(checks);
   if (all.length === 0) return '';
-  const rows = all.map(([name, {verdict, violations, checked, reason = ''}]) => ({
-    cells: [spoken(name), verdictCell(verdict), count(violations), count(checked), reason],
+  const rows = all.map(([name, {verdict, violations, checked, sampled, reason = ''}]) => ({
+    cells: [
+      spoken(name),
+      verdictCell(verdict),
+      count(violations),
+      count(checked) + (sampled ? ' (a sample)' : ''),
+      reason,
+    ],
   }));
-  const tally = Object.entries({valid: 'hold', invalid: 'violated', unknown: 'unknown'})
+  const tally = Object.entries({...verdictNames, valid: 'hold', valid_in_sample: 'hold in a sample'})
     .map(([verdict, word]) => [all.filter(([, check]) => check.verdict === verdict).length, word])
     .filter(([number]) => number !== 0)
     .map((each) => each.join(' '));
   const headings = ['guarantee', 'verdict', 'violations', 'checked', 'reason'];
   const columns = all.some(([, {reason}]) => reason) ? 5 : 4;
   return folded(
-    `Guarantees checked: ${tally.join(', ').replace(/^1 hold/, '1 holds')}`,
+    `Guarantees checked: ${tally.join(', ').replace(/\b1 hold/g, '1 holds')}`,
     table(
       headings.slice(0, columns),
       rows.map(({cells}) => ({cells: cells.slice(0, columns)})),

@@ -17,7 +17,7 @@ import {
   shareOfTrials,
   span,
 } from '../words.mjs';
-import {classesFound, pacelcText, verdictCell} from './checks.mjs';
+import {classScope, classesFound, pacelcText, verdictCell} from './checks.mjs';
 import {hasFault, isNothing, longestOutage, phasesWithLostWrites} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
 import {findingsList, namedCharts, topicSections} from './sections.mjs';
@@ -219,7 +219,8 @@ function origin(runs, comparison) {
 /** Of trials, in how many of them. */
 function measuredOf({result, trials}) {
   const services = Object.values(trials ? trials.measured : result.measured);
-  return services.map(trials ? classesFound : pacelcText).join('; ');
+  const text = trials ? classesFound : pacelcText;
+  return services.map((measured) => text(measured) + classScope(measured)).join('; ');
 }
 
 /** Measured and claimed PACELC classes; folded without a partition. */

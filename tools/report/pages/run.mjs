@@ -12,7 +12,7 @@ import {
   shareOfTrials,
   span,
 } from '../words.mjs';
-import {checksTable, pacelc, witnesses} from './checks.mjs';
+import {checksTable, pacelc, sampleNote, witnesses} from './checks.mjs';
 import {
   connectionFacts,
   isNothing,
@@ -166,7 +166,10 @@ function textsOf(run) {
     load: {below: first(loadTable(result))},
     metrics: {below: first(partsTables(result) + services(result))},
     consistency: {
-      below: pacelc(run) + (trials ? promisesTable(trials) : '') + first(checksTable(result)),
+      below:
+        pacelc(run) +
+        (trials ? promisesTable(trials) : '') +
+        first(sampleNote(result) + checksTable(result)),
     },
     violations: {below: first(witnesses(result))},
     expectations: {above: trials ? expectationsTable(trials) : expectationsList(result)},

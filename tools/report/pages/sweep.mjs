@@ -29,7 +29,8 @@ const plans = {
 function promises(point) {
   const checks = Object.values(point.summary.checks);
   const kept = checks.filter(({held}) => held.value === 1).length;
-  return checks.length === 0 ? '–' : `${kept} of ${checks.length}`;
+  const scope = checks.some(({held}) => held.sampled) ? ', in a sample' : '';
+  return checks.length === 0 ? '–' : `${kept} of ${checks.length}${scope}`;
 }
 
 function pointsTable(sweep, workload, phase) {

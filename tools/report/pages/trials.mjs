@@ -70,8 +70,9 @@ export function promisesTable(trials) {
   );
   if (rows.length === 0) return '';
   const always = Object.values(trials.checks).filter(({held}) => held.value === 1).length;
+  const scope = Object.values(trials.checks).some(({held}) => held.sampled) ? ' a sample of' : '';
   return folded(
-    `Guarantees that hold in every trial: ${always} of ${rows.length}`,
+    `Guarantees that hold in${scope} every trial: ${always} of ${rows.length}`,
     table(['guarantee', 'holds in', intervalName(trials.confidence)], rows),
     always < rows.length,
   );

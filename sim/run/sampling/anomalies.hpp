@@ -1,0 +1,56 @@
+// Stale reads and lost updates of a large run: exactly those that check/consistency/staleness.hpp
+// and lost_updates.hpp find in a history in memory, from two scans. Memory holds the keys that were
+// written, the versions that will still be read, and a few bits for each operation.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <vector>
+
+#include "sim/check/consistency/replica_states.hpp"
+#include "sim/check/consistency/staleness.hpp"
+#include "sim/check/consistency/versions.hpp"
+#include "sim/check/history/run_history.hpp"
+
+namespace faultline {
+
+/// Operations that together are likely to violate some check. The first is the one that went wrong.
+using Suspect = std::vector<OperationId>;
+
+struct Anomalies {
+  std::uint64_t operations = 0;              ///< gets and puts, parts included
+  std::uint64_t reads = 0;                   ///< answered gets
+  StalenessBound staleness{0, Duration{0}};  ///< the smallest that held
+  std::vector<bool> lost_updates;            ///< by operation
+  std::vector<Suspect> suspects;             ///< the first, and others evenly spread over all
+};
+
+/// Of the operations of `workloads`, whose writes must write their own id + 1. `on_stale` is called
+/// in order of invocation.
+Anomalies find_anomalies(const RunHistory& history, std::span<const std::uint16_t> workloads,
+                         const ReplicaStates& states, std::size_t max_suspects,
+                         const std::function<void(const ReadStaleness&)>& on_stale);
+
+/// By index into the history's workloads: whether it is one of `workloads`.
+std::vector<bool> workload_mask(const RunHistory& history,
+                                std::span<const std::uint16_t> workloads);
+
+/// The only operation that can have written `value`; `nobody` for nil and for what is no id + 1.
+inline OperationId writer_of(const RunHistory& history, Value value) {
+  return value == nil || value > history.operations.size() ? nobody
+                                                           : static_cast<OperationId>(value - 1);
+}
+
+/// Calls `visit(value)` for every value that a read returned.
+template <typename Visitor>
+void for_each_returned(const RunHistory& history, const Operation& read, Visitor visit) {
+  visit(read.observed);
+  if (read.more_count == 0) return;
+  for (const Value value : history.siblings(read)) visit(value);
+}
+
+/// Copies an operation of `history`, with the values that it returned.
+void append_to(History& copy, const RunHistory& history, const Operation& operation);
+
+}  // namespace faultline

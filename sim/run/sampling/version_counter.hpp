@@ -1,0 +1,51 @@
+// Counts, while time passes, how many versions of one key are definitely newer than an earlier one
+// (see check/consistency/versions.hpp). It remembers only the versions that will still be asked
+// for.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "sim/check/consistency/versions.hpp"
+
+namespace faultline {
+
+class VersionCounter {
+ public:
+  struct Newer {
+    std::uint32_t count = 0;
+    Time since{};                   ///< when the first of them was established
+    OperationId write = nobody;     ///< of that first one
+    OperationId evidence = nobody;  ///< see Version
+  };
+
+  /// Versions come in order of their establishment. `watched`: newer_than() will be asked about it,
+  /// until it is released. O(log n) on average, as are the others.
+  void establish(const Version& version, bool watched);
+  /// `established`: of a watched version, or `beginning` for nil.
+  Newer newer_than(Moment established) const;
+  void release(Moment established);
+
+ private:
+  /// The watched versions that were established at one moment.
+  struct Mark {
+    Moment established;
+    Newer first;
+    std::uint32_t watchers = 0;
+    /// A node of a Fenwick tree, whose sum up to a mark is the number of versions that are not
+    /// newer.
+    std::uint32_t sum = 0;
+  };
+
+  std::size_t marks_before(Moment moment) const;
+  std::uint32_t sum_of_first(std::size_t marks) const;
+  void append(Mark mark, std::uint32_t not_newer);
+  void drop_released();
+
+  std::vector<Mark> marks_;
+  Newer all_;
+  std::uint32_t superseded_ = 0;  ///< so many marks have a newer version
+  std::uint32_t released_ = 0;
+};
+
+}  // namespace faultline
