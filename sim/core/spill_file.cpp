@@ -10,6 +10,17 @@
 
 namespace faultline {
 
+namespace {
+void (*spill_handler)(const char*) = nullptr;
+}  // namespace
+
+void set_spill_handler(void (*handler)(const char* message)) { spill_handler = handler; }
+
+void throw_spill_error(const std::string& message) {
+  if (spill_handler != nullptr) spill_handler(message.c_str());
+  throw SpillError(message);
+}
+
 SpillFile::SpillFile() {
   const char* const chosen = std::getenv("TMPDIR");
   folder_ = chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";
@@ -43,9 +54,9 @@ void SpillFile::read(std::uint64_t offset, std::span<std::byte> bytes) const {
 }
 
 void SpillFile::fail(int error) const {
-  throw SpillError(
+  throw_spill_error(
       fmt::format("{}: cannot hold the temporary file of a large run: {} (set TMPDIR to a folder "
-                  "with 64 bytes of free space per operation)",
+                  "with about 130 bytes of free space per operation)",
                   folder_, std::strerror(error)));
 }
 

@@ -10,11 +10,16 @@
 
 namespace faultline {
 
-/// The file cannot be created, written or read. The message names its folder and the remedy.
+/// The file cannot be created, written or read, or has too many items. The message has the remedy.
 class SpillError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
+
+/// As std::set_new_handler: `handler` gets the message of a SpillError first, and may end the
+/// process, since an exception cannot unwind a simulation.
+void set_spill_handler(void (*handler)(const char* message));
+[[noreturn]] void throw_spill_error(const std::string& message);
 
 /// Lies in $TMPDIR, or else in /var/tmp, since /tmp is often memory. Everything throws SpillError.
 class SpillFile {

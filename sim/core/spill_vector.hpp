@@ -11,7 +11,6 @@
 #include <memory>
 #include <mutex>
 #include <span>
-#include <stdexcept>
 #include <type_traits>
 #include <vector>
 
@@ -78,7 +77,7 @@ class SpillVector {
   };
 
   /// `memory` holds all items until there are more than `limit`, and must outlive this. Appending
-  /// beyond `max_size` throws std::length_error with the text `too_many`.
+  /// beyond `max_size` throws SpillError with the text `too_many`.
   SpillVector(std::vector<T>& memory, std::size_t limit, std::size_t max_size, const char* too_many)
       : recent_(memory),
         limit_(std::min(limit, max_size)),
@@ -133,7 +132,7 @@ class SpillVector {
 
   /// Moves all but the latest half window to the file.
   [[gnu::noinline]] void spill() {
-    if (size() >= max_size_) throw std::length_error(too_many_);
+    if (size() >= max_size_) throw_spill_error(too_many_);
     if (!file_) file_ = std::make_unique<SpillFile>();
     for (const auto& [index, item] : edited_) write(index, {&item, 1});
     edited_.clear();

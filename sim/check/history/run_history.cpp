@@ -6,9 +6,9 @@ namespace faultline {
 
 RunHistory::RunHistory(std::size_t exact_operations)
     : more_(memory_.more, SpillVector<Value>::unlimited, std::numeric_limits<std::uint32_t>::max(),
-            "its reads return more than 4,294,967,295 values"),
+            "the reads of the run return more than 4,294,967,295 values (shorten /duration)"),
       operations(memory_.operations, exact_operations, max_run_operations,
-                 "more than 4,294,967,295 operations") {}
+                 "the run has more than 4,294,967,295 operations (shorten /duration)") {}
 
 RunHistory::RunHistory(const History& history, std::size_t exact_operations)
     : RunHistory(exact_operations) {

@@ -200,6 +200,7 @@ void prepare_watch(const Scenario& scenario) {
 void install_watch_handlers() {
   // An exception cannot unwind a run: coroutines and SimGrid would abort.
   std::set_new_handler(stop_out_of_memory);
+  set_spill_handler([](const char* message) { stop_run("{}: {}", watch->name, message); });
   static const std::terminate_handler before = std::set_terminate([] {
     stop_if_exhausted();
     before();
@@ -249,8 +250,6 @@ void stop_if_exhausted() {
     throw;
   } catch (const std::bad_alloc&) {
     stop_out_of_memory();
-  } catch (const SpillError& error) {
-    stop_run("{}: {}", watch->name, error.what());
   } catch (const std::length_error& error) {
     stop_run("{}: the run is too large ({}): {}", watch->name, error.what(), watch->memory_remedy);
   } catch (const std::system_error& error) {  // no room for a thread's stack

@@ -84,16 +84,18 @@ Sums sums_of(const RunHistory& history, std::uint16_t workload, const Phase& pha
     if (operation.part || i == short_stretches) continue;
     const bool ok = operation.answered();
     sums.operations[i].whole += 1;
-    sums.attempts[i].whole += 1;
     sums.attempts[i].part += operation.attempts;
     if (!ok) continue;
     sums.operations[i].part += 1;
-    sums.latency[i].whole += 1;
     sums.latency[i].part += seconds(operation.latency());
     for (std::size_t q = 0; q < values.size(); ++q) {
-      sums.beyond[q][i].whole += 1;
-      sums.beyond[q][i].part += operation.latency() > values[q] ? 1 : 0;
+      sums.beyond[q][i].part += static_cast<double>(operation.latency() > values[q]);
     }
+  }
+  for (std::size_t i = 0; i < short_stretches; ++i) {
+    sums.attempts[i].whole = sums.operations[i].whole;
+    sums.latency[i].whole = sums.operations[i].part;
+    for (Stretches& beyond : sums.beyond) beyond[i].whole = sums.operations[i].part;
   }
   return sums;
 }

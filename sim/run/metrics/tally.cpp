@@ -66,6 +66,7 @@ std::optional<double> QueryTally::fraction(std::uint64_t some) const {
 }
 
 std::optional<std::size_t> phase_at(const std::vector<Phase>& phases, Time instant) {
+  if (!phases.empty() && instant >= phases[0].from && instant < phases[0].to) return 0;
   const auto next = std::upper_bound(phases.begin(), phases.end(), instant,
                                      [](Time t, const Phase& phase) { return t < phase.from; });
   if (next == phases.begin()) return std::nullopt;

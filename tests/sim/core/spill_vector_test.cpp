@@ -36,7 +36,7 @@ TEST_CASE("a spill vector refuses to grow beyond its maximum size") {
     std::vector<std::uint64_t> memory;
     SpillVector<std::uint64_t> items(memory, limit, 21, "too many");
     for (std::uint64_t i = 0; i < 21; ++i) items.push_back(i);
-    CHECK_THROWS_WITH_AS(items.push_back(21), "too many", std::length_error);
+    CHECK_THROWS_WITH_AS(items.push_back(21), "too many", SpillError);
   }
 }
 
