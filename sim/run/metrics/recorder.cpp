@@ -104,7 +104,8 @@ void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint6
   if (kind == EventKind::member_suspected || kind == EventKind::member_dead) {
     judge_detector(place, at, kind, number);
   }
-  if (about_leaders(kind) || events_.size() < most_events) {
+  const bool first_lead = begins_to_lead(kind) && have_led_.insert(node).second;
+  if (first_lead || events_.size() < (about_leaders(kind) ? max_leader_events : most_events)) {
     events_.push_back({at, node, kind, number});
   } else {
     ++events_dropped_;

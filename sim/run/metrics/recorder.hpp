@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,8 +37,10 @@ struct NodeEvent {
 
 class Recorder : public Observer {
  public:
-  /// Leadership events are all kept; of the others this many, the earliest.
+  /// The earliest events are kept: so many of any kind, more of leadership, and always the first
+  /// election of a node.
   static constexpr std::size_t most_events = 1000;
+  static constexpr std::size_t max_leader_events = 100'000;
 
   Recorder(Simulation& simulation, std::vector<Service*> services, std::vector<Phase> phases,
            Duration interval);
@@ -135,6 +138,7 @@ class Recorder : public Observer {
   std::vector<MonitorReport> reports_;
   std::vector<NodeEvent> events_;
   std::uint64_t events_dropped_ = 0;
+  std::set<EndpointId> have_led_;
   std::vector<std::pair<std::size_t, std::size_t>>
       watches_;  ///< (watch number, fault), all services
   Series series_;

@@ -283,7 +283,7 @@ ConsistencyReport report_sampled_consistency(const Run& run, std::size_t service
   mark_as_sampled(report);
   report.sampling = {
       {"operations", anomalies.operations},  {"sampled_operations", sample.operations},
-      {"windows", plan.instants.size()},     {"windows_omitted", plan.instants_omitted},
+      {"windows", plan.windows.size()},      {"windows_omitted", plan.windows_omitted},
       {"key_fraction", sample.key_fraction}, {"suspects", anomalies.suspects.size()}};
   return report;
 }

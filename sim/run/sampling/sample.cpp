@@ -20,7 +20,8 @@ namespace {
 constexpr std::size_t max_sample_budget = 150'000;
 constexpr Duration::rep regular_windows = 8;
 constexpr std::size_t max_leader_windows = 16;
-constexpr std::size_t min_window = 4;  ///< operations
+constexpr std::size_t fault_window_weight = 4;
+constexpr std::size_t min_window = 6;  ///< operations
 
 class Sampler {
  public:
@@ -93,32 +94,36 @@ class Sampler {
   }
 
   void scan() {
-    const std::size_t window =
-        std::max(min_window, plan_.budget / 2 / std::max<std::size_t>(1, plan_.instants.size()));
-    auto instant = plan_.instants.begin();
-    std::deque<OperationId> recent;  // a quarter of a window lies before its instant
-    std::size_t open = 0;            // how many operations the windows have still to take
-    OperationId next = 0;
-    const auto open_window = [&] {
-      std::size_t taken = 0;
-      for (; !recent.empty() && taken < window / 4; recent.pop_back()) {
+    std::size_t weights = 1;  // of the window at the end of the history
+    for (const SampleWindow& window : plan_.windows) weights += window.weight;
+    const auto size_of = [&](std::size_t weight) {
+      return std::max(min_window, plan_.budget / 2 * weight / weights);
+    };
+    std::deque<OperationId> recent;
+    const std::size_t max_recent = size_of(fault_window_weight);
+    std::size_t open = 0;  // how many operations the windows have still to take
+    const auto look_back = [&](std::size_t count) {
+      for (std::size_t taken = 0; !recent.empty() && taken < count; recent.pop_back()) {
         taken += choose(recent.back());
       }
-      open += window - window / 4;
     };
+    auto window = plan_.windows.begin();
+    OperationId next = 0;
     for (const Operation& operation : history_.operations) {
       const OperationId id = next++;
       if (!is_checked(operation)) continue;
-      for (; instant != plan_.instants.end() && *instant <= operation.invoked; ++instant) {
-        open_window();
+      for (; window != plan_.windows.end() && window->at <= operation.invoked; ++window) {
+        const std::size_t size = size_of(window->weight);
+        look_back(size / 3);
+        open += size - size / 3;
       }
       if (open > 0 || sample_.complete) open -= std::min(open, choose(id));
       recent.push_back(id);
-      if (recent.size() > window / 4) recent.pop_front();
+      if (recent.size() > max_recent) recent.pop_front();
       follow_key(id, operation);
       follow_session(id, operation);
     }
-    open_window();
+    look_back(size_of(1));
   }
 
   /// A hot key is followed only for a while: the windows have enough of it.
@@ -250,31 +255,33 @@ void Sample::translate(CheckResult& result) const {
 SamplePlan plan_sample(const Run& run, std::size_t service) {
   SamplePlan plan;
   plan.budget = std::min<std::size_t>(max_sample_budget, exact_operations_of(run.scenario()));
-  std::vector<Time>& instants = plan.instants;
-  for (const FaultSpan& span : run.spans()) instants.insert(instants.end(), {span.from, span.to});
+  std::map<Time, std::size_t> weights;
+  for (const FaultSpan& span : run.spans()) {
+    weights[span.from] = weights[span.to] = fault_window_weight;
+  }
   for (const Phase& phase : run.phases()) {
-    instants.insert(instants.end(), {phase.from, phase.from + (phase.to - phase.from) / 2});
+    weights.emplace(phase.from, 1);
+    weights.emplace(phase.from + (phase.to - phase.from) / 2, 1);
   }
   const Duration duration = run.scenario().duration;
   for (Duration::rep i = 0; i < regular_windows; ++i) {
-    instants.emplace_back(duration / regular_windows * i);
+    weights.emplace(Time{duration / regular_windows * i}, 1);
   }
   std::size_t elections = 0;
   for (const NodeEvent& event : run.recorder().events()) {
     const bool elected =
         event.kind == EventKind::leader_elected && run.recorder().service_of(event.node) == service;
-    if (elected && elections++ < max_leader_windows) instants.push_back(event.at);
+    if (elected && elections++ < max_leader_windows) weights.emplace(event.at, 1);
   }
-  std::erase_if(instants, [&](Time instant) { return instant >= Time{duration}; });
-  std::ranges::sort(instants);
-  instants.erase(std::unique(instants.begin(), instants.end()), instants.end());
-  const std::size_t wanted = instants.size();
+  weights.erase(weights.lower_bound(Time{duration}), weights.end());
   const std::size_t max_windows = std::max<std::size_t>(64, plan.budget / 32);
-  if (wanted > max_windows) {
-    for (std::size_t i = 0; i < max_windows; ++i) instants[i] = instants[i * wanted / max_windows];
-    instants.resize(max_windows);
-    plan.instants_omitted = wanted - max_windows;
+  std::size_t seen = 0;
+  for (const auto& [at, weight] : weights) {
+    if (plan.windows.size() * weights.size() <= seen++ * max_windows) {
+      plan.windows.push_back({at, weight});
+    }
   }
+  plan.windows_omitted = weights.size() - plan.windows.size();
   return plan;
 }
 

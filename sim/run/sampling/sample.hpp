@@ -16,12 +16,17 @@
 
 namespace faultline {
 
+struct SampleWindow {
+  Time at{};               ///< a third of its operations begin before
+  std::size_t weight = 1;  ///< its share of the operations in windows
+};
+
 struct SamplePlan {
   /// About so many operations are chosen, half in windows of time and half by key. The writes that
   /// their reads returned may add as many again.
   std::size_t budget = 0;
-  std::vector<Time> instants;        ///< each gets a window around it; ascending
-  std::size_t instants_omitted = 0;  ///< where there are thousands, only some have a window
+  std::vector<SampleWindow> windows;  ///< ascending
+  std::size_t windows_omitted = 0;    ///< there were too many faults for a window each
 
   std::size_t max_suspects() const { return std::max<std::size_t>(16, budget / 64); }
 };
@@ -37,8 +42,8 @@ struct Sample {
   void translate(CheckResult& result) const;
 };
 
-/// Windows at the start and end of every fault and phase, within every phase, at the first changes
-/// of leader, and evenly through the run.
+/// Wide windows at the start and end of every fault; narrow ones in every phase, at the first
+/// elections, and evenly through the run.
 SamplePlan plan_sample(const Run& run, std::size_t service);
 
 /// Of the gets, puts and transactions of `workloads`, in which `anomalies` were found.

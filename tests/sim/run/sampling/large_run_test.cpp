@@ -20,9 +20,10 @@ Json store_under_faults(const Model& model, const char* on_partition, const char
           {"between": ["b", "c"], "latency": "4ms"}]},
       "services": {"store": {}},
       "workloads": {"users": {"arrivals": {"poisson": "200/s"}, "keys": {"count": 10},
-                              "timeout": "300ms", "mix": {"get": 4, "put": 1, "read_modify_write": 1}}},
+          "timeout": "300ms", "mix": {"get": 4, "put": 1, "read_modify_write": 1}}},
       "faults": [{"at": "2s", "for": "3s", "partition": [["a"], ["b", "c"]]},
-                 {"at": "7s", "for": "1s", "crash": {"target": "store/1", "disk": "unsynced_lost"}}]})json");
+                 {"at": "7s", "for": "1s",
+                  "crash": {"target": "store/1", "disk": "unsynced_lost"}}]})json");
   Json& store = scenario["services"]["store"];
   store["model"] = std::string(model.name());
   if (model.parameters().find("on_partition") != nullptr) store["on_partition"] = on_partition;

@@ -134,7 +134,7 @@ History serial_history(std::size_t keys, std::size_t stale) {
 
 Sample sample_of(const History& history) {
   const RunHistory run(history, 100);
-  const SamplePlan plan{400, {Time{Duration{50'000}}, Time{Duration{150'000}}}};
+  const SamplePlan plan{400, {{Time{Duration{50'000}}, 4}, {Time{Duration{150'000}}, 4}}};
   const Anomalies anomalies =
       find_anomalies(run, everybody, {}, plan.max_suspects(), [](const ReadStaleness&) {});
   return draw_sample(run, everybody, plan, anomalies);
@@ -233,7 +233,7 @@ TEST_CASE("a sample is small, covers its instants, and accuses no correct histor
     const Sample sample = sample_of(serial_history(keys, 0));
     CHECK(sample.operations >= 200);
     CHECK(sample.operations <= 1000);
-    for (const OperationId id : {4999U, 5000U, 5100U, 14'999U, 15'000U, 15'100U}) {
+    for (const OperationId id : {4999U, 5000U, 5050U, 14'999U, 15'000U, 15'050U}) {
       CHECK(std::ranges::binary_search(sample.ids, id));
     }
     CHECK(judge_hierarchy(sample.history).strongest() ==
