@@ -104,7 +104,8 @@ void Recorder::event(Time at, EndpointId node, const EventKind& kind, std::uint6
   if (kind == EventKind::member_suspected || kind == EventKind::member_dead) {
     judge_detector(place, at, kind, number);
   }
-  if (about_leaders(kind) || events_.size() < most_events) {
+  const bool first_lead = begins_to_lead(kind) && have_led_.insert(node).second;
+  if (first_lead || events_.size() < (about_leaders(kind) ? max_leader_events : most_events)) {
     events_.push_back({at, node, kind, number});
   } else {
     ++events_dropped_;
@@ -301,14 +302,15 @@ void Recorder::finish() {
   }
 }
 
-void Recorder::watch_writes() {
+void Recorder::watch_writes(std::size_t max_in_memory) {
   for (std::size_t i = 0; i < services_.size(); ++i) {
     const Service::Settings& settings = services_[i]->settings();
     const bool counts_them =
         figures_[i].position(EventKind::lost_write) < figures_[i].kinds().size();
     if (!settings.model->keeps_data() || !counts_them) continue;
     const DataKind kind = settings.model->data_kind(settings.parameters.get());
-    if (kind == DataKind::registers || kind == DataKind::transactional) lost_writes_[i].emplace();
+    if (kind == DataKind::registers || kind == DataKind::transactional)
+      lost_writes_[i].emplace(max_in_memory);
   }
 }
 

@@ -41,10 +41,10 @@ struct Sums {
 };
 
 /// The quantiles themselves; empty if no operation went well.
-std::vector<Duration> values_of_quantiles(std::span<const Duration> sorted) {
+std::vector<Duration> values_of_quantiles(const Latencies& latencies) {
   std::vector<Duration> values;
   for (const Quantile& each : quantiles) {
-    if (!sorted.empty()) values.push_back(quantile(sorted, each.p));
+    if (!latencies.empty()) values.push_back(quantile(latencies, each.p));
   }
   return values;
 }
@@ -84,16 +84,18 @@ Sums sums_of(const RunHistory& history, std::uint16_t workload, const Phase& pha
     if (operation.part || i == short_stretches) continue;
     const bool ok = operation.answered();
     sums.operations[i].whole += 1;
-    sums.attempts[i].whole += 1;
     sums.attempts[i].part += operation.attempts;
     if (!ok) continue;
     sums.operations[i].part += 1;
-    sums.latency[i].whole += 1;
     sums.latency[i].part += seconds(operation.latency());
     for (std::size_t q = 0; q < values.size(); ++q) {
-      sums.beyond[q][i].whole += 1;
-      sums.beyond[q][i].part += operation.latency() > values[q] ? 1 : 0;
+      sums.beyond[q][i].part += static_cast<double>(operation.latency() > values[q]);
     }
+  }
+  for (std::size_t i = 0; i < short_stretches; ++i) {
+    sums.attempts[i].whole = sums.operations[i].whole;
+    sums.latency[i].whole = sums.operations[i].part;
+    for (Stretches& beyond : sums.beyond) beyond[i].whole = sums.operations[i].part;
   }
   return sums;
 }
@@ -141,6 +143,7 @@ void add_latencies(std::vector<RunFigure>& figures, const Sums& sums, const Tall
     return;
   }
   figures.push_back(figure("latency.mean", sums.latency));
+  const auto quantile_at = [&](double p) { return quantile(tally.latencies, p); };
   for (std::size_t q = 0; q < quantiles.size(); ++q) {
     const double needed = std::round(least_beyond / (1 - quantiles[q].p));
     if (static_cast<double>(tally.answered()) < needed) {
@@ -148,7 +151,7 @@ void add_latencies(std::vector<RunFigure>& figures, const Sums& sums, const Tall
       continue;
     }
     figures.push_back({quantiles[q].metric,
-                       quantile_of_stretches(tally.latencies, quantiles[q].p, sums.beyond[q]), ""});
+                       quantile_of_stretches(quantile_at, quantiles[q].p, sums.beyond[q]), ""});
   }
 }
 
@@ -178,7 +181,7 @@ std::vector<RunFigure> intervals_of_run(const RunHistory& history, std::uint16_t
 }
 
 RunFigure stale_fraction_of_run(const RunHistory& history, std::uint16_t workload,
-                                const Phase& phase, std::span<const OperationId> stale,
+                                const Phase& phase, const std::vector<bool>& stale,
                                 const StalenessTally& tally, Duration late) {
   constexpr const char* metric = "stale_fraction";
   if (tally.reads < least_operations) {
@@ -186,12 +189,14 @@ RunFigure stale_fraction_of_run(const RunHistory& history, std::uint16_t workloa
             fmt::format("{} reads are too few, {} are needed", tally.reads, least_operations)};
   }
   Stretches reads(short_stretches + 1);  // the last for all that do not count
+  std::size_t id = 0;
   for (const Operation& operation : history.operations) {
+    const bool was_stale = stale[id++];
     if (!operation.reads() || operation.outcome != Outcome::ok) continue;
-    reads[stretch_of(operation, workload, phase, late)].whole += 1;
+    auto& stretch = reads[stretch_of(operation, workload, phase, late)];
+    stretch.whole += 1;
+    if (was_stale) stretch.part += 1;
   }
-  for (const OperationId read : stale)
-    reads[stretch_of(history.operations[read], workload, phase, late)].part += 1;
   reads.pop_back();
   return share_of(metric, reads, tally.stale, tally.reads);
 }

@@ -1,6 +1,6 @@
 // The page of several scenarios, side by side: a run of each, or many trials and what differs in
 // them beyond chance.
-import {cutShortInTrials, cutShortNote, withFootnote} from '../caveats.mjs';
+import {cutShortInTrials, cutShortNote, largeRunNote, withFootnote} from '../caveats.mjs';
 import {namesIn, unitOf} from '../charts/differences.mjs';
 import {spoken} from '../charts/promises.mjs';
 import {aboutRepeats, escape, faults, figures, folded, notDrawn, page, table} from '../html.mjs';
@@ -17,7 +17,7 @@ import {
   shareOfTrials,
   span,
 } from '../words.mjs';
-import {classesFound, pacelcText, verdictCell} from './checks.mjs';
+import {classScope, classesFound, pacelcText, verdictCell} from './checks.mjs';
 import {hasFault, isNothing, longestOutage, phasesWithLostWrites} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
 import {findingsList, namedCharts, topicSections} from './sections.mjs';
@@ -219,7 +219,8 @@ function origin(runs, comparison) {
 /** Of trials, in how many of them. */
 function measuredOf({result, trials}) {
   const services = Object.values(trials ? trials.measured : result.measured);
-  return services.map(trials ? classesFound : pacelcText).join('; ');
+  const text = trials ? classesFound : pacelcText;
+  return services.map((measured) => text(measured) + classScope(measured)).join('; ');
 }
 
 /** Measured and claimed PACELC classes; folded without a partition. */
@@ -294,9 +295,10 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   );
   const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
+  const large = (comparison?.scenarios ?? runs.map(({result}) => result)).map(largeRunNote).join('');
   const named = namedCharts(findings, charts);
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
-${unmetList(unmet)}${cutShort(runs, comparison)}
+${unmetList(unmet)}${cutShort(runs, comparison)}${large}
 ${settingsTable(settings, names, folders)}
 ${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}
 ${diagramsOf(diagrams)}

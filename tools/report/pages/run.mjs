@@ -1,5 +1,5 @@
 // The page of a run; of a run that is the first of several trials, all trials' figures.
-import {cutShortInTrials, cutShortNote, estimateNotes} from '../caveats.mjs';
+import {cutShortInTrials, cutShortNote, estimateNotes, largeRunNote} from '../caveats.mjs';
 import {escape, faults, folded, notDrawn, page, table} from '../html.mjs';
 import {bottleneckPhase, resources} from '../resources.mjs';
 import {
@@ -12,7 +12,7 @@ import {
   shareOfTrials,
   span,
 } from '../words.mjs';
-import {checksTable, pacelc, witnesses} from './checks.mjs';
+import {checksTable, pacelc, sampleNote, witnesses} from './checks.mjs';
 import {
   connectionFacts,
   isNothing,
@@ -166,7 +166,10 @@ function textsOf(run) {
     load: {below: first(loadTable(result))},
     metrics: {below: first(partsTables(result) + services(result))},
     consistency: {
-      below: pacelc(run) + (trials ? promisesTable(trials) : '') + first(checksTable(result)),
+      below:
+        pacelc(run) +
+        (trials ? promisesTable(trials) : '') +
+        first(sampleNote(result) + checksTable(result)),
     },
     violations: {below: first(witnesses(result))},
     expectations: {above: trials ? expectationsTable(trials) : expectationsList(result)},
@@ -188,7 +191,7 @@ ${notDrawn(charts)}
 </footer>`;
   const body = `<h1>${escape(result.scenario)}</h1>
 <p class="dim">${escape(result.description)}</p>
-${findingsList(findings, charts, rest)}${estimateNotes(result)}
+${findingsList(findings, charts, rest)}${estimateNotes(result)}${largeRunNote(trials ?? result)}
 ${rest}`;
   return page(result.scenario, body, charts, runtime, diagram ?? {});
 }
