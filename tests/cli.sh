@@ -117,6 +117,14 @@ expect 0 run small.json small.json --out two --no-report
 [[ -s two/small/result.json && -s two/small-2/result.json ]] ||
   complain "two runs share a folder: $(ls two)"
 
+expect 0 run small.json --scale 0.5 --out half --no-report
+says "Extrapolated from a run at 1/2 size"
+expect 0 reproduce half
+for bad in 0 1.5 half; do
+  expect 2 run small.json --scale $bad
+  warns "is not a fraction"
+done
+
 # ---- reproduce -----------------------------------------------------------------------------------
 is_json result/trace.json
 is_json result/otlp.json

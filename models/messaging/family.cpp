@@ -1,3 +1,8 @@
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
 #include "models/messaging/log/log.hpp"
 #include "models/messaging/notifier/notifier.hpp"
 #include "models/messaging/notifier/subscribers.hpp"
@@ -6,10 +11,78 @@
 #include "models/messaging/records/checks.hpp"
 #include "models/messaging/records/producers.hpp"
 #include "models/messaging/records/rules.hpp"
+#include "models/messaging/records/topics.hpp"
 #include "models/messaging/worker/worker.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/rules.hpp"
 
 namespace faultline {
+namespace {
+
+/// A log shrinks together with its partitions and its consumers, or none of them does: partitions
+/// decide how many brokers and consumers have any work.
+class MessagingScaling final : public ScenarioRules {
+ public:
+  void declare_scaling(const ScalingContext& context, const ServiceSettings& service,
+                       Scaling& out) const override {
+    const std::string_view model = service.model->name();
+    if (model == notifier::Notifier::name) out.factors.emplace_back("connections", context.scale);
+    if (model == queue::Queue::name) out.factors.emplace_back("max_length", context.scale);
+    if (model == commit_log::Log::name) declare_log(context, service, out);
+    if (const auto source = source_of(service)) {
+      const ServiceSettings& broker = context.services[*source];
+      if (model == worker::Worker::name) {
+        out.nodes =
+            broker.model->name() != commit_log::Log::name || !fewer_topics(context, broker).empty();
+      }
+      out.fixed_metrics = {"rebalances",   "restarts",      "checkpoints", "tasks_finished",
+                           "backup_tasks", "retried_tasks", "cores_held"};
+    }
+  }
+
+ private:
+  static std::int64_t integer_of(const ServiceSettings& log, std::string_view name) {
+    return std::get<std::int64_t>(log.model->parameters().read(log.parameters.get(), name));
+  }
+
+  /// The parameter "topics" with fewer partitions; empty if the log keeps its size.
+  static std::string fewer_topics(const ScalingContext& context, const ServiceSettings& log) {
+    for (const ServiceSettings& other : context.services) {
+      const auto source = source_of(other);
+      const bool consumes_it = source && &context.services[*source] == &log;
+      if (consumes_it && other.model->name() != worker::Worker::name) return "";
+    }
+    const ParameterValue topics = log.model->parameters().read(log.parameters.get(), "topics");
+    std::string list;
+    for (const messaging::Topic& topic : messaging::parse_topics(std::get<std::string>(topics))) {
+      const auto all = topic.partitions.value_or(integer_of(log, "partitions"));
+      const double exact = context.scale * static_cast<double>(all);
+      const std::int64_t fewer = std::llround(exact);
+      const bool whole = std::abs(exact - static_cast<double>(fewer)) < 0.02 * exact;
+      if (!whole || fewer < integer_of(log, "replication_factor")) return "";
+      list += fmt::format("{}{}: {}", list.empty() ? "" : ", ", topic.name, fewer);
+    }
+    return list;
+  }
+
+  static void declare_log(const ScalingContext& context, const ServiceSettings& log, Scaling& out) {
+    out.fixed_metrics = {"leader_elections", "unclean_elections", "isr_shrinks",
+                         "offline_partitions", "under_replicated_partitions"};
+    out.caveats.emplace_back(
+        "batching depends on the rate of each producer and partition, so batch sizes and the cost "
+        "per record may differ at full size");
+    const std::string topics = fewer_topics(context, log);
+    if (topics.empty()) {
+      out.factors.emplace_back("retention_size", context.scale);
+      return;
+    }
+    out.nodes = true;
+    out.min_nodes = integer_of(log, "replication_factor");
+    out.texts.emplace_back("topics", topics);
+  }
+};
+
+}  // namespace
 
 void register_messaging(Registry& registry) {
   registry.add_model<notifier::Notifier>();
@@ -22,6 +95,7 @@ void register_messaging(Registry& registry) {
   registry.add_workload<messaging::Producers>();
   registry.add_rules<messaging::TopicRules>();
   messaging::add_delivery_checks(registry);
+  registry.add_rules<MessagingScaling>();
 }
 
 }  // namespace faultline

@@ -1,14 +1,44 @@
+#include <variant>
+
 #include "models/partitioning/divided_services.hpp"
 #include "models/partitioning/secondary_index/secondary_index.hpp"
 #include "models/partitioning/sharded/sharded.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/rules.hpp"
 
 namespace faultline {
+namespace {
+
+class ShardScaling final : public ScenarioRules {
+ public:
+  void declare_scaling(const ScalingContext& context, const ServiceSettings& service,
+                       Scaling& out) const override {
+    const std::string_view model = service.model->name();
+    if (model != sharded::Sharded::name) return;
+    const auto value = [&](std::string_view name) {
+      return service.model->parameters().read(service.parameters.get(), name);
+    };
+    const auto has = [&](std::string_view name) {
+      return !std::holds_alternative<std::monostate>(value(name));
+    };
+    out.nodes = true;
+    // One shard that joins three moves far more of the keys than one that joins 300.
+    out.shards = !has("joins_at") && !has("leaves_at") &&
+                 value("partitioner") != ParameterValue(std::string("geographic"));
+    out.factors = {{"keys", context.scale}, {"move_rate", context.scale}};
+    if (has("key_ranges")) {
+      out.refusal = "\"key_ranges\" names keys that the smaller run does not have (remove it)";
+    }
+  }
+};
+
+}  // namespace
 
 void register_partitioning(Registry& registry) {
   registry.add_model<secondary_index::SecondaryIndex>();
   registry.add_model<sharded::Sharded>();
   registry.add_rules<ShardingRules>();
+  registry.add_rules<ShardScaling>();
 }
 
 }  // namespace faultline

@@ -10,8 +10,26 @@
 #include "models/replication/raft/raft.hpp"
 #include "sim/components/storage/host/on_engine.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/rules.hpp"
 
 namespace faultline {
+namespace {
+
+/// The other models keep all data on every node of a replica group, which therefore cannot shrink.
+class RingScaling final : public ScenarioRules {
+ public:
+  void declare_scaling(const ScalingContext&, const ServiceSettings& service,
+                       Scaling& out) const override {
+    if (service.model->name() != quorum::Quorum::name) return;
+    out.nodes = true;
+    const ParameterValue replicas =
+        service.model->parameters().read(service.parameters.get(), "replicas");
+    if (const auto* total = std::get_if<std::int64_t>(&replicas)) out.min_nodes = *total;
+    if (const auto* each = std::get_if<CountsByRegion>(&replicas)) out.min_nodes.by_region = *each;
+  }
+};
+
+}  // namespace
 
 void register_replication(Registry& registry) {
   registry.add_model<OnEngine<causal::Causal>>();
@@ -24,6 +42,7 @@ void register_replication(Registry& registry) {
   registry.add_model<OnEngine<primary_backup::PrimaryBackup>>();
   registry.add_model<quorum::Quorum>();
   registry.add_model<OnEngine<raft::Raft>>();
+  registry.add_rules<RingScaling>();
 }
 
 }  // namespace faultline

@@ -4,8 +4,58 @@
 #include "models/serving/microservice/microservice.hpp"
 #include "models/serving/rate_limiter/rate_limiter.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/rules.hpp"
 
 namespace faultline {
+namespace {
+
+class ServingScaling final : public ScenarioRules {
+ public:
+  void declare_scaling(const ScalingContext& context, const ServiceSettings& service,
+                       Scaling& out) const override {
+    const std::string_view model = service.model->name();
+    const auto value = [&](std::string_view name) {
+      return service.model->parameters().read(service.parameters.get(), name);
+    };
+    const auto is = [&](std::string_view name, const char* choice) {
+      return value(name) == ParameterValue(std::string(choice));
+    };
+    const bool fewer_behind = context.upstream_kept < 1;
+    if (model == microservice::Microservice::name) {
+      out.nodes = true;
+      if (fewer_behind && value("fan_out") != ParameterValue(std::int64_t{1})) {
+        out.caveats.emplace_back(
+            "its fan-out meets fewer nodes, so the calls of one request queue behind each other "
+            "more than at full size");
+      }
+    } else if (model == load_balancer::LoadBalancer::name) {
+      out.nodes = true;
+      if (fewer_behind) {
+        out.caveats.emplace_back(
+            "it pools fewer servers, so queues and tail latency behind it differ: most rules "
+            "balance a large pool better");
+      }
+    } else if (model == api_gateway::ApiGateway::name) {
+      out.nodes = true;
+      out.factors.emplace_back("limit", context.session_load / context.kept);
+    } else if (model == rate_limiter::RateLimiter::name) {
+      out.nodes = true;
+      const double load = is("each", "all")      ? context.scale
+                          : is("each", "client") ? context.session_load
+                                                 : 1;
+      out.factors = {{"limit", load}, {"burst", load}};
+    } else if (model == autoscaler::Autoscaler::name) {
+      if (is("scales", "cores")) {
+        out.refusal = "it would size the cores for the smaller load (run it at full size)";
+      }
+      out.factors = {{"most", context.scale}, {"least", context.scale}, {"first", context.scale}};
+      out.caveats.emplace_back(
+          "each node that it adds or removes stands for many, so its steps are coarser");
+    }
+  }
+};
+
+}  // namespace
 
 void register_serving(Registry& registry) {
   registry.add_model<api_gateway::ApiGateway>();
@@ -13,6 +63,7 @@ void register_serving(Registry& registry) {
   registry.add_model<load_balancer::LoadBalancer>();
   registry.add_model<microservice::Microservice>();
   registry.add_model<rate_limiter::RateLimiter>();
+  registry.add_rules<ServingScaling>();
 }
 
 }  // namespace faultline

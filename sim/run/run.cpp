@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/workload/population.hpp"
 
 namespace faultline {
@@ -97,7 +98,8 @@ void Run::build_services() {
     }
     services_[i]->set_upstreams(upstreams, keepers[i]);
   }
-  recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_);
+  recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_,
+                                         load_factors(scenario_));
   world_.observer = recorder_.get();
   if (can_lose_writes(scenario_)) recorder_->watch_writes();
   injector_ = std::make_unique<FaultInjector>(*simulation_, services, scenario_.faults, spans_);

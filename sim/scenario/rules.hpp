@@ -6,6 +6,8 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "sim/scenario/service_settings.hpp"
 
@@ -28,6 +30,30 @@ class ScenarioDraft {
                       std::string message) = 0;
 };
 
+/// What a service needs to know of a run at a fraction of the full size (the key "scale").
+struct ScalingContext {
+  std::span<const ServiceSettings> services;  ///< at full size
+  double scale = 1;                           ///< of the load and of the number of keys
+  /// The shares of their nodes that the run keeps: the service, and its first upstream. Both are 1
+  /// in a first call, which decides them.
+  double kept = 1;
+  double upstream_kept = 1;
+  double session_load = 1;  ///< of a client session, relative to the full size
+  bool own_contact = true;  ///< no workload overrides how its clients pick a node
+};
+
+/// How a service shrinks in such a run. By default it keeps all nodes and parameters.
+struct Scaling {
+  bool nodes = false;   ///< load spreads over its nodes, so their number shrinks with the load
+  NodeCount min_nodes;  ///< but not below this, in all or by region
+  bool shards = false;  ///< load spreads over the copies of its first upstream
+  std::vector<std::pair<std::string, double>> factors;     ///< of integers and sizes, by parameter
+  std::vector<std::pair<std::string, std::string>> texts;  ///< new values, by parameter
+  std::vector<std::string> fixed_metrics;  ///< counts and gauges that do not grow with the load
+  std::vector<std::string> caveats;        ///< what the run gets wrong; each follows "NAME: "
+  std::string refusal;                     ///< why no such run is meaningful (the remedy)
+};
+
 /// Each is called for the services of all models, from the back to the front.
 class ScenarioRules {
  public:
@@ -42,6 +68,9 @@ class ScenarioRules {
                                                      OperationKind /*kind*/) const {
     return std::nullopt;
   }
+  /// Adds to `out` how a settled service shrinks, if it has one of the family's models.
+  virtual void declare_scaling(const ScalingContext& /*context*/,
+                               const ServiceSettings& /*service*/, Scaling& /*out*/) const {}
 };
 
 }  // namespace faultline

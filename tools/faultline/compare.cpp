@@ -17,10 +17,12 @@
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/run/result/extrapolation.hpp"
 #include "sim/run/result/write.hpp"
 
 #include "tools/faultline/comparison_summary.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
 #include "tools/faultline/trial_summary.hpp"
@@ -28,6 +30,26 @@
 
 namespace faultline {
 namespace {
+
+/// Marks the runs that are extrapolated.
+std::string extrapolations_of(const std::vector<ComparedRun>& runs) {
+  std::string text;
+  for (const ComparedRun& run : runs) {
+    const Json& scaled = member_at(run.result, {"extrapolation"});
+    text += extrapolation_line(scaled, run.name + ": ");
+    if (const std::string overloaded = overloaded_at_full_size(scaled, "all");
+        !overloaded.empty()) {
+      text += terminal::tinted(
+          terminal::paragraph(
+              overloaded +
+                  " would be overloaded at full size, so the metrics below would not be reached.",
+              "- "),
+          terminal::Tone::bad);
+    }
+    text += extrapolation_caveats(scaled);
+  }
+  return text;
+}
 
 /// The folder of each scenario below that of the comparison, in its order.
 Json names_of(const std::vector<std::string>& folders) {
@@ -110,6 +132,7 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
       runs.push_back({summary["folders"][i], results[i], scenarios[i].as_run});
       caveats += caveats_of_run(results[i], options.verbose);
     }
+    fmt::print("{}", extrapolations_of(runs));
     fmt::print(
         "{}{}{}{}\n{}", comparison_table(runs, options.verbose), caveats,
         failures_footnote(caveats), unmet_lines(summary["unmet"]),
@@ -162,6 +185,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
     for (std::size_t i = 0; i < sets.size(); ++i) {
       runs.push_back({result["folders"][i], means_of_trials(sets[i].summary), scenarios[i].as_run});
     }
+    fmt::print("{}", extrapolations_of(runs));
     fmt::print(
         "{}\n{}", trial_comparison(result),
         conclusion_text(runs, fmt::format("means of {} trials", sets.front().trials.size())));

@@ -20,6 +20,7 @@
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/schema.hpp"
 
 #include "tools/faultline/browser.hpp"
@@ -28,6 +29,7 @@
 #include "tools/faultline/completion.hpp"
 #include "tools/faultline/console.hpp"
 #include "tools/faultline/draw.hpp"
+#include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/help.hpp"
 #include "tools/faultline/hunt.hpp"
 #include "tools/faultline/init.hpp"
@@ -108,6 +110,8 @@ int validate_command(const RunOptions& options) {
         fmt::print("{}", layout::wrap("  ", service.name + ": " + note, 4));
       }
     }
+    const Json scaled = extrapolation_of(scenario);
+    fmt::print("{}{}", extrapolation_line(scaled), extrapolation_caveats(scaled));
   }
   return exit_ok;
 }
@@ -189,6 +193,7 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   command.add_option("--seeds", options.seeds, "how many random fault schedules to try")
       ->capture_default_str();
   command.add_option("--seed", options.first_seed, "the first seed")->capture_default_str();
+  add_scale_option(command, [&options](const std::string& scale) { options.scale = scale; });
   complete_with(command
                     .add_option("--faults", options.hazards,
                                 "the kinds of faults to inject: crash, partition, pause, loss "

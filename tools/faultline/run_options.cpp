@@ -11,6 +11,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 
 namespace faultline {
 
@@ -25,6 +26,25 @@ void add_override_options(CLI::App& command, std::vector<std::string>& overrides
       ->take_all()
       ->allow_extra_args(false);
   command.add_option("--seed", seed, "override the scenario's seed");
+  add_scale_option(
+      command, [&overrides](const std::string& scale) { overrides.push_back("/scale=" + scale); });
+}
+
+void add_scale_option(CLI::App& command, const std::function<void(const std::string&)>& take) {
+  const auto check = [](const std::string& text) -> std::string {
+    try {
+      const double scale = parse_quantity(text, Unit::fraction);
+      if (scale >= min_scale && scale <= 1) return "";
+    } catch (const BadValue&) {  // NOLINT(bugprone-empty-catch): one message fits all
+    }
+    return fmt::format("\"{}\" is not a fraction from {:f} to 1 (0.01 runs a hundredth)", text,
+                       min_scale);
+  };
+  command
+      .add_option_function<std::string>(
+          "--scale", take, "run this fraction of the load, nodes and shards, and extrapolate")
+      ->type_name("FRACTION")
+      ->check(check);
 }
 
 void apply_overrides(Document& document, const std::vector<std::string>& overrides,

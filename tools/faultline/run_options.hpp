@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -43,9 +44,11 @@ struct RunOptions {
   bool repeats() const { return trials.value_or(1) != 1 || !precision.empty(); }
 };
 
-/// --set and --seed.
+/// --set, --seed and --scale.
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
                           std::optional<std::uint64_t>& seed);
+/// --scale alone.
+void add_scale_option(CLI::App& command, const std::function<void(const std::string&)>& take);
 /// Puts what they say into a scenario. Throws BadInput.
 void apply_overrides(Document& document, const std::vector<std::string>& overrides,
                      const std::optional<std::uint64_t>& seed);

@@ -8,12 +8,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 
 #include "tools/faultline/consistency_summary.hpp"
+#include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/load_summary.hpp"
 #include "tools/faultline/outage_summary.hpp"
 #include "tools/faultline/service_summary.hpp"
@@ -427,7 +429,10 @@ std::string run_summary(const Json& result, bool verbose) {
   std::string text =
       fmt::format("{}  (seed {})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
                   result["seed"].get<std::uint64_t>());
-  text += findings_text(findings_of_run(result)) + "\n" + about_strikes(result["strikes"]);
+  const Json& scaled = member_at(result, {"extrapolation"});
+  text.insert(text.size() - 1, extrapolation_line(scaled));
+  text += findings_text(findings_of_run(result)) + "\n" + extrapolation_caveats(scaled) +
+          about_strikes(result["strikes"]);
   add_workloads(text, result, verbose);
   text += warmup_found(result);
   add_services(text, result, verbose);

@@ -13,6 +13,7 @@
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
 
+#include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
@@ -418,7 +419,9 @@ std::string trial_summary(const Json& trials) {
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
                   trials["trials"].get<std::size_t>(), trials["seeds"][0].get<std::uint64_t>());
   const Json means = means_of_trials(trials);
-  text += findings_text(findings_of_run(means)) + "\n";
+  const Json& scaled = member_at(trials, {"extrapolation"});
+  text.insert(text.size() - 1, extrapolation_line(scaled));
+  text += findings_text(findings_of_run(means)) + "\n" + extrapolation_caveats(scaled);
   for (const auto& [name, workload] : trials["workloads"].items()) {
     add_workload(text, name, workload["phases"]);
   }

@@ -1,6 +1,6 @@
 // What pages of several runs say beside their figures: percentiles that hide failed requests, and
 // workloads that were cut short.
-import {escape} from './html.mjs';
+import {escape, folded} from './html.mjs';
 import {isCutShort} from './metrics.mjs';
 import {failuresMark} from './words.mjs';
 
@@ -43,3 +43,21 @@ export const estimateNotes = ({services = {}}) =>
     .filter((note) => String(note).startsWith('latency estimated'))
     .map((note) => `<p class="dim">${escape(`L${String(note).slice(1)}`)}.</p>`)
     .join('');
+
+/**
+ * Marks what is extrapolated from a smaller run, and lists what does not scale.
+ * @param {{extrapolation?: {text: string, caveats: string[], overloaded?: Record<string, string>}}} result
+ * @param {string} [name] of the run, among several
+ */
+export function extrapolationNote({extrapolation}, name) {
+  if (!extrapolation) return '';
+  const {text, caveats, overloaded} = extrapolation;
+  const overload =
+    name && overloaded?.all
+      ? ` <span class="bad">${escape(overloaded.all)} would be overloaded at full size.</span>`
+      : '';
+  const list = caveats.map((caveat) => `<li>${escape(caveat)}.</li>`).join('');
+  return `<p><strong>${escape(name ? `${name}: ${text}` : text)}</strong>${overload}</p>${
+    list && folded(`What does not scale (${caveats.length})`, `<ul>${list}</ul>`)
+  }`;
+}

@@ -66,7 +66,9 @@ class RunFindings {
     const std::optional<Finding> none;
     // Without a fault, the bottleneck is the cause of any failures.
     const auto early = failures_before_faults();
-    const bool overloaded = saturated && (early || member_at(result_, {"faults"}).empty());
+    const bool overloaded =
+        saturated && (early || member_at(result_, {"faults"}).empty() ||
+                      !member_at(result_, {"extrapolation", "overloaded"}).empty());
     std::vector<Finding> found;
     for (const auto& finding :
          {cut_short(), early, overloaded ? limit : none, availability(),
@@ -365,6 +367,15 @@ class RunFindings {
     const auto name = first.at("of").get<std::string>();
     const std::string subject = link ? "the link " + name : name;
     const std::string use = wording::resource_in_use(first);
+    if (!member_at(result_, {"extrapolation", "overloaded", phase}).is_null()) {
+      return Finding{
+          fmt::format("At full size the bottleneck{} is {}: {}. It saturates at about {} "
+                      "requests/s, so the throughput, availability and latency below "
+                      "would not be reached.",
+                      in_phase(phase), subject, use,
+                      wording::rounded(first.at("saturates_at").get<double>(), 2)),
+          Tone::bad, "load", link ? "" : name};
+    }
     if (first.at("saturated").get<bool>()) {
       return Finding{fmt::format("The bottleneck{} is {}: {}.", in_phase(phase), subject, use),
                      Tone::bad, "load", link ? "" : name};

@@ -14,6 +14,7 @@
 #include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/standardized.hpp"
 
 namespace faultline {
@@ -61,7 +62,8 @@ class Hunt {
         registry_(registry),
         progress_(progress),
         folder_(folder_of_file(options.scenario)) {
-    const Document document = Document::read(options.scenario);
+    Document document = Document::read(options.scenario);
+    if (options.scale) document.set("/scale", *options.scale);
     base_ = standardized(document, registry, folder_).root();
     scenario_ = read(document);  // complains with places of the file
     base_.erase("expect");
@@ -72,6 +74,10 @@ class Hunt {
              "none of the faults applies to this scenario (choose others with --faults)");
     }
     for (const std::string& note : file_notes(*scenario_)) progress_.warn(note);
+    if (scenario_->scaled) {
+      progress_.warn(fmt::format("the hunt runs at scale {}, and may miss what takes more nodes",
+                                 scenario_->scaled->scale));
+    }
   }
 
   HuntResult run(const HuntFound& found) {

@@ -19,8 +19,9 @@ struct HuntOptions {
   std::vector<std::string> hazards;    ///< what to throw; empty = the usual
   std::uint64_t seeds = 100;           ///< schedules to try
   std::uint64_t first_seed = 1;
-  std::size_t jobs = 1;         ///< runs at the same time
-  std::size_t shrinking = 300;  ///< the most runs spent on making it smaller
+  std::optional<std::string> scale;  ///< overrides the scenario's
+  std::size_t jobs = 1;              ///< runs at the same time
+  std::size_t shrinking = 300;       ///< the most runs spent on making it smaller
 };
 
 struct HuntResult {

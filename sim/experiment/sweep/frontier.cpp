@@ -9,8 +9,10 @@
 #include <fmt/format.h>
 
 #include "sim/core/trimmed.hpp"
+#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/run/result/extrapolation.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -218,6 +220,13 @@ std::vector<std::uint64_t> frontier_looks(std::uint64_t first, std::uint64_t mos
 
 namespace {
 
+/// A count as it was in the run, before any extrapolation: evidence does not grow with it.
+std::uint64_t count_in_run(const Trial& trial, const Json& count) {
+  const double scale = number_at(trial.outline, {"extrapolation", "scale"});
+  if (std::isnan(scale)) return count.get<std::uint64_t>();
+  return static_cast<std::uint64_t>(std::round(count.get<double>() * scale));
+}
+
 /// The sum of a count over trials; nothing if a trial does not have it.
 std::optional<std::uint64_t> sum_of(const std::vector<Trial>& trials,
                                     const Json::json_pointer& pointer) {
@@ -226,7 +235,7 @@ std::optional<std::uint64_t> sum_of(const std::vector<Trial>& trials,
     if (!trial.measured.contains(pointer)) return std::nullopt;
     const Json& count = trial.measured[pointer];
     if (!count.is_number_unsigned()) return std::nullopt;
-    sum += count.get<std::uint64_t>();
+    sum += count_in_run(trial, count);
   }
   return sum;
 }
@@ -268,7 +277,7 @@ RequestCounts requests_behind(const FigureName& figure, const Trial& trial) {
   if (!figure.pointer.starts_with("/workloads/") || latency.back() != "latency") return {};
   const auto count = [&](const char* name) -> std::uint64_t {
     const auto at = latency.parent_pointer() / name;
-    return trial.measured.contains(at) ? trial.measured[at].get<std::uint64_t>() : 0;
+    return trial.measured.contains(at) ? count_in_run(trial, trial.measured[at]) : 0;
   };
   return {count("operations"), count("ok") + count("degraded")};
 }
@@ -381,6 +390,11 @@ namespace {
 FrontierVerdict judge_bound(const FrontierBound& bound, const std::vector<Trial>& trials,
                             double confidence, PooledLatencies& pool) {
   if (is_cut_short(bound.figure, trials)) return FrontierVerdict::cut_short;
+  const std::string phase = steps_of(bound.figure.pointer).value().at(3);
+  const auto overloads = [&](const Trial& trial) {
+    return !overloaded_at_full_size(member_at(trial.outline, {"extrapolation"}), phase).empty();
+  };
+  if (std::ranges::any_of(trials, overloads)) return FrontierVerdict::fails;
   const auto estimate = estimate_of_bound(bound, trials, confidence, &pool);
   if (!estimate) return FrontierVerdict::undecided;
   const auto quantile = quantile_named(Json::json_pointer(bound.figure.pointer));

@@ -10,6 +10,7 @@
 #include "sim/core/escape.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 
 namespace faultline {
 namespace {
@@ -119,6 +120,7 @@ Json sweep_head(const SweepPlan& plan) {
                {"figures", charted},
                {"parameters", Json::array()},
                {"base", Json::object()}};
+  if (base.scaled) head["extrapolation"] = extrapolation_of(base);
   if (!base.warmup_detection.is_null()) {
     head["warmup"] = seconds(base.warmup);
     head["warmup_detection"] = base.warmup_detection;

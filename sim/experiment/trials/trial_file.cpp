@@ -57,6 +57,7 @@ Json outline_of(const Json& result) {
   for (const auto& [name, check] : result["checks"].items()) {
     if (check.contains("service")) outline["checks"][name]["service"] = check["service"];
   }
+  if (result.contains("extrapolation")) outline["extrapolation"] = result["extrapolation"];
   return outline;
 }
 

@@ -214,7 +214,8 @@ Estimate middle_trial(std::vector<double> values, double confidence) {
 Estimate within_range(Estimate estimate, std::string_view name) {
   if (!std::isfinite(estimate.low)) return estimate;
   estimate.low = std::max(estimate.low, 0.0);
-  if (is_share(name)) estimate.high = std::min(estimate.high, 1.0);
+  // An extrapolated utilisation may be above 1.
+  if (is_share(name) && estimate.value <= 1 + 1e-3) estimate.high = std::min(estimate.high, 1.0);
   return estimate;
 }
 
@@ -243,6 +244,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
     summary["warmup"] = seconds(scenario.warmup);
     summary["warmup_detection"] = scenario.warmup_detection;
   }
+  if (scenario.scaled) summary["extrapolation"] = trials.front().outline["extrapolation"];
   const std::vector<const Trial*> pointers = pointers_to(trials);
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;

@@ -28,7 +28,7 @@ std::size_t position_in(const Figures& figures, const EventKind& kind) {
 }  // namespace
 
 Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
-                   std::vector<Phase> phases, Duration interval)
+                   std::vector<Phase> phases, Duration interval, std::vector<double> load_factors)
     : simulation_(simulation),
       services_(std::move(services)),
       phases_(std::move(phases)),
@@ -38,7 +38,7 @@ Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
       traffic_at_edge_(services_.size()),
       host_samples_(simulation.topology().hosts.size()),
       usage_(simulation, phases_.size()),
-      service_usage_(simulation, services_, phases_.size()),
+      service_usage_(simulation, services_, phases_.size(), std::move(load_factors)),
       service_connections_(phases_.size()),
       workload_connections_(phases_.size()),
       lost_writes_(services_.size()) {

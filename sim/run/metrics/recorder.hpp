@@ -40,7 +40,7 @@ class Recorder : public Observer {
   static constexpr std::size_t most_events = 1000;
 
   Recorder(Simulation& simulation, std::vector<Service*> services, std::vector<Phase> phases,
-           Duration interval);
+           Duration interval, std::vector<double> load_factors);
 
   void event(Time at, EndpointId node, const EventKind& kind, std::uint64_t number) override;
   void holds(EndpointId node, Key key, Value value) override;

@@ -4,6 +4,8 @@
 #include <string>
 #include <variant>
 
+#include "sim/scenario/reader/scale_down.hpp"
+
 namespace faultline {
 namespace {
 
@@ -16,10 +18,11 @@ Json workload_in_diagram(const Scenario& scenario, const WorkloadSettings& workl
   Json json = {{"target", workload.target}, {"regions", Json::array()}, {"rate", nullptr}};
   for (const auto region : regions) json["regions"].push_back(scenario.topology.regions[region]);
   if (workload.type != nullptr) return json;
+  const double scale = scenario.scaled ? scenario.scaled->scale : 1;
   if (const auto* open = std::get_if<PoissonArrivals>(&workload.arrivals))
-    json["rate"] = open->rate;
+    json["rate"] = open->rate / scale;
   if (const auto* even = std::get_if<ConstantArrivals>(&workload.arrivals)) {
-    json["rate"] = even->rate;
+    json["rate"] = even->rate / scale;
   }
   return json;
 }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
+#include "sim/run/result/extrapolation.hpp"
 
 namespace faultline {
 namespace {
@@ -60,6 +61,12 @@ std::string missing_evidence(const Scenario& scenario, const Expectation& expect
                              const Json& result) {
   // A violation that was found stands, however short the run.
   if (!expectation.check.empty() && expectation.verdict != "valid") return {};
+  const std::string overloaded =
+      overloaded_at_full_size(result.value("extrapolation", Json()), expectation.phase);
+  if (!overloaded.empty() && expectation.check.empty() &&
+      !expectation.metric.ends_with("_utilisation")) {
+    return overloaded + " would be overloaded at full size, which the smaller run does not show";
+  }
   double until = result["duration"];
   for (const Json& phase : result["phases"]) {
     if (phase["name"] == expectation.phase) until = phase["to"];

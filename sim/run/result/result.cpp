@@ -15,6 +15,7 @@
 #include "sim/run/result/consistency.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/expectations.hpp"
+#include "sim/run/result/extrapolation.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/monitor_json.hpp"
 #include "sim/run/result/outage_figures.hpp"
@@ -120,6 +121,7 @@ class Analyst {
     result["checks"] = std::move(checks_);
     result["consistency"] = std::move(consistency_);
     result["measured"] = std::move(measured_);
+    extrapolate(scenario_, analysis_);
     result["expectations"] = judge_expectations(scenario_, result, analysis_.expectations_met);
     result["events"] = events();
     result["events_omitted"] = run_.recorder().events_dropped() + run_.recorder().events().size() -

@@ -51,9 +51,10 @@ class ServiceUsage::LoadBuilder {
 };
 
 ServiceUsage::ServiceUsage(Simulation& simulation, std::vector<Service*> services,
-                           std::size_t phases)
+                           std::size_t phases, std::vector<double> load_factors)
     : simulation_(simulation),
       services_(services.size()),
+      load_factors_(std::move(load_factors)),
       loads_(phases + 1, std::vector<ServiceLoad>(services.size())) {
   for (std::size_t service = 0; service < services.size(); ++service) {
     for (std::size_t node = 0; node < services[service]->size(); ++node) {
@@ -97,7 +98,8 @@ std::vector<ServiceLoad> ServiceUsage::measure(const Snapshot& from, const Snaps
       const ResourceUse& before = from.nodes[i].use;
       const ResourceUse& after = to.nodes[i].use;
       if (after.thread_seconds <= before.thread_seconds) continue;
-      const double busy = std::min(1.0, (after.busy_thread_seconds - before.busy_thread_seconds) /
+      const double busy = load_factors_[nodes_[i].service] *
+                          std::min(1.0, (after.busy_thread_seconds - before.busy_thread_seconds) /
                                             (after.thread_seconds - before.thread_seconds));
       builders[nodes_[i].service].add_place(busy, busy);
       builders[nodes_[i].service].add_peak(busy, {});
@@ -127,25 +129,33 @@ void ServiceUsage::measure_hosts(Resource resource, const Snapshot& from, const 
                                 ? to.nodes[next].core_seconds - from.nodes[next].core_seconds
                                 : length;
     const double busy = used_of_host(to.nodes[next]) - used_of_host(from.nodes[next]);
-    const double utilisation = capacity > 0 ? std::min(1.0, busy / capacity) : 0;
-    double total = utilisation;
+    double utilisation = capacity > 0 ? std::min(1.0, busy / capacity) : 0;
     double amount = 0;
+    double at_full_size = 0;  // the same times the load factors
+    std::vector<double> batched;
     shares.clear();
     for (; next < nodes_.size() && nodes_[next].endpoint->host() == host; ++next) {
       if (shares.empty() || shares.back().service != nodes_[next].service) {
         shares.push_back({nodes_[next].service, 0});
       }
       const double used = used_by_node(to.nodes[next]) - used_by_node(from.nodes[next]);
-      shares.back().amount += used;
+      const double factor = load_factors_[nodes_[next].service];
+      shares.back().amount += used * factor;
       amount += used;
+      at_full_size += used * factor;
       if (resource != Resource::disk) continue;
-      total -= batched_sync_seconds(from.nodes[next].use, to.nodes[next].use, length) / length;
+      batched.push_back(
+          factor * batched_sync_seconds(from.nodes[next].use, to.nodes[next].use, length) / length);
     }
+    if (amount > 0) utilisation *= at_full_size / amount;
+    double total = utilisation;
+    for (const double of_node : batched) total -= of_node;
+    utilisation = std::min(utilisation, std::max(1.0, total));  // batches grow instead
     std::vector<std::size_t> others;
     const HostShare largest = std::ranges::max(shares, {}, &HostShare::amount);
     for (const HostShare& share : shares) {
       const double part =
-          amount > 0 ? share.amount / amount : 1 / static_cast<double>(shares.size());
+          amount > 0 ? share.amount / at_full_size : 1 / static_cast<double>(shares.size());
       builders[share.service].add_place(utilisation * part, total);
       if (share.service != largest.service && part >= 0.1) others.push_back(share.service);
     }

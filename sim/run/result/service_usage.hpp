@@ -35,7 +35,9 @@ using ServiceLoad = std::array<ResourceLoad, all_resources.size()>;
 
 class ServiceUsage {
  public:
-  ServiceUsage(Simulation& simulation, std::vector<Service*> services, std::size_t phases);
+  /// `load_factors`: by service, what its use of a host is multiplied by (scale_down.hpp).
+  ServiceUsage(Simulation& simulation, std::vector<Service*> services, std::size_t phases,
+               std::vector<double> load_factors);
 
   /// As Usage::close_phase().
   void close_phase(std::size_t phase);
@@ -68,6 +70,7 @@ class ServiceUsage {
 
   Simulation& simulation_;
   std::size_t services_;
+  std::vector<double> load_factors_;
   std::vector<NodePlace> nodes_;  ///< by host, then by service
   Snapshot first_;
   Snapshot latest_;

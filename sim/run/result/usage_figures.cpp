@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/engine/link_meter.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 
 namespace faultline {
 
@@ -48,7 +49,10 @@ Json figures_of_links(const Run& run) {
   const LinkMeter& meter = link_meter_of(const_cast<Run&>(run).simulation());
   Json all = Json::object();
   for (std::size_t phase = 0; phase <= run.phases().size(); ++phase) {
-    for (const auto& [path, bytes] : run.recorder().usage().links(phase)) {
+    for (const auto& [path, sent] : run.recorder().usage().links(phase)) {
+      const auto& scaled = run.scenario().scaled;
+      const Bytes bytes =
+          scaled ? static_cast<Bytes>(static_cast<double>(sent) / scaled->scale) : sent;
       const std::string name = topology.regions[path.first] + " > " + topology.regions[path.second];
       const double rate = static_cast<double>(bytes) / phase_length(run, phase);
       const auto bandwidth = bandwidths.find(path);

@@ -12,6 +12,7 @@
 #include "sim/scenario/reader/platform_use.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/region_latency.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
 #include "sim/scenario/reader/standardized.hpp"
 #include "sim/scenario/reader/tables.hpp"
@@ -109,6 +110,7 @@ void read_all(Reading& reading, const Located& whole) {
     reading.fill("/name", scenario.name);
   }
   if (const auto at = root.take(max_events_key)) reading.whole_number(*at, 1, largest_max_events);
+  if (const auto at = root.take(scale_key)) reading.number(*at, Unit::fraction, min_scale, 1);
   read_length(reading);
   read_warmup(reading, root);
   read_topology(reading, root);
@@ -145,7 +147,6 @@ void conclude(Reading& reading, const std::string& folder) {
   }
   if (!reading.clean()) throw BadInput(reading.take_problems());
   reading.finish();
-  announce_demand(scenario);
   add_file_notes(scenario, reading.notes_on_files);
   note_shared_hosts(scenario);
   if (std::string note = estimates_note(scenario.as_run); !note.empty()) {
@@ -165,7 +166,7 @@ Document standardized(Document document, const Registry& registry, const std::st
   return document;
 }
 
-Scenario read_scenario(const Document& document, const Registry& registry,
+Scenario read_unscaled(const Document& document, const Registry& registry,
                        const std::string& folder) {
   Scenario scenario;
   Reading reading(document, registry, folder, scenario);
@@ -179,6 +180,14 @@ Scenario read_scenario(const Document& document, const Registry& registry,
   Reading again(standard, registry, folder, scenario);
   read_whole(again);
   conclude(again, folder);
+  return scenario;
+}
+
+Scenario read_scenario(const Document& document, const Registry& registry,
+                       const std::string& folder) {
+  Scenario scenario =
+      scale_down(read_unscaled(document, registry, folder), document, registry, folder);
+  announce_demand(scenario);
   return scenario;
 }
 

@@ -214,6 +214,10 @@ const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
 /// does. Precondition: what is behind the service is settled.
 ServiceView preview(const Reading& reading, const ServiceSettings& service);
 
+/// read_scenario() without the effect of "scale", and before announce_demand().
+Scenario read_unscaled(const Document& document, const Registry& registry,
+                       const std::string& folder);
+
 /// Calls Model::expect_demand() of every service. Precondition: the scenario is valid.
 void announce_demand(Scenario& scenario);
 

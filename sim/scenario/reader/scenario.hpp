@@ -43,6 +43,8 @@ struct SweepSettings {
   std::uint64_t trials = 10;   ///< of each point
 };
 
+struct ScaledDown;
+
 struct Scenario {
   std::string name;
   std::string description;
@@ -68,6 +70,8 @@ struct Scenario {
   std::map<std::string, std::string> files;  ///< that it reads: their paths, by what it calls them
   /// The scenario as run: the file with overrides applied and all defaults filled in.
   Json as_run;
+  /// Null at full size. Otherwise only `as_run` describes the full size (scale_down.hpp).
+  std::shared_ptr<const ScaledDown> scaled;
 };
 
 /// The position of the service that a workload asks.

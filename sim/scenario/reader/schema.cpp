@@ -7,6 +7,7 @@
 #include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/presets.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 #include "sim/scenario/reader/tables.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -540,6 +541,10 @@ Json schema_of(const Registry& registry) {
        {max_events_key,
         described({{"type", "integer"}, {"minimum", 1}},
                   "stop the run after this many events; default: stop it if it will not end")},
+       {scale_key,
+        described(
+            {{"type", Json::array({"number", "string"})}, {"minimum", min_scale}, {"maximum", 1}},
+            "run this fraction of the load, nodes and shards, and extrapolate to full size")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",

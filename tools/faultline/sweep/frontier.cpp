@@ -5,9 +5,11 @@
 
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier_search.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
 
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
 #include "tools/faultline/sweep/summary.hpp"
@@ -50,7 +52,14 @@ class FrontierPrinter {
       : plan_(plan), options_(options), search_(search), question_(search.question()) {}
 
   int say(const Json& result) {
+    const Json scaled =
+        extrapolation_of(result["answer"].is_null()
+                             ? plan_.base()
+                             : plan_.scenario(result["answer"]["point"].get<std::uint64_t>()));
     const std::string caveats =
+        extrapolation_line(scaled) + extrapolation_caveats(scaled) +
+        (scaled.is_null() ? ""
+                          : "a point also fails if anything would be overloaded at full size\n") +
         shared_host_warnings(plan_.base()) + sweep_caveats(search_.database());
     if (options_.json) {
       print_json(result);

@@ -12,9 +12,11 @@
 #include "sim/experiment/sweep/results.hpp"
 #include "sim/experiment/sweep/sweep.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 
 #include "tools/faultline/browser.hpp"
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/help.hpp"
 #include "tools/faultline/sweep/summary.hpp"
 #include "tools/faultline/warmups.hpp"
@@ -25,6 +27,8 @@ namespace {
 void print_sweep(const SweepPlan& plan, const SweepCommandOptions& options,
                  const std::set<std::uint64_t>& left_out, Sweep& sweep) {
   constexpr std::size_t most_rows = 60;  // more than a screen is for `query`
+  const Json scaled = extrapolation_of(plan.base());
+  fmt::print("{}{}", extrapolation_line(scaled), extrapolation_caveats(scaled));
   fmt::print("{}{}", sweep_summary(sweep.database(), most_rows), warmup_found(sweep_head(plan)));
   const SweepSettings& settings = plan.settings();
   if (settings.plan == SweepPlanKind::latin_hypercube && plan.points() < settings.points) {

@@ -1,6 +1,6 @@
 // The page of several scenarios, side by side: a run of each, or many trials and what differs in
 // them beyond chance.
-import {cutShortInTrials, cutShortNote, withFootnote} from '../caveats.mjs';
+import {cutShortInTrials, cutShortNote, withFootnote, extrapolationNote} from '../caveats.mjs';
 import {namesIn, unitOf} from '../charts/differences.mjs';
 import {spoken} from '../charts/promises.mjs';
 import {aboutRepeats, escape, faults, figures, folded, notDrawn, page, table} from '../html.mjs';
@@ -305,6 +305,7 @@ ${faultsOf(runs)}
 ${topicSections(named.others, findings, {consistency: {below: classes(runs) + checks}})}
 ${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
 <footer>${notDrawn(charts)}</footer>`;
-  const body = `<h1>${escape(title)}</h1>\n${findingsList(findings, charts, rest)}\n${rest}`;
+  const scaled = runs.map(({result}, i) => extrapolationNote(result, names[i])).join('');
+  const body = `<h1>${escape(title)}</h1>${scaled}\n${findingsList(findings, charts, rest)}\n${rest}`;
   return page(title, body, charts, runtime);
 }

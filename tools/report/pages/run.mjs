@@ -1,5 +1,5 @@
 // The page of a run; of a run that is the first of several trials, all trials' figures.
-import {cutShortInTrials, cutShortNote, estimateNotes} from '../caveats.mjs';
+import {cutShortInTrials, cutShortNote, estimateNotes, extrapolationNote} from '../caveats.mjs';
 import {escape, faults, folded, notDrawn, page, table} from '../html.mjs';
 import {bottleneckPhase, resources} from '../resources.mjs';
 import {
@@ -187,7 +187,7 @@ ${diagram ? faults(result) : ''}
 ${notDrawn(charts)}
 </footer>`;
   const body = `<h1>${escape(result.scenario)}</h1>
-<p class="dim">${escape(result.description)}</p>
+<p class="dim">${escape(result.description)}</p>${extrapolationNote(result)}
 ${findingsList(findings, charts, rest)}${estimateNotes(result)}
 ${rest}`;
   return page(result.scenario, body, charts, runtime, diagram ?? {});

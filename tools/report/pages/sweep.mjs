@@ -1,5 +1,5 @@
 // The page of a sweep: its points with the main figures, and what they say of the parameters.
-import {cutShortNote, withFootnote} from '../caveats.mjs';
+import {cutShortNote, withFootnote, extrapolationNote} from '../caveats.mjs';
 import {judged, objectives} from '../charts/pareto.mjs';
 import {escape, figures, notDrawn, page, table} from '../html.mjs';
 import {metricOf} from '../metrics.mjs';
@@ -121,7 +121,7 @@ export function sweepPage(sweep, charts, runtime) {
     phasesShown(figuresOf).map((phase) => pointsTable(sweep, workload, phase)),
   );
   const body = `<h1>${escape(title)}</h1>
-<p>${escape(about)}</p>
+<p>${escape(about)}</p>${extrapolationNote(sweep)}
 <p class="dim">${counted(sweep.points.length, 'point')}, ${plans[sweep.plan] ?? escape(sweep.plan)}; ${trials}.${seedsOf(sweep)}</p>
 ${parametersList(sweep)}
 ${caveats(sweep)}${conclusion(sweep, charts)}

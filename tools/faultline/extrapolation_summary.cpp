@@ -1,0 +1,22 @@
+#include "tools/faultline/extrapolation_summary.hpp"
+
+#include "tools/faultline/terminal.hpp"
+
+namespace faultline {
+
+std::string extrapolation_line(const Json& extrapolation, const std::string& lead) {
+  if (extrapolation.is_null()) return "";
+  return terminal::tinted(terminal::paragraph(lead + extrapolation["text"].get<std::string>(), ""),
+                          terminal::Tone::strong);
+}
+
+std::string extrapolation_caveats(const Json& extrapolation) {
+  if (extrapolation.is_null() || extrapolation["caveats"].empty()) return "";
+  std::string text = "what does not scale\n";
+  for (const Json& caveat : extrapolation["caveats"]) {
+    text += terminal::paragraph(caveat.get<std::string>() + ".", "  - ");
+  }
+  return text + "\n";
+}
+
+}  // namespace faultline
