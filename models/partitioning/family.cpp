@@ -26,7 +26,7 @@ class ShardScaling final : public ScenarioRules {
     out.shards = !has("joins_at") && !has("leaves_at") &&
                  value("partitioner") != ParameterValue(std::string("geographic"));
     out.factors = {{"keys", context.scale}, {"move_rate", context.scale}};
-    if (has("key_ranges")) {
+    if (value("key_ranges") != ParameterValue(std::string())) {
       out.refusal = "\"key_ranges\" names keys that the smaller run does not have (remove it)";
     }
   }

@@ -311,7 +311,13 @@ class Shrinker {
       return read_unscaled(Document::parse(root.dump(), document_.name()), registry_, folder);
     } catch (const BadInput& error) {
       for (const Problem& problem : error.problems()) {
-        refuse(problem.pointer, fmt::format("at scale {}: {}", scale_, problem.message));
+        std::string message = problem.message;
+        // The name was valid at full size, so it is no misspelling.
+        if (const auto hint = message.find("(did you mean"); hint != std::string::npos) {
+          message.resize(hint);
+          message += "(the smaller run keeps only the first ones: name one of those)";
+        }
+        refuse(problem.pointer, fmt::format("at scale {}: {}", scale_, message));
       }
       throw BadInput(std::move(problems_));
     }

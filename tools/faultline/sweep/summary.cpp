@@ -201,6 +201,18 @@ std::string sweep_caveats(const Database& tables) {
     text += cut_short_line(cut_short.text(0),
                            fmt::format("in {} of {} runs", cut_short.whole(1), cut_short.whole(2)));
   }
+  // Only an extrapolated utilisation exceeds 1.
+  Statement overloaded = tables.prepare(
+      "SELECT subject, group_concat(DISTINCT point) FROM sweep CROSS JOIN estimates WHERE name = "
+      "'plan' AND json_extract(sweep.value, '$.scenario.scale') IS NOT NULL AND kind = 'service' "
+      "AND metric LIKE '%utilisation' AND estimates.value > 1.001 GROUP BY subject");
+  while (overloaded.step()) {
+    text += terminal::paragraph(
+        fmt::format("{} would be overloaded at full size, so these points would not reach their "
+                    "metrics: {}",
+                    overloaded.text(0), overloaded.text(1)),
+        "");
+  }
   Statement resumed = tables.prepare("SELECT value FROM sweep WHERE name = 'resumed_by'");
   if (resumed.step()) {
     text += fmt::format(

@@ -110,6 +110,9 @@ function caveats(sweep) {
 const seedsOf = ({parameters}) =>
   parameters.some(({pointer}) => pointer === '/seed') ? '' : ' All points have the same seeds.';
 
+const overloadHint =
+  '<p class="dim">A point would not reach its metrics if a utilisation exceeds 100 % there; sweep.sqlite has those of the services.</p>';
+
 export function sweepPage(sweep, charts, runtime) {
   const title = `${sweep.sweep}: a sweep`;
   const about = sweep.scenario === sweep.sweep ? '' : (sweep.scenario ?? '');
@@ -121,7 +124,7 @@ export function sweepPage(sweep, charts, runtime) {
     phasesShown(figuresOf).map((phase) => pointsTable(sweep, workload, phase)),
   );
   const body = `<h1>${escape(title)}</h1>
-<p>${escape(about)}</p>${extrapolationNote(sweep)}
+<p>${escape(about)}</p>${extrapolationNote(sweep)}${sweep.extrapolation ? overloadHint : ''}
 <p class="dim">${counted(sweep.points.length, 'point')}, ${plans[sweep.plan] ?? escape(sweep.plan)}; ${trials}.${seedsOf(sweep)}</p>
 ${parametersList(sweep)}
 ${caveats(sweep)}${conclusion(sweep, charts)}
