@@ -6,6 +6,7 @@
 
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/exact_operations.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/workload/population.hpp"
 
 namespace faultline {
@@ -99,7 +100,8 @@ void Run::build_services() {
     }
     services_[i]->set_upstreams(upstreams, keepers[i]);
   }
-  recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_);
+  recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_,
+                                         load_factors(scenario_));
   world_.observer = recorder_.get();
   if (can_lose_writes(scenario_)) recorder_->watch_writes(exact_operations_of(scenario_));
   injector_ = std::make_unique<FaultInjector>(*simulation_, services, scenario_.faults, spans_);

@@ -1,6 +1,6 @@
 // What pages of several runs say beside their figures: percentiles that hide failed requests, and
 // workloads that were cut short.
-import {escape} from './html.mjs';
+import {escape, folded} from './html.mjs';
 import {isCutShort} from './metrics.mjs';
 import {failuresMark} from './words.mjs';
 
@@ -52,3 +52,21 @@ export const largeRunNote = ({scenario, sampling}) =>
   sampling
     ? `<p class="dim">"${escape(scenario)}" is a large run (${sampling.operations.toLocaleString('en-US')} operations): latency percentiles are within ${(100 * sampling.quantile_error).toFixed(1)} % of their exact values.</p>`
     : '';
+
+/**
+ * Marks what is extrapolated from a smaller run, and lists what does not scale.
+ * @param {{extrapolation?: {text: string, caveats: string[], overloaded?: Record<string, string>}}} result
+ * @param {string} [name] of the run, among several
+ */
+export function extrapolationNote({extrapolation}, name) {
+  if (!extrapolation) return '';
+  const {text, caveats, overloaded} = extrapolation;
+  const overload =
+    name && overloaded?.all
+      ? ` <span class="bad">${escape(overloaded.all)} would be overloaded at full size.</span>`
+      : '';
+  const list = caveats.map((caveat) => `<li>${escape(caveat)}.</li>`).join('');
+  return `<p><strong>${escape(name ? `${name}: ${text}` : text)}</strong>${overload}</p>${
+    list && folded(`What does not scale (${caveats.length})`, `<ul>${list}</ul>`)
+  }`;
+}

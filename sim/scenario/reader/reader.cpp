@@ -13,6 +13,7 @@
 #include "sim/scenario/reader/platform_use.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/region_latency.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
 #include "sim/scenario/reader/standardized.hpp"
 #include "sim/scenario/reader/tables.hpp"
@@ -113,6 +114,7 @@ void read_all(Reading& reading, const Located& whole) {
   if (const auto at = root.take(exact_operations_key)) {
     reading.whole_number(*at, 1, std::numeric_limits<OperationId>::max());
   }
+  if (const auto at = root.take(scale_key)) reading.number(*at, Unit::fraction, min_scale, 1);
   read_length(reading);
   read_warmup(reading, root);
   read_topology(reading, root);
@@ -149,7 +151,6 @@ void conclude(Reading& reading, const std::string& folder) {
   }
   if (!reading.clean()) throw BadInput(reading.take_problems());
   reading.finish();
-  announce_demand(scenario);
   add_file_notes(scenario, reading.notes_on_files);
   note_shared_hosts(scenario);
   if (std::string note = estimates_note(scenario.as_run); !note.empty()) {
@@ -169,7 +170,7 @@ Document standardized(Document document, const Registry& registry, const std::st
   return document;
 }
 
-Scenario read_scenario(const Document& document, const Registry& registry,
+Scenario read_unscaled(const Document& document, const Registry& registry,
                        const std::string& folder) {
   Scenario scenario;
   Reading reading(document, registry, folder, scenario);
@@ -183,6 +184,14 @@ Scenario read_scenario(const Document& document, const Registry& registry,
   Reading again(standard, registry, folder, scenario);
   read_whole(again);
   conclude(again, folder);
+  return scenario;
+}
+
+Scenario read_scenario(const Document& document, const Registry& registry,
+                       const std::string& folder) {
+  Scenario scenario =
+      scale_down(read_unscaled(document, registry, folder), document, registry, folder);
+  announce_demand(scenario);
   return scenario;
 }
 

@@ -8,6 +8,7 @@
 #include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/presets.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 #include "sim/scenario/reader/tables.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -547,6 +548,10 @@ Json schema_of(const Registry& registry) {
                    {"maximum", std::numeric_limits<OperationId>::max()},
                    {"default", default_exact_operations}},
                   "above this many operations, quantiles are approximate and checks are sampled")},
+       {scale_key,
+        described(
+            {{"type", Json::array({"number", "string"})}, {"minimum", min_scale}, {"maximum", 1}},
+            "run this fraction of the load, nodes and shards, and extrapolate to full size")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",

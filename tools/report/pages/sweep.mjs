@@ -1,5 +1,5 @@
 // The page of a sweep: its points with the main figures, and what they say of the parameters.
-import {cutShortNote, withFootnote} from '../caveats.mjs';
+import {cutShortNote, withFootnote, extrapolationNote} from '../caveats.mjs';
 import {judged, objectives} from '../charts/pareto.mjs';
 import {escape, figures, notDrawn, page, table} from '../html.mjs';
 import {metricOf} from '../metrics.mjs';
@@ -111,6 +111,9 @@ function caveats(sweep) {
 const seedsOf = ({parameters}) =>
   parameters.some(({pointer}) => pointer === '/seed') ? '' : ' All points have the same seeds.';
 
+const overloadHint =
+  '<p class="dim">A point would not reach its metrics if a utilisation exceeds 100 % there; sweep.sqlite has those of the services.</p>';
+
 export function sweepPage(sweep, charts, runtime) {
   const title = `${sweep.sweep}: a sweep`;
   const about = sweep.scenario === sweep.sweep ? '' : (sweep.scenario ?? '');
@@ -122,7 +125,7 @@ export function sweepPage(sweep, charts, runtime) {
     phasesShown(figuresOf).map((phase) => pointsTable(sweep, workload, phase)),
   );
   const body = `<h1>${escape(title)}</h1>
-<p>${escape(about)}</p>
+<p>${escape(about)}</p>${extrapolationNote(sweep)}${sweep.extrapolation ? overloadHint : ''}
 <p class="dim">${counted(sweep.points.length, 'point')}, ${plans[sweep.plan] ?? escape(sweep.plan)}; ${trials}.${seedsOf(sweep)}</p>
 ${parametersList(sweep)}
 ${caveats(sweep)}${conclusion(sweep, charts)}
