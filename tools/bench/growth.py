@@ -1,0 +1,292 @@
+#!/usr/bin/python3
+"""How the CPU time and the peak memory of a whole `faultline run` grow with its size.
+
+    growth.py PROGRAM [ROW ...] [--baseline PROGRAM] [--events PROGRAM]
+
+A row named after a family of models runs one scenario with 20,000, 200,000 and 2,000,000
+operations. The other rows are listed below. Without ROW, all but `memory-50m` are measured. Short
+runs are repeated, and their median counts. Exit status 0 if every measured target is met, else 1.
+"""
+
+import argparse
+import functools
+import json
+import os
+import resource
+import statistics
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from table import print_table
+
+Json = dict[str, Any]
+ROOT = Path(__file__).resolve().parents[2]
+
+FAMILY_OPERATIONS = 20_000
+MAX_TENFOLD_TIME = 12
+# Memory may grow until a run is large, at 1,200,000 operations: 6 times the middle size.
+MAX_TENFOLD_MEMORY = 6
+MAX_REPEATS = 5
+REPEAT_FOR_SECONDS = 3
+MAX_CPU_SECONDS = 900
+
+STORE = {"model": "quorum", "nodes": 3}
+KAFKA = {"preset": "kafka", "nodes": 3, "partitions": 4}
+APP = {"model": "microservice", "nodes": 3, "work": "exponential(1ms)"}
+KEYS = {"keys": {"zipfian": 0.99, "count": 10_000}}
+
+# By folder of models/: the services, of which the first is the clients' target, and the workload.
+FAMILIES: dict[str, tuple[Json, Json]] = {
+    "caching": ({"cache": {"model": "cache", "nodes": 1, "entries": 1000, "upstream": "store"},
+                 "store": STORE}, KEYS | {"mix": {"get": 9, "put": 1}}),
+    "messaging": ({"kafka": KAFKA, "worker": {"model": "worker", "nodes": 2, "upstream": "kafka",
+                                              "work": "0.1ms"}}, {"produce": {}}),
+    "naming": ({"name": {"model": "dns", "ttl": "1s", "upstream": "app"}, "app": APP}, {}),
+    "partitioning": ({"router": {"model": "sharded", "upstream": "shards"},
+                      "shards": {"model": "raft", "nodes": 3, "copies": 4}}, KEYS),
+    "replication": ({"store": {"model": "raft", "nodes": 3}}, KEYS),
+    "serving": ({"balancer": {"model": "load_balancer", "nodes": 1, "upstream": "app"},
+                 "app": APP}, {}),
+    "streaming": ({"kafka": KAFKA,
+                   "job": {"model": "stream_processor", "nodes": 2, "upstream": "kafka"}},
+                  {"produce": {}}),
+    "transactions": ({"store": {"model": "atomic_commit", "nodes": 3}},
+                     {"mix": {"transaction": 1}, "transaction": {"keys": 2, "writes": 1},
+                      "keys": {"uniform": True, "count": 10_000}}),
+}
+
+
+class NotMeasured(Exception):
+    """Why a run gave no figure."""
+
+
+@dataclass
+class Cost:
+    """Of one command, with the processes that it started."""
+    seconds: float
+    megabytes: float
+    operations: int = 0
+    events: int = 0
+
+
+def run_once(command: list[str]) -> tuple[Json, Cost]:
+    """The JSON that the command printed, and what it took."""
+    def limit_cpu() -> None:
+        resource.setrlimit(resource.RLIMIT_CPU, (MAX_CPU_SECONDS, MAX_CPU_SECONDS))
+
+    with subprocess.Popen(command, stdout=subprocess.PIPE, preexec_fn=limit_cpu) as process:
+        assert process.stdout is not None
+        output = process.stdout.read()
+        _, status, usage = os.wait4(process.pid, 0)
+        process.returncode = os.waitstatus_to_exitcode(status)
+    if process.returncode != 0:
+        raise NotMeasured(f"exit status {process.returncode}")
+    return json.loads(output), Cost(usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024 / 1e6)
+
+
+def run_repeatedly(command: list[str]) -> tuple[Json, Cost]:
+    """As run_once(), with the median time."""
+    times: list[float] = []
+    while True:
+        output, cost = run_once(command)
+        times.append(cost.seconds)
+        if len(times) == MAX_REPEATS or sum(times) > REPEAT_FOR_SECONDS:
+            return output, Cost(statistics.median(times), cost.megabytes)
+
+
+def stored(name: str, longer: float = 1, faster: float = 1) -> Json:
+    """A scenario of scenarios/ with a multiple of its duration and of its request rates."""
+    scenario: Json = json.loads((ROOT / "scenarios" / f"{name}.json").read_text(encoding="utf-8"))
+    scenario.pop("expect", None)
+    scenario["duration"] = f"{float(scenario['duration'].removesuffix('s')) * longer}s"
+    for workload in scenario["workloads"].values():
+        rate = float(workload["arrivals"]["poisson"].removesuffix("/s"))
+        workload["arrivals"]["poisson"] = f"{rate * faster}/s"
+    return scenario
+
+
+def steady(services: Json, workload: Json, operations: int, rate: float = 1000) -> Json:
+    """A scenario without faults, with about that many operations."""
+    clients = {"target": next(iter(services)), "arrivals": {"poisson": f"{rate}/s"}}
+    return {"duration": f"{operations / rate}s", "settle": "2s",
+            "topology": {"regions": {"here": 12}}, "services": services,
+            "workloads": {"clients": clients | workload}}
+
+
+# What was measured, its value, and the most that it may be.
+Target = tuple[str, float, float]
+
+
+class Growth:
+    """Measures rows. `shrink` divides the load of every run."""
+
+    def __init__(self, program: Path, events: Path | None, baseline: Path | None,
+                 shrink: float = 1) -> None:
+        self.program, self.events, self.baseline, self.shrink = program, events, baseline, shrink
+        self.costs: dict[str, Cost] = {}
+
+    def run(self, label: str, scenario: Json, program: Path | None = None,
+            writes: bool = False) -> Cost:
+        """One whole run, measured once for each label. With `writes`, it has --out."""
+        if label not in self.costs:
+            with tempfile.TemporaryDirectory() as folder:
+                path = Path(folder) / "scenario.json"
+                path.write_text(json.dumps(scenario | {"name": label}), encoding="utf-8")
+                out = ["--out", f"{folder}/out", "--no-history", "--no-report"] if writes else []
+                result, cost = run_repeatedly(
+                    [str(program or self.program), "run", str(path), "--json", *out])
+            workloads = result["workloads"].values()
+            if any(workload["ended_early"] for workload in workloads):
+                raise NotMeasured("reached max_operations")
+            cost.operations = sum(each["phases"]["all"]["operations"] for each in workloads)
+            cost.events = result["engine"]["events"]
+            self.costs[label] = cost
+        return self.costs[label]
+
+    def sized(self, operations: int) -> int:
+        return round(operations / self.shrink)
+
+    def variant(self, name: str, longer: float = 1, faster: float = 1) -> Cost:
+        label = name + "".join(f", {factor:.3g} x {what}" for what, factor in
+                               [("duration", longer), ("rate", faster)] if factor != 1)
+        return self.run(label, stored(name, longer, faster / self.shrink))
+
+    def family(self, name: str) -> Iterator[Target]:
+        if name not in FAMILIES:
+            raise NotMeasured("no scenario in growth.py")
+        small, middle, large = (
+            self.run(f"{name}, {size} x",
+                     steady(*FAMILIES[name], self.sized(size * FAMILY_OPERATIONS)))
+            for size in (1, 10, 100))
+        yield "time, 10 x / 1 x", middle.seconds / small.seconds, MAX_TENFOLD_TIME
+        yield "time, 100 x / 10 x", large.seconds / middle.seconds, MAX_TENFOLD_TIME
+        yield "memory, 100 x / 10 x", large.megabytes / middle.megabytes, MAX_TENFOLD_MEMORY
+
+    def longer(self, name: str) -> Iterator[Target]:
+        ratio = self.variant(name, longer=10).seconds / self.variant(name).seconds
+        yield "time, 10 x duration", ratio, MAX_TENFOLD_TIME
+
+    def quorum_ap(self) -> Iterator[Target]:
+        name = "cap/quorum-ap"
+        ratio = self.variant(name, faster=10).seconds / self.variant(name).seconds
+        yield "time, 10 x rate", ratio, MAX_TENFOLD_TIME
+        yield from self.longer(name)
+
+    def five_million(self) -> Iterator[Target]:
+        name = "cap/quorum-ap"
+        large = self.variant(name, longer=5_000_000 / 30_000 / 10, faster=10)
+        yield "time, 5,000,000 / 30,000 operations", large.seconds / self.variant(name).seconds, 200
+
+    def mm1(self) -> Iterator[Target]:
+        if self.events is None:
+            raise NotMeasured("needs --events")
+        server = {"model": "microservice", "nodes": 1, "work": "exponential(1ms)"}
+        requests = self.sized(1_000_000)
+        scenario = steady({"server": server}, {"mix": {"get": 1}}, requests, rate=900)
+        scenario["topology"] = {"regions": {"here": {"hosts": 1, "host": {"cores": 1}}}}
+        _, loop = run_repeatedly([str(self.events), "mmc", str(2 * requests), "1"])
+        self.costs["M/M/1, faultline_events"] = loop
+        yield "time, run / event loop", self.run("M/M/1", scenario).seconds / loop.seconds, 3.5
+
+    def path(self) -> Iterator[Target]:
+        if self.baseline is None:
+            raise NotMeasured("needs --baseline")
+        scenario = stored("request_path/all-the-way", faster=1 / self.shrink)
+        now = self.run("all-the-way", scenario)
+        before = self.run("all-the-way, baseline", scenario, self.baseline)
+        yield "time of a request / the baseline's", now.seconds / before.seconds, 0.5
+
+    def overload(self) -> Iterator[Target]:
+        idle, saturated = (
+            self.run(f"quorum, {state} disks",
+                     steady({"store": STORE}, KEYS, self.sized(1_000_000), rate))
+            for state, rate in [("unsaturated", 1000), ("saturated", 100_000)])
+        ratio = (saturated.seconds / saturated.events) / (idle.seconds / idle.events)
+        yield "time of an event, saturated / unsaturated", ratio, 1.3
+
+    def peak_megabytes(self, millions: int) -> float:
+        scenario = steady({"store": STORE | {"durability": "memory"}}, KEYS,
+                          self.sized(millions * 1_000_000), rate=10_000)
+        return self.run(f"quorum, {millions} million", scenario, writes=True).megabytes
+
+    def memory(self) -> Iterator[Target]:
+        yield "MB at 5 million operations", self.peak_megabytes(5), 400
+
+    def memory_50m(self) -> Iterator[Target]:
+        yield "MB at 50 million operations", self.peak_megabytes(50), 400
+        yield "50 million / 5 million", self.peak_megabytes(50) / self.peak_megabytes(5), 1.1
+
+    def judge(self, rows: list[str]) -> list[list[str]]:
+        """Every target of the rows as [what, measured, wanted, verdict]."""
+        verdicts = []
+        for row in rows:
+            try:
+                for what, value, most in ROWS[row](self):
+                    verdicts.append([f"{row}: {what}", f"{value:.3g}", f"<= {most}",
+                                     "pass" if value <= most else "MISS"])
+            except NotMeasured as why:
+                verdicts.append([row, "", "", str(why)])
+        return verdicts
+
+    def table(self) -> tuple[list[str], list[list[str]]]:
+        """The header and the rows of all runs so far."""
+        return (["run", "operations", "events", "CPU time", "memory"],
+                [[label, f"{cost.operations:,}", f"{cost.events:,}", f"{cost.seconds:.2f} s",
+                  f"{cost.megabytes:.0f} MB"] for label, cost in self.costs.items()])
+
+    def default_rows(self) -> list[str]:
+        """All but the slowest, and but those that lack a program to compare with."""
+        left_out = {"memory-50m": True, "path": self.baseline is None, "mm1": self.events is None}
+        return [row for row in ROWS if not left_out.get(row)]
+
+
+ROWS: dict[str, Callable[[Growth], Iterator[Target]]] = {
+    **{path.parent.name: functools.partial(Growth.family, name=path.parent.name)
+       for path in sorted(ROOT.glob("models/*/family.cpp"))},
+    "quorum-ap": Growth.quorum_ap,
+    "quorum-ap-5m": Growth.five_million,
+    "multi_leader": functools.partial(Growth.longer, name="multi_leader/partition"),
+    "leader_follower": functools.partial(Growth.longer, name="cap/leader-follower-ap"),
+    "percolator": functools.partial(Growth.longer, name="percolator/reports"),
+    "mm1": Growth.mm1,
+    "path": Growth.path,
+    "overload": Growth.overload,
+    "memory": Growth.memory,
+    "memory-50m": Growth.memory_50m,
+}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("program", type=Path, metavar="PROGRAM", help="the faultline to measure")
+    parser.add_argument("rows", nargs="*", metavar="ROW", help=", ".join(ROWS))
+    parser.add_argument("--baseline", type=Path, metavar="PROGRAM",
+                        help="faultline 0.1.0, for the row path")
+    parser.add_argument("--events", type=Path, metavar="PROGRAM",
+                        help="faultline_events, for the row mm1")
+    parser.add_argument("--shrink", type=float, default=1, metavar="N",
+                        help="try the benchmark with 1/N of the load; its verdicts mean nothing")
+    options = parser.parse_intermixed_args()
+    if unknown := [row for row in options.rows if row not in ROWS]:
+        parser.error(f"no row {unknown[0]} (choose from {', '.join(ROWS)})")
+    if options.shrink < 1:
+        parser.error("--shrink must be 1 or more")
+    growth = Growth(options.program, options.events, options.baseline, options.shrink)
+    try:
+        verdicts = growth.judge(options.rows or growth.default_rows())
+    except OSError as error:
+        parser.error(str(error))
+    print_table(*growth.table())
+    print()
+    print_table(["target", "measured", "wanted", "verdict"], verdicts)
+    return 0 if all(row[3] == "pass" for row in verdicts) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
