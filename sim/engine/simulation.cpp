@@ -8,6 +8,7 @@
 #include "sim/engine/carrier.hpp"
 #include "sim/engine/message_network.hpp"
 #include "sim/engine/platform_file.hpp"
+#include "sim/engine/stop.hpp"
 
 namespace faultline {
 namespace {
@@ -104,7 +105,8 @@ class Simulation::Implementation {
 void Simulation::Implementation::run(Time end) {
   if (std::exchange(ran_, true)) throw std::logic_error("a simulation runs once");
   carrier_->run(end);
-  queue_.run_until(end);  // what the last transfers left at the very end
+  // What the last transfers left at the very end.
+  queue_.run_until(stop_requested ? queue_.now() : end);
 }
 
 Simulation::Simulation(Topology topology)

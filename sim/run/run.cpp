@@ -156,14 +156,35 @@ void Run::on_healing(void* run, std::uint64_t span) {
   self.recorder_->watch_convergence(self.spans_[span].fault);
 }
 
-void Run::simulate(std::function<void(double)> progress) {
-  recorder_->set_progress(std::move(progress));
+void Run::shorten(Time end) {
+  shortened_ = scenario_;
+  shortened_->duration = std::min(scenario_.duration, end - Time{});
+  shortened_->settle = end - Time{shortened_->duration};
+  std::erase_if(spans_, [&](const FaultSpan& span) { return span.from > end; });
+  std::erase_if(phases_, [&](const Phase& phase) { return phase.from >= end; });
+  if (phases_.empty()) return;
+  phases_.back().to = std::min(phases_.back().to, end);
+  recorder_->stop(phases_);
+  recorder_->finish();
+}
+
+void Run::count_in_metrics(const std::vector<OperationId>& operations, bool counted) {
+  // That is how the parts of a transaction are treated.
+  for (const OperationId id : operations) history_.operations[id].part = !counted;
+}
+
+void Run::simulate(Time until) {
   const auto begun = std::chrono::steady_clock::now();
   recorder_->start(end());
   for (const auto& service : services_) service->start();
   for (const auto& workload : workloads_) workload->start();
   watch_healing();
-  simulation_->run(end());
+  simulation_->run(std::min(until, end()));
+  if (const Time reached = simulation_->queue().now(); reached < end()) {
+    wall_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
+    shorten(reached);
+    return;
+  }
   for (const auto& workload : workloads_) workload->finish();
   recorder_->finish();
   wall_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
@@ -203,6 +224,7 @@ ReplicaLedger::Replicas nothing_of(Key key, std::uint32_t copy, const Service& s
 }  // namespace
 
 ReplicaStates Run::replica_states(std::size_t service) const {
+  if (stopped_early()) return {};
   const Service& of = *services_[service];
   const ReplicaTracker& tracker = recorder_->replicas(service);
   std::vector<ReplicaLedger::Replicas> all;

@@ -27,15 +27,22 @@ class Run {
   Run& operator=(const Run&) = delete;
   ~Run();
 
-  /// Simulates the whole of it; once. `progress` hears now and then what share is over.
-  void simulate(std::function<void(double)> progress = {});
+  /// Simulates it; once. It stops early after the instant `until`, or at `stop_requested`
+  /// (engine/stop.hpp). Duration, phases and faults are then cut to what was run.
+  void simulate(Time until = never);
+  bool stopped_early() const { return shortened_.has_value(); }
+  /// Checks see these operations either way.
+  void count_in_metrics(const std::vector<OperationId>& operations, bool counted);
 
-  const Scenario& scenario() const { return scenario_; }
+  /// With the duration that was run.
+  const Scenario& scenario() const { return shortened_ ? *shortened_ : scenario_; }
+  const Scenario& planned() const { return scenario_; }
   const RunHistory& history() const { return history_; }
   /// Whether it has recorded more than the scenario's `exact_operations`.
   bool large() const { return history_.large(); }
   const std::vector<FaultSpan>& spans() const { return spans_; }
   const std::vector<Strike>& strikes() const { return injector_->strikes(); }
+  /// None if it stopped during the warm-up: then it has no metrics.
   const std::vector<Phase>& phases() const { return phases_; }
   const Recorder& recorder() const { return *recorder_; }
   const std::vector<std::unique_ptr<Service>>& services() const { return services_; }
@@ -48,10 +55,11 @@ class Run {
   const Simulation& simulation() const { return *simulation_; }
 
   Duration interval() const { return interval_; }
-  Time end() const { return Time{scenario_.duration + scenario_.settle}; }
+  Time end() const { return Time{scenario().duration + scenario().settle}; }
   /// When the workload reached `most_operations`; none if it ran for its whole time.
   std::optional<Time> cut_short_at(std::size_t workload) const;
-  /// What each live replica holds now, for the check of convergence.
+  /// What each live replica holds now, for the check of convergence. Nothing if the run stopped
+  /// early, with writes still on their way.
   ReplicaStates replica_states(std::size_t service) const;
   double wall_seconds() const { return wall_seconds_; }
   /// How far the random streams of hosts, nodes and workloads have come. Those of faults are used
@@ -64,9 +72,11 @@ class Run {
   void build_workloads();
   std::unique_ptr<Workload> make_workload(std::uint16_t index);
   void watch_healing();
+  void shorten(Time end);
   static void on_healing(void* run, std::uint64_t span);
 
   const Scenario& scenario_;
+  std::optional<Scenario> shortened_;
   Duration interval_;
   std::vector<FaultSpan> spans_;
   std::vector<Phase> phases_;

@@ -15,6 +15,7 @@
 
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 
 namespace faultline {
@@ -96,7 +97,7 @@ int run_and_open(std::string& out, const std::function<int()>& command,
   std::optional<KeptFolder> temporary;
   if (out.empty()) out = temporary.emplace().path();
   const int status = command();
-  if (status == exit_bad_input || status == exit_internal) return status;
+  if (status == exit_bad_input || status == exit_internal || interrupted()) return status;
   for (const std::string& page : pages()) open_in_browser(page);
   return status;
 }

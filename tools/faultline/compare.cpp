@@ -12,6 +12,7 @@
 
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/comparison.hpp"
@@ -83,20 +84,52 @@ std::string caveats_of_run(const Json& result, bool verbose) {
   return text;
 }
 
+/// Shows the runs of an interrupted comparison that are not compared. With --json, standard output
+/// has one document: these runs only if there is `no_comparison`.
+void show_uncompared(const RunOptions& options, const std::vector<std::string>& folders,
+                     bool no_comparison) {
+  if (folders.empty()) return;
+  Json results = Json::array();
+  for (const std::string& folder : folders) {
+    results.push_back(read_result(folder));
+    if (!options.json) fmt::print("{}\n", run_summary(results.back(), options.verbose));
+  }
+  if (options.json && no_comparison) print_json(results);
+  if (options.out.empty()) return;
+  const bool drawn = !options.no_report && draw_report(folders, console());
+  for (const std::string& folder : folders) {
+    if (!options.json)
+      fmt::print("{} {}/{}\n", drawn ? "report" : "results", folder,
+                 drawn ? "report.html" : "result.json");
+  }
+}
+
 /// Each scenario once.
 int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& scenarios) {
   std::optional<ScratchFolder> scratch;
   if (options.out.empty()) scratch.emplace();
   const std::string out = scratch ? scratch->path() : options.out;
-  const auto folders = folders_for(options, out, true);
+  auto folders = folders_for(options, out, true);
   const HeldFolder held(out);
   int status = exit_ok;
   std::vector<Json> results;
-  for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    const int one = run_into(scenarios[i], folders[i], options.files(), console());
-    if (one > exit_unmet) return one;
-    status = std::max(status, one);
+  std::string partial;
+  for (std::size_t i = 0; i < scenarios.size() && !interrupted(); ++i) {
+    const RunEnd one = run_until_stopped(scenarios[i], folders[i], options.files(), console());
+    partial = one.partial;
+    if (one.status == exit_interrupted) break;
+    if (one.status > exit_unmet) return one.status;
+    status = std::max(status, one.status);
     results.push_back(read_result(folders[i]));
+  }
+  if (results.size() < scenarios.size()) {
+    console().warn(fmt::format("{} of {} scenarios had finished; only finished runs are compared",
+                               results.size(), scenarios.size()));
+    folders.resize(results.size());
+    std::vector<std::string> apart = results.size() < 2 ? folders : std::vector<std::string>();
+    if (!partial.empty()) apart.push_back(partial);
+    show_uncompared(options, apart, results.size() < 2);
+    if (results.size() < 2) return exit_interrupted;
   }
   const Json summary = comparison_of(results, names_of(folders));
   if (!scratch) try_to_write([&] { write_json(out + "/comparison.json", summary); }, console());
@@ -212,6 +245,7 @@ int compare_command(RunOptions options) {
   warn_of_files(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, true, console());
   if (settled != exit_ok) return settled;
+  catch_interrupts();
   return options.repeats() ? compare_trials_of(options, scenarios)
                            : compare_single_runs(options, scenarios);
 }

@@ -3,20 +3,11 @@
 #include <fmt/format.h>
 
 #include "tools/faultline/last_word.hpp"
+#include "tools/faultline/progress_line.hpp"
 #include "tools/faultline/summary.hpp"
-#include "tools/faultline/terminal.hpp"
 
 namespace faultline {
 namespace {
-
-class ConsoleBar : public Progress::Stage {
- public:
-  explicit ConsoleBar(const std::string& label) : bar_(label) {}
-  void show(double done) override { bar_.show(done); }
-
- private:
-  terminal::Progress bar_;
-};
 
 class ConsoleNotice : public Progress::Notice {
  public:
@@ -29,12 +20,16 @@ class ConsoleNotice : public Progress::Notice {
 class Console : public Progress {
  public:
   std::unique_ptr<Stage> stage(const std::string& label) override {
-    return std::make_unique<ConsoleBar>(label);
+    return std::make_unique<ProgressLine>(label);
   }
+  void waiting(double running) override { ProgressLine::refresh(running); }
   std::unique_ptr<Notice> if_interrupted(const std::string& message) override {
     return std::make_unique<ConsoleNotice>(message);
   }
-  void warn(const std::string& message) override { fmt::print(stderr, "{}\n", message); }
+  void warn(const std::string& message) override {
+    ProgressLine::erase();
+    fmt::print(stderr, "{}\n", message);
+  }
   void unsaved_result(const Json& result) override { fmt::print("{}", run_summary(result)); }
 };
 

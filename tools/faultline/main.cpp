@@ -15,6 +15,7 @@
 #include "sim/engine/platform_file.hpp"
 #include "sim/experiment/hunt/hunt.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
@@ -57,10 +58,11 @@ int run_command(const RunOptions& options) {
   check_trial_options(options, scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
   if (settled != exit_ok) return settled;
+  catch_interrupts();
   std::optional<ScratchFolder> scratch;
   if (options.out.empty()) scratch.emplace();
   const std::string out = scratch ? scratch->path() : options.out;
-  const auto folders = folders_for(options, out, false);
+  auto folders = folders_for(options, out, false);
   std::optional<HeldFolder> held;
   if (!scratch) {
     held.emplace(out);
@@ -68,10 +70,17 @@ int run_command(const RunOptions& options) {
   }
   int status = exit_ok;
   Json all = Json::array();
-  for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    const int one = run_into(scenarios[i], folders[i], options.files(), console());
-    if (one > exit_unmet) return one;
-    status = std::max(status, one);
+  std::size_t with_result = 0;
+  for (std::size_t i = 0; i < scenarios.size() && !interrupted(); ++i) {
+    const RunEnd one = run_until_stopped(scenarios[i], folders[i], options.files(), console());
+    if (one.status == exit_interrupted) {
+      if (one.partial.empty()) break;
+      folders[i] = one.partial;
+    } else if (one.status > exit_unmet) {
+      return one.status;
+    }
+    status = std::max(status, one.status);
+    ++with_result;
     Json result = read_result(folders[i]);
     if (options.json) {
       result["as_run"] = scenarios[i].as_run;  // enough to reproduce it from what is printed
@@ -81,8 +90,14 @@ int run_command(const RunOptions& options) {
       std::cout.flush();
     }
   }
+  if (scenarios.size() > 1 && with_result < scenarios.size()) {
+    console().warn(fmt::format("{} of {} scenarios have no result", scenarios.size() - with_result,
+                               scenarios.size()));
+  }
+  if (with_result == 0) return exit_interrupted;
+  folders.resize(with_result);
   if (options.json) {
-    print_json(all.size() == 1 ? all[0] : all);
+    print_json(scenarios.size() == 1 ? all[0] : all);
   }
   if (scratch) return status;
   const bool drawn = !options.no_report && draw_report(folders, console());
@@ -475,6 +490,8 @@ int run_guarded(int argc, char** argv) {
   } catch (const std::bad_alloc&) {
     std::fputs("faultline: out of memory (use a smaller input, or allow more memory)\n", stderr);
     return exit_bad_input;
+  } catch (const Aborted&) {
+    return exit_interrupted;
   } catch (const NotDrawn& error) {
     return error.status;
   } catch (const std::exception& error) {
@@ -489,5 +506,7 @@ int run_guarded(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   faultline::install_output_filter();
-  return faultline::finish_output(faultline::run_guarded(argc, argv));
+  const int status = faultline::finish_output(faultline::run_guarded(argc, argv));
+  faultline::end_if_interrupted();
+  return status;
 }

@@ -162,7 +162,7 @@ std::string about_outages(const Json& workload) {
 }
 
 std::string about_lost_writes(const Json& metrics, bool after_faults) {
-  if (!metrics.contains("lost_writes")) return {};
+  if (!metrics.value("lost_writes", Json()).is_number()) return {};
   const auto lost = metrics["lost_writes"].get<std::uint64_t>();
   if (lost == 0) return after_faults ? "  no acknowledged write lost\n" : "";
   const char* cause = !(metrics["conflicts"] > 0) ? ""

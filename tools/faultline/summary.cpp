@@ -424,9 +424,9 @@ std::string findings_text(const std::vector<Finding>& findings) {
 }
 
 std::string run_summary(const Json& result, bool verbose) {
-  std::string text =
-      fmt::format("{}  (seed {})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
-                  result["seed"].get<std::uint64_t>());
+  std::string text = fmt::format(
+      "{}  (seed {}{})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
+      result["seed"].get<std::uint64_t>(), result.contains("partial") ? ", partial" : "");
   text += findings_text(findings_of_run(result)) + "\n" + about_strikes(result["strikes"]);
   add_workloads(text, result, verbose);
   text += warmup_found(result);

@@ -153,26 +153,6 @@ void Table::drop_columns_of(const std::vector<std::string>& blanks, std::size_t 
   }
 }
 
-Progress::Progress(std::string label)
-    : label_(std::move(label)), visible_(isatty(STDERR_FILENO) != 0) {}
-
-Progress::~Progress() {
-  if (!visible_ || last_percent_ < 0) return;
-  fmt::print(stderr, "{}{}[K", unfiltered('\r'), unfiltered('\x1b'));
-}
-
-void Progress::show(double share) {
-  const int now = static_cast<int>(std::clamp(share, 0.0, 1.0) * 100);
-  if (!visible_ || now == last_percent_) return;
-  last_percent_ = now;
-  constexpr int cells = 30;
-  const int full = now * cells / 100;
-  fmt::print(stderr, "{}{} [{}{}] {:3d} %", unfiltered('\r'), label_,
-             std::string(static_cast<std::size_t>(full), '#'),
-             std::string(static_cast<std::size_t>(cells - full), '.'), now);
-  std::fflush(stderr);
-}
-
 std::string milliseconds(double seconds) { return wording::duration(seconds); }
 
 std::string percent(double share) { return wording::percent(share); }

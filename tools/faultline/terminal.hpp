@@ -1,5 +1,5 @@
-// What the command line shows: tables, colours, a progress bar. Colours and the bar only where a
-// person looks: on a terminal, and never if NO_COLOR is set.
+// What the command line shows: tables and colours. Colours only where a person looks: on a
+// terminal, and never if NO_COLOR is set.
 #pragma once
 
 #include <cstdio>
@@ -48,19 +48,6 @@ class Table {
                     std::size_t indent) const;
 
   std::vector<std::vector<Cell>> rows_{1};  ///< the first has the headings
-};
-
-/// A bar on standard error, rewritten in place; silent in a pipe.
-class Progress {
- public:
-  explicit Progress(std::string label);
-  ~Progress();
-  void show(double share);
-
- private:
-  std::string label_;
-  bool visible_;
-  int last_percent_ = -1;
 };
 
 // Figures as a person reads them.

@@ -417,6 +417,11 @@ std::string trial_summary(const Json& trials) {
       fmt::format("{}  ({} trials, first seed {}; ± is the 95 % confidence interval)\n\n",
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
                   trials["trials"].get<std::size_t>(), trials["seeds"][0].get<std::uint64_t>());
+  if (trials.contains("partial")) {
+    text += tinted(fmt::format("Partial result: interrupted after {} of {} trials.\n\n",
+                               trials["trials"].dump(), trials["partial"]["planned_trials"].dump()),
+                   Tone::bad);
+  }
   const Json means = means_of_trials(trials);
   text += findings_text(findings_of_run(means)) + "\n";
   for (const auto& [name, workload] : trials["workloads"].items()) {

@@ -9,6 +9,7 @@
 #include "sim/core/text.hpp"
 #include "sim/core/units.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
@@ -86,6 +87,7 @@ int trials_command(const RunOptions& options) {
   warn_of_files(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
   if (settled != exit_ok) return settled;
+  catch_interrupts();
   std::vector<std::string> folders(scenarios.size());
   std::optional<HeldFolder> held;
   if (!options.out.empty()) {
@@ -95,7 +97,7 @@ int trials_command(const RunOptions& options) {
   }
   int status = exit_ok;
   Json all = Json::array();
-  for (std::size_t i = 0; i < scenarios.size(); ++i) {
+  for (std::size_t i = 0; i < scenarios.size() && !interrupted(); ++i) {
     std::optional<ScratchFolder> scratch(std::in_place);
     const TrialSets one = run_trials_of({&scenarios[i]}, trial_options(options),
                                         {TrialFolders{scratch->path(), folders[i]}}, console());
@@ -109,7 +111,8 @@ int trials_command(const RunOptions& options) {
     all.push_back(with_scenario(set.summary, scenarios[i]));
   }
   if (options.json && !all.empty()) print_json(all.size() == 1 ? all[0] : all);
-  if (options.out.empty() || all.size() < scenarios.size()) return status;
+  if (interrupted()) folders.resize(all.size());
+  if (options.out.empty() || all.empty() || all.size() < folders.size()) return status;
   const bool drawn = !options.no_report && draw_report(folders, console());
   for (const std::string& folder : folders) {
     if (options.json || !std::filesystem::exists(folder + "/trials.json")) continue;

@@ -21,10 +21,13 @@ export const cutShortNote = (workload, where) =>
   `<p><span class="bad">Cut short:</span> ${escape(workload)} reached max_operations ${escape(where)}; nothing was measured after that.</p>`;
 
 /**
- * A note for each workload of trials.json that was cut short.
- * @param {{scenario: string, trials: number, workloads: object}} summary
+ * A note if the trials of trials.json were interrupted, and one for each workload that was cut short.
+ * @param {{scenario: string, trials: number, workloads: object, partial?: {planned_trials: number}}} summary
  */
-export const cutShortInTrials = ({scenario, trials, workloads}) =>
+export const cutShortInTrials = ({scenario, trials, workloads, partial}) =>
+  (partial
+    ? `<p><span class="bad">Partial result:</span> ${escape(`interrupted after ${trials} of ${partial.planned_trials} trials of "${scenario}"`)}.</p>`
+    : '') +
   Object.entries(workloads)
     .filter(([, {phases}]) => isCutShort(phases.all))
     .map(([name, {phases}]) => {

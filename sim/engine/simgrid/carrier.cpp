@@ -21,11 +21,17 @@ std::unique_ptr<sg::Engine> make_engine() {
   // SimGrid installs handlers that print its actors and exit; signals stay the program's business.
   struct sigaction on_interrupt {};
   struct sigaction on_segfault {};
+  sigset_t interrupt;
+  sigset_t blocked;
+  sigemptyset(&interrupt);
+  sigaddset(&interrupt, SIGINT);
+  sigprocmask(SIG_BLOCK, &interrupt, &blocked);
   sigaction(SIGINT, nullptr, &on_interrupt);
   sigaction(SIGSEGV, nullptr, &on_segfault);
   auto engine = std::make_unique<sg::Engine>(&count, arguments);
   sigaction(SIGINT, &on_interrupt, nullptr);
   sigaction(SIGSEGV, &on_segfault, nullptr);
+  sigprocmask(SIG_SETMASK, &blocked, nullptr);
   // The default network model, LV08, multiplies latencies by 13 to resemble TCP on old clusters.
   sg::Engine::set_config("network/model:CM02");
   // No bound of a window over latency, no cost of acknowledgements: bandwidth is what the links

@@ -12,6 +12,7 @@
 
 #include "sim/core/event_queue.hpp"
 #include "sim/engine/simgrid/transfers.hpp"
+#include "sim/engine/stop.hpp"
 
 namespace faultline {
 
@@ -34,13 +35,15 @@ class EventModel final : public simgrid::kernel::resource::Model {
       const bool waits = transfers_.in_flight() > 0 || queue_.next_is_synchronised();
       if (waits && !due(queue_.next_time())) break;
       queue_.run_next();
+      if (stop_requested.load(std::memory_order_relaxed)) [[unlikely]]
+        end_ = queue_.now();
     }
   }
 
  private:
   EventQueue& queue_;
   const Transfers& transfers_;
-  const Time end_;
+  Time end_;
 };
 
 }  // namespace faultline

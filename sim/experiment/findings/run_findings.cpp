@@ -108,6 +108,17 @@ class RunFindings {
   }
 
   std::optional<Finding> cut_short() const {
+    if (const double at = number_at(result_, {"partial", "stopped_at"}); !std::isnan(at)) {
+      const double planned = number_at(result_, {"partial", "planned_duration"});
+      const double in_flight = number_at(result_, {"partial", "in_flight"});
+      return Finding{
+          fmt::format(
+              "Partial result: the run was interrupted at {:.4g} s{}. Metrics leave out {} in "
+              "flight; convergence and lost writes were not checked.",
+              at, at < planned ? fmt::format(" of {:g} s", planned) : ", while it settled",
+              wording::counted(in_flight, "operation")),
+          Tone::bad, "throughput"};
+    }
     for (const auto& [name, workload] : workloads_.items()) {
       const double at = number_at(workload, {"ended_at"});
       if (std::isnan(at)) continue;

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "sim/experiment/findings/findings_file.hpp"
 #include "sim/experiment/jobs/command.hpp"
@@ -39,8 +40,10 @@ bool call_report(const std::vector<std::string>& arguments, Progress& progress) 
   }
   std::vector<std::string> words{"node", program};
   words.insert(words.end(), arguments.begin(), arguments.end());
+  const auto bar = progress.stage("drawing");
   const int status = in_child(
       [&] {
+        setsid();  // Ctrl-C is for this program to handle, whose end also ends node
         become_command(words);
         return node_failed;
       },

@@ -5,17 +5,38 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include <fcntl.h>
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/write.hpp"
 
 namespace faultline {
 
 namespace fs = std::filesystem;
+
+namespace {
+
+/// What write_file() and the report have not yet renamed, in a result folder, those of its
+/// scenarios, and those of their partial results.
+void remove_half_written(const fs::path& folder, int depth = 2) {
+  static const std::set<fs::path> ours{".json", ".jsonl", ".csv", ".html", ".svg"};
+  std::error_code error;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
+    const fs::path& path = entry.path();
+    if (fs::is_directory(entry.symlink_status(error))) {
+      if (depth > 0) remove_half_written(path, depth - 1);
+    } else if (path.extension() == ".partial" && ours.contains(path.stem().extension())) {
+      fs::remove(path, error);
+    }
+  }
+}
+
+}  // namespace
 
 std::string folder_of_file(const std::string& path) {
   const fs::path folder = fs::path(path).parent_path();
@@ -34,7 +55,16 @@ Json read_result(const std::string& folder) {
   return result;
 }
 
-HeldFolder::HeldFolder(const std::string& folder) {
+std::string folder_for_partial(std::string folder) {
+  while (holds_result(folder)) {
+    std::ifstream in(folder + "/result.json");
+    if (Json::parse(in, nullptr, false).contains("partial")) break;
+    folder += "/partial";
+  }
+  return folder;
+}
+
+HeldFolder::HeldFolder(const std::string& folder) : path_(folder) {
   prepare_folder(folder);
   folder_ = open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   // The lock is on the folder itself: nothing is left when the process goes. A file system without
@@ -48,6 +78,7 @@ HeldFolder::HeldFolder(const std::string& folder) {
 }
 
 HeldFolder::~HeldFolder() {
+  if (aborted()) remove_half_written(path_);
   if (folder_ >= 0) close(folder_);
 }
 

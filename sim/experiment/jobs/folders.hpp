@@ -13,17 +13,23 @@ std::string folder_of_file(const std::string& path);
 /// Throws BadInput if there is none.
 Json read_result(const std::string& folder);
 
+/// Where a partial result goes that was meant for `folder`: into a folder "partial" below it, if it
+/// would replace a complete result.
+std::string folder_for_partial(std::string folder);
+
 /// Makes a folder for results and keeps other runs out of it, so that no two write the same files.
 /// What was compared there earlier goes.
 class HeldFolder {
  public:
   /// Throws BadInput if another run holds it, CannotWrite.
   explicit HeldFolder(const std::string& folder);
+  /// After an abort, removes the files that were being written.
   ~HeldFolder();
   HeldFolder(const HeldFolder&) = delete;
   HeldFolder& operator=(const HeldFolder&) = delete;
 
  private:
+  std::string path_;
   int folder_;
 };
 

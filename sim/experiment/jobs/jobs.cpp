@@ -8,14 +8,14 @@
 #include <map>
 
 #include <fmt/format.h>
-#include <poll.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/engine/platform_file.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
+#include "sim/experiment/jobs/run_status.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/write.hpp"
 
@@ -67,29 +67,46 @@ pid_t start_child(const std::function<int()>& work, Progress& progress) {
 
 namespace {
 
-/// Calls `waiting` now and then until a child has ended.
-void wait_for_end(pid_t child, const std::function<void()>& waiting) {
-  constexpr int between_calls = 30;  // milliseconds
-  // glibc 2.36 declares pidfd_open() in a way that C++ cannot link.
-  const int watched = static_cast<int>(syscall(SYS_pidfd_open, child, 0));
-  if (watched < 0) return;  // a kernel without it: waitpid waits, nothing is shown meanwhile
-  pollfd ended{watched, POLLIN, 0};
-  do {
+/// As waitpid(), but calls `waiting` now and then meanwhile. `kill_children` is for an abort.
+pid_t wait_for_end(pid_t child, int& status, Progress& progress,
+                   const std::function<void()>& waiting,
+                   const std::function<void()>& kill_children) {
+  constexpr timespec between_calls{0, 30'000'000};
+  sigset_t child_ended;
+  sigset_t blocked;
+  sigemptyset(&child_ended);
+  sigaddset(&child_ended, SIGCHLD);
+  sigprocmask(SIG_BLOCK, &child_ended, &blocked);
+  pid_t ended = 0;
+  while (!aborted() && (ended = waitpid(child, &status, WNOHANG)) == 0) {
+    announce_interrupt(progress);
     waiting();
-  } while (poll(&ended, 1, between_calls) <= 0);
-  close(watched);
+    sigtimedwait(&child_ended, nullptr, &between_calls);
+  }
+  sigprocmask(SIG_SETMASK, &blocked, nullptr);
+  if (ended != 0) return ended;
+  kill_children();
+  throw Aborted{};
+}
+
+void kill_child(pid_t child) {
+  kill(child, SIGKILL);
+  while (waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
+  }
 }
 
 }  // namespace
 
 int status_of_child(pid_t child, Progress& progress, const std::function<void()>& waiting) {
   if (child < 0) return exit_internal;
-  if (waiting) wait_for_end(child, waiting);
+  const auto show = [&] {
+    if (waiting) waiting();
+    progress.waiting(0);
+  };
   int status = 0;
-  pid_t ended = 0;
-  while ((ended = waitpid(child, &status, 0)) < 0 && errno == EINTR) {
+  if (wait_for_end(child, status, progress, show, [&] { kill_child(child); }) < 0) {
+    return exit_internal;
   }
-  if (ended < 0) return exit_internal;
   if (WIFEXITED(status) && WEXITSTATUS(status) == exit_bad_input) report_limit(progress);
   if (WIFEXITED(status)) return WEXITSTATUS(status);
   progress.warn(
@@ -103,27 +120,43 @@ int in_child(const std::function<int()>& work, Progress& progress,
 }
 
 void run_in_processes(const ProcessPool& pool, Progress& progress) {
-  std::map<pid_t, std::uint64_t> running;
+  struct Running {
+    std::uint64_t number;
+    std::unique_ptr<AmongProcesses<RunStatus>> status;
+  };
+  std::map<pid_t, Running> running;
   bool going = true;
   const auto fill = [&] {
-    while (going && running.size() < pool.at_once) {
+    while (going && running.size() < pool.at_once && !interrupted()) {
       const auto next = pool.next();
       if (!next) return;
-      const pid_t child = start_child([&] { return pool.work(*next); }, progress);
-      if (child > 0) running[child] = *next;
+      auto status = std::make_unique<AmongProcesses<RunStatus>>();
+      const auto work = [&] {
+        report_run_to(**status);
+        return pool.work(*next);
+      };
+      const pid_t child = start_child(work, progress);
+      if (child > 0) running[child] = {*next, std::move(status)};
       if (child < 0) going = pool.ended(*next, {exit_internal, 0});
     }
+  };
+  const auto show = [&] {
+    double sum = 0;
+    for (const auto& each : running) sum += (**each.second.status).simulated;
+    progress.waiting(sum);
+  };
+  const auto kill_all = [&] {
+    for (const auto& each : running) kill_child(each.first);
   };
   while (true) {
     fill();
     if (running.empty()) return;
     int status = 0;
-    const pid_t child = waitpid(-1, &status, 0);  // whichever ends first
-    if (child < 0 && errno == EINTR) continue;
+    const pid_t child = wait_for_end(-1, status, progress, show, kill_all);  // whichever ends first
     if (child < 0) throw std::runtime_error("cannot wait for the runs");
     const auto found = running.find(child);
     if (found == running.end()) continue;  // was there before this program was
-    const std::uint64_t number = found->second;
+    const std::uint64_t number = found->second.number;
     running.erase(found);
     const bool killed = WIFSIGNALED(status);
     const ProcessEnd end =

@@ -19,7 +19,8 @@ enum ExitStatus : int {
   exit_unmet = 1,
   exit_bad_input = 2,
   exit_internal = 3,
-  exit_undecided = 4
+  exit_undecided = 4,
+  exit_interrupted = 130  ///< the program itself ends by the signal instead (interrupt.hpp)
 };
 
 /// Does what writes files; whether it could. If not, a warning says why: one from all processes of
@@ -48,6 +49,7 @@ struct ProcessPool {
   /// Hears of each end, when the next has begun if it went well; false = start no more.
   std::function<bool(std::uint64_t, const ProcessEnd&)> ended;
 };
+/// Starts no more after an interrupt. Throws Aborted, as do the functions below that wait.
 void run_in_processes(const ProcessPool& pool, Progress& progress);
 
 /// Runs `work` in a child process and returns its exit status: internal if a signal ends it, with a

@@ -2,8 +2,10 @@
 // command line implements this interface with a terminal, and tests with a recorder.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "sim/scenario/reader/json.hpp"
 
@@ -17,6 +19,10 @@ class Progress {
     virtual ~Stage() = default;
     /// `done` is the completed fraction, from 0 to 1.
     virtual void show(double done) = 0;
+    /// It is in this part now, such as "checking". Each part has a fraction of its own.
+    virtual void step(std::string_view /*name*/) {}
+    /// It consists of `total` runs, of which `finished` were done before it began.
+    virtual void count_runs(std::uint64_t /*finished*/, std::uint64_t /*total*/) {}
   };
 
   /// Keeps a message of if_interrupted() in force until it is destroyed.
@@ -28,6 +34,10 @@ class Progress {
   virtual ~Progress() = default;
 
   [[nodiscard]] virtual std::unique_ptr<Stage> stage(const std::string& label) = 0;
+
+  /// Called many times a second while child processes work. `running` is the sum of the completed
+  /// fractions of their runs.
+  virtual void waiting(double /*running*/) {}
 
   /// Sets the message for the user in case SIGINT or SIGTERM ends the program. Notices nest: the
   /// newest applies, and they must be destroyed in reverse order.

@@ -1,6 +1,6 @@
 #include "sim/experiment/jobs/run_into.hpp"
 
-#include <atomic>
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
@@ -12,7 +12,11 @@
 #include <sys/wait.h>
 
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
+#include "sim/experiment/jobs/run_status.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
+#include "sim/run/result/partial.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/run/tracing/spacetime.hpp"
 #include "sim/run/tracing/trace_files.hpp"
@@ -20,12 +24,44 @@
 namespace faultline {
 namespace {
 
-using SharedShare = AmongProcesses<std::atomic<double>>;
+using SharedStatus = AmongProcesses<RunStatus>;
 
-/// What there is to film after a run, from its result, if that is there.
-std::optional<Violation> violation_in(const std::string& folder) {
-  std::ifstream in(folder + "/result.json");
-  return in ? first_violation(Json::parse(in)) : std::nullopt;
+/// The film goes on so long after the violation, so that a slow message is not drawn as lost.
+constexpr Duration film_overrun = std::chrono::seconds(10);
+/// A second run is left out if it has more events than this, and more than that share of the first.
+constexpr double max_film_events = 2e7;
+constexpr double max_film_share = 0.25;
+
+/// The fraction of history.jsonl that is written, by the length of its first lines.
+std::optional<double> history_written(const std::string& folder, std::uint64_t operations) {
+  const std::string path = folder + "/history.jsonl.partial";
+  std::ifstream in(path, std::ios::binary);
+  std::string start(std::size_t{1} << 16U, '\0');
+  std::error_code error;
+  const auto size = static_cast<double>(std::filesystem::file_size(path, error));
+  if (error || !in.read(start.data(), std::ssize(start))) return std::nullopt;
+  const auto lines = static_cast<double>(std::ranges::count(start, '\n'));
+  return size * lines / static_cast<double>(start.size()) / static_cast<double>(operations);
+}
+
+void show_run(const RunStatus& status, const std::string& folder, Progress::Stage& bar) {
+  switch (status.step) {
+    case RunStatus::Step::simulating:
+      bar.step("simulating");
+      bar.show(status.simulated);
+      break;
+    case RunStatus::Step::settling:
+      bar.step("settling");
+      bar.show(status.settled);
+      break;
+    case RunStatus::Step::checking:
+      bar.step("checking");
+      break;
+    case RunStatus::Step::writing:
+      bar.step("writing");
+      if (const auto done = history_written(folder, status.operations)) bar.show(*done);
+      break;
+  }
 }
 
 }  // namespace
@@ -36,29 +72,61 @@ void say_what_trace_lacks(const Run& run, Progress& progress) {
 }
 
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress) {
-  const auto violation = violation_in(folder);
+  std::ifstream in(folder + "/result.json");
+  if (!in || interrupted()) return exit_ok;
+  const Json result = Json::parse(in);
+  const auto violation = first_violation(result);
   if (!violation) return exit_ok;
-  return in_child(
+  const Time until = violation->film.to + film_overrun;
+  const double share = std::min(1.0, seconds(until) / seconds(scenario.duration));
+  if (share > max_film_share &&
+      share * result["engine"]["events"].get<double>() > max_film_events) {
+    progress.warn(fmt::format(
+        "{}: the messages around the violation are not drawn, since that means simulating {:.0f} % "
+        "of this large run again (a run with less load draws them)",
+        scenario.name, 100 * share));
+    return exit_ok;
+  }
+  const SharedStatus status;
+  const auto bar = progress.stage(scenario.name + ": replaying the violation");
+  const int filmed = in_child(
       [&] {
+        report_run_to(*status);
         WatchedRun watched(scenario, violation->film);
-        const Run& run = watched.simulate();
+        const Run& run = watched.simulate(until);
         try_to_write([&] { write_spacetime(run, *violation, folder); }, progress);
         return exit_ok;
       },
-      progress);
+      progress, [&] { bar->show((*status).simulated); });
+  return filmed == exit_interrupted ? exit_ok : filmed;
 }
 
 int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
              Progress& progress) {
-  prepare_folder(folder);
-  const SharedShare share;
-  const auto bar = progress.stage(scenario.name);
+  return run_until_stopped(scenario, folder, files, progress).status;
+}
+
+RunEnd run_until_stopped(const Scenario& scenario, const std::string& out, RunFiles files,
+                         Progress& progress, Time until) {
+  prepare_folder(out);
+  const SharedStatus shared;
+  RunStatus& state = *shared;
+  auto bar = progress.stage(scenario.name);
   const int status = in_child(
       [&] {
+        report_run_to(state);
         WatchedRun watched(
             scenario, files == RunFiles::messages ? std::optional(FilmSettings{}) : std::nullopt);
-        const Run& run = watched.simulate([&](double done) { *share = done; });
-        const Analysis analysis = analyse(run);
+        Run& run = watched.simulate_until_interrupted(until);
+        if (run.phases().empty()) {
+          progress.warn(fmt::format("{}: stopped at {:.4g} s, before anything was measured",
+                                    scenario.name, seconds(run.end())));
+          return exit_interrupted;
+        }
+        const Analysis analysis = run.stopped_early() ? analyse_partial(run) : analyse(run);
+        const std::string folder = run.stopped_early() ? folder_for_partial(out) : out;
+        if (folder != out) prepare_folder(folder);
+        state.step = RunStatus::Step::writing;
         if (files == RunFiles::figures) {
           write_json(folder + "/result.json", analysis.result);
         } else {
@@ -71,15 +139,24 @@ int run_into(const Scenario& scenario, const std::string& folder, RunFiles files
         }
         return analysis.expectations_met ? exit_ok : exit_unmet;
       },
-      progress, [&] { bar->show(*share); });
-  if (status > exit_unmet || files == RunFiles::figures) return status;
-  const int filmed = film_into(scenario, folder, progress);
-  return filmed == exit_ok ? status : filmed;
+      progress, [&] { show_run(state, out, *bar); });
+  bar.reset();
+  if (status > exit_unmet) return {status, ""};
+  if (state.partial) {
+    const std::string partial = folder_for_partial(out);
+    if (partial != out) {
+      progress.warn(
+          fmt::format("{} keeps its earlier result; the partial one is in {}", out, partial));
+    }
+    return {exit_interrupted, partial};
+  }
+  const int filmed = files == RunFiles::figures ? exit_ok : film_into(scenario, out, progress);
+  return {filmed == exit_ok ? status : filmed, ""};
 }
 
 std::optional<double> seconds_of_run(const Scenario& scenario, Progress& progress) {
   constexpr auto patience = std::chrono::seconds(2);
-  const SharedShare share;
+  const SharedStatus state;
   const auto begun = std::chrono::steady_clock::now();
   const auto passed = [&] { return std::chrono::steady_clock::now() - begun; };
   const pid_t child = start_child(
@@ -87,8 +164,8 @@ std::optional<double> seconds_of_run(const Scenario& scenario, Progress& progres
         Scenario timed = scenario;
         timed.detect_warmup = false;  // which is still to be found, and changes no time
         WatchedRun watched(timed);
-        analyse(watched.simulate([&](double done) { *share = done; }));
-        *share = 1;
+        report_run_to(*state);
+        analyse(watched.simulate());
         return exit_ok;
       },
       progress);
@@ -103,7 +180,7 @@ std::optional<double> seconds_of_run(const Scenario& scenario, Progress& progres
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   }
-  const double done = *share;
+  const double done = (*state).simulated;
   if (done <= 0) return std::nullopt;
   return std::chrono::duration<double>(passed()).count() / done;
 }

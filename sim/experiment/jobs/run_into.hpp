@@ -17,11 +17,21 @@ enum class RunFiles {
 };
 
 /// Simulates `scenario` and writes files into `folder`, as many as fit. The exit status; above
-/// unmet, there is no result.
+/// unmet, there is no complete result.
 int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
              Progress& progress);
 
-/// Films the first violation in a result directory, if there is one, in a second run.
+struct RunEnd {
+  int status = exit_ok;
+  std::string
+      partial;  ///< with exit_interrupted: the folder of the partial result, if there is one
+};
+/// As run_into(), for a run that an interrupt or the instant `until` may stop early.
+RunEnd run_until_stopped(const Scenario& scenario, const std::string& out, RunFiles files,
+                         Progress& progress, Time until = never);
+
+/// Films the first violation in a result directory, if there is one, in a second run up to it.
+/// That is left out after an interrupt, and with a warning where it would take long.
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress);
 
 /// Warns if the trace of a finished run is incomplete.

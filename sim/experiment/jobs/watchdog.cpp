@@ -16,10 +16,13 @@
 #include <unistd.h>
 
 #include "sim/core/spill_file.hpp"
+#include "sim/engine/stop.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/memory.hpp"
 #include "sim/experiment/jobs/remedies.hpp"
+#include "sim/experiment/jobs/run_status.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 
 namespace faultline {
@@ -61,7 +64,8 @@ struct Watch {
   std::string memory_remedy;
   std::string events_remedy;
   double memory_limit = 0;
-  double end = 0;  ///< simulated seconds
+  double end = 0;      ///< simulated seconds
+  Time until = never;  ///< where the run is to stop early
   std::optional<std::uint64_t> max_events;
   double min_background = 0;
   bool has_suspect_period = false;
@@ -75,6 +79,7 @@ struct Watch {
 };
 Watch* watch = nullptr;  // never freed: a signal may come until the process ends
 bool limit_reported = false;
+RunStatus* run_status = nullptr;
 
 /// Formats into the shared buffer, which allocates nothing.
 template <class... Values>
@@ -158,6 +163,15 @@ void check_events(const Run& run) {
       watch->events_remedy);
 }
 
+void report_progress(const Run& run) {
+  const double now = seconds(run.world().queue.now());
+  const double duration = std::min(seconds(run.planned().duration), seconds(watch->until));
+  run_status->simulated = std::min(1.0, now / duration);
+  if (now <= duration) return;
+  run_status->settled = (now - duration) / (watch->end - duration);
+  run_status->step = RunStatus::Step::settling;
+}
+
 void look_at_run(int /*signal*/) {
   const int saved_errno = errno;
   const auto resident = static_cast<double>(resident_memory());
@@ -165,6 +179,8 @@ void look_at_run(int /*signal*/) {
     stop_out_of_memory();
   }
   if (const Run* run = watch->run) {
+    if (run_status != nullptr) report_progress(*run);
+    if (runs_should_stop()) stop_requested = true;
     if (run->world().queue.events() == 0) check_starting_nodes(*run, resident);
     check_events(*run);
   }
@@ -230,16 +246,33 @@ WatchedRun::WatchedRun(const Scenario& scenario, std::optional<FilmSettings> fil
   run_.emplace(scenario, film);
 }
 
-const Run& WatchedRun::simulate(std::function<void(double)> progress) {
+const Run& WatchedRun::simulate(Time until) {
+  const Run& run = simulate_until_interrupted(until);
+  if (run.stopped_early() && run.end() < until) _exit(exit_interrupted);
+  return run;
+}
+
+Run& WatchedRun::simulate_until_interrupted(Time until) {
   struct Watching {
     explicit Watching(const Run& run) { watch->run = &run; }
     ~Watching() { watch->run = nullptr; }
   };
-  const Watching watching(*run_);
-  run_->simulate(std::move(progress));
+  watch->until = until;
+  {
+    const Watching watching(*run_);
+    run_->simulate(until);
+  }
   if (watch->max_events) check_events(*run_);  // however fast the machine is
+  if (run_status != nullptr) {
+    run_status->partial = run_->stopped_early();
+    if (!run_->stopped_early()) run_status->simulated = 1;
+    run_status->operations = run_->history().operations.size();
+    run_status->step = RunStatus::Step::checking;
+  }
   return *run_;
 }
+
+void report_run_to(RunStatus& status) { run_status = &status; }
 
 void share_watchdog() { stop_message(); }
 

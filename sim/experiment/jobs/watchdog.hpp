@@ -1,7 +1,8 @@
 // Stops a run that will not fit into memory or will not end (docs/limits.md).
 //
 // A timer signal looks at the run ten times a second of CPU time, so the event loop does nothing
-// for it. The run's process ends with exit_bad_input and leaves a message for its parent.
+// for it; the same look reports its progress and passes on an interrupt. The run's process ends
+// with exit_bad_input and leaves a message for its parent.
 #pragma once
 
 #include <optional>
@@ -17,8 +18,11 @@ class WatchedRun {
  public:
   explicit WatchedRun(const Scenario& scenario, std::optional<FilmSettings> film = std::nullopt);
 
-  /// As Run::simulate().
-  const Run& simulate(std::function<void(double)> progress = {});
+  /// As Run::simulate(). An interrupt ends the process with exit_interrupted, so that no partial
+  /// run passes for a whole one.
+  const Run& simulate(Time until = never);
+  /// The same, but an interrupt only stops the run early.
+  Run& simulate_until_interrupted(Time until = never);
 
  private:
   std::optional<Run> run_;

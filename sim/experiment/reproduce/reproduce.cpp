@@ -26,15 +26,28 @@ Statement digests_in(const Database& tables) {
   }
 }
 
+/// The instant at which the run of a result was interrupted; never if it was not.
+Time stop_of(const Json& result) {
+  const Json::json_pointer at("/partial/stopped_at");
+  if (!result.contains(at)) return never;
+  if (!result[at].is_number() || result[at] <= 0 || result[at] > 1e9) {
+    refuse("/partial/stopped_at", "is not an instant of the run (run the scenario again)");
+  }
+  return Time{from_seconds(result[at].get<double>())};
+}
+
 /// Runs each scenario again, once. The exit status; only ok leaves all results in `now`.
 int repeat_runs(const Original& original, const std::string& scratch, Progress& progress,
                 Repetition& now) {
   for (std::size_t i = 0; i < original.scenarios.size(); ++i) {
     const std::string folder = fmt::format("{}/{}", scratch, i);
     const bool whole = !original.results.runs[i].files.empty();
-    const int status = run_into(original.scenarios[i], folder,
-                                whole ? RunFiles::all : RunFiles::figures, progress);
-    if (status > exit_unmet) return status;
+    const RunEnd end =
+        run_until_stopped(original.scenarios[i], folder, whole ? RunFiles::all : RunFiles::figures,
+                          progress, stop_of(original.results.runs[i].result));
+    if (end.status > exit_unmet && end.partial.empty()) {
+      return end.status == exit_interrupted ? exit_bad_input : end.status;
+    }
     if (!all_written()) return exit_bad_input;
     now.runs.push_back(whole ? remains_in(folder) : Remains{read_result(folder), {}, {}});
   }
@@ -70,7 +83,8 @@ int repeat_trials(const Original& original, std::int64_t jobs, const std::string
 
 /// What trials say together, without how they came about.
 Json figures_of_trials(Json trials) {
-  for (const char* member : {"as_run", "engine", "precision", "warmup", "warmup_detection"}) {
+  for (const char* member :
+       {"as_run", "engine", "partial", "precision", "warmup", "warmup_detection"}) {
     trials.erase(member);
   }
   return trials;

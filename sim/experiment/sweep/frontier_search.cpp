@@ -128,6 +128,7 @@ int FrontierSearch::run_until(const std::vector<std::uint64_t>& points, std::uin
     }
   }
   const auto bar = progress_.stage(fmt::format("{} points, {} trials", points.size(), trials));
+  bar->count_runs(0, missing.size());
   std::unique_ptr<Progress::Notice> word;
   if (!options_.out.empty()) {
     word = progress_.if_interrupted(what_is_kept);

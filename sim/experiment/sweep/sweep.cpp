@@ -56,6 +56,7 @@ int Sweep::run_missing(Executor* executor, Progress& progress) {
   const auto word = progress.if_interrupted(what_is_kept);
   MissingTasks missing(plan_, sweep_.tables(), left_out_);
   const auto bar = progress.stage(fmt::format("{}, {} runs", plan_.base().name, runs_));
+  bar->count_runs(done_, runs_);
   SweepRunner runner{plan_,    sweep_.folder(), sweep_.tables(), sweep_.collector(),
                      options_, progress,        executor};
   return runner.run([&] { return missing.next(); },

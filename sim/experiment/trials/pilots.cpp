@@ -17,6 +17,7 @@ namespace {
 int run_pilots(const Scenario& scenario, std::size_t at_once, const std::string& folder,
                Progress& progress) {
   const auto bar = progress.stage(fmt::format("{}, detecting the warm-up", scenario.name));
+  bar->count_runs(0, warmup_pilots);
   std::uint64_t next = 1;
   std::size_t done = 0;
   int worst = exit_ok;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
 
 namespace faultline {
@@ -17,6 +18,10 @@ int work_on(const TrialJob& job, Progress& progress) {
 
 int settle_result(TrialJob job, std::uint64_t seed, Progress& progress) {
   if (job.seed != seed) {
+    if (interrupted()) {
+      progress.warn("the first trial did not finish: running another again, for the result files");
+      resume_runs();
+    }
     job.seed = seed;
     job.file.clear();
     job.series.clear();
@@ -41,6 +46,7 @@ TrialsEnd run_trials(const std::vector<TrialJob>& jobs, std::size_t at_once,
                     },
                     [&](std::uint64_t number) { return work_on(jobs[number], progress); },
                     [&](std::uint64_t number, const ProcessEnd& end) {
+                      if (end.status == exit_interrupted) return false;
                       const Scenario* const scenario = jobs[number].scenario;
                       all.status = std::max(all.status, end.status);
                       if (end.status == exit_internal) {

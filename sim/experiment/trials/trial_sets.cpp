@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/trials/latencies_of_trials.hpp"
 #include "sim/experiment/trials/series_of_trials.hpp"
 #include "sim/experiment/trials/trial_jobs.hpp"
@@ -69,6 +70,7 @@ TrialsEnd run_in_turns(std::vector<TrialRunner>& runners, std::size_t begun, std
   const std::string what =
       many == 1 ? jobs.front().scenario->name : fmt::format("{} scenarios", many);
   const auto bar = progress.stage(fmt::format("{}, {} trials", what, number));
+  bar->count_runs(begun * many, number * many);
   TrialsEnd end = run_trials(
       jobs, static_cast<std::size_t>(options.jobs),
       [&](std::size_t ended) {
@@ -122,9 +124,14 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Tri
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
     runners.emplace_back(*scenarios[i], options, folders[i]);
   }
+  std::vector<std::string> replaced;  // by the first trial, as soon as it ends
+  for (const TrialFolders& each : folders) {
+    if (!each.result.empty() && holds_result(each.result)) replaced.push_back(each.result);
+  }
   std::vector<Json> judged(scenarios.size());
   TrialSets all;
   bool complete = true;
+  bool cut_off = false;
   std::int64_t number = first_trials(options);
   for (std::size_t begun = 0;;) {
     const TrialsEnd end =
@@ -133,6 +140,12 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Tri
     keep_pairs(runners);
     all.status = std::max(all.status, end.status);
     complete = end.complete && !runners.front().trials_.empty();
+    cut_off = interrupted() && (precision || std::ssize(runners.front().trials_) < number);
+    if (cut_off) {
+      complete = false;
+      progress.warn(
+          fmt::format("{} of {} trials had finished", runners.front().trials_.size(), number));
+    }
     if (!precision || !complete) break;
     bool reached = true;
     for (std::size_t i = 0; i < runners.size(); ++i) {
@@ -143,6 +156,9 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Tri
     number = std::min(options.most_trials, number + number / 4 + 1);
   }
   if (runners.front().trials_.empty()) return all;
+  for (const std::string& folder : replaced) {
+    if (cut_off) progress.warn(fmt::format("they replace the earlier result in {}", folder));
+  }
   for (std::size_t i = 0; i < runners.size(); ++i) {
     if (!folders[i].result.empty()) {
       const int settled =
@@ -154,6 +170,7 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Tri
     set.summary = summarise_trials(*scenarios[i], set.trials);
     add_latency_distributions(set.summary, set.trials);
     add_origin(set.summary, *scenarios[i], set.trials);
+    if (cut_off) set.summary["partial"] = {{"planned_trials", number}};
     if (precision && complete) {
       judged[i]["most_trials"] = options.most_trials;
       set.summary["precision"] = std::move(judged[i]);

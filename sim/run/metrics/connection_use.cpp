@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "sim/run/metrics/usage.hpp"
+
 namespace faultline {
 namespace {
 
@@ -17,6 +19,11 @@ void ConnectionUse::count(std::size_t owner, const Endpoint& client) {
     owners_.emplace_back().phases.resize(phases_ + 1);
   }
   owners_[owner].clients.push_back(&client);
+}
+
+void ConnectionUse::keep_phases(std::size_t phases) {
+  phases_ = phases;
+  for (Owner& owner : owners_) drop_phases(owner.phases, phases);
 }
 
 void ConnectionUse::close_phase(std::size_t phase) {

@@ -23,6 +23,8 @@ class ConnectionUse {
   void count(std::size_t owner, const Endpoint& client);
   /// What was done since the last call belongs to `phase`; to none, if it is the number of phases.
   void close_phase(std::size_t phase);
+  /// As Usage::keep_phases().
+  void keep_phases(std::size_t phases);
   /// The number of phases stands for all of them together.
   const ConnectionTally& tally(std::size_t owner, std::size_t phase) const {
     return owners_[owner].phases[phase];

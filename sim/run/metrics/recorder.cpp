@@ -283,11 +283,23 @@ void Recorder::enter_phase(std::size_t phase) {
   phase_ = phase;
 }
 
+void Recorder::stop(std::vector<Phase> phases) {
+  stopped_ = true;
+  phases_ = std::move(phases);
+  phase_ = std::min(phase_, phases_.size());
+  for (auto& by_phase : tallies_) drop_phases(by_phase, phases_.size());
+  usage_.keep_phases(phases_.size());
+  service_usage_.keep_phases(phases_.size());
+  service_connections_.keep_phases(phases_.size());
+  workload_connections_.keep_phases(phases_.size());
+}
+
 void Recorder::finish() {
   enter_phase(phases_.size());
   for (std::size_t i = 0; i < services_.size(); ++i) {
     Monitor* const monitor = services_[i]->monitor();
     reports_.push_back(monitor != nullptr ? monitor->finish() : MonitorReport{});
+    if (stopped_) reports_.back() = {{}, std::move(reports_.back().checks), {}, {}};
     for (const MonitorReport::Event& event : reports_.back().events) {
       std::size_t phase = nearest_phase(event.at);
       // What began before any fault and went wrong was caught by the first one.
@@ -379,7 +391,6 @@ void Recorder::sample() {
     }
   }
   sample_hosts();
-  if (progress_) progress_(seconds(now) / seconds(end_));
   if (now + interval_ <= end_) simulation_.queue().after(interval_, on_sample, this);
 }
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -52,13 +51,14 @@ class Recorder : public Observer {
 
   /// Schedules the samples: one every interval up to `end`, and one at every phase edge.
   void start(Time end);
-  /// Calls `progress` with the share of the run that is over, at every sample.
-  void set_progress(std::function<void(double)> progress) { progress_ = std::move(progress); }
   /// Clients of a workload, whose messages count as the service's own (their requests).
   void count_client(std::size_t service, std::size_t workload, const Endpoint& client);
   /// From now on: how long the service's diverged keys need to converge. The fault that has just
   /// ended.
   void watch_convergence(std::size_t fault);
+  /// Before finish(), if the run was stopped: `phases` are the first phases, as far as they were
+  /// run. What monitors conclude from the end of a run is left out.
+  void stop(std::vector<Phase> phases);
   /// After the run: closes the last phase.
   void finish();
   /// Before the run: keeps what count_lost_writes() needs.
@@ -143,7 +143,7 @@ class Recorder : public Observer {
   ServiceUsage service_usage_;
   ConnectionUse service_connections_;
   ConnectionUse workload_connections_;
-  std::function<void(double)> progress_;
+  bool stopped_ = false;
   std::vector<std::optional<LostWriteFinder>> lost_writes_;  ///< by service
   std::vector<ChartedCounters> charted_;                     ///< by service
   std::vector<ServiceLoadSeries> loads_;                     ///< by service

@@ -10,6 +10,12 @@
 
 namespace faultline {
 
+/// Of a list by phase whose last entry stands for all phases: keeps that, and the first `kept`.
+template <class T>
+void drop_phases(std::vector<T>& by_phase, std::size_t kept) {
+  by_phase.erase(by_phase.begin() + static_cast<std::ptrdiff_t>(kept), by_phase.end() - 1);
+}
+
 /// Time during which a host was busy: its cores (summed over cores), its disk, its uplink.
 struct HostUsage {
   Duration core{0};
@@ -27,6 +33,11 @@ class Usage {
 
   /// What was done since the last call belongs to `phase`; to none, if it is the number of phases.
   void close_phase(std::size_t phase);
+  /// The run has only so many phases after all. Before the last call of close_phase().
+  void keep_phases(std::size_t phases) {
+    drop_phases(hosts_, phases);
+    drop_phases(links_, phases);
+  }
 
   /// Hosts, and pairs of regions, that did something in the phase; the number of phases stands for
   /// all of them together.

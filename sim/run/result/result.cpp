@@ -528,8 +528,9 @@ class Analyst {
            {"converged_after",
             watch.remaining == 0 ? Json(seconds(watch.last - watch.from)) : Json(nullptr)}});
     }
-    const auto ended = std::ranges::count_if(
-        run_.spans(), [&](const FaultSpan& span) { return span.to < run_.end(); });
+    const auto ended = std::ranges::count_if(run_.spans(), [&](const FaultSpan& span) {
+      return span.to < run_.end() || (run_.stopped_early() && span.to == run_.end());
+    });
     return {{"diverged_keys_at_end", diverged_keys(run_.replica_states(index)).size()},
             {"after", after},
             {"not_measured", static_cast<std::size_t>(ended) - after.size()}};

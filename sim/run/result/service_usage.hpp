@@ -39,6 +39,7 @@ class ServiceUsage {
 
   /// As Usage::close_phase().
   void close_phase(std::size_t phase);
+  void keep_phases(std::size_t phases) { drop_phases(loads_, phases); }
   /// The number of phases stands for all of them together.
   const ServiceLoad& load(std::size_t phase, std::size_t service) const {
     return loads_[phase][service];

@@ -1,0 +1,89 @@
+#include "sim/experiment/jobs/interrupt.hpp"
+
+#include <atomic>
+#include <csignal>
+#include <ctime>
+#include <utility>
+
+#include <unistd.h>
+
+#include "sim/experiment/jobs/among_processes.hpp"
+
+namespace faultline {
+namespace {
+
+struct SharedInterrupt {
+  std::atomic<int> signal = 0;
+  std::atomic<bool> stop_runs = false;
+};
+SharedInterrupt* shared_interrupt = nullptr;
+pid_t interrupt_owner = 0;
+std::atomic<int> interrupts_heard = 0;
+
+void die_by(int signal) {
+  std::signal(signal, SIG_DFL);
+  std::raise(signal);
+}
+
+/// timeout(1) and batch systems signal a process, and then its group: that is one interrupt.
+bool repeats_first_signal(const siginfo_t& info) {
+  static pid_t sender = 0;
+  static double first_at = 0;
+  timespec clock{};
+  clock_gettime(CLOCK_MONOTONIC, &clock);
+  const double now = static_cast<double>(clock.tv_sec) + 1e-9 * static_cast<double>(clock.tv_nsec);
+  if (interrupts_heard > 0) return sender != 0 && info.si_pid == sender && now - first_at < 0.5;
+  sender = info.si_code == SI_USER ? info.si_pid : 0;
+  first_at = now;
+  return false;
+}
+
+void hear_interrupt(int signal, siginfo_t* info, void* /*context*/) {
+  int none = 0;
+  if (shared_interrupt->signal.compare_exchange_strong(none, signal)) {
+    shared_interrupt->stop_runs = true;
+  }
+  if (getpid() != interrupt_owner || repeats_first_signal(*info)) return;
+  // The third is for a process that is stuck, for example on a full pipe.
+  if (++interrupts_heard > 2) die_by(signal);
+}
+
+}  // namespace
+
+void catch_interrupts() {
+  // Never unmapped: a signal may come until the process ends.
+  static const auto* const memory = new AmongProcesses<SharedInterrupt>;
+  shared_interrupt = &**memory;
+  interrupt_owner = getpid();
+  struct sigaction action {};
+  action.sa_sigaction = hear_interrupt;
+  action.sa_flags = SA_SIGINFO | SA_RESTART;
+  sigfillset(&action.sa_mask);
+  for (const int signal : {SIGINT, SIGTERM}) {
+    struct sigaction before {};
+    sigaction(signal, nullptr, &before);
+    if (before.sa_handler != SIG_IGN) sigaction(signal, &action, nullptr);
+  }
+}
+
+bool interrupted() { return shared_interrupt != nullptr && shared_interrupt->signal != 0; }
+
+bool aborted() { return interrupts_heard > 1 && getpid() == interrupt_owner; }
+
+bool runs_should_stop() { return shared_interrupt != nullptr && shared_interrupt->stop_runs; }
+
+void resume_runs() {
+  if (shared_interrupt != nullptr) shared_interrupt->stop_runs = false;
+}
+
+void announce_interrupt(Progress& progress) {
+  static bool announced = false;
+  if (!interrupted() || std::exchange(announced, true)) return;
+  progress.warn("interrupted: keeping the results so far (Ctrl-C again to quit at once)");
+}
+
+void end_if_interrupted() {
+  if (interrupted()) die_by(shared_interrupt->signal);
+}
+
+}  // namespace faultline
