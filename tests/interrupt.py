@@ -104,6 +104,29 @@ class Interrupt(unittest.TestCase):
         self.assertNotIn('"part":true', Path("out/history.jsonl").read_text(encoding="utf-8"))
         self.assertNotIn("differs", finished("reproduce", "out"))
 
+    def test_partial_result_of_a_large_run_with_a_broker(self) -> None:
+        large = {"duration": f"{ENDLESS}s", "exact_operations": 10,
+                 "topology": {"regions": {"here": 6}, "within": {"latency": "20ms"}},
+                 "services": {"log": {"preset": "kafka", "nodes": 3},
+                              "job": {"model": "worker", "nodes": 1, "upstream": "log"},
+                              "bank": {"model": "atomic_commit", "nodes": 3}},
+                 "workloads": {"events": {"target": "log", "produce": {},
+                                          "arrivals": {"constant": "20/s"}},
+                               "payments": {"target": "bank", "mix": {"transaction": 1},
+                                            "arrivals": {"constant": "50/s"}}}}
+        Path("large.json").write_text(json.dumps(large), encoding="utf-8")
+        self.start("run", "large.json", "--json")
+        self.wait_for("left")
+        self.press()
+        result = json.loads(self.end()[0])
+        stop = result["partial"]["stopped_at"]
+        job = result["services"]["job"]["phases"]["all"]
+        self.assertAlmostEqual(job["processing_rate"] * stop, 20 * stop, delta=100)
+        self.assertIsNone(job["lost_records"])
+        self.assertEqual(result["checks"]["exactly_once"]["verdict"], "unknown")
+        self.assertIn(result["checks"]["serializable"]["verdict"], ["valid", "valid_in_sample"])
+        self.assertEqual(result["workloads"]["payments"]["phases"]["all"]["unknown"], 0)
+
     def test_earlier_result_stays_after_sigterm(self) -> None:
         finished("run", "short.json", "--out", "out", "--no-report")
         earlier = read("out/result.json")

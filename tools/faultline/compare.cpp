@@ -61,7 +61,7 @@ bool draw_all(const std::string& out, const std::vector<std::string>& folders) {
 std::string caveats_of_run(const Json& result, bool verbose) {
   constexpr std::size_t max_phases = 3;
   const auto scenario = result["scenario"].get<std::string>();
-  std::string text;
+  std::string text = large_run_line(result, scenario + ": ");
   for (const auto& [name, workload] : result["workloads"].items()) {
     if (workload["ended_early"] == true) text += cut_short_line(name, "in " + scenario);
     if (!verbose) continue;  // the short table marks its percentiles itself
@@ -115,7 +115,8 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
   std::vector<Json> results;
   std::string partial;
   for (std::size_t i = 0; i < scenarios.size() && !interrupted(); ++i) {
-    const RunEnd one = run_until_stopped(scenarios[i], folders[i], options.files(), console());
+    const RunEnd one =
+        run_into(scenarios[i], folders[i], options.files(), console(), !options.no_history);
     partial = one.partial;
     if (one.status == exit_interrupted) break;
     if (one.status > exit_unmet) return one.status;

@@ -72,7 +72,8 @@ int run_command(const RunOptions& options) {
   Json all = Json::array();
   std::size_t with_result = 0;
   for (std::size_t i = 0; i < scenarios.size() && !interrupted(); ++i) {
-    const RunEnd one = run_until_stopped(scenarios[i], folders[i], options.files(), console());
+    const RunEnd one =
+        run_into(scenarios[i], folders[i], options.files(), console(), !options.no_history);
     if (one.status == exit_interrupted) {
       if (one.partial.empty()) break;
       folders[i] = one.partial;
@@ -271,6 +272,8 @@ void add_output_options(CLI::App& command, RunOptions& options) {
                 "record every message in messages.jsonl, trace.json (Perfetto) and otlp.json")
       ->needs(out);
   command.add_flag("--no-report", options.no_report, "write result files only")->excludes(open);
+  command.add_flag("--no-history", options.no_history,
+                   "leave out history.jsonl, which takes 240 bytes per operation");
 }
 
 /// What is wrong with a number that counts something. (CLI11 takes -1 for the largest there is.)

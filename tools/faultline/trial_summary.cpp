@@ -47,7 +47,7 @@ std::string cell(const Json& phase, const std::string& path, const FigureStyle& 
 
 /// What limits the trials of a scenario have run into; `prefix` begins each line.
 std::string limits_reached(const Json& trials, const std::string& prefix) {
-  std::string text;
+  std::string text = large_run_line(trials, prefix);
   for (const auto& [name, workload] : trials["workloads"].items()) {
     std::vector<std::string> phases;
     for (const auto& [phase, figures] : workload["phases"].items()) {
@@ -126,7 +126,8 @@ std::vector<std::string> share_cells(const Json& share) {
   const double trials = number(share, "trials");
   const double many = std::round(number(share, "value") * trials);
   return {
-      fmt::format("{:.0f} of {:.0f}", many, trials),
+      fmt::format("{:.0f} of {:.0f}{}", many, trials,
+                  share.contains("sampled") ? ", in a sample" : ""),
       fmt::format("{:.0f} to {:.0f} %", number(share, "low") * 100, number(share, "high") * 100)};
 }
 
@@ -164,9 +165,10 @@ void add_classes_found(std::string& text, const Json& trials) {
       found.push_back(fmt::format("{} in {}", letters, count.get<std::uint64_t>()));
     }
     if (found.empty()) continue;
-    text += fmt::format("\nPACELC{}: measured {} of {}\n",
+    text += fmt::format("\nPACELC{}: measured {} of {}{}\n",
                         trials["measured"].size() > 1 ? " of " + service : "",
-                        fmt::join(found, ", "), trials["trials"].get<std::uint64_t>());
+                        fmt::join(found, ", "), trials["trials"].get<std::uint64_t>(),
+                        measured.contains("sampled") ? ", in a sample" : "");
   }
 }
 
@@ -405,6 +407,14 @@ std::string failures_footnote(const std::string& text) {
 std::string cut_short_line(const std::string& workload, const std::string& where) {
   return fmt::format("{} {} reached max_operations {} (raise it)\n",
                      tinted("cut short:", Tone::bad), workload, where);
+}
+
+std::string large_run_line(const Json& result, const std::string& prefix) {
+  if (!result.contains("sampling")) return "";
+  const Json& sampling = result["sampling"];
+  return fmt::format(
+      "{}large run ({} operations, above exact_operations): percentiles ± {:.1f} %\n", prefix,
+      sampling["operations"].get<std::uint64_t>(), 100 * sampling["quantile_error"].get<double>());
 }
 
 std::string alike_in_all(const std::string& figure, std::uint64_t trials) {

@@ -21,8 +21,9 @@ export const cutShortNote = (workload, where) =>
   `<p><span class="bad">Cut short:</span> ${escape(workload)} reached max_operations ${escape(where)}; nothing was measured after that.</p>`;
 
 /**
- * A note if the trials of trials.json were interrupted, and one for each workload that was cut short.
- * @param {{scenario: string, trials: number, workloads: object, partial?: {planned_trials: number}}} summary
+ * Notes on trials.json: that it was interrupted, and each workload that was cut short.
+ * @param {{scenario: string, trials: number, workloads: object,
+ *   partial?: {planned_trials: number}}} summary
  */
 export const cutShortInTrials = ({scenario, trials, workloads, partial}) =>
   (partial
@@ -46,3 +47,12 @@ export const estimateNotes = ({services = {}}) =>
     .filter((note) => String(note).startsWith('latency estimated'))
     .map((note) => `<p class="dim">${escape(`L${String(note).slice(1)}`)}.</p>`)
     .join('');
+
+/**
+ * The note of a large run, or of its trials, that percentiles are approximate.
+ * @param {{scenario: string, sampling?: {operations: number, quantile_error: number}}} result
+ */
+export const largeRunNote = ({scenario, sampling}) =>
+  sampling
+    ? `<p class="dim">"${escape(scenario)}" is a large run (${sampling.operations.toLocaleString('en-US')} operations): latency percentiles are within ${(100 * sampling.quantile_error).toFixed(1)} % of their exact values.</p>`
+    : '';

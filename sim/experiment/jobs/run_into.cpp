@@ -71,6 +71,14 @@ void say_what_trace_lacks(const Run& run, Progress& progress) {
   if (!lacking.empty()) progress.warn(fmt::format("--trace: {}", lacking));
 }
 
+void warn_of_large_history(const Run& run, const std::string& folder, Progress& progress) {
+  const double gigabytes = history_file_size(run) / 1e9;
+  if (gigabytes <= 1) return;
+  progress.warn(
+      fmt::format("{}/history.jsonl will take {:.1f} GB (run with --no-history to leave it out)",
+                  folder, gigabytes));
+}
+
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress) {
   std::ifstream in(folder + "/result.json");
   if (!in || interrupted()) return exit_ok;
@@ -101,13 +109,8 @@ int film_into(const Scenario& scenario, const std::string& folder, Progress& pro
   return filmed == exit_interrupted ? exit_ok : filmed;
 }
 
-int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
-             Progress& progress) {
-  return run_until_stopped(scenario, folder, files, progress).status;
-}
-
-RunEnd run_until_stopped(const Scenario& scenario, const std::string& out, RunFiles files,
-                         Progress& progress, Time until) {
+RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files,
+                Progress& progress, bool history, Time until) {
   prepare_folder(out);
   const SharedStatus shared;
   RunStatus& state = *shared;
@@ -130,7 +133,8 @@ RunEnd run_until_stopped(const Scenario& scenario, const std::string& out, RunFi
         if (files == RunFiles::figures) {
           write_json(folder + "/result.json", analysis.result);
         } else {
-          try_to_write([&] { write_result(run, analysis, folder); }, progress);
+          if (history) warn_of_large_history(run, folder, progress);
+          try_to_write([&] { write_result(run, analysis, folder, history); }, progress);
           say_what_trace_lacks(run, progress);
         }
         if (!std::filesystem::exists(folder + "/result.json")) {

@@ -16,19 +16,16 @@ enum class RunFiles {
   messages  ///< with all messages besides
 };
 
-/// Simulates `scenario` and writes files into `folder`, as many as fit. The exit status; above
-/// unmet, there is no complete result.
-int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
-             Progress& progress);
-
 struct RunEnd {
-  int status = exit_ok;
-  std::string
-      partial;  ///< with exit_interrupted: the folder of the partial result, if there is one
+  int status = exit_ok;  ///< above unmet, there is no complete result
+  /// With exit_interrupted: the folder of the partial result, if there is one.
+  std::string partial;
 };
-/// As run_into(), for a run that an interrupt or the instant `until` may stop early.
-RunEnd run_until_stopped(const Scenario& scenario, const std::string& out, RunFiles files,
-                         Progress& progress, Time until = never);
+
+/// Simulates `scenario` until its end, the instant `until` or an interrupt, and writes files into
+/// `out`, as many as fit. `history`: whether a result directory has history.jsonl.
+RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files,
+                Progress& progress, bool history = true, Time until = never);
 
 /// Films the first violation in a result directory, if there is one, in a second run up to it.
 /// That is left out after an interrupt, and with a warning where it would take long.
@@ -36,6 +33,9 @@ int film_into(const Scenario& scenario, const std::string& folder, Progress& pro
 
 /// Warns if the trace of a finished run is incomplete.
 void say_what_trace_lacks(const Run& run, Progress& progress);
+
+/// Warns if the history of a finished run will take more than a gigabyte in `folder`.
+void warn_of_large_history(const Run& run, const std::string& folder, Progress& progress);
 
 /// About how long one run takes, in seconds: from the first moments of it. Nothing if these say
 /// nothing.

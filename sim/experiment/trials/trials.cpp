@@ -11,6 +11,7 @@
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/measured_class.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 namespace faultline {
 namespace {
@@ -65,16 +66,13 @@ class Gatherer {
   mutable PooledLatencies pool_;
 };
 
-/// All latencies of a summary, in any order; of trials without any there is nothing to add.
-std::vector<Duration>& pooled(std::span<const Trial* const> trials, const std::string& pointer,
-                              PooledLatencies& pool) {
+/// All latencies of a summary; of trials without any there is nothing to add.
+const Latencies& pooled(std::span<const Trial* const> trials, const std::string& pointer,
+                        PooledLatencies& pool) {
   if (pool.pointer == pointer) return pool.together;
   pool.pointer = pointer;
-  pool.together.clear();
-  for (const Trial* trial : trials) {
-    const auto latencies = trial->latencies(pointer);
-    pool.together.insert(pool.together.end(), latencies.begin(), latencies.end());
-  }
+  pool.together = {};
+  for (const Trial* trial : trials) pool.together.add(trial->latencies(pointer));
   return pool.together;
 }
 
@@ -90,13 +88,15 @@ Json checks_json(const std::vector<Trial>& trials) {
         checks[name] = {{"valid", 0U}, {"invalid", 0U}, {"unknown", 0U}};
       }
       Json& count = checks[name][verdict.get<std::string>()];
-      count = count.get<std::uint64_t>() + 1;
+      count = (count.is_null() ? 0U : count.get<std::uint64_t>()) + 1;
     }
   }
   for (auto& [name, counts] : checks.items()) {
-    const auto valid = counts["valid"].get<std::uint64_t>();
+    const auto sampled = counts.value(valid_in_sample, std::uint64_t{0});
+    const auto valid = counts["valid"].get<std::uint64_t>() + sampled;
     const auto decided = valid + counts["invalid"].get<std::uint64_t>();
     counts["held"] = decided == 0 ? estimate_json(std::nullopt) : share_json(valid, decided);
+    if (sampled > 0) counts["held"]["sampled"] = true;
   }
   return checks;
 }
@@ -109,6 +109,11 @@ Json expectations_json(const std::vector<Trial>& trials) {
     });
     list.push_back({{"text", trials.front().expectations[i]["text"]},
                     {"met", share_json(static_cast<std::uint64_t>(met), trials.size())}});
+    const auto in_sample = [&](const Trial& trial) {
+      return trial.expectations[i]["met"] == true &&
+             trial.expectations[i]["value"] == valid_in_sample;
+    };
+    if (std::ranges::any_of(trials, in_sample)) list.back()["met"]["sampled"] = true;
   }
   return list;
 }
@@ -123,6 +128,7 @@ Json classes_json(const std::vector<Trial>& trials) {
       const Json& its = trial.classes[service];
       Json& count = found["classes"][pacelc_word(its["partition"], its["else"])];
       count = (count.is_null() ? 0U : count.get<std::uint64_t>()) + 1;
+      if (its.contains("sampled")) found["sampled"] = true;
     }
     for (const char* name : {"worst_region_availability", "stale_fraction_during",
                              "stale_fraction_otherwise", "median_latency_otherwise"}) {
@@ -158,6 +164,18 @@ void add_monitors_of_all(Json& summary, const std::vector<Trial>& trials) {
   }
 }
 
+/// Adds the "sampling" of the largest trial, if any was large.
+void add_sampling_of_trials(Json& summary, const std::vector<Trial>& trials) {
+  for (const Trial& trial : trials) {
+    if (!trial.outline.contains("sampling")) continue;
+    const Json& sampling = trial.outline["sampling"];
+    if (summary["sampling"].is_null() ||
+        summary["sampling"]["operations"] < sampling["operations"]) {
+      summary["sampling"] = sampling;
+    }
+  }
+}
+
 }  // namespace
 
 std::uint64_t seed_of_trial(std::uint64_t seed, std::size_t trial) {
@@ -183,15 +201,12 @@ TrialFigure figure_of(std::span<const Trial* const> trials, const std::string& p
   if (figure.each.empty()) return figure;
   if (quantile_of) {
     PooledLatencies own;
-    std::vector<Duration>& together =
+    const Latencies& together =
         pooled(trials, at.parent_pointer().to_string(), pool != nullptr ? *pool : own);
     if (together.empty()) {
       throw std::invalid_argument(fmt::format("{}: a quantile without latencies", pointer));
     }
-    const auto at_rank =
-        together.begin() + static_cast<std::ptrdiff_t>(nearest_rank(together.size(), *quantile_of));
-    std::nth_element(together.begin(), at_rank, together.end());
-    figure.whole = seconds(*at_rank);
+    figure.whole = seconds(quantile(together, *quantile_of));
   } else {
     figure.whole = mean_interval(figure.each).value;
   }
@@ -243,6 +258,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
     summary["warmup"] = seconds(scenario.warmup);
     summary["warmup_detection"] = scenario.warmup_detection;
   }
+  add_sampling_of_trials(summary, trials);
   const std::vector<const Trial*> pointers = pointers_to(trials);
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;

@@ -285,6 +285,9 @@ void Recorder::enter_phase(std::size_t phase) {
 
 void Recorder::stop(std::vector<Phase> phases) {
   stopped_ = true;
+  for (std::size_t service = 0; service < services_.size(); ++service) {
+    if (services_[service]->monitor() != nullptr) sample_levels(service, std::nullopt);
+  }
   phases_ = std::move(phases);
   phase_ = std::min(phase_, phases_.size());
   for (auto& by_phase : tallies_) drop_phases(by_phase, phases_.size());
@@ -313,14 +316,15 @@ void Recorder::finish() {
   }
 }
 
-void Recorder::watch_writes() {
+void Recorder::watch_writes(std::size_t max_in_memory) {
   for (std::size_t i = 0; i < services_.size(); ++i) {
     const Service::Settings& settings = services_[i]->settings();
     const bool counts_them =
         figures_[i].position(EventKind::lost_write) < figures_[i].kinds().size();
     if (!settings.model->keeps_data() || !counts_them) continue;
     const DataKind kind = settings.model->data_kind(settings.parameters.get());
-    if (kind == DataKind::registers || kind == DataKind::transactional) lost_writes_[i].emplace();
+    if (kind == DataKind::registers || kind == DataKind::transactional)
+      lost_writes_[i].emplace(max_in_memory);
   }
 }
 
