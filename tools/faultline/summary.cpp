@@ -429,9 +429,9 @@ std::string findings_text(const std::vector<Finding>& findings) {
 }
 
 std::string run_summary(const Json& result, bool verbose) {
-  std::string text =
-      fmt::format("{}  (seed {})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
-                  result["seed"].get<std::uint64_t>());
+  std::string text = fmt::format(
+      "{}  (seed {}{})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
+      result["seed"].get<std::uint64_t>(), result.contains("partial") ? ", partial" : "");
   const Json& scaled = member_at(result, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
   text += findings_text(findings_of_run(result)) + "\n" + extrapolation_caveats(scaled) +

@@ -16,12 +16,19 @@ enum class RunFiles {
   messages  ///< with all messages besides
 };
 
-/// Simulates `scenario` and writes files into `folder`, as many as fit. The exit status; above
-/// unmet, there is no result. `history`: whether a result directory has history.jsonl.
-int run_into(const Scenario& scenario, const std::string& folder, RunFiles files,
-             Progress& progress, bool history = true);
+struct RunEnd {
+  int status = exit_ok;  ///< above unmet, there is no complete result
+  /// With exit_interrupted: the folder of the partial result, if there is one.
+  std::string partial;
+};
 
-/// Films the first violation in a result directory, if there is one, in a second run.
+/// Simulates `scenario` until its end, the instant `until` or an interrupt, and writes files into
+/// `out`, as many as fit. `history`: whether a result directory has history.jsonl.
+RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files,
+                Progress& progress, bool history = true, Time until = never);
+
+/// Films the first violation in a result directory, if there is one, in a second run up to it.
+/// That is left out after an interrupt, and with a warning where it would take long.
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress);
 
 /// Warns if the trace of a finished run is incomplete.

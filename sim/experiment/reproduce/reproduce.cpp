@@ -28,6 +28,16 @@ Statement digests_in(const Database& tables) {
   }
 }
 
+/// The instant at which the run of a result was interrupted; never if it was not.
+Time stop_of(const Json& result) {
+  const Json::json_pointer at("/partial/stopped_at");
+  if (!result.contains(at)) return never;
+  if (!result[at].is_number() || result[at] <= 0 || result[at] > 1e9) {
+    refuse("/partial/stopped_at", "is not an instant of the run (run the scenario again)");
+  }
+  return Time{from_seconds(result[at].get<double>())};
+}
+
 Scenario without_sampling(Scenario scenario) {
   scenario.as_run[exact_operations_key] = max_run_operations;
   return scenario;
@@ -46,10 +56,13 @@ int repeat_runs(const Original& original, const std::string& scratch, Progress& 
   for (std::size_t i = 0; i < original.scenarios.size(); ++i) {
     const std::string folder = fmt::format("{}/{}", scratch, i);
     const bool whole = !original.results.runs[i].files.empty();
-    const int status =
+    const RunEnd end =
         run_into(scenario_to_repeat(original, i), folder, whole ? RunFiles::all : RunFiles::figures,
-                 progress, !original.results.runs[i].history.empty());
-    if (status > exit_unmet) return status;
+                 progress, !original.results.runs[i].history.empty(),
+                 stop_of(original.results.runs[i].result));
+    if (end.status > exit_unmet && end.partial.empty()) {
+      return end.status == exit_interrupted ? exit_bad_input : end.status;
+    }
     if (!all_written()) return exit_bad_input;
     now.runs.push_back(whole ? remains_in(folder) : Remains{read_result(folder), {}, {}});
   }
@@ -88,7 +101,8 @@ int repeat_trials(const Original& original, std::int64_t jobs, const std::string
 
 /// What trials say together, without how they came about.
 Json figures_of_trials(Json trials) {
-  for (const char* member : {"as_run", "engine", "precision", "warmup", "warmup_detection"}) {
+  for (const char* member :
+       {"as_run", "engine", "partial", "precision", "warmup", "warmup_detection"}) {
     trials.erase(member);
   }
   return trials;

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
-#include "sim/run/result/verdicts.hpp"
 #include "sim/run/result/extrapolation.hpp"
+#include "sim/run/result/verdicts.hpp"
 
 namespace faultline {
 namespace {
