@@ -1,11 +1,13 @@
 #include "sim/check/consistency/causal.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <tuple>
-#include <unordered_set>
+#include <utility>
 
 #include <fmt/format.h>
 
+#include "sim/check/consistency/budget.hpp"
 #include "sim/check/consistency/causal_clocks.hpp"
 #include "sim/check/consistency/misreads.hpp"
 #include "sim/check/consistency/precedence.hpp"
@@ -26,7 +28,9 @@ struct Suspicion {
 class CausalJudge {
  public:
   CausalJudge(const Traces& traces, const CheckOptions& options)
-      : traces_(traces), options_(options), effort_(options.effort) {}
+      : traces_(traces),
+        options_(with_linear_budget(options, traces.size())),
+        effort_(options_.effort) {}
 
   CheckResult judge() {
     CheckResult result = begin_result("causal", traces_, options_);
@@ -38,10 +42,12 @@ class CausalJudge {
     }
     rank(*causes);
     CausalClocks clocks(traces_, *causes);
-    bool fits = clocks.walk(options_.clocks, [&](StepId step, CausalClock clock) {
-      if (!effort_.spent()) traces_[step].write ? note_write(step) : suspect(step, clock);
+    const bool fits = clocks.walk(options_.clocks, effort_, [&](StepId step, CausalClock clock) {
+      traces_[step].write ? note_write(step, clocks) : suspect(step, clock, clocks);
+      return true;
     });
-    fits = fits && prove(clocks);
+    columns_ = std::vector<std::vector<WriteColumn>>();
+    prove(clocks);
     report(result, Precedence::of_causes(traces_));
     if (!fits) leave_unknown(result, out_of_clocks(options_));
     if (effort_.spent()) leave_unknown(result, out_of_effort(options_));
@@ -49,56 +55,81 @@ class CausalJudge {
   }
 
  private:
+  static constexpr std::size_t always_scanned = 8;
+  static constexpr std::size_t steps_per_suspicion = 16;  ///< this bounds their memory
+
   void rank(std::span<const StepId> order) {
     ranks_.resize(order.size());
     for (std::uint32_t place = 0; place < order.size(); ++place) ranks_[order[place]] = place;
-    writes_.resize(traces_.keys());
-    firsts_.resize(traces_.keys());
+    previous_.resize(order.size());
+    latest_.resize(traces_.keys(), no_step);
+    columns_.resize(traces_.keys());
   }
 
-  void note_write(StepId write) {
-    const TraceStep& step = traces_[write];
-    writes_[step.key].push_back(write);
-    if (begun_.insert(std::uint64_t{step.key} << 32 | step.chain).second) {
-      firsts_[step.key].push_back(write);
-    }
+  void note_write(StepId write, const CausalClocks& clocks) {
+    const std::uint32_t key = traces_[write].key;
+    previous_[write] = std::exchange(latest_[key], write);
+    add_write(columns_[key], write, clocks.stamp(write), effort_);
   }
 
-  void suspect(StepId read, CausalClock clock) {
+  void suspect(StepId read, CausalClock clock, const CausalClocks& clocks) {
     for (const StepId returned : traces_.sources(read)) {
+      const std::size_t before = suspicions_.size();
       if (returned == no_step) {
-        suspect_nothing(read, clock);
-        continue;
+        suspect_nothing(read, clock, clocks);
+      } else if (!suspect_recent(read, returned, clock, clocks)) {
+        suspicions_.resize(before);
+        suspect_by_column(read, returned, clock);
       }
-      // Only what comes after the returned write in this order can have been caused by it.
-      const auto& writes = writes_[traces_[read].key];
-      for (auto known = writes.rbegin(); known != writes.rend(); ++known) {
-        if (ranks_[*known] <= ranks_[returned] || !effort_.spend(1)) break;
-        if (knows(clock, traces_[*known])) suspicions_.push_back({read, returned, *known});
-      }
+      effort_.spend(steps_per_suspicion * (suspicions_.size() - before));
     }
   }
 
-  void suspect_nothing(StepId read, CausalClock clock) {
-    for (const StepId first : firsts_[traces_[read].key]) {
-      if (!effort_.spend(1)) return;
-      if (!knows(clock, traces_[first])) continue;
-      offences_.push_back({read, no_step, first});
+  /// Only what comes after the returned write in this order can have been caused by it. False if
+  /// that is more than the key has columns.
+  bool suspect_recent(StepId read, StepId returned, CausalClock clock, const CausalClocks& clocks) {
+    const std::uint32_t key = traces_[read].key;
+    std::size_t left = columns_[key].size() + always_scanned;
+    for (StepId known = latest_[key]; known != returned; known = previous_[known]) {
+      if (left-- == 0) return false;
+      effort_.spend(1);
+      if (knows(clock, clocks.stamp(known))) suspicions_.push_back({read, returned, known});
+    }
+    return true;
+  }
+
+  /// If the returned write caused any known write of a column, it caused the last.
+  void suspect_by_column(StepId read, StepId returned, CausalClock clock) {
+    for (const WriteColumn& column : columns_[traces_[read].key]) {
+      const StepId known = column.last_known(clock);
+      if (known == no_step || ranks_[known] <= ranks_[returned]) continue;
+      suspicions_.push_back({read, returned, known});
+    }
+  }
+
+  void suspect_nothing(StepId read, CausalClock clock, const CausalClocks& clocks) {
+    for (const WriteColumn& column : columns_[traces_[read].key]) {
+      effort_.spend(1);
+      if (!knows(clock, clocks.stamp(column.first()))) continue;
+      offences_.push_back({read, no_step, column.first()});
       return;
     }
   }
 
   /// Keeps the suspicions that are true: asks, when the known write is made, what it knew.
-  bool prove(CausalClocks& clocks) {
-    if (suspicions_.empty()) return true;
+  void prove(CausalClocks& clocks) {
+    if (suspicions_.empty()) return;
     std::sort(suspicions_.begin(), suspicions_.end(), [&](const auto& a, const auto& b) {
       return std::tie(ranks_[a.known], ranks_[a.read]) < std::tie(ranks_[b.known], ranks_[b.read]);
     });
     auto next = suspicions_.begin();
-    return clocks.walk(options_.clocks, [&](StepId step, CausalClock clock) {
+    // This walk repeats a part of the first, which has kept the limits.
+    Effort unlimited(std::numeric_limits<std::size_t>::max());
+    clocks.walk(options_.clocks, unlimited, [&](StepId step, CausalClock clock) {
       for (; next != suspicions_.end() && next->known == step; ++next) {
-        if (knows(clock, traces_[next->returned])) offences_.push_back(*next);
+        if (knows(clock, clocks.stamp(next->returned))) offences_.push_back(*next);
       }
+      return next != suspicions_.end();
     });
   }
 
@@ -142,12 +173,12 @@ class CausalJudge {
   }
 
   const Traces& traces_;
-  const CheckOptions& options_;
+  const CheckOptions options_;
   Effort effort_;
-  std::vector<std::uint32_t> ranks_;         ///< by step: its place in the order of causes
-  std::vector<std::vector<StepId>> writes_;  ///< by key, in the order of causes
-  std::vector<std::vector<StepId>> firsts_;  ///< by key: the first write of each chain
-  std::unordered_set<std::uint64_t> begun_;  ///< which chains have written which keys
+  std::vector<std::uint32_t> ranks_;               ///< by step: its place in the order of causes
+  std::vector<StepId> latest_;                     ///< by key: its last write so far
+  std::vector<StepId> previous_;                   ///< by write: the one of its key before it
+  std::vector<std::vector<WriteColumn>> columns_;  ///< by key
   std::vector<Suspicion> suspicions_;
   std::vector<Suspicion> offences_;
 };

@@ -24,7 +24,7 @@ namespace faultline {
 ///
 /// `checked` counts answered reads, `violations` those that break the promise. A circle of causes
 /// counts once. Siblings count as several values, of which none may have been replaced. Time: O(n
-/// sessions) and what a read has to look at; memory: O(sessions (sessions + writes still to be
+/// sessions), at most the budget (budget.hpp); memory: O(sessions (sessions + writes still to be
 /// read)), at most options.clocks.
 CheckResult check_causal(const History& history, const CheckOptions& options = {});
 

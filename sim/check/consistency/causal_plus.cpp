@@ -1,9 +1,12 @@
 #include "sim/check/consistency/causal_plus.hpp"
 
 #include <algorithm>
+#include <span>
+#include <utility>
 
 #include <fmt/format.h>
 
+#include "sim/check/consistency/budget.hpp"
 #include "sim/check/consistency/causal.hpp"
 #include "sim/check/consistency/causal_clocks.hpp"
 #include "sim/check/consistency/misreads.hpp"
@@ -20,9 +23,9 @@ class Arbitration {
  public:
   Arbitration(const Traces& traces, const CheckOptions& options, CheckResult& result)
       : traces_(traces),
-        options_(options),
+        options_(with_linear_budget(options, traces.size())),
         result_(result),
-        effort_(options.effort),
+        effort_(options_.effort),
         precedence_(Precedence::of_causes(traces)) {}
 
   std::optional<std::vector<StepId>> find() {
@@ -32,12 +35,7 @@ class Arbitration {
       return std::nullopt;
     }
     if (all_move_forward(traces_, *causes)) return causes;
-    CausalClocks clocks(traces_, *causes);
-    writes_.resize(traces_.keys());
-    overruled_.resize(traces_.size(), no_step);
-    const bool fits = clocks.walk(options_.clocks, [&](StepId step, CausalClock clock) {
-      traces_[step].write ? note_write(step) : overrule(step, clock);
-    });
+    const bool fits = add_edges(*causes);
     if (!fits) leave_unknown(result_, out_of_clocks(options_));
     if (effort_.spent()) leave_unknown(result_, out_of_effort(options_));
     if (!fits || effort_.spent() || result_.verdict == Verdict::invalid) return std::nullopt;
@@ -45,11 +43,26 @@ class Arbitration {
   }
 
  private:
-  /// A chain's writes of one key.
-  struct Line {
-    std::uint32_t chain;
-    std::vector<StepId> writes;
-  };
+  static constexpr std::size_t steps_per_edge = 16;  ///< this bounds their memory
+
+  /// False if the clocks did not fit.
+  bool add_edges(std::span<const StepId> causes) {
+    CausalClocks clocks(traces_, causes);
+    std::vector<std::vector<WriteColumn>> columns(traces_.keys());
+    overruled_.resize(traces_.size(), no_step);
+    return clocks.walk(options_.clocks, effort_, [&](StepId step, CausalClock clock) {
+      auto& of_key = columns[traces_[step].key];
+      const auto sources = traces_.sources(step);
+      if (traces_[step].write) {
+        add_write(of_key, step, clocks.stamp(step), effort_);
+      } else if (sources.size() == 1 && sources[0] == no_step) {
+        reject_nothing(step, clock, of_key);
+      } else if (sources.size() == 1) {
+        overrule(step, clock, of_key, clocks);
+      }
+      return true;
+    });
+  }
 
   std::optional<std::vector<StepId>> arbitrate() {
     DependencyOrder order(traces_.size());
@@ -63,38 +76,34 @@ class Arbitration {
     return std::vector<StepId>(order.order().begin(), order.order().end());
   }
 
-  void note_write(StepId write) {
-    auto& lines = writes_[traces_[write].key];
-    const std::uint32_t chain = traces_[write].chain;
-    auto line = std::find_if(lines.begin(), lines.end(),
-                             [&](const Line& each) { return each.chain == chain; });
-    if (line == lines.end()) line = lines.insert(line, {chain, {}});
-    line->writes.push_back(write);
-  }
-
-  void overrule(StepId read, CausalClock clock) {
-    const auto sources = traces_.sources(read);
-    if (sources.size() != 1) return;
-    const auto& lines = writes_[traces_[read].key];
-    if (!effort_.spend(lines.size())) return;
-    for (const Line& line : lines) {
-      // The chain's last write that the read knew of; those before it are before it.
-      auto end = line.writes.end();
-      while (end != line.writes.begin() && !knows(clock, traces_[*std::prev(end)])) --end;
-      if (end == line.writes.begin()) continue;
-      const StepId known = *std::prev(end);
-      if (sources[0] == no_step) {
-        reject_nothing(read, known);
-        return;
-      }
-      if (known == sources[0] || overruled_[known] == sources[0]) continue;
-      overruled_[known] = sources[0];
-      precedence_.append(known, sources[0], read);
-      effort_.spend(8);
+  /// Of each column, the last write that the read knew of comes before the one that it returned.
+  /// What had caused that one needs no edge.
+  void overrule(StepId read, CausalClock clock, std::span<const WriteColumn> columns,
+                const CausalClocks& clocks) {
+    const StepId source = traces_.sources(read)[0];
+    const CausalClock causes = clocks.of_source(source);
+    effort_.spend(1 + columns.size() / 2);
+    for (const WriteColumn& column : columns) {
+      if (tick_of(clock, column.column()) == tick_of(causes, column.column())) continue;
+      const StepId known = column.last_known(clock);
+      if (known == no_step || knows(causes, clocks.stamp(known))) continue;
+      if (std::exchange(overruled_[known], source) == source) continue;
+      precedence_.append(known, source, read);
+      effort_.spend(steps_per_edge);
     }
   }
 
-  void reject_nothing(StepId read, StepId known) {
+  void reject_nothing(StepId read, CausalClock clock, std::span<const WriteColumn> columns) {
+    for (const WriteColumn& column : columns) {
+      effort_.spend(1);
+      const StepId known = column.last_known(clock);
+      if (known == no_step) continue;
+      add_violation(result_, options_, [&] { return explain_nothing(read, known); });
+      return;
+    }
+  }
+
+  Witness explain_nothing(StepId read, StepId known) const {
     const auto words = [&](StepId step) {
       return in_words_with_key(traces_.history(), traces_.operation(step));
     };
@@ -103,16 +112,15 @@ class Arbitration {
                     traces_.operation(read).key,
                     {traces_[known].id, traces_[read].id}};
     Precedence::of_causes(traces_).explain_way(known, read, "", witness);
-    add_violation(result_, options_, std::move(witness));
+    return witness;
   }
 
   const Traces& traces_;
-  const CheckOptions& options_;
+  const CheckOptions options_;
   CheckResult& result_;
   Effort effort_;
   Precedence precedence_;
-  std::vector<std::vector<Line>> writes_;  ///< by key
-  std::vector<StepId> overruled_;          ///< by write: the last one known to come after it
+  std::vector<StepId> overruled_;  ///< by write: the last one known to come after it
 };
 
 }  // namespace

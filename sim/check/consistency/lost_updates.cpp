@@ -47,53 +47,52 @@ std::vector<Update> collect_updates(const History& history,
   return updates;
 }
 
-/// Pairs of values that some read returned together, smaller first.
-class Siblings {
- public:
-  Siblings(const History& history, std::span<const OperationId> operations) {
-    for (const OperationId id : operations) {
-      const Operation& read = history.operations[id];
-      if (!answered_read(read) || read.more_count == 0) continue;
-      std::vector<Value> values;
-      for_each_observed(history, read, [&](Value value) { values.push_back(value); });
-      std::sort(values.begin(), values.end());
-      for (std::size_t a = 0; a < values.size(); ++a) {
-        for (std::size_t b = a + 1; b < values.size(); ++b) {
-          pairs_.emplace_back(values[a], values[b]);
-        }
+/// By update: whether some read returned its value together with that of another update of the
+/// same basis.
+std::vector<bool> kept_as_siblings(const History& history, std::span<const OperationId> operations,
+                                   std::span<const Update> updates) {
+  std::vector<std::pair<Value, std::size_t>> by_value;
+  by_value.reserve(updates.size());
+  for (std::size_t each = 0; each < updates.size(); ++each) {
+    by_value.emplace_back(history.operations[updates[each].write].written, each);
+  }
+  std::sort(by_value.begin(), by_value.end());
+  std::vector<bool> kept(updates.size());
+  std::vector<std::pair<std::size_t, Value>> returned;  // updates, so by basis; and their values
+  for (const OperationId id : operations) {
+    const Operation& read = history.operations[id];
+    if (!answered_read(read) || read.more_count == 0) continue;
+    returned.clear();
+    for_each_observed(history, read, [&](Value value) {
+      auto each = std::ranges::lower_bound(by_value, std::pair(value, std::size_t{0}));
+      for (; each != by_value.end() && each->first == value; ++each) {
+        returned.emplace_back(each->second, value);
       }
+    });
+    std::sort(returned.begin(), returned.end());
+    for (std::size_t begin = 0, end = 0; begin < returned.size(); begin = end) {
+      const Value basis = updates[returned[begin].first].basis;
+      bool several = false;
+      for (; end < returned.size() && updates[returned[end].first].basis == basis; ++end) {
+        several = several || returned[end].second != returned[begin].second;
+      }
+      for (; several && begin < end; ++begin) kept[returned[begin].first] = true;
     }
-    std::sort(pairs_.begin(), pairs_.end());
   }
-
-  bool together(Value a, Value b) const {
-    return std::binary_search(pairs_.begin(), pairs_.end(),
-                              std::pair(std::min(a, b), std::max(a, b)));
-  }
-
- private:
-  std::vector<std::pair<Value, Value>> pairs_;
-};
+  return kept;
+}
 
 void find_overwritten(const History& history, std::span<const OperationId> operations,
                       std::vector<LostUpdate>& lost) {
   const std::vector<Update> updates = collect_updates(history, operations);
   if (updates.size() < 2) return;
-  const Siblings siblings(history, operations);
-  const auto value_of = [&](const Update& update) {
-    return history.operations[update.write].written;
-  };
+  const std::vector<bool> kept = kept_as_siblings(history, operations, updates);
   for (std::size_t begin = 0; begin < updates.size();) {
     std::size_t end = begin;
     while (end < updates.size() && updates[end].basis == updates[begin].basis) ++end;
     const Update& survivor = updates[end - 1];
     for (std::size_t each = begin; each + 1 < end; ++each) {
-      const bool kept =
-          std::any_of(updates.begin() + static_cast<std::ptrdiff_t>(begin),
-                      updates.begin() + static_cast<std::ptrdiff_t>(end), [&](const Update& other) {
-                        return siblings.together(value_of(updates[each]), value_of(other));
-                      });
-      if (!kept) lost.push_back({updates[each].write, survivor.write});
+      if (!kept[each]) lost.push_back({updates[each].write, survivor.write});
     }
     begin = end;
   }

@@ -15,12 +15,13 @@ CheckResult begin_result(std::string_view check, const Traces& traces,
   result.check = check;
   for (const StepId read : traces.thin_air()) {
     const Operation& operation = traces.operation(read);
-    add_violation(result, options,
-                  {fmt::format("{} returned a value that was never written{}.",
-                               in_words_with_key(traces.history(), operation),
-                               operation.more_count > 0 ? ", among others" : ""),
-                   operation.key,
-                   {traces[read].id}});
+    add_violation(result, options, [&] {
+      return Witness{fmt::format("{} returned a value that was never written{}.",
+                                 in_words_with_key(traces.history(), operation),
+                                 operation.more_count > 0 ? ", among others" : ""),
+                     operation.key,
+                     {traces[read].id}};
+    });
   }
   if (!traces.complete()) {
     leave_unknown(
@@ -34,12 +35,14 @@ void reject_siblings(CheckResult& result, const Traces& traces, const CheckOptio
   for (StepId step = 0; step < traces.size(); ++step) {
     if (traces.sources(step).size() < 2) continue;
     const Operation& read = traces.operation(step);
-    add_violation(result, options,
-                  {fmt::format("{} returned several values, and no order of the writes makes each "
-                               "of them the latest.",
-                               in_words_with_key(traces.history(), read)),
-                   read.key,
-                   {traces[step].id}});
+    add_violation(result, options, [&] {
+      return Witness{
+          fmt::format("{} returned several values, and no order of the writes makes each "
+                      "of them the latest.",
+                      in_words_with_key(traces.history(), read)),
+          read.key,
+          {traces[step].id}};
+    });
   }
 }
 

@@ -2,6 +2,7 @@
 // and circles.
 #pragma once
 
+#include <concepts>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,12 @@ CheckResult begin_result(std::string_view check, const Traces& traces, const Che
 void reject_siblings(CheckResult& result, const Traces& traces, const CheckOptions& options);
 
 void add_violation(CheckResult& result, const CheckOptions& options, Witness witness);
+/// The same, but calls `explain()` only if the witness will be kept.
+template <std::invocable Explain>
+void add_violation(CheckResult& result, const CheckOptions& options, Explain&& explain) {
+  add_violation(result, options,
+                result.witnesses.size() < options.witnesses ? explain() : Witness{});
+}
 
 /// All steps, causes first; nothing if causes run in a circle.
 std::optional<std::vector<StepId>> order_of_causes(const Traces& traces);

@@ -35,6 +35,28 @@ void Precedence::append(StepId before, StepId after, StepId reader) {
   heads_[after] = onward_[before] = edge;
 }
 
+void Precedence::truncate(std::size_t edges) {
+  for (; edges_.size() > edges; edges_.pop_back()) {
+    heads_[edges_.back().after] = edges_.back().next;
+    onward_[edges_.back().before] = edges_.back().next_onward;
+  }
+}
+
+void Precedence::observe(std::uint32_t observer) {
+  truncate(0);
+  observer_ = observer;
+}
+
+std::size_t Precedence::needed_by(std::span<const StepId> circle) const {
+  std::size_t needed = 0;
+  for (std::size_t place = 0; place < circle.size(); ++place) {
+    const Edge* edge = find(circle[place], circle[(place + 1) % circle.size()], edges_.size());
+    if (edge == nullptr) continue;
+    needed = std::max(needed, static_cast<std::size_t>(edge - edges_.data()) + 1);
+  }
+  return needed;
+}
+
 std::string Precedence::reason(StepId before, StepId after, const Edge* edge) const {
   const History& history = traces_.history();
   const std::string first = in_words_with_key(history, traces_.operation(before));
@@ -74,7 +96,8 @@ void Precedence::explain_way(StepId from, StepId to, std::string_view heading,
 }
 
 std::vector<StepId> Precedence::way_between(StepId from, StepId to, std::size_t edges) const {
-  std::vector<StepId> onward(traces_.size(), no_step);  // by step: the next towards `to`
+  std::vector<StepId>& onward = towards_;
+  onward.resize(traces_.size(), no_step);
   std::vector<StepId> queue{to};
   for (std::size_t place = 0; place < queue.size() && onward[from] == no_step; ++place) {
     const StepId step = queue[place];
@@ -93,6 +116,7 @@ std::vector<StepId> Precedence::way_between(StepId from, StepId to, std::size_t 
   std::vector<StepId> way{from};
   while (way.back() != to && way.back() != no_step) way.push_back(onward[way.back()]);
   if (way.back() == no_step) way.clear();
+  for (const StepId step : queue) onward[step] = no_step;
   return way;
 }
 

@@ -35,6 +35,12 @@ class Precedence {
   /// The same without looking whether it has been said; for where much is said of one step.
   void append(StepId before, StepId after, StepId reader);
   std::size_t added() const { return edges_.size(); }
+  /// Keeps only the first `edges` that were added.
+  void truncate(std::size_t edges);
+  /// Starts afresh for another observer, in time linear in the added edges.
+  void observe(std::uint32_t observer);
+  /// How many of the added edges, from the first on, contain those of a circle.
+  std::size_t needed_by(std::span<const StepId> circle) const;
 
   /// Lists what must come before `step`: start with a cursor of 0; ends with `no_step`.
   StepId next_before(StepId step, std::uint64_t& cursor) const {
@@ -114,6 +120,8 @@ class Precedence {
   std::vector<std::uint32_t> heads_;    ///< by step: the first edge into it; empty: no edges
   std::vector<Edge> edges_;
   std::vector<std::uint32_t> onward_;  ///< by step: the first edge out of it; few leave any
+  /// For way_between, by step: the next towards the goal. All no_step between calls.
+  mutable std::vector<StepId> towards_;
 };
 
 /// Walks a graph against its arrows: appends to an order what comes before a step, then the step.

@@ -17,21 +17,21 @@ RegisterJudge::RegisterJudge(const History& history, std::span<const OperationId
     const Operation& each = operation(id);
     if (each.writes() || answered_read(each)) ++judged_;
   }
+  reads_.reserve(judged_);
   sort_reads(operations);
 }
 
 void RegisterJudge::sort_reads(std::span<const OperationId> operations) {
-  std::size_t latest = 0;
   for (const OperationId id : operations) {
     const Operation& read = operation(id);
     if (!answered_read(read)) continue;
     const Moment answer = answered(read);
-    const Version* const version = versions_.find(read.observed, latest);
+    const Version* const version = versions_.find(read.observed);
     if (misread(read, version)) {
       if (!first_misread_ || answer < first_misread_->answered) first_misread_ = {answer, id};
     } else {
-      latest = static_cast<std::size_t>(version - versions_.all().data());
-      reads_.push_back({latest, answer, id, called(read)});
+      const auto position = static_cast<std::size_t>(version - versions_.all().data());
+      reads_.push_back({position, answer, id, called(read)});
     }
   }
   std::sort(reads_.begin(), reads_.end(), [](const ClusterRead& a, const ClusterRead& b) {

@@ -1,9 +1,10 @@
 #include "sim/check/consistency/sequential.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
-#include <string>
-#include <unordered_set>
+#include <span>
+#include <unordered_map>
 
 #include <fmt/format.h>
 
@@ -11,6 +12,7 @@
 #include "sim/check/consistency/causal_plus.hpp"
 #include "sim/check/consistency/misreads.hpp"
 #include "sim/check/consistency/wording.hpp"
+#include "sim/core/random.hpp"
 
 namespace faultline {
 namespace {
@@ -29,7 +31,9 @@ class OrderSearch {
         done_(traces.chains(), 0),
         current_(traces.keys(), no_step),
         readers_(traces.size(), 0),
-        readers_of_nothing_(traces.keys(), 0) {
+        readers_of_nothing_(traces.keys(), 0),
+        best_(traces.chains(), 0),
+        has_moved_(traces.chains()) {
     for (StepId step = 0; step < traces.size(); ++step) {
       if (traces[step].write || traces.sources(step).empty()) continue;
       ++readers_of(traces.sources(step)[0], traces[step].key);
@@ -47,18 +51,19 @@ class OrderSearch {
     branches.push_back({taken_.size(), 0});
     while (!branches.empty() && taken_.size() < traces_.size()) {
       Branch& branch = branches.back();
+      effort_.spend((taken_.size() - branch.taken) / 32);
       undo(branch.taken);
       const StepId write = next_choice(branch);
       if (write == no_step) {
         effort_.spend(done_.size());
-        failed_.insert(state());
+        failed_.emplace(hash_, done_);
         branches.pop_back();
         continue;
       }
       take(write);
       settle();
       if (!effort_.spend(1)) return false;
-      if (failed_.empty() || !failed_.contains(state())) {
+      if (!has_failed()) {
         branches.push_back({taken_.size(), 0});
       }
     }
@@ -130,9 +135,21 @@ class OrderSearch {
       const StepId blocked = head(chain);
       if (blocked != no_step && read_by_nobody(blocked)) park(blocked);
     }
-    if (taken_.size() <= most_taken_ && !best_.empty()) return;
+    if (taken_.size() <= most_taken_) return;
     most_taken_ = taken_.size();
-    best_ = done_;
+    for (const std::uint32_t chain : moved_) {
+      best_[chain] = done_[chain];
+      has_moved_[chain] = false;
+    }
+    moved_.clear();
+  }
+
+  /// After a step has been taken, or taken back.
+  void note_move(StepId step) {
+    const std::uint32_t chain = traces_[step].chain;
+    hash_ ^= scatter(std::uint64_t{step} + 1);
+    if (!has_moved_[chain]) moved_.push_back(chain);
+    has_moved_[chain] = true;
   }
 
   bool read_by_nobody(StepId step) const { return traces_[step].write && unread_[step]; }
@@ -149,6 +166,7 @@ class OrderSearch {
     const TraceStep& step = traces_[number];
     if (step.write) heads_.erase(number);
     ++done_[step.chain];
+    note_move(number);
     note_head(step.chain);
     taken_.push_back({number, current_[step.key]});
     if (step.write) {
@@ -157,11 +175,11 @@ class OrderSearch {
     } else {
       --readers_of(current_[step.key], step.key);
     }
-    const auto wake = [&](const std::vector<std::uint32_t>& chains) {
+    const auto wake = [&](std::span<const std::uint32_t> chains) {
       restless_.insert(restless_.end(), chains.begin(), chains.end());
     };
-    wake(waiting_[number]);
-    for (const std::uint32_t chain : waiting_[number]) note_head(chain);
+    wake(waiting_for(number));
+    for (const std::uint32_t chain : waiting_for(number)) note_head(chain);
     if (readers_of(current_[step.key], step.key) > 0) return;
     wake(parked_[step.key]);
     parked_[step.key].clear();
@@ -173,11 +191,12 @@ class OrderSearch {
       taken_.pop_back();
       const TraceStep& step = traces_[number];
       heads_.erase(head(step.chain));
-      for (const std::uint32_t chain : waiting_[number]) {
+      for (const std::uint32_t chain : waiting_for(number)) {
         const StepId write = head(chain);
         if (write != no_step && traces_[write].before == number) heads_.erase(write);
       }
       --done_[step.chain];
+      note_move(number);
       note_head(step.chain);
       if (step.write) {
         current_[step.key] = replaced;
@@ -193,23 +212,38 @@ class OrderSearch {
     if (step != no_step && traces_[step].write) heads_.insert(step);
   }
 
-  std::string state() const {
-    const auto* bytes = reinterpret_cast<const char*>(done_.data());
-    return {bytes, done_.size() * sizeof(done_[0])};
+  bool has_failed() {
+    const auto [first, last] = failed_.equal_range(hash_);
+    if (first != last) effort_.spend(done_.size() / 256);
+    return std::any_of(first, last, [&](const auto& state) { return state.second == done_; });
+  }
+
+  std::span<const std::uint32_t> waiting_for(StepId step) const {
+    return std::span(waiting_).subspan(waiting_begins_[step],
+                                       waiting_begins_[step + 1] - waiting_begins_[step]);
   }
 
   /// Notes which chains wait for which steps, and which writes nobody reads.
   void find_waiting() {
-    waiting_.resize(traces_.size());
+    const auto for_each_wait = [&](auto&& visit) {
+      for (StepId step = 0; step < traces_.size(); ++step) {
+        const std::uint32_t chain = traces_[step].chain;
+        const StepId before = traces_[step].before;
+        for (const StepId source : traces_.sources(step)) {
+          if (source != no_step) visit(source, chain);
+        }
+        if (before != no_step && traces_[before].chain != chain) visit(before, chain);
+      }
+    };
+    waiting_begins_.resize(traces_.size() + 2);
+    for_each_wait([&](StepId step, std::uint32_t) { ++waiting_begins_[step + 2]; });
+    std::partial_sum(waiting_begins_.begin(), waiting_begins_.end(), waiting_begins_.begin());
+    waiting_.resize(waiting_begins_.back());
+    for_each_wait(
+        [&](StepId step, std::uint32_t chain) { waiting_[waiting_begins_[step + 1]++] = chain; });
     unread_.resize(traces_.size());
     parked_.resize(traces_.keys());
     for (StepId step = 0; step < traces_.size(); ++step) {
-      const std::uint32_t chain = traces_[step].chain;
-      const StepId before = traces_[step].before;
-      for (const StepId source : traces_.sources(step)) {
-        if (source != no_step) waiting_[source].push_back(chain);
-      }
-      if (before != no_step && traces_[before].chain != chain) waiting_[before].push_back(chain);
       unread_[step] = traces_[step].write && readers_[step] == 0;
     }
   }
@@ -221,14 +255,19 @@ class OrderSearch {
   std::vector<std::uint32_t> readers_;  ///< by write: reads still to come
   std::vector<std::uint32_t> readers_of_nothing_;
   std::vector<Taken> taken_;
-  std::set<StepId> heads_;                           ///< the writes that are next in their chains
-  std::vector<std::uint32_t> restless_;              ///< chains to look at
-  std::vector<std::vector<std::uint32_t>> waiting_;  ///< by step: chains that wait for it
-  std::vector<bool> unread_;                         ///< by step: a write that nobody reads
-  std::vector<std::vector<std::uint32_t>> parked_;   ///< by key: chains whose next is such a write
-  std::unordered_set<std::string> failed_;           ///< states that led nowhere
+  std::set<StepId> heads_;                          ///< the writes that are next in their chains
+  std::vector<std::uint32_t> restless_;             ///< chains to look at
+  std::vector<std::uint32_t> waiting_;              ///< the chains that wait for each step
+  std::vector<std::uint32_t> waiting_begins_;       ///< by step
+  std::vector<bool> unread_;                        ///< by step: a write that nobody reads
+  std::vector<std::vector<std::uint32_t>> parked_;  ///< by key: chains whose next is such a write
+  std::uint64_t hash_ = 0;                          ///< of the set of steps taken
+  /// States that led nowhere, by hash.
+  std::unordered_multimap<std::uint64_t, std::vector<std::uint32_t>> failed_;
   std::size_t most_taken_ = 0;
-  std::vector<std::uint32_t> best_;  ///< how far each chain had come then
+  std::vector<std::uint32_t> best_;   ///< how far each chain had come then
+  std::vector<std::uint32_t> moved_;  ///< the chains that have moved since
+  std::vector<bool> has_moved_;       ///< by chain
 };
 
 /// Follows sessions through an order of the writes.

@@ -5,18 +5,21 @@
 
 #include <fmt/format.h>
 
+#include "sim/check/consistency/budget.hpp"
 #include "sim/check/consistency/causal.hpp"
 #include "sim/check/consistency/causal_clocks.hpp"
 #include "sim/check/consistency/misreads.hpp"
 #include "sim/check/consistency/precedence.hpp"
 #include "sim/check/consistency/sequential.hpp"
+#include "sim/check/consistency/session_scan.hpp"
 #include "sim/check/consistency/wording.hpp"
 #include "sim/check/history/real_time.hpp"
 
 namespace faultline {
 namespace {
 
-/// Looks for an order that explains one session's reads.
+/// Looks for an order that explains one session's reads, in rounds. That is slower than
+/// SessionScan, but adds the direct reasons first, which makes for shorter witnesses.
 class SessionOrder {
  public:
   /// `telling`: see Precedence::of_causes; null for PRAM, where what others read does not matter.
@@ -28,8 +31,21 @@ class SessionOrder {
         pending_(traces.keys()),
         latest_(traces.keys(), no_step) {}
 
+  /// Why no order explains the first `count` steps of a chain. If the effort is spent, the witness
+  /// has only the last of them.
+  Witness refute(std::uint32_t chain, std::size_t count) {
+    if (!effort_.spent() && !exists(chain, count).value_or(true)) return witness_;
+    const StepId last = traces_.chain(chain)[count - 1];
+    const Operation& operation = traces_.operation(last);
+    return {heading(last) + fmt::format(" {} contradicts its earlier operations.",
+                                        in_words_with_key(traces_.history(), operation)),
+            operation.key,
+            {traces_[last].id}};
+  }
+
+ private:
   /// Whether one order explains the first `count` steps of a chain; nothing if the effort is spent.
-  /// If there is none, witness() tells why.
+  /// If there is none, `witness_` tells why.
   std::optional<bool> exists(std::uint32_t chain, std::size_t count) {
     const auto own = traces_.chain(chain).subspan(0, count);
     Precedence precedence = telling_ != nullptr ? Precedence::of_causes(traces_, chain, *telling_)
@@ -54,9 +70,6 @@ class SessionOrder {
     }
   }
 
-  const Witness& witness() const { return witness_; }
-
- private:
   /// Says of each read that all writes of its key that must come before it come before the one that
   /// it returned. False if a read found nothing where there must be something.
   bool constrain(std::span<const StepId> own, Precedence& precedence) {
@@ -142,99 +155,55 @@ class SessionOrder {
 struct Disorder {
   Moment at;
   std::uint32_t chain;
-  Witness witness;
+  std::size_t count;  ///< of the session's steps up to that read
 };
 
-/// Judges the sessions one by one.
-class SessionsJudge {
- public:
-  SessionsJudge(const Traces& traces, const std::vector<StepId>* telling,
-                const CheckOptions& options)
-      : traces_(traces),
-        options_(options),
-        effort_(options.effort),
-        session_(traces, telling, effort_) {}
-
-  /// `forward`: the sessions, by chain, for which an order is known.
-  void judge(const std::vector<bool>& forward, CheckResult& result) {
-    for (std::uint32_t chain = 0; chain < traces_.chains(); ++chain) {
-      const auto own = traces_.chain(chain);
-      const bool reads =
-          std::any_of(own.begin(), own.end(), [&](StepId step) { return !traces_[step].write; });
-      if (!reads) continue;
-      ++result.checked;
-      if (forward[chain]) continue;
-      if (!session_.exists(chain, own.size()).value_or(true)) note(chain, result);
-    }
-    for (Disorder& disorder : disorders_) {
-      result.witnesses.push_back(std::move(disorder.witness));
-    }
-    result.witnesses.resize(std::min(result.witnesses.size(), options_.witnesses));
-    if (effort_.spent()) leave_unknown(result, out_of_effort(options_));
+/// Counts the sessions that read, and finds those without an order. `forward`: the sessions, by
+/// chain, for which an order is known.
+std::vector<Disorder> find_disorders(const Traces& traces, const std::vector<StepId>* telling,
+                                     const std::vector<bool>& forward, const CheckOptions& options,
+                                     CheckResult& result) {
+  Effort effort(options.effort);
+  SessionScan scan(traces, telling, effort);
+  std::vector<Disorder> disorders;
+  for (std::uint32_t chain = 0; chain < traces.chains(); ++chain) {
+    const auto own = traces.chain(chain);
+    if (std::ranges::all_of(own, [&](StepId step) { return traces[step].write; })) continue;
+    ++result.checked;
+    const std::size_t count = forward[chain] ? 0 : scan.first_unexplained(chain);
+    if (count > 0) disorders.push_back({answered(traces.operation(own[count - 1])), chain, count});
   }
+  if (disorders.empty() && effort.spent()) leave_unknown(result, out_of_effort(options));
+  return disorders;
+}
 
- private:
-  /// A session without an order, and the answer that left it without.
-  struct Disorder {
-    Moment at;
-    std::uint32_t chain;
-    Witness witness;
-  };
-
-  Moment answer(std::uint32_t chain, std::size_t count) const {
-    return answered(traces_.operation(traces_.chain(chain)[count - 1]));
-  }
-
-  /// Takes a violation down if it is one of the first.
-  void note(std::uint32_t chain, CheckResult& result) {
-    result.verdict = Verdict::invalid;
-    ++result.violations;
-    std::size_t count = traces_.chain(chain).size();
-    if (disorders_.size() == options_.witnesses) {
-      if (disorders_.empty()) return;
-      while (count > 0 && !(answer(chain, count) < disorders_.back().at)) --count;
-      if (count == 0 || session_.exists(chain, count).value_or(true)) return;
-      disorders_.pop_back();
-    }
-    count = first_unexplained(chain, count);
-    Disorder disorder{answer(chain, count), chain, session_.witness()};
-    const auto place =
-        std::find_if(disorders_.begin(), disorders_.end(), [&](const Disorder& each) {
-          return std::tie(disorder.at, disorder.chain) < std::tie(each.at, each.chain);
-        });
-    disorders_.insert(place, std::move(disorder));
-  }
-
-  /// The fewest steps of a chain that no order explains; no order explains `count`.
-  std::size_t first_unexplained(std::uint32_t chain, std::size_t count) {
-    std::size_t explained = 0;
-    while (explained + 1 < count) {
-      const std::size_t middle = explained + (count - explained) / 2;
-      const auto exists = session_.exists(chain, middle);
-      if (!exists) break;
-      (*exists ? explained : count) = middle;
-    }
-    session_.exists(chain, count);
-    return count;
-  }
-
-  const Traces& traces_;
-  const CheckOptions& options_;
-  Effort effort_;
-  SessionOrder session_;
-  std::vector<Disorder> disorders_;  ///< the first ones, in order of time
-};
-
-/// For each step, the last one of its session before it that is a write, or a read that told the
-/// session something new; nothing if that takes too many clocks.
-std::optional<std::vector<StepId>> find_telling(const Traces& traces, const CheckOptions& options,
-                                                std::span<const StepId> causes) {
-  CausalClocks clocks(traces, causes);
-  std::vector<bool> tells(traces.size());
-  const bool fits = clocks.walk(options.clocks, [&](StepId step, CausalClock) {
-    tells[step] = traces[step].write || clocks.learned();
+void judge_sessions(const Traces& traces, const std::vector<StepId>* telling,
+                    const std::vector<bool>& forward, const CheckOptions& given,
+                    CheckResult& result) {
+  const CheckOptions options = with_linear_budget(given, traces.size());
+  std::vector<Disorder> disorders = find_disorders(traces, telling, forward, options, result);
+  if (disorders.empty()) return;
+  std::sort(disorders.begin(), disorders.end(), [](const Disorder& a, const Disorder& b) {
+    return std::tie(a.at, a.chain) < std::tie(b.at, b.chain);
   });
-  if (!fits) return std::nullopt;
+  Effort effort(options.effort);
+  SessionOrder order(traces, telling, effort);
+  for (const Disorder& disorder : disorders) {
+    add_violation(result, options, [&] { return order.refute(disorder.chain, disorder.count); });
+  }
+}
+
+/// For each step, the last one of its session before it that is a write, or a read that may have
+/// told the session something new. The clocks rule reads out as far as their limits allow.
+std::vector<StepId> find_telling(const Traces& traces, const CheckOptions& options,
+                                 std::span<const StepId> causes) {
+  CausalClocks clocks(traces, causes);
+  std::vector<bool> tells(traces.size(), true);
+  Effort effort(with_linear_budget(options, traces.size()).effort);
+  clocks.walk(options.clocks, effort, [&](StepId step, CausalClock) {
+    tells[step] = traces[step].write || clocks.learned();
+    return true;
+  });
   std::vector<StepId> telling(traces.size(), no_step);
   for (const StepId step : causes) {
     const StepId before = traces[step].before;
@@ -251,7 +220,7 @@ CheckResult judge_pram(const Traces& traces, const CheckOptions& options) {
   const auto causes = order_of_causes(traces);
   const auto forward =
       causes ? moving_forward(traces, *causes) : std::vector<bool>(traces.chains(), false);
-  SessionsJudge(traces, nullptr, options).judge(forward, result);
+  judge_sessions(traces, nullptr, forward, options, result);
   return result;
 }
 
@@ -264,11 +233,7 @@ CheckResult judge_causal_memory(const Traces& traces, const CheckOptions& option
     return result;
   }
   const auto telling = find_telling(traces, options, *causes);
-  if (!telling) {
-    leave_unknown(result, out_of_clocks(options));
-    return result;
-  }
-  SessionsJudge(traces, &*telling, options).judge(moving_forward(traces, *causes), result);
+  judge_sessions(traces, &telling, moving_forward(traces, *causes), options, result);
   return result;
 }
 

@@ -1,32 +1,37 @@
 // Monotonic writes and writes-follow-reads: what a write came after must be there with it.
 #include <algorithm>
+#include <limits>
+#include <optional>
 #include <tuple>
-#include <unordered_map>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "sim/check/consistency/budget.hpp"
 #include "sim/check/consistency/sessions.hpp"
 #include "sim/check/consistency/versions.hpp"
 #include "sim/check/consistency/wording.hpp"
 #include "sim/check/history/key_index.hpp"
+#include "sim/core/flat_map.hpp"
 
 namespace faultline {
 namespace {
 
 enum class WriteGuarantee { monotonic_writes, writes_follow_reads };
 
-/// That a session knew of a version of a key when an operation was over, and of none newer.
+constexpr std::uint32_t not_stale = std::numeric_limits<std::uint32_t>::max();
+
+/// That a session knew of a version of a key when an operation was over.
 struct Knowledge {
-  std::uint32_t session;
   Moment over;
-  Moment newest;   ///< when the write of that version began
+  Moment newest;  ///< when the write of that version began
+  std::uint32_t session;
   OperationId by;  ///< the operation that told it
 };
 
 /// The latest write of some session that a reader has come across.
 struct Sight {
-  Moment called;
+  Moment called = beginning;
   OperationId write = nobody;
   OperationId read = nobody;
 };
@@ -37,190 +42,260 @@ struct WriteOffence {
   Sight sight;
 };
 
-/// What is known of one key.
+/// Since when the newest of what a read returned has certainly been there; `endless` if some of it
+/// is of unknown origin.
+Moment established_by(const History& history, const KeyVersions& versions, const Operation& read) {
+  Moment latest = beginning;
+  for_each_observed(history, read, [&](Value value) {
+    const Version* version = versions.find(value);
+    latest = std::max(latest, version == nullptr ? endless : version->established);
+  });
+  return latest;
+}
+
+/// When the write began of the newest version that an operation wrote or read.
+std::optional<Moment> newest_known(const History& history, const KeyVersions& versions,
+                                   const Operation& operation) {
+  std::optional<Moment> newest;
+  const auto take = [&](Value value) {
+    const Version* version = versions.find(value);
+    if (version == nullptr || version->write == nobody) return;
+    if (!newest || *newest < version->called) newest = version->called;
+  };
+  operation.writes() ? take(operation.written) : for_each_observed(history, operation, take);
+  return newest;
+}
+
+/// When each session came to know newer versions of one key.
 class KeyKnowledge {
  public:
-  KeyKnowledge(WriteGuarantee guarantee, const History& history,
-               std::span<const OperationId> operations)
-      : versions_(history, operations) {
-    for (const Version& version : versions_.all()) calls_.push_back(version.called);
-    std::sort(calls_.begin(), calls_.end());
-    for (const OperationId id : operations) {
-      const Operation& operation = history.operations[id];
-      if (operation.outcome != Outcome::ok) continue;
-      if (operation.writes() != (guarantee == WriteGuarantee::monotonic_writes)) continue;
-      const auto newest = newest_of(history, operation);
-      if (newest) known_.push_back({operation.session, answered(operation), *newest, id});
-    }
+  explicit KeyKnowledge(std::vector<Knowledge> known) : known_(std::move(known)) {
     std::sort(known_.begin(), known_.end(), [](const Knowledge& a, const Knowledge& b) {
       return std::tie(a.session, a.over, a.by) < std::tie(b.session, b.over, b.by);
     });
-    for (std::size_t place = 0; place < known_.size(); ++place) {
-      if (place == 0 || known_[place].session != known_[place - 1].session) {
-        sessions_.push_back(place);
-      } else if (known_[place].newest < known_[place - 1].newest) {
-        known_[place].newest = known_[place - 1].newest;
-        known_[place].by = known_[place - 1].by;
-      }
+    std::uint32_t kept = 0;
+    for (const Knowledge& each : known_) {
+      const bool first = kept == 0 || known_[kept - 1].session != each.session;
+      if (first) sessions_.push_back({each.session, kept});
+      if (!first && each.newest <= known_[kept - 1].newest) continue;
+      by_version_.push_back(kept);
+      known_[kept++] = each;
     }
-    sessions_.push_back(known_.size());
-  }
-
-  const KeyVersions& versions() const { return versions_; }
-
-  /// Since when the newest of what a read returned has certainly been there; nothing if some of it
-  /// is of unknown origin.
-  std::optional<Moment> established(const History& history, const Operation& read) const {
-    Moment latest = beginning;
-    bool known = true;
-    for_each_observed(history, read, [&](Value value) {
-      const Version* version = versions_.find(value);
-      known = known && version != nullptr;
-      if (known) latest = std::max(latest, version->established);
+    known_.resize(kept);
+    sessions_.push_back({0, kept});
+    std::sort(by_version_.begin(), by_version_.end(), [&](std::uint32_t a, std::uint32_t b) {
+      return std::tie(known_[a].newest, a) < std::tie(known_[b].newest, b);
     });
-    return known ? std::optional(latest) : std::nullopt;
-  }
-
-  /// Whether the write of some version began between the two.
-  bool has_newer(const Moment& established, const Moment& before) const {
-    const auto call = std::upper_bound(calls_.begin(), calls_.end(), established);
-    return call != calls_.end() && *call < before;
-  }
-
-  /// Calls `visit(session, known until)` for each session that knew anything; `known until` gives
-  /// what it knew when something at some moment began, or null.
-  template <typename Visitor>
-  void for_each_session(Visitor&& visit) const {
-    for (std::size_t number = 0; number + 1 < sessions_.size(); ++number) {
-      const auto begin = known_.begin() + static_cast<std::ptrdiff_t>(sessions_[number]);
-      const auto end = known_.begin() + static_cast<std::ptrdiff_t>(sessions_[number + 1]);
-      visit(begin->session, [&](const Moment& moment) -> const Knowledge* {
-        const auto after = std::partition_point(
-            begin, end, [&](const Knowledge& each) { return each.over < moment; });
-        return after == begin ? nullptr : &*std::prev(after);
-      });
+    soonest_.resize(std::size_t{kept} + 1, never);
+    for (std::size_t place = kept; place-- > 0;) {
+      soonest_[place] = std::min(soonest_[place + 1], known_[by_version_[place]].over.at);
     }
+  }
+
+  /// Where the knowledge of versions begins whose writes began after `established`.
+  std::uint32_t first_newer(const Moment& established) const {
+    const auto place = std::ranges::partition_point(
+        by_version_, [&](std::uint32_t each) { return known_[each].newest <= established; });
+    return static_cast<std::uint32_t>(place - by_version_.begin());
+  }
+
+  /// Whether some session knew a version from `first` on before it made the write that `sights`
+  /// has of it. `horizon`: when the latest of those writes began.
+  bool contradicts(std::uint32_t first, std::span<const Sight> sights, Time horizon,
+                   Effort& effort) const {
+    // Mostly the read is only a little stale, and little became known in between.
+    for (std::size_t place = first; place < first + sessions_.size(); ++place) {
+      if (place == by_version_.size() || soonest_[place] > horizon) return false;
+      effort.spend(place % 4 == 0 ? 1 : 0);
+      const Knowledge& each = known_[by_version_[place]];
+      if (each.over < sights[each.session].called) return true;
+    }
+    const Moment& newer = known_[by_version_[first]].newest;
+    for (std::size_t number = 0; number + 1 < sessions_.size(); ++number) {
+      const Moment& called = sights[sessions_[number].session].called;
+      if (called.at < soonest_[first]) continue;
+      effort.spend(1);
+      const auto begin = known_.begin() + sessions_[number].begin;
+      const auto end = known_.begin() + sessions_[number + 1].begin;
+      const auto found = std::ranges::lower_bound(begin, end, newer, {}, &Knowledge::newest);
+      if (found != end && found->over < called) return true;
+    }
+    return false;
   }
 
  private:
-  std::optional<Moment> newest_of(const History& history, const Operation& operation) const {
-    if (operation.writes()) {
-      const Version* version = versions_.find(operation.written);
-      return version == nullptr ? std::nullopt : std::optional(version->called);
-    }
-    std::optional<Moment> newest;
-    for_each_observed(history, operation, [&](Value value) {
-      const Version* version = versions_.find(value);
-      if (version == nullptr || version->write == nobody) return;
-      if (!newest || *newest < version->called) newest = version->called;
-    });
-    return newest;
-  }
+  struct Session {
+    std::uint32_t session;
+    std::uint32_t begin;  ///< in `known_`
+  };
 
-  KeyVersions versions_;
-  std::vector<Moment> calls_;          ///< when the writes of the versions began, ascending
-  std::vector<Knowledge> known_;       ///< by session, then by time
-  std::vector<std::size_t> sessions_;  ///< where each begins in `known_`
+  std::vector<Knowledge> known_;           ///< by session, then by time and by version alike
+  std::vector<Session> sessions_;          ///< and one more for the end
+  std::vector<std::uint32_t> by_version_;  ///< positions in `known_`
+  std::vector<Time> soonest_;              ///< the first `over` from a place of `by_version_` on
 };
 
 class WriteOrderJudge {
  public:
   WriteOrderJudge(WriteGuarantee guarantee, const History& history, const CheckOptions& options)
-      : guarantee_(guarantee), history_(history), index_(history, options.workloads) {
+      : guarantee_(guarantee),
+        history_(history),
+        index_(history, options.workloads),
+        options_(with_linear_budget(options, index_.total())),
+        effort_(options_.effort) {
     for (std::size_t position = 0; position < index_.size(); ++position) {
-      keys_.emplace_back(guarantee, history, index_.operations(position));
       for (const OperationId id : index_.operations(position)) {
-        if (answered_read(history.operations[id])) reads_.push_back({id, position});
+        numbers_.try_emplace(history.operations[id].session,
+                             static_cast<std::uint32_t>(numbers_.size()));
       }
     }
-    std::sort(reads_.begin(), reads_.end(), [&](const Read& a, const Read& b) {
-      const auto order = [&](const Read& each) {
-        const Operation& operation = history.operations[each.id];
-        return std::tuple(operation.session, called(operation), each.id);
-      };
-      return order(a) < order(b);
-    });
+    sights_.resize(numbers_.size());
+    reads_.reserve(index_.total());
+    for (std::size_t position = 0; position < index_.size(); ++position) {
+      add_key(index_.operations(position));
+    }
+    std::ranges::sort(reads_, {}, [](const Read& read) { return place_of(read); });
   }
 
-  CheckResult judge(std::string_view name, const CheckOptions& options) {
-    for (std::size_t begin = 0; begin < reads_.size();) {
-      std::size_t end = begin;
-      while (end < reads_.size() && session_of(reads_[end]) == session_of(reads_[begin])) ++end;
-      judge_session(std::span(reads_).subspan(begin, end - begin));
-      begin = end;
+  CheckResult judge(std::string_view name) {
+    std::vector<std::pair<Moment, OperationId>> offences;
+    for (std::size_t begin = 0; begin < reads_.size() && !keys_.empty();) {
+      const auto reads = reads_of(reads_[begin].session);
+      follow(reads, [&](const Read& read) {
+        if (read.first == not_stale || effort_.spent()) return;
+        if (!keys_[read.key].contradicts(read.first, sights_, horizon_, effort_)) return;
+        offences.emplace_back(answered(history_.operations[read.id]), read.id);
+      });
+      begin += reads.size();
     }
     CheckResult result;
     result.check = name;
-    result.checked = reads_.size();
-    result.violations = offences_.size();
-    if (!offences_.empty()) result.verdict = Verdict::invalid;
-    std::sort(offences_.begin(), offences_.end(),
-              [&](const WriteOffence& a, const WriteOffence& b) {
-                const Operation& first = history_.operations[a.read];
-                const Operation& second = history_.operations[b.read];
-                return std::tuple(answered(first), a.read) < std::tuple(answered(second), b.read);
-              });
-    offences_.resize(std::min(offences_.size(), options.witnesses));
-    for (const WriteOffence& offence : offences_) result.witnesses.push_back(explain(offence));
+    result.checked = checked_;
+    result.violations = offences.size();
+    if (!offences.empty()) result.verdict = Verdict::invalid;
+    if (effort_.spent()) leave_unknown(result, out_of_effort(options_));
+    std::sort(offences.begin(), offences.end());
+    offences.resize(std::min(offences.size(), options_.witnesses));
+    for (const auto& offence : offences) result.witnesses.push_back(explain(trace(offence.second)));
     return result;
   }
 
  private:
+  /// One value that a read returned.
   struct Read {
+    std::uint32_t session;  ///< numbered densely
     OperationId id;
-    std::size_t position;  ///< of its key in the index
+    OperationId write;
+    std::uint32_t key;    ///< in `keys_`
+    std::uint32_t first;  ///< see KeyKnowledge::first_newer; only for one value of a stale read
   };
 
-  std::uint32_t session_of(const Read& read) const { return history_.operations[read.id].session; }
+  static std::uint64_t place_of(const Read& read) {
+    return std::uint64_t{read.session} << 32 | read.id;
+  }
+  std::uint32_t number_of(const Operation& operation) const {
+    return numbers_.at(operation.session);
+  }
 
-  /// `reads`: of one session, in order of their calls.
-  void judge_session(std::span<const Read> reads) {
-    std::vector<Read> by_answer(reads.begin(), reads.end());
-    std::sort(by_answer.begin(), by_answer.end(), [&](const Read& a, const Read& b) {
-      const Operation& first = history_.operations[a.id];
-      const Operation& second = history_.operations[b.id];
-      return std::tuple(answered(first), a.id) < std::tuple(answered(second), b.id);
-    });
-    std::unordered_map<std::uint32_t, Sight> sights;  // by session of the writer
-    auto over = by_answer.begin();
-    for (const Read& read : reads) {
-      while (precedes(history_.operations[over->id], history_.operations[read.id])) {
-        note(*over++, sights);
+  std::vector<Knowledge> knowledge_of(std::span<const OperationId> operations,
+                                      const KeyVersions& versions) const {
+    std::vector<Knowledge> known;
+    for (const OperationId id : operations) {
+      const Operation& operation = history_.operations[id];
+      if (operation.outcome != Outcome::ok) continue;
+      if (operation.writes() != (guarantee_ == WriteGuarantee::monotonic_writes)) continue;
+      const auto newest = newest_known(history_, versions, operation);
+      if (newest) known.push_back({answered(operation), *newest, number_of(operation), id});
+    }
+    return known;
+  }
+
+  /// Only a read that began after the write of a newer version can be at fault, and only keys with
+  /// such reads are kept.
+  void add_key(std::span<const OperationId> operations) {
+    const KeyVersions versions(history_, operations);
+    std::vector<Moment> calls;
+    for (const Version& version : versions.all()) calls.push_back(version.called);
+    std::sort(calls.begin(), calls.end());
+    const auto key = static_cast<std::uint32_t>(keys_.size());
+    for (const OperationId id : operations) {
+      const Operation& read = history_.operations[id];
+      if (!answered_read(read)) continue;
+      ++checked_;
+      const Moment established = established_by(history_, versions, read);
+      const auto newer = std::upper_bound(calls.begin(), calls.end(), established);
+      std::uint32_t first = not_stale;
+      if (newer != calls.end() && *newer < called(read)) {
+        if (keys_.size() == key) keys_.emplace_back(knowledge_of(operations, versions));
+        first = keys_.back().first_newer(established);
       }
-      judge_read(read, sights);
+      for_each_observed(history_, read, [&](Value value) {
+        const Version* version = versions.find(value);
+        const OperationId write = version == nullptr ? nobody : version->write;
+        if (write == nobody && first == not_stale) return;
+        reads_.push_back({number_of(read), id, write, key, std::exchange(first, not_stale)});
+      });
     }
   }
 
-  void note(const Read& read, std::unordered_map<std::uint32_t, Sight>& sights) const {
-    const Operation& operation = history_.operations[read.id];
-    for_each_observed(history_, operation, [&](Value value) {
-      const Version* version = keys_[read.position].versions().find(value);
-      if (version == nullptr || version->write == nobody) return;
-      const std::uint32_t writer = history_.operations[version->write].session;
-      if (writer == operation.session) return;
-      const auto [sight, first] = sights.try_emplace(writer);
-      if (first || sight->second.called < version->called) {
-        sight->second = {version->called, version->write, read.id};
-      }
-    });
+  std::span<const Read> reads_of(std::uint32_t session) const {
+    const auto found = std::ranges::equal_range(reads_, session, {}, &Read::session);
+    return {found.begin(), found.end()};
   }
 
-  void judge_read(const Read& read, const std::unordered_map<std::uint32_t, Sight>& sights) {
-    const Operation& operation = history_.operations[read.id];
-    const KeyKnowledge& key = keys_[read.position];
-    const auto established = key.established(history_, operation);
-    if (!established || !key.has_newer(*established, called(operation))) return;
+  /// Calls `visit` for the reads of one session in order of their calls, while `sights_` has what
+  /// the session had seen before.
+  template <typename Visitor>
+  void follow(std::span<const Read> reads, Visitor&& visit) {
+    for (const std::uint32_t writer : sighted_) sights_[writer] = {};
+    sighted_.clear();
+    horizon_ = Time::min();
+    std::vector<std::pair<Moment, const Read*>> calls;
+    std::vector<std::pair<Moment, const Read*>> answers;
+    for (const Read& read : reads) {
+      calls.emplace_back(called(history_.operations[read.id]), &read);
+      answers.emplace_back(answered(history_.operations[read.id]), &read);
+    }
+    if (!std::ranges::is_sorted(calls)) std::ranges::sort(calls);
+    if (!std::ranges::is_sorted(answers)) std::ranges::sort(answers);
+    auto over = answers.begin();
+    for (const auto& [call, read] : calls) {
+      for (; over != answers.end() && over->first < call; ++over) note(*over->second);
+      visit(*read);
+    }
+  }
+
+  void note(const Read& read) {
+    if (read.write == nobody) return;
+    const Operation& write = history_.operations[read.write];
+    const std::uint32_t writer = number_of(write);
+    Sight& sight = sights_[writer];
+    if (writer == read.session || called(write) <= sight.called) return;
+    if (sight.write == nobody) sighted_.push_back(writer);
+    sight = {called(write), read.write, read.id};
+    horizon_ = std::max(horizon_, write.invoked);
+  }
+
+  /// Finds the newest version that a read at fault should have known.
+  WriteOffence trace(OperationId id) {
+    const Operation& operation = history_.operations[id];
+    const auto operations = index_.operations(index_.find(operation.key).value_or(0));
+    const auto known = knowledge_of(operations, KeyVersions(history_, operations));
+    const auto rank = [&](const Knowledge& each) {  // of equals, the first session's last
+      return std::tuple(each.newest, ~history_.operations[each.by].session, each.over, each.by);
+    };
     WriteOffence offence;
-    Moment newest = *established;
-    key.for_each_session([&](std::uint32_t session, auto&& known_until) {
-      const auto sight = sights.find(session);
-      if (sight == sights.end()) return;
-      const Knowledge* knowledge = known_until(sight->second.called);
-      if (knowledge == nullptr || knowledge->newest <= newest) return;
-      newest = knowledge->newest;
-      offence = {read.id, knowledge->by, sight->second};
+    follow(reads_of(number_of(operation)), [&](const Read& read) {
+      if (read.id != id || read.first == not_stale) return;
+      const Knowledge* best = nullptr;
+      for (const Knowledge& each : known) {
+        if (sights_[each.session].called <= each.over) continue;
+        if (best != nullptr && rank(each) < rank(*best)) continue;
+        best = &each;
+        offence = {id, each.by, sights_[each.session]};
+      }
     });
-    if (offence.read != nobody) offences_.push_back(offence);
+    return offence;
   }
 
   Witness explain(const WriteOffence& offence) const {
@@ -242,21 +317,27 @@ class WriteOrderJudge {
   WriteGuarantee guarantee_;
   const History& history_;
   KeyIndex index_;
-  std::vector<KeyKnowledge> keys_;  ///< by position in the index
-  std::vector<Read> reads_;         ///< answered ones, by session and call
-  std::vector<WriteOffence> offences_;
+  const CheckOptions options_;
+  Effort effort_;
+  FlatMap<std::uint32_t, std::uint32_t> numbers_;  ///< of the sessions
+  std::vector<KeyKnowledge> keys_;
+  std::vector<Read> reads_;  ///< by session
+  std::size_t checked_ = 0;
+  std::vector<Sight> sights_;           ///< of the session that is followed, by writer
+  std::vector<std::uint32_t> sighted_;  ///< the writers that have one
+  Time horizon_{};                      ///< when the latest of those writes began
 };
 
 }  // namespace
 
 CheckResult check_monotonic_writes(const History& history, const CheckOptions& options) {
   return WriteOrderJudge(WriteGuarantee::monotonic_writes, history, options)
-      .judge("monotonic_writes", options);
+      .judge("monotonic_writes");
 }
 
 CheckResult check_writes_follow_reads(const History& history, const CheckOptions& options) {
   return WriteOrderJudge(WriteGuarantee::writes_follow_reads, history, options)
-      .judge("writes_follow_reads", options);
+      .judge("writes_follow_reads");
 }
 
 }  // namespace faultline

@@ -125,15 +125,16 @@ class SessionJudge {
 /// Answered operations, by session and then by call.
 std::vector<OperationId> by_session(const History& history,
                                     std::span<const OperationId> operations) {
-  std::vector<OperationId> sorted;
+  std::vector<std::tuple<std::uint32_t, Time, OperationId>> places;
   for (const OperationId id : operations) {
-    if (answered(history.operations[id]) < endless) sorted.push_back(id);
+    const Operation& operation = history.operations[id];
+    if (answered(operation) < endless)
+      places.emplace_back(operation.session, operation.invoked, id);
   }
-  std::sort(sorted.begin(), sorted.end(), [&](OperationId a, OperationId b) {
-    const Operation& first = history.operations[a];
-    const Operation& second = history.operations[b];
-    return std::tie(first.session, first.invoked, a) < std::tie(second.session, second.invoked, b);
-  });
+  std::sort(places.begin(), places.end());
+  std::vector<OperationId> sorted;
+  sorted.reserve(places.size());
+  for (const auto& place : places) sorted.push_back(std::get<2>(place));
   return sorted;
 }
 

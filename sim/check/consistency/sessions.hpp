@@ -29,7 +29,8 @@ CheckResult check_monotonic_reads(const History& history, const CheckOptions& op
 // tell by what it finds. Once a session has read a write of another session, what that write came
 // after must be there, too: a later read of the same or another key does not return a value older
 // than that. (A session that asks now this replica and now that one may find the promise broken
-// although each replica kept it: what it was promised is what it sees.)
+// although each replica kept it: what it was promised is what it sees.) Beyond their
+// budget (budget.hpp), these two are unknown.
 
 /// Monotonic writes: having read a write of another session, a session does not read a value older
 /// than one that the writer had written (and was told so) before.

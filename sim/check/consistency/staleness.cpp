@@ -82,6 +82,7 @@ class StalenessOfKey {
 
  private:
   void collect_questions(const History& history, std::span<const OperationId> operations) {
+    questions_.reserve(operations.size());
     for (const OperationId id : operations) {
       const Operation& read = history.operations[id];
       if (!answered_read(read)) continue;
@@ -120,6 +121,7 @@ std::vector<ReadStaleness> measure_staleness(const History& history,
 
 std::vector<ReadStaleness> measure_staleness(const History& history, const KeyIndex& index) {
   std::vector<ReadStaleness> results;
+  results.reserve(index.total());
   for (std::size_t position = 0; position < index.size(); ++position) {
     StalenessOfKey(history, index.operations(position)).measure(results);
   }

@@ -17,7 +17,7 @@ struct Traces::Draft {
 
   std::vector<std::uint32_t> key;  ///< by operation
   std::vector<StepId> step;        ///< by operation
-  std::vector<std::size_t> origin_begin;
+  std::vector<std::uint32_t> origin_begin;
   /// For each value that a read returned, in turn: its write; `nobody` for nil and for thin air.
   std::vector<OperationId> origins;
   std::vector<OperationId> thin_air;
@@ -49,7 +49,7 @@ void Traces::draft_keys(Draft& draft, std::span<const std::uint16_t> workloads) 
       if (operation.outcome == Outcome::ok) draft.key[id] = key;
       if (!answered_read(operation)) continue;
       ++reads_;
-      draft.origin_begin[id] = draft.origins.size();
+      draft.origin_begin[id] = static_cast<std::uint32_t>(draft.origins.size());
       bool explained = true;
       for_each_observed(history_, operation, [&](Value value) {
         const Version* version = versions.find(value);
@@ -70,6 +70,8 @@ void Traces::draft_keys(Draft& draft, std::span<const std::uint16_t> workloads) 
 }
 
 void Traces::form_chains(const Draft& draft) {
+  steps_.reserve(draft.key.size() -
+                 static_cast<std::size_t>(std::ranges::count(draft.key, Draft::left_out)));
   std::unordered_map<std::uint32_t, std::vector<StepId>> ends;  // by session: of its chains
   for (OperationId id = 0; id < draft.key.size(); ++id) {
     if (draft.key[id] == Draft::left_out) continue;
@@ -106,6 +108,8 @@ void Traces::append(OperationId id, std::uint32_t key, StepId before, std::uint3
 }
 
 void Traces::find_sources(const Draft& draft) {
+  source_begins_.reserve(steps_.size() + 1);
+  sources_.reserve(draft.origins.size());
   source_begins_.push_back(0);
   auto thin_air = draft.thin_air.begin();
   for (StepId step = 0; step < steps_.size(); ++step) {
@@ -120,7 +124,7 @@ void Traces::find_sources(const Draft& draft) {
         sources_.push_back(write == nobody ? no_step : draft.step[write]);
       }
     }
-    source_begins_.push_back(sources_.size());
+    source_begins_.push_back(static_cast<std::uint32_t>(sources_.size()));
   }
 }
 

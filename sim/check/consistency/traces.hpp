@@ -78,7 +78,7 @@ class Traces {
 
   const History& history_;
   std::vector<TraceStep> steps_;
-  std::vector<std::size_t> source_begins_;
+  std::vector<std::uint32_t> source_begins_;
   std::vector<StepId> sources_;
   std::vector<std::uint32_t> lengths_;  ///< of the chains
   std::vector<std::size_t> chain_begins_;

@@ -81,9 +81,11 @@ std::size_t KeyVersions::place_of(Value value, std::size_t near) const {
   return found ? static_cast<std::size_t>(place - versions_.begin()) : versions_.size();
 }
 
-const Version* KeyVersions::find(Value value, std::size_t near) const {
-  const std::size_t place = place_of(value, near);
-  return place < versions_.size() ? &versions_[place] : nullptr;
+const Version* KeyVersions::find(Value value) const {
+  const std::size_t place = place_of(value, near_);
+  if (place == versions_.size()) return nullptr;
+  near_ = place;
+  return &versions_[place];
 }
 
 }  // namespace faultline

@@ -41,9 +41,10 @@ class KeyVersions {
 
   /// Ascending by value.
   std::span<const Version> all() const { return versions_; }
-  /// Null for a value that nobody wrote, or several did. Quicker if it stands not far from `near`,
-  /// a position: reads in order of time return values that are close to each other.
-  const Version* find(Value value, std::size_t near = 0) const;
+  /// Null for a value that nobody wrote, or several did. The search begins where the last one
+  /// ended, since reads in order of time return values that are close to each other. So two threads
+  /// must not share an object.
+  const Version* find(Value value) const;
   /// Whether some value was written more than once.
   bool ambiguous() const { return ambiguous_; }
 
@@ -54,6 +55,7 @@ class KeyVersions {
   void establish(const History& history, std::span<const OperationId> operations);
 
   std::vector<Version> versions_;
+  mutable std::size_t near_ = 0;
   bool ambiguous_ = false;
 };
 

@@ -1,10 +1,14 @@
 #include "sim/check/isolation/atomic_visibility.hpp"
 
 #include <algorithm>
-#include <tuple>
-#include <unordered_set>
+#include <functional>
+#include <numeric>
+#include <queue>
+#include <span>
 
 #include <fmt/format.h>
+
+#include "sim/check/isolation/components.hpp"
 
 namespace faultline::isolation {
 namespace {
@@ -22,6 +26,7 @@ class FractureFinder {
         findings_(findings) {}
 
   bool find() {
+    if (!components_.empty()) rank_versions();
     for (TransactionId id = 0; id < components_.size(); ++id) {
       if (components_[id] == Components::alone) continue;
       if (history_.transactions[id].outcome == Outcome::ok) look_at(id);
@@ -71,23 +76,53 @@ class FractureFinder {
     return last;
   }
 
-  /// Whether `newer` is known to come after `older`: follows successions.
+  std::span<const Succession> successions_of(VersionId version) const {
+    return std::span(observations_.successions)
+        .subspan(begins_[version], begins_[version + 1] - begins_[version]);
+  }
+
+  /// Sorts the versions topologically, the lowest number first, which in a run is the order of
+  /// time. What follows a cycle has the last rank.
+  void rank_versions() {
+    std::vector<std::uint32_t> awaited(index_.size());
+    begins_.resize(index_.size() + 1);
+    for (const Succession& each : observations_.successions) {
+      ++begins_[each.earlier + 1];
+      ++awaited[each.later];
+    }
+    std::partial_sum(begins_.begin(), begins_.end(), begins_.begin());
+    ranks_.resize(index_.size(), no_node);
+    searched_.resize(index_.size());
+    std::priority_queue<VersionId, std::vector<VersionId>, std::greater<>> ready;
+    for (VersionId version = 0; version < index_.size(); ++version) {
+      if (awaited[version] == 0) ready.push(version);
+    }
+    for (std::uint32_t rank = 0; !ready.empty(); ++rank) {
+      const VersionId version = ready.top();
+      ready.pop();
+      ranks_[version] = rank;
+      for (const Succession& each : successions_of(version)) {
+        if (--awaited[each.later] == 0) ready.push(each.later);
+      }
+    }
+  }
+
+  /// Whether `newer` is known to come after `older`: follows successions, as far as its rank.
   bool is_older(VersionId older, VersionId newer) {
     if (older == newer) return false;
     if (index_.is_initial(older)) return true;
+    if (ranks_[older] > ranks_[newer]) return false;
+    searched_[older] = ++searches_;
     std::vector<VersionId> open = {older};
-    std::unordered_set<VersionId> met = {older};
     while (!open.empty() && bound_ > 0) {
       const VersionId version = open.back();
       open.pop_back();
-      const auto& all = observations_.successions;
-      auto next = std::lower_bound(
-          all.begin(), all.end(), version,
-          [](const Succession& each, VersionId wanted) { return each.earlier < wanted; });
-      for (; next != all.end() && next->earlier == version; ++next) {
+      for (const Succession& next : successions_of(version)) {
         if (bound_ > 0) --bound_;
-        if (next->later == newer) return true;
-        if (met.insert(next->later).second) open.push_back(next->later);
+        if (next.later == newer) return true;
+        if (ranks_[next.later] > ranks_[newer] || searched_[next.later] == searches_) continue;
+        searched_[next.later] = searches_;
+        open.push_back(next.later);
       }
     }
     return false;
@@ -120,6 +155,10 @@ class FractureFinder {
   const std::vector<std::uint32_t>& components_;
   std::uint64_t bound_;
   Findings& findings_;
+  std::vector<std::uint32_t> begins_;    ///< by version: its first succession
+  std::vector<std::uint32_t> ranks_;     ///< by version
+  std::vector<std::uint64_t> searched_;  ///< by version: the last search that met it
+  std::uint64_t searches_ = 0;
 };
 
 }  // namespace

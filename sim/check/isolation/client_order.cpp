@@ -104,8 +104,12 @@ class Frontier {
       auto& preceding = before[event.visit];
       if (!event.ends) {
         preceding = frontier;
+        VersionId last = no_version;
         for (const std::size_t each : preceding) {
-          precede(observations_, visits[each].versions.back(), visits[event.visit].versions.front(),
+          // Concurrent readers mostly met the same version.
+          if (last == visits[each].versions.back()) continue;
+          last = visits[each].versions.back();
+          precede(observations_, last, visits[event.visit].versions.front(),
                   visits[event.visit].visitor, Shown::by_real_time);
         }
         continue;

@@ -197,7 +197,9 @@ class CycleFinder {
   /// more than one cycle in each component. The first edge of each component is always tried.
   bool pursue(const Quest& quest, const Components& components, bool once = false) {
     if (components.count == 0) return true;
-    const std::uint64_t stop_at = search_.work() + settings_.bound;
+    const std::uint64_t stop_at =
+        search_.work() +
+        (quest.target == Anomaly::read_skew ? settings_.read_skew_bound : settings_.bound);
     const bool vertexwise = quest.existence.states() == 1;  // components are sets of vertices
     shortest_.assign(region_.count, {});
     tried_.assign(region_.count, false);

@@ -50,8 +50,9 @@ struct CycleReport {
 };
 
 struct CycleSettings {
-  std::size_t witnesses;  ///< the most cycles kept of a kind
-  std::uint64_t bound;    ///< about how many edges to look at for each kind
+  std::size_t witnesses;          ///< the most cycles kept of a kind
+  std::uint64_t bound;            ///< about how many edges to look at for each kind
+  std::uint64_t read_skew_bound;  ///< the same for read skew, on which a verdict depends
 };
 
 /// Finds cycles of every kind that there is. `doubtful` says by transaction which ones committed

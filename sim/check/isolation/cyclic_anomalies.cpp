@@ -9,6 +9,8 @@
 
 namespace faultline::isolation {
 
+constexpr std::size_t transactions_per_bound = 100'000;
+
 AnomalySet Cyclic::possible() const {
   AnomalySet anomalies = found;
   if (skew_bound_reached) anomalies.insert(Anomaly::read_skew);
@@ -26,11 +28,14 @@ Cyclic find_cyclic(const TransactionHistory& history, const IsolationOptions& op
   for (const Transaction& each : history.transactions) {
     doubtful.push_back(each.outcome == Outcome::unknown);
   }
+  // The searches on which a verdict depends get more in a large history.
+  const std::uint64_t deciding_bound =
+      options.search_bound * (1 + history.transactions.size() / transactions_per_bound);
   const CycleReport report =
-      find_cycles(graph, doubtful, {options.witnesses, options.search_bound});
+      find_cycles(graph, doubtful, {options.witnesses, options.search_bound, deciding_bound});
   result.skew_bound_reached = report.bound_reached;
-  result.fracture_bound_reached = !find_fractured_reads(history, observations, report.components,
-                                                        options.search_bound, findings);
+  result.fracture_bound_reached =
+      !find_fractured_reads(history, observations, report.components, deciding_bound, findings);
   for (std::size_t position = 0; position < anomaly_count; ++position) {
     const FoundCycles& cycles = report.found[position];
     if (cycles.count == 0) continue;

@@ -33,8 +33,9 @@ struct IsolationOptions {
   bool excerpt = false;
   /// The most witnesses kept of each anomaly.
   std::size_t witnesses = 3;
-  /// The most dependencies that the search for each kind of cycle looks at. Whether a level is
-  /// broken hangs on it only for consistent view; beyond, witnesses may not be the shortest.
+  /// The most dependencies that the search for each kind of cycle looks at. Beyond it,
+  /// witnesses may not be the shortest. The searches for read skew and fractured reads decide
+  /// levels, and get as much again for every 100,000 transactions.
   std::uint64_t search_bound = 1'000'000;
   /// For each level that would be unknown: the most dependencies that a search through all orders
   /// of the versions looks at (version_order_search.hpp). 0: no such search.

@@ -23,19 +23,28 @@ VersionIndex::VersionIndex(const TransactionHistory& history) {
   std::sort(writes_.begin(), writes_.end(), [](const Write& a, const Write& b) {
     return std::tie(a.key, a.value) < std::tie(b.key, b.value);
   });
+  key_begins_.reserve(keys_.size() + 1);
+  VersionId version = 0;
+  for (const Key key : keys_) {
+    key_begins_.push_back(version);
+    while (version < written() && writes_[version].key == key) ++version;
+  }
+  key_begins_.push_back(version);
 }
 
 std::size_t VersionIndex::position_of(Key key) const {
+  if (key < keys_.size() && keys_[key] == key) return key;
   return static_cast<std::size_t>(std::lower_bound(keys_.begin(), keys_.end(), key) -
                                   keys_.begin());
 }
 
 VersionId VersionIndex::find(Key key, Value value) const {
-  const auto found = std::lower_bound(writes_.begin(), writes_.end(), std::tie(key, value),
-                                      [](const Write& write, const auto& wanted) {
-                                        return std::tie(write.key, write.value) < wanted;
-                                      });
-  if (found == writes_.end() || found->key != key || found->value != value) return no_version;
+  const std::size_t position = position_of(key);
+  if (position == keys_.size() || keys_[position] != key) return no_version;
+  const auto end = writes_.begin() + key_begins_[position + 1];
+  const auto found = std::ranges::lower_bound(writes_.begin() + key_begins_[position], end, value,
+                                              {}, &Write::value);
+  if (found == end || found->value != value) return no_version;
   return static_cast<VersionId>(found - writes_.begin());
 }
 

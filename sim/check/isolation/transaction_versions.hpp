@@ -69,6 +69,7 @@ class VersionIndex {
 
   std::vector<Write> writes_;                   ///< by key and value
   std::vector<Key> keys_;                       ///< ascending
+  std::vector<VersionId> key_begins_;           ///< by position of a key: its first write
   std::vector<std::pair<Key, Value>> outside_;  ///< in order of appearance
   std::map<std::pair<Key, Value>, VersionId> outside_versions_;
 };

@@ -100,6 +100,20 @@ TEST_CASE("stores of registers that are read before they are written") {
       false);
 }
 
+TEST_CASE("fractured reads are ruled out in a constant number of steps per transaction") {
+  for (const std::size_t transactions : {1'000U, 10'000U}) {
+    Dice dice(1);
+    const StoreSettings settings{.level = StoreLevel::snapshot,
+                                 .lists = false,
+                                 .transactions = transactions,
+                                 .read_before_write = true};
+    const IsolationResult result =
+        check_isolation(TransactionStore(dice, settings).run(), {.search_bound = transactions});
+    REQUIRE(result[IsolationLevel::serializable].verdict == Verdict::invalid);
+    CHECK(result[IsolationLevel::read_atomic].verdict == Verdict::valid);
+  }
+}
+
 TEST_CASE("a serializable store that serves old snapshots breaks sessions and real time only") {
   for (const bool lists : {true, false}) {
     StoreSettings settings;
