@@ -22,7 +22,7 @@ std::size_t SessionScan::first_unexplained(std::uint32_t chain) {
       const std::size_t earlier = first_cycle(position);
       return earlier > 0 ? earlier : std::size_t{position} + 1;
     }
-    if (effort_.spent()) return 0;
+    if (effort_.spent()) return first_cycle(position);
     edges_.push_back(precedence_.added());
   }
   return first_cycle(own.size());
