@@ -182,14 +182,13 @@ void Run::simulate(Time until) {
   for (const auto& workload : workloads_) workload->start();
   watch_healing();
   simulation_->run(std::min(until, end()));
+  for (const auto& workload : workloads_) workload->finish();
+  wall_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
   if (const Time reached = simulation_->queue().now(); reached < end()) {
-    wall_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
     shorten(reached);
     return;
   }
-  for (const auto& workload : workloads_) workload->finish();
   recorder_->finish();
-  wall_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
   recorder_->count_lost_writes(history_, spans_);
 }
 

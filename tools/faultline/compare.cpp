@@ -219,7 +219,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
     for (std::size_t i = 0; i < sets.size(); ++i) {
       runs.push_back({result["folders"][i], means_of_trials(sets[i].summary), scenarios[i].as_run});
     }
-    fmt::print("{}", extrapolations_of(runs));
+    fmt::print("{}{}", partial_trials_line(sets.front().summary), extrapolations_of(runs));
     fmt::print(
         "{}\n{}", trial_comparison(result),
         conclusion_text(runs, fmt::format("means of {} trials", sets.front().trials.size())));

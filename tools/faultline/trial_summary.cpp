@@ -423,16 +423,19 @@ std::string alike_in_all(const std::string& figure, std::uint64_t trials) {
                      trials);
 }
 
+std::string partial_trials_line(const Json& trials) {
+  if (!trials.contains("partial")) return "";
+  return tinted(fmt::format("Partial result: interrupted after {} of {} trials.\n\n",
+                            trials["trials"].dump(), trials["partial"]["planned_trials"].dump()),
+                Tone::bad);
+}
+
 std::string trial_summary(const Json& trials) {
   std::string text =
       fmt::format("{}  ({} trials, first seed {}; ± is the 95 % confidence interval)\n\n",
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
                   trials["trials"].get<std::size_t>(), trials["seeds"][0].get<std::uint64_t>());
-  if (trials.contains("partial")) {
-    text += tinted(fmt::format("Partial result: interrupted after {} of {} trials.\n\n",
-                               trials["trials"].dump(), trials["partial"]["planned_trials"].dump()),
-                   Tone::bad);
-  }
+  text += partial_trials_line(trials);
   const Json means = means_of_trials(trials);
   const Json& scaled = member_at(trials, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));

@@ -14,6 +14,9 @@ std::string trial_summary(const Json& trials);
 /// What the trials of several scenarios have not always met (summary.hpp, unmet_in).
 Json unmet_in_trials(const Json& summaries);
 
+/// Says that the trials were interrupted; empty if they were not.
+std::string partial_trials_line(const Json& trials);
+
 /// Of comparison.json: the first scenario's figures, the others' differences from them.
 std::string trial_comparison(const Json& comparison);
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 #include <tuple>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -163,17 +164,26 @@ struct Disorder {
 std::vector<Disorder> find_disorders(const Traces& traces, const std::vector<StepId>* telling,
                                      const std::vector<bool>& forward, const CheckOptions& options,
                                      CheckResult& result) {
-  Effort effort(options.effort);
+  // A pilot with an eighth of the budget gives up if all sessions would need twice the budget.
+  constexpr std::size_t pilot_share = 8;
+  Effort effort(options.effort / pilot_share);
+  bool pilot = true;
   SessionScan scan(traces, telling, effort);
   std::vector<Disorder> disorders;
   for (std::uint32_t chain = 0; chain < traces.chains(); ++chain) {
     const auto own = traces.chain(chain);
     if (std::ranges::all_of(own, [&](StepId step) { return traces[step].write; })) continue;
     ++result.checked;
-    const std::size_t count = forward[chain] ? 0 : scan.first_unexplained(chain);
+    if (forward[chain]) continue;
+    std::size_t count = scan.first_unexplained(chain);
+    if (effort.spent() && std::exchange(pilot, false) &&
+        traces.chains() <= 2 * pilot_share * (std::size_t{chain} + 1)) {
+      effort = Effort(options.effort - options.effort / pilot_share);
+      count = scan.first_unexplained(chain);
+    }
     if (count > 0) disorders.push_back({answered(traces.operation(own[count - 1])), chain, count});
   }
-  if (disorders.empty() && effort.spent()) leave_unknown(result, out_of_effort(options));
+  if (disorders.empty() && !pilot && effort.spent()) leave_unknown(result, out_of_effort(options));
   return disorders;
 }
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 
 namespace faultline {
@@ -33,7 +34,9 @@ struct MemoryUse {
   std::string setting;
 };
 
-void add_memory_uses(const WorkloadSettings& workload, std::vector<MemoryUse>& uses) {
+/// `exact_operations`: no more stay in memory.
+void add_memory_uses(const WorkloadSettings& workload, double exact_operations,
+                     std::vector<MemoryUse>& uses) {
   const std::string at = "/workloads/" + workload.name;
   const auto sessions = static_cast<double>(workload.sessions);
   uses.push_back(
@@ -47,10 +50,10 @@ void add_memory_uses(const WorkloadSettings& workload, std::vector<MemoryUse>& u
     const ArrivalProcess arrivals(workload.arrivals, workload.start, workload.stop);
     operations = std::min(operations, arrivals.expected());
   }
-  uses.push_back({operations * bytes_per_operation,
-                  fmt::format("{}/arrivals, /duration or {}/max_operations (about {:.0f} "
+  uses.push_back({std::min(operations, exact_operations) * bytes_per_operation,
+                  fmt::format("{}/arrivals, /duration or /exact_operations (about {:.0f} "
                               "operations)",
-                              at, at, operations)});
+                              at, operations)});
 }
 
 }  // namespace
@@ -63,7 +66,9 @@ double memory_of_sessions(const Scenario& scenario) {
 
 std::string memory_remedy(const Scenario& scenario) {
   std::vector<MemoryUse> uses;
-  for (const WorkloadSettings& workload : scenario.workloads) add_memory_uses(workload, uses);
+  const auto exact = static_cast<double>(exact_operations_of(scenario));
+  for (const WorkloadSettings& workload : scenario.workloads)
+    add_memory_uses(workload, exact, uses);
   for (const ServiceSettings& service : scenario.services) {
     uses.push_back({static_cast<double>(service.hosts.size()) * bytes_per_node,
                     fmt::format("/services/{}/nodes ({})", service.name, service.nodes_each())});

@@ -210,7 +210,8 @@ int reproduce_run_of_sweep(const std::string& path, std::uint64_t number, const 
   const Scenario scenario = without_sampling(plan.scenario(task.point));
   if (trial.digest != ask.text(0) && trial.outline.contains("sampling") &&
       !plan.scenario(task.point).as_run.contains(exact_operations_key) &&
-      trial.outline["sampling"]["operations"] <= 10'000'000 * scenario.workloads.size()) {
+      trial.outline["sampling"]["operations"] <=
+          released_max_operations * scenario.workloads.size()) {
     TrialJob job;
     job.scenario = &scenario;
     job.seed = trial.seed;

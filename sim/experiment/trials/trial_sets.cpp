@@ -156,10 +156,15 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Tri
     if (reached || number >= options.most_trials) break;
     number = std::min(options.most_trials, number + number / 4 + 1);
   }
-  if (runners.front().trials_.empty()) return all;
-  for (const std::string& folder : replaced) {
-    if (cut_off) progress.warn(fmt::format("they replace the earlier result in {}", folder));
+  const bool none = runners.front().trials_.empty();
+  for (const std::string& folder : cut_off ? replaced : std::vector<std::string>()) {
+    if (!none) {
+      progress.warn(fmt::format("they replace the earlier result in {}", folder));
+    } else if (runners.size() > 1) {
+      progress.warn(fmt::format("an unpaired trial may have replaced the result in {}", folder));
+    }
   }
+  if (none) return all;
   for (std::size_t i = 0; i < runners.size(); ++i) {
     if (!folders[i].result.empty()) {
       const int settled =

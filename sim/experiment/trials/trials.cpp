@@ -260,7 +260,12 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
     summary["warmup_detection"] = scenario.warmup_detection;
   }
   add_sampling_of_trials(summary, trials);
-  if (scenario.scaled) summary["extrapolation"] = trials.front().outline["extrapolation"];
+  if (scenario.scaled) {
+    Json& scaled = summary["extrapolation"] = trials.front().outline["extrapolation"];
+    for (const Trial& trial : trials) {
+      scaled["overloaded"].update(trial.outline["extrapolation"]["overloaded"]);
+    }
+  }
   const std::vector<const Trial*> pointers = pointers_to(trials);
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;

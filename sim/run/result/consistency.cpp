@@ -215,6 +215,7 @@ ConsistencyReport report_sample(const RunHistory& history, const Sample& sample,
 
 /// Convergence and the bounds of staleness are of the whole run.
 void mark_as_sampled(ConsistencyReport& report) {
+  report.hierarchy["sampled"] = true;
   for (Json& level : report.hierarchy["levels"]) {
     const std::string name = level["level"];
     if (name == "convergence" || name == "bounded_staleness") continue;

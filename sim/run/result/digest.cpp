@@ -23,7 +23,7 @@ Json digested_scenario(Json as_run) {
   for (Json& workload : as_run["workloads"]) {
     const auto limit = workload.find("most_operations");
     if (limit != workload.end() && *limit == WorkloadSettings{}.most_operations)
-      *limit = 10'000'000;
+      *limit = released_max_operations;
   }
   return as_run;
 }

@@ -45,9 +45,10 @@ void multiply_named(Json& json, const MetricNames& names, double factor) {
 
 const MetricNames& totals_of_workloads() {
   static const MetricNames names{
-      "operations", "ok",      "degraded",        "failed",         "unknown",
-      "throughput", "goodput", "stale_reads",     "lost_updates",   "in_flight_at_fault",
-      "used",       "opened",  "full_handshakes", "retransmissions"};
+      "operations",   "ok",      "degraded",        "failed",          "unknown",
+      "throughput",   "goodput", "stale_reads",     "lost_updates",    "in_flight_at_fault",
+      "used",         "opened",  "full_handshakes", "retransmissions", "missed_rows",
+      "outdated_rows"};
   return names;
 }
 

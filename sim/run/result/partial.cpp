@@ -79,6 +79,7 @@ Analysis analyse_partial(Run& run) {
     withhold_convergence(service["convergence"]);
   }
   for (Json& expectation : result["expectations"]) {
+    expectation["value"] = nullptr;
     expectation["met"] = false;
     expectation["why"] = "not judged, since the run was interrupted";
     analysis.expectations_met = false;

@@ -63,6 +63,7 @@ class Sampler {
     for (OperationId first = id; part.part && first-- > 0;) {
       const Operation before = history_.operations[first];
       if (before.session != part.session || before.invoked != part.invoked) break;
+      // A transaction that is in flight in a partial run counts as a part (Run::count_in_metrics).
       if (before.part && before.kind != OperationKind::transaction) continue;
       if (before.kind != OperationKind::transaction) break;
       return {first, first + 1 + static_cast<OperationId>(before.key)};
