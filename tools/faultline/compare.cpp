@@ -18,7 +18,6 @@
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/caveats.hpp"
-#include "sim/run/result/extrapolation.hpp"
 #include "sim/run/result/write.hpp"
 
 #include "tools/faultline/comparison_summary.hpp"
@@ -38,16 +37,7 @@ std::string extrapolations_of(const std::vector<ComparedRun>& runs) {
   for (const ComparedRun& run : runs) {
     const Json& scaled = member_at(run.result, {"extrapolation"});
     text += extrapolation_line(scaled, run.name + ": ");
-    if (const std::string overloaded = overloaded_at_full_size(scaled, "all");
-        !overloaded.empty()) {
-      text += terminal::tinted(
-          terminal::paragraph(
-              overloaded +
-                  " would be overloaded at full size, so the metrics below would not be reached.",
-              "- "),
-          terminal::Tone::bad);
-    }
-    text += extrapolation_caveats(scaled);
+    text += overload_line(scaled) + extrapolation_caveats(scaled);
   }
   return text;
 }

@@ -107,12 +107,15 @@ std::string verdicts_in_brief(const std::string& service, const Json& levels, bo
   return text;
 }
 
-std::string about_sample(const Json& sample) {
+std::string about_sample(const Json& result, const std::string& service) {
+  const Json& sample = member_at(result, {"sampling", "checks", service});
   if (sample.is_null()) return "";
+  const auto operations = result["sampling"]["operations"].get<std::uint64_t>();
   return terminal::paragraph(fmt::format(
       "The checks saw {} of {} reads and writes; stale reads and lost updates are counted in all. "
-      "To check all, raise \"exact_operations\" or run `faultline check` on the history.",
-      wording::number(sample["sampled_operations"]), wording::number(sample["operations"])));
+      "To check all, add --set /exact_operations={} (about {:.0f} MB of memory).",
+      wording::number(sample["sampled_operations"]), wording::number(sample["operations"]),
+      operations, static_cast<double>(operations) * 240e-6));
 }
 
 }  // namespace
@@ -133,7 +136,7 @@ void add_consistency(std::string& text, const Json& result, bool verbose) {
     text += verbose
                 ? table.text()
                 : verdicts_in_brief(service, consistency["levels"], has_reads_and_writes(result));
-    text += about_sample(member_at(result, {"sampling", "checks", service}));
+    text += about_sample(result, service);
     for (const std::string& reason : reasons) text += terminal::paragraph("unknown: " + reason);
     if (weakest.empty() || !verbose) continue;
     const Json& check = check_of(result, weakest, service);

@@ -1,5 +1,7 @@
 #include "tools/faultline/extrapolation_summary.hpp"
 
+#include "sim/run/result/extrapolation.hpp"
+
 #include "tools/faultline/terminal.hpp"
 
 namespace faultline {
@@ -8,6 +10,17 @@ std::string extrapolation_line(const Json& extrapolation, const std::string& lea
   if (extrapolation.is_null()) return "";
   return terminal::tinted(terminal::paragraph(lead + extrapolation["text"].get<std::string>(), ""),
                           terminal::Tone::strong);
+}
+
+std::string overload_line(const Json& extrapolation) {
+  const std::string overloaded = overloaded_at_full_size(extrapolation, "all");
+  if (overloaded.empty()) return "";
+  return terminal::tinted(
+      terminal::paragraph(
+          overloaded +
+              " would be overloaded at full size, so the metrics below would not be reached.",
+          ""),
+      terminal::Tone::bad);
 }
 
 std::string extrapolation_caveats(const Json& extrapolation) {

@@ -230,7 +230,7 @@ std::vector<std::string> facts_of_replicas(const Json& all) {
   }
   if (all["suspicions"] > 0) {
     facts.push_back(fmt::format("{}, {} of them false; {}", counted(all["suspicions"], "suspicion"),
-                                all["false_suspicions"].get<std::uint64_t>(),
+                                wording::number(all["false_suspicions"]),
                                 counted(all["false_deaths"], "false death")));
   }
   return facts;
@@ -300,10 +300,13 @@ void add_services(std::string& text, const Json& result, bool verbose) {
     const auto copies = service.value("copies", std::size_t{1});
     const bool has_table = !headline_metrics(service).empty();
     if (has_table && !text.ends_with("\n\n")) text += "\n";
-    text += fmt::format("{} ({}, {}{})\n", tinted(name, Tone::strong),
-                        service["model"].get<std::string>(),
-                        copies == 1 ? "" : fmt::format("{} replica groups of ", copies),
-                        counted(static_cast<double>(service["nodes"].size() / copies), "node"));
+    const Json& full = member_at(result, {"extrapolation", "services", name, "full_nodes"});
+    const bool shrunk = full.is_number() && full != service["nodes"].size();
+    text += fmt::format(
+        "{} ({}, {}{}{})\n", tinted(name, Tone::strong), service["model"].get<std::string>(),
+        copies == 1 ? "" : fmt::format("{} replica groups of ", copies),
+        counted(static_cast<double>(service["nodes"].size() / copies), "node"),
+        shrunk ? fmt::format(" in the run, {} nodes at full size", full.dump()) : "");
     text += headline_table(result, name) + verdicts_of_service(result, name, verbose);
     for (const Json& note : service["notes"]) text += terminal::paragraph(note);
     const Json& all = service["phases"]["all"];
@@ -436,6 +439,7 @@ std::string run_summary(const Json& result, bool verbose) {
   text.insert(text.size() - 1, extrapolation_line(scaled));
   text += findings_text(findings_of_run(result)) + "\n" + extrapolation_caveats(scaled) +
           about_strikes(result["strikes"]);
+  text += overload_line(scaled);
   add_workloads(text, result, verbose);
   text += large_run_line(result) + warmup_found(result);
   add_services(text, result, verbose);

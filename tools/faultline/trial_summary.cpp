@@ -439,7 +439,8 @@ std::string trial_summary(const Json& trials) {
   const Json means = means_of_trials(trials);
   const Json& scaled = member_at(trials, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
-  text += findings_text(findings_of_run(means)) + "\n" + extrapolation_caveats(scaled);
+  text += findings_text(findings_of_run(means)) + "\n" + extrapolation_caveats(scaled) +
+          overload_line(scaled);
   for (const auto& [name, workload] : trials["workloads"].items()) {
     add_workload(text, name, workload["phases"]);
   }

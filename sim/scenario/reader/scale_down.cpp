@@ -354,6 +354,29 @@ class Shrinker {
                                            : ""));
     }
     for (const std::string& caveat : declared_[position].caveats) note(service.name, caveat);
+    if (service.copies > 1) note_imbalance(position);
+  }
+
+  /// Of n shards with k keys on average, the fullest has about k + sqrt(2 k ln n) (Raab and Steger,
+  /// "Balls into Bins", 1998). Fewer shards hide that.
+  void note_imbalance(std::uint32_t position) {
+    constexpr double noticeable = 1.1;
+    const ServiceSettings& service = full_.services[position];
+    double keys = 0;
+    for (std::size_t i = 0; i < full_.workloads.size(); ++i) {
+      if (!is_reached(i, position)) continue;
+      keys = std::max(keys, static_cast<double>(full_.workloads[i].keys.count));
+    }
+    if (keys == 0) return;
+    const auto imbalance = [&](double shards) {
+      return 1 + std::sqrt(2 * std::log(shards) * service.copies / keys);
+    };
+    const double full = imbalance(service.copies);
+    if (full < noticeable * imbalance(static_cast<double>(copies(position)))) return;
+    note(service.name,
+         fmt::format("{:.0f} keys hash unevenly to {} shards: at full size the busiest takes about "
+                     "{:.1f} times the mean load, and saturates earlier than this run shows",
+                     keys, service.copies, full));
   }
 
   /// 0 if none of the services that the workload reaches divides keys among its nodes.

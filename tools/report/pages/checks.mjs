@@ -67,7 +67,7 @@ export const sampleNote = ({sampling}) =>
   Object.entries(sampling?.checks ?? {})
     .map(
       ([name, sample]) =>
-        `<p class="dim">The checks of ${escape(name)} saw ${count(sample.sampled_operations)} of ${count(sample.operations)} reads and writes; stale reads and lost updates are counted in all. To check all, raise <code>exact_operations</code> or run <code>faultline check</code> on the history.</p>`,
+        `<p class="dim">The checks of ${escape(name)} saw ${count(sample.sampled_operations)} of ${count(sample.operations)} reads and writes; stale reads and lost updates are counted in all. To check all, set <code>exact_operations</code> to ${count(sampling.operations)} or more.</p>`,
     )
     .join('');
 

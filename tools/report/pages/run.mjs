@@ -137,7 +137,7 @@ function origin(result, trials) {
   const how = trials ? seedsOf(trials) : `seed ${result.seed}, one trial`;
   const warmup =
     result.warmup > 0 ? `; the first ${result.warmup} s are warm-up and not counted` : '';
-  return `faultline ${escape(result.faultline)}, ${escape(how)}; ${result.duration} s simulated${warmup}${foundWarmup(result)}.`;
+  return `faultline ${escape(result.faultline)}, ${escape(how)}; ${Number(result.duration.toPrecision(6))} s simulated${warmup}${foundWarmup(result)}.`;
 }
 
 /** What a reader must know before any number: unmet expectations, and workloads cut short. */
@@ -169,7 +169,7 @@ function textsOf(run) {
       below:
         pacelc(run) +
         (trials ? promisesTable(trials) : '') +
-        first(sampleNote(result) + checksTable(result)),
+        first(checksTable(result)),
     },
     violations: {below: first(witnesses(result))},
     expectations: {above: trials ? expectationsTable(trials) : expectationsList(result)},
@@ -191,7 +191,7 @@ ${notDrawn(charts)}
 </footer>`;
   const body = `<h1>${escape(result.scenario)}</h1>
 <p class="dim">${escape(result.description)}</p>${extrapolationNote(result)}
-${findingsList(findings, charts, rest)}${estimateNotes(result)}${largeRunNote(trials ?? result)}
+${findingsList(findings, charts, rest)}${estimateNotes(result)}${largeRunNote(trials ?? result)}${sampleNote(result)}
 ${rest}`;
   return page(result.scenario, body, charts, runtime, diagram ?? {});
 }

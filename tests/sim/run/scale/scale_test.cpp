@@ -94,6 +94,12 @@ double mean_api_cpu(const Json& result) {
 
 #define CHECK_SAYS(text, part) CHECK(std::string(text).c_str() == doctest::Contains(part))
 
+TEST_CASE("few keys on many shards are an imbalance that fewer shards hide") {
+  // 10 keys a shard: 1 + sqrt(2 ln 20 / 10) = 1.77.
+  const Overrides few{{"/scale", "0.05"}, {"/workloads/users/keys/count", "200"}};
+  CHECK_SAYS(caveats_of(scenario_of(tiers, few)), "the busiest takes about 1.8 times the mean");
+}
+
 TEST_CASE("a tenth of the system measures what the whole does") {
   // Both runs measure 12,000 requests, and each bound is four standard errors. Of one run these
   // are 0.9 % for a Poisson count, 1.3 % for the sum of exponential work, 0.0048 for a hit ratio
