@@ -25,6 +25,7 @@ class CacheLines {
   void prefetch() const {
     const std::uintptr_t first = word_ & ~count_bits;
     for (std::uintptr_t line = 0; line < (word_ & count_bits); ++line) {
+      // NOLINTNEXTLINE(performance-no-int-to-ptr): the object may be gone, so no pointer is kept
       __builtin_prefetch(reinterpret_cast<const void*>(first + line * cache_line));
     }
     asm volatile("");  // g++ takes a function that only prefetches for one that does nothing

@@ -223,13 +223,13 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
     }
   }
 
-  void send(Endpoint& from, EndpointId to, Transport* way) {
+  void send(Endpoint& origin, EndpointId target, Transport* way) {
     // Where few events are pending nobody calls `expect`, or only just before the arrival.
-    if constexpr (has_key) announce_to(to);
-    from.send(*this, to, bytes_of(message), Message::name, key_of(message), way);
+    if constexpr (has_key) announce_to(target);
+    origin.send(*this, target, bytes_of(message), Message::name, key_of(message), way);
   }
-  void announce_to(EndpointId to) const {
-    const auto* node = static_cast<const Receiver*>(world.endpoint(to).node());
+  void announce_to(EndpointId target) const {
+    const auto* node = static_cast<const Receiver*>(world.endpoint(target).node());
     if (node != nullptr) node->expects(key_of(message));
   }
 
@@ -280,8 +280,8 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
   }
 
   template <class Reply>
-  void answer(std::type_identity_t<Reply>&& reply, ExchangeRef<Reply> to) {
-    send_reply(*this, world.endpoint(receiver), std::move(reply), std::move(to), key_of(message),
+  void answer(std::type_identity_t<Reply>&& reply, ExchangeRef<Reply> asked) {
+    send_reply(*this, world.endpoint(receiver), std::move(reply), std::move(asked), key_of(message),
                is_bulk(message));
   }
 

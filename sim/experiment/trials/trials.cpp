@@ -111,7 +111,7 @@ Json expectations_json(const std::vector<Trial>& trials) {
                     {"met", share_json(static_cast<std::uint64_t>(met), trials.size())}});
     const auto in_sample = [&](const Trial& trial) {
       return trial.expectations[i]["met"] == true &&
-             trial.expectations[i]["value"] == valid_in_sample;
+             trial.expectations[i].value("value", Json()) == valid_in_sample;
     };
     if (std::ranges::any_of(trials, in_sample)) list.back()["met"]["sampled"] = true;
   }

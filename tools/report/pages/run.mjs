@@ -189,9 +189,10 @@ ${diagram ? faults(result) : ''}
 <p class="dim">${origin(result, trials)}</p>
 ${notDrawn(charts)}
 </footer>`;
+  const notes = estimateNotes(result) + largeRunNote(trials ?? result) + sampleNote(result);
   const body = `<h1>${escape(result.scenario)}</h1>
 <p class="dim">${escape(result.description)}</p>${extrapolationNote(result)}
-${findingsList(findings, charts, rest)}${estimateNotes(result)}${largeRunNote(trials ?? result)}${sampleNote(result)}
+${findingsList(findings, charts, rest)}${notes}
 ${rest}`;
   return page(result.scenario, body, charts, runtime, diagram ?? {});
 }

@@ -231,7 +231,7 @@ TEST_CASE("a sample is small, covers its instants, and accuses no correct histor
   for (const std::size_t keys : {1U, 100U, 100'000U}) {
     CAPTURE(keys);
     const Sample sample = sample_of(serial_history(keys, 0));
-    CHECK(sample.operations >= 200);
+    CHECK(sample.operations >= 88 + 88 + 22);  // the windows: 4/9, 4/9 and 1/9 of half the budget
     CHECK(sample.operations <= 1000);
     for (const OperationId id : {4999U, 5000U, 5050U, 14'999U, 15'000U, 15'050U}) {
       CHECK(std::ranges::binary_search(sample.ids, id));
