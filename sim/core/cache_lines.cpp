@@ -1,5 +1,6 @@
 #include "sim/core/cache_lines.hpp"
 
+#include <memory>
 #include <new>
 
 #include <sys/mman.h>
@@ -13,10 +14,15 @@ std::align_val_t alignment_for(std::size_t size) {
 
 }  // namespace
 
+void prefer_huge_pages(void* memory, std::size_t size) {
+  if (std::align(huge_page, huge_page, memory, size) == nullptr) return;
+  // Advice only: a kernel without transparent huge pages refuses it, and the memory is as good.
+  ::madvise(memory, size, MADV_HUGEPAGE);
+}
+
 void* allocate_lines(std::size_t size) {
   void* const memory = ::operator new(size, alignment_for(size));
-  // Advice only: a kernel without transparent huge pages refuses it, and the memory is as good.
-  if (size >= huge_page) ::madvise(memory, size, MADV_HUGEPAGE);
+  prefer_huge_pages(memory, size);
   return memory;
 }
 

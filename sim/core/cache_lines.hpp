@@ -9,6 +9,8 @@ namespace faultline {
 inline constexpr std::size_t cache_line = 64;
 inline constexpr std::size_t huge_page = std::size_t{2} << 20U;
 
+/// For memory that has not been touched yet: one page fault instead of 512.
+void prefer_huge_pages(void* memory, std::size_t size);
 /// Memory that begins with a cache line. From the size of a huge page on it is backed by huge pages
 /// where the system has them, so that random accesses do not miss the TLB as well as the cache.
 void* allocate_lines(std::size_t size);

@@ -14,6 +14,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "sim/core/cache_lines.hpp"
 #include "sim/core/spill_file.hpp"
 
 namespace faultline {
@@ -92,6 +93,7 @@ class SpillVector {
   /// Makes room for `count` more items than there is room for now, up to the limit.
   void reserve_more(std::size_t count) {
     recent_.reserve(std::min(recent_.capacity() + count, limit_));
+    prefer_huge_pages(recent_.data(), recent_.capacity() * sizeof(T));
   }
 
   T& emplace_back() {

@@ -36,7 +36,7 @@ void OperationLog::close(OperationId number, Outcome outcome, Error error) {
   operation.completed = queue_.now();
   operation.outcome = outcome;
   operation.error = error;
-  close_parts(history_, number, {});
+  if (operation.kind == OperationKind::transaction) close_parts(history_, number, {});
 }
 
 bool OperationLog::end(OperationId number, const Response& response) {
@@ -60,7 +60,8 @@ bool OperationLog::end(OperationId number, const Response& response) {
     return true;
   }
   if (operation.reads() || is_custom(operation.kind)) note_observed(operation, response.observed());
-  close_parts(history_, number, response.observed());
+  if (operation.kind == OperationKind::transaction)
+    close_parts(history_, number, response.observed());
   return true;
 }
 
