@@ -549,9 +549,10 @@ Json schema_of(const Registry& registry) {
                    {"default", default_exact_operations}},
                   "above this many operations, quantiles are approximate and checks are sampled")},
        {scale_key,
-        described(
-            {{"type", Json::array({"number", "string"})}, {"minimum", min_scale}, {"maximum", 1}},
-            "run this fraction of the load, nodes and shards, and extrapolate to full size")},
+        described({{"anyOf",
+                    {{{"type", "number"}, {"minimum", min_scale}, {"maximum", 1}},
+                     quantity(Unit::fraction)}}},
+                  "run this fraction of the load, nodes and shards, and extrapolate to full size")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
        {"topology", topology_schema()},
        {"services",

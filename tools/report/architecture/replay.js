@@ -49,7 +49,8 @@ function show(seconds) {
   const time = seconds === null ? null : Math.min(Math.max(seconds, 0), duration);
   now = time;
   draw(time === null ? 0 : times.filter((start) => start <= time).length);
-  const clock = time === null ? `${duration}\u00a0s run` : `${time.toFixed(decimals)}\u00a0s`;
+  const length = Number(duration.toPrecision(6));
+  const clock = time === null ? `${length}\u00a0s run` : `${time.toFixed(decimals)}\u00a0s`;
   part('.clock').textContent = clock;
   slider.value = String(time ?? 0);
   slider.setAttribute(
