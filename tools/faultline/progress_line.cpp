@@ -123,7 +123,7 @@ void ProgressLine::refresh(double running) {
 std::string ProgressLine::state(Clock::time_point now, bool with_bar) const {
   const double elapsed = std::chrono::duration<double>(now - begun_).count();
   const bool tells_time = elapsed >= min_seconds_for_estimate;
-  const std::string so_far = tells_time ? fmt::format(", {} so far", rough_time(elapsed)) : "";
+  std::string so_far = tells_time ? fmt::format(", {} so far", rough_time(elapsed)) : "";
   if (!done_) return so_far;
   constexpr std::size_t cells = 20;
   const auto full = static_cast<std::size_t>(*done_ * cells);
