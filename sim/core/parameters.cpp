@@ -259,6 +259,18 @@ AnyParameter::AnyParameter(std::string_view name, ParameterKind kind, Unit unit,
   info.sentence = sentence;
 }
 
+AnyParameter objects_line(std::string_view name, std::string_view sentence,
+                          ParameterInfo::Objects objects) {
+  AnyParameter line(name, ParameterKind::objects, Unit::none, sentence);
+  line.info.objects = std::make_shared<const ParameterInfo::Objects>(std::move(objects));
+  line.assign = [](AnySettings<void>, const ParameterInfo& info, const ParameterValue&,
+                   const std::string&) {
+    throw BadValue("a single value is not a list of " + info.objects->name + "s");
+  };
+  line.read = [](AnySettings<const void>, const ParameterInfo&) { return ParameterValue(); };
+  return line;
+}
+
 std::vector<AnyParameter> AnyTable::shifted(std::ptrdiff_t offset,
                                             const std::string& prefix) const {
   std::vector<AnyParameter> lines = lines_;

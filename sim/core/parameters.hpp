@@ -52,7 +52,18 @@ struct NodeCount {
   CountsByRegion by_region;
 };
 
-enum class ParameterKind { integer, number, duration, boolean, text, choice, distribution };
+enum class ParameterKind {
+  integer,
+  number,
+  duration,
+  boolean,
+  text,
+  choice,
+  distribution,
+  objects
+};
+
+class ParameterList;
 
 /// What is known of a parameter without its struct.
 struct ParameterInfo {
@@ -77,6 +88,18 @@ struct ParameterInfo {
   /// Its name in a real system, which scenarios may use, too. If that ends in ".ms", a plain
   /// number under it is in milliseconds.
   std::string alias{};
+  /// How the reader fills a parameter of the kind `objects`, which has no ParameterValue. A `place`
+  /// is a JSON pointer into the scenario.
+  struct Objects {
+    std::string name;  ///< of one of them, such as "step"
+    const ParameterList& (*table)();
+    /// Appends one, to the last list if there are several, and returns it.
+    std::function<void*(void* settings, const std::string& place)> add;
+    /// Null if the parameter is one list, and not an object of named lists.
+    std::function<void(void* settings, const std::string& name, const std::string& place)>
+        add_list{};
+  };
+  std::shared_ptr<const Objects> objects{};
 };
 
 /// The parameter as users see it: its name, choices and default have their standard names.
@@ -458,6 +481,48 @@ Parameter<T> distribution(std::string_view name, M T::*member, Unit unit,
                       detail::to_distribution, detail::from_distribution);
   if (unit == Unit::duration || unit == Unit::size) parameter.at_least(0.0);
   return parameter;
+}
+
+namespace detail {
+AnyParameter objects_line(std::string_view name, std::string_view sentence,
+                          ParameterInfo::Objects objects);
+}
+
+/// A list of objects, each read by `table`, which may be the one that has this line. An Item has
+/// the member `std::string place`. Such a line cannot be included() in another table.
+template <class T, class Item>
+Parameter<T> objects(std::string_view name, std::vector<Item> T::*member, std::string item_name,
+                     const ParameterList& (*table)(), std::string_view sentence) {
+  const auto add = [member](void* settings, const std::string& place) -> void* {
+    Item& item = (static_cast<T*>(settings)->*member).emplace_back();
+    item.place = place;
+    return &item;
+  };
+  return detail::objects_line(name, sentence, {std::move(item_name), table, add});
+}
+
+template <class Item>
+struct NamedList {
+  std::string name;
+  std::string place;
+  std::vector<Item> items{};
+};
+
+/// An object of such lists, in the order of the file.
+template <class T, class Item>
+Parameter<T> named_lists(std::string_view name, std::vector<NamedList<Item>> T::*member,
+                         std::string item_name, const ParameterList& (*table)(),
+                         std::string_view sentence) {
+  const auto add = [member](void* settings, const std::string& place) -> void* {
+    Item& item = (static_cast<T*>(settings)->*member).back().items.emplace_back();
+    item.place = place;
+    return &item;
+  };
+  const auto add_list = [member](void* settings, const std::string& list,
+                                 const std::string& place) {
+    (static_cast<T*>(settings)->*member).push_back({list, place});
+  };
+  return detail::objects_line(name, sentence, {std::move(item_name), table, add, add_list});
 }
 
 }  // namespace faultline

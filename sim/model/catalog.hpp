@@ -31,6 +31,10 @@
 //     static std::unique_ptr<Monitor> monitor(const Parameters&, const Service&);  // monitor.hpp
 //     static std::unique_ptr<Driver> driver(const Parameters&, Endpoint&, const Upstream&);
 //                                                                 // see driver.hpp
+//     // A model with named endpoints, which may each use other upstreams, has all of these:
+//     static std::vector<NamedEndpoint> endpoints(const Parameters&);
+//     static std::vector<UpstreamName> named_upstreams(const Parameters&);
+//     static void pass_demand(const Parameters&, OperationKind, const Demand&, const DemandSink&);
 //     using Implements = Interfaces<...>;                         // see interface.hpp
 //     using Needs = Interfaces<...>;                              // likewise
 //     Quorum(Context&, const Parameters&, Durable&);
@@ -73,11 +77,23 @@ struct Claims {
 /// What settle() has to say: derived values to tell the user of, and combinations that cannot be.
 struct Settlement {
   struct Problem {
-    std::string parameter;
-    std::string message;  ///< what is wrong (what would be right)
+    std::string parameter;  ///< or a place within one (ParameterInfo::Objects)
+    std::string message;    ///< what is wrong (what would be right)
   };
   std::vector<std::string> notes;
   std::vector<Problem> problems;
+};
+
+/// An endpoint of a service. Requests for it have the kind custom_kind(its name).
+struct NamedEndpoint {
+  OperationKind kind = OperationKind::get;
+  bool safe = false;  ///< see Request::safe
+};
+
+/// A service that the parameters of another one name, and where.
+struct UpstreamName {
+  std::string name;
+  std::string place;
 };
 
 class Model {
@@ -147,6 +163,14 @@ class Model {
                                               const Upstream& /*upstream*/) const {
     return nullptr;
   }
+  /// Whether it has named endpoints. Its clients then see no single store: it records its own
+  /// requests for the checks (store_log.hpp), and its parameters name its upstreams.
+  virtual bool has_endpoints() const { return false; }
+  virtual std::vector<NamedEndpoint> endpoints(const void* /*parameters*/) const { return {}; }
+  virtual std::vector<UpstreamName> named_upstreams(const void* /*parameters*/) const { return {}; }
+  /// Tells `sink` what a demand on one of its endpoints asks of its upstreams.
+  virtual void pass_demand(const void* /*parameters*/, OperationKind /*kind*/,
+                           const Demand& /*demand*/, const DemandSink& /*sink*/) const {}
   virtual std::unique_ptr<DurableState> make_durable() const = 0;
   virtual std::unique_ptr<Node> make_node(Context& context, const void* parameters,
                                           DurableState& durable) const = 0;
@@ -159,6 +183,7 @@ class ModelOf final : public Model {
     return *static_cast<const Parameters*>(parameters);
   }
   static constexpr bool keeps = requires { &N::replica_nodes; };
+  static constexpr bool routes = requires { &N::named_upstreams; };
   static constexpr bool drives =
       requires(const Parameters& parameters, Endpoint& client, const Upstream& upstream) {
     N::driver(parameters, client, upstream);
@@ -319,6 +344,21 @@ class ModelOf final : public Model {
                                       [[maybe_unused]] const Upstream& upstream) const override {
     if constexpr (drives) return N::driver(of(upstream.parameters), client, upstream);
     return nullptr;
+  }
+  bool has_endpoints() const override { return routes; }
+  std::vector<NamedEndpoint> endpoints([[maybe_unused]] const void* parameters) const override {
+    if constexpr (routes) return N::endpoints(of(parameters));
+    return {};
+  }
+  std::vector<UpstreamName> named_upstreams(
+      [[maybe_unused]] const void* parameters) const override {
+    if constexpr (routes) return N::named_upstreams(of(parameters));
+    return {};
+  }
+  void pass_demand([[maybe_unused]] const void* parameters, [[maybe_unused]] OperationKind kind,
+                   [[maybe_unused]] const Demand& demand,
+                   [[maybe_unused]] const DemandSink& sink) const override {
+    if constexpr (routes) N::pass_demand(of(parameters), kind, demand, sink);
   }
   std::unique_ptr<DurableState> make_durable() const override {
     if constexpr (keeps) {

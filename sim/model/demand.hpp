@@ -21,6 +21,10 @@ struct Demand {
   Distribution value_size = Distribution::constant(0);  ///< bytes
   /// The clients' regions, each with its share of the requests.
   std::vector<std::pair<std::uint32_t, double>> from;
+  Bytes row_size = 0;  ///< of a row that nobody has written in the run
 };
+
+/// Takes the demand for one kind of request on the upstream at this position.
+using DemandSink = std::function<void(std::size_t upstream, OperationKind, const Demand&)>;
 
 }  // namespace faultline

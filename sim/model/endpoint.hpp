@@ -25,6 +25,7 @@ namespace faultline {
 
 class Endpoint;
 class Node;
+class StoreLog;
 
 /// What all endpoints of a run share.
 struct World {
@@ -40,6 +41,9 @@ struct World {
   std::vector<Endpoint*> endpoints{};  ///< by EndpointId
   std::uint32_t connections = 0;       ///< that there have been (sim/components/transport)
   std::uint32_t calls = 0;             ///< that have a number: see Particulars::call
+  StoreLog* store_log = nullptr;       ///< null outside a run
+  /// What the monitors of several services keep together, by a name of their choice.
+  std::vector<std::pair<std::string_view, std::shared_ptr<void>>> shared{};
 
   Endpoint& endpoint(EndpointId id) const { return *endpoints[index_of(id)]; }
 };

@@ -183,6 +183,8 @@ struct Request {
   /// The sender is told at once if the receiver's process is dead and its host is not, as TCP
   /// would.
   bool sees_resets = false;
+  /// Of a custom kind: it changes nothing, as HTTP's GET, and so is repeated and hedged as a read.
+  bool safe = false;
 
   /// Every message copies its request: what few have is kept apart.
   const Particulars& particulars() const { return particulars_ ? *particulars_ : no_particulars; }
@@ -203,7 +205,7 @@ struct Request {
 
   bool reads() const {
     return kind == OperationKind::get || kind == OperationKind::scan ||
-           kind == OperationKind::query;
+           kind == OperationKind::query || safe;
   }
   /// Whether it is delivered once, even if the network doubles it: transactions are sent through
   /// connections.

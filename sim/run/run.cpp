@@ -4,6 +4,7 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "sim/run/store_log.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/scale_down.hpp"
@@ -69,6 +70,8 @@ Run::Run(const Scenario& scenario, std::optional<FilmSettings> film)
   build_services();
   build_sampler();
   build_workloads();
+  store_log_ = make_store_log(*this, history_, numbers_);
+  world_.store_log = store_log_.get();
 }
 
 Run::~Run() {

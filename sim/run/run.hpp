@@ -8,6 +8,7 @@
 
 #include "sim/check/consistency/replica_states.hpp"
 #include "sim/check/history/run_history.hpp"
+#include "sim/model/store_log.hpp"
 #include "sim/run/metrics/recorder.hpp"
 #include "sim/run/metrics/request_sampler.hpp"
 #include "sim/run/tracing/film.hpp"
@@ -90,6 +91,7 @@ class Run {
   std::unique_ptr<Recorder> recorder_;
   RunHistory history_;
   SessionNumbers numbers_;
+  std::unique_ptr<StoreLog> store_log_;
   double wall_seconds_ = 0;
 };
 

@@ -13,7 +13,8 @@
 
 namespace faultline {
 
-/// A scenario while its services are being read. `key` is one of a service's object.
+/// A scenario while its services are being read. `key` is one of a service's object, or a place
+/// within it (ParameterInfo::Objects).
 class ScenarioDraft {
  public:
   virtual ~ScenarioDraft() = default;

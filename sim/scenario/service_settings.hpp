@@ -24,6 +24,10 @@ struct ServiceSettings {
   std::vector<const Checker*> checkers{};  ///< the registered ones that apply to it
 
   std::size_t nodes_each() const { return hosts.size() / copies; }
+  /// The value of a parameter that its model has.
+  ParameterValue parameter(std::string_view key) const {
+    return model->parameters().read(parameters.get(), key);
+  }
   /// "store/2", or "shard.7/2"
   std::string node_name(std::size_t number) const;
   /// Which copy is called so: 7 for "shard.7". Of several copies the bare name means one that there
@@ -32,9 +36,12 @@ struct ServiceSettings {
 };
 
 /// The position of the service whose data clients of `services[position]` see: itself, or the first
-/// behind it, and so on. Nothing if nobody there keeps data.
+/// behind it, and so on. Nothing if nobody there keeps data, or a service with endpoints is first.
 std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
                                        std::uint32_t position);
+/// Whom a request of this kind finds at the end of its way.
+const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
+                                   const ServiceSettings& target, OperationKind kind);
 /// The position of the service that `service` pulls its work from, if it does (Model::consumes).
 inline std::optional<std::uint32_t> source_of(const ServiceSettings& service) {
   if (service.model == nullptr || !service.model->consumes() || service.upstreams.empty()) {

@@ -35,6 +35,9 @@ std::string parameter_type(const ParameterInfo& info) {
       return info.list ? "string or list" : "string";
     case ParameterKind::distribution:
       return unit + " or distribution";
+    case ParameterKind::objects:
+      return fmt::format("{} of {}s", info.objects->add_list ? "named lists" : "list",
+                         info.objects->name);
     case ParameterKind::integer:
       return fmt::format("integer{}{}", info.by_region ? " (total or by region)" : "",
                          info.choices.empty() ? "" : " or keyword");
@@ -126,6 +129,13 @@ void print_starter(const Model& model) {
 void print_model(const Model& model) {
   fmt::print("{}", layout::sentence(fmt::format("{}: {}", model.name(), model.summary())));
   print_parameters(model.parameters());
+  for (const ParameterInfo& info : model.parameters().info()) {
+    if (!info.objects) continue;
+    fmt::print("{}", layout::heading("Keys of a " + info.objects->name));
+    for (const ParameterInfo& key : info.objects->table().info()) {
+      fmt::print("{}", parameter_entry(with_standard_names(key)));
+    }
+  }
   print_starter(model);
 }
 

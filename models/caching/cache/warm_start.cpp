@@ -55,6 +55,7 @@ void Cache::warm_up() {
   // Where keys get written, an entry takes the room that its value will take.
   Response answer;
   if (write_rate > 0) answer.size = static_cast<Bytes>(std::min(bytes / write_rate, 1e12));
+  for (const Demand& demand : workloads) answer.size = std::max(answer.size, demand.row_size);
   if (parameters_.reads == Reads::aside) answer.values.add(nil);
   double room = parameters_.memory
                     ? static_cast<double>(*parameters_.memory) / static_cast<double>(answer.bytes())

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <limits>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -28,6 +29,20 @@ class RunHistory {
   SpillVector<Operation> operations;
   std::vector<std::string>& workloads = memory_.workloads;
   std::vector<std::string>& regions = memory_.regions;
+  /// The last of `workloads` are no scenario's: each has the requests that services with endpoints
+  /// have sent to one store on behalf of one workload (sim/model/store_log.hpp).
+  struct Derived {
+    std::uint32_t store = 0;                ///< its position among the services
+    std::optional<std::uint16_t> origin{};  ///< none: they were sent for a consumer
+  };
+  std::vector<Derived> derived;
+
+  std::size_t scenario_workloads() const { return workloads.size() - derived.size(); }
+  /// The scenario's workload whose clients have caused the operations of this one, if any.
+  std::optional<std::uint16_t> origin_of(std::uint16_t workload) const {
+    const std::size_t first = scenario_workloads();
+    return workload < first ? workload : derived[workload - first].origin;
+  }
 
   /// Whether there are more than `exact_operations` operations.
   bool large() const { return operations.spilled(); }

@@ -78,7 +78,7 @@ Json measured_in(const Json& result) {
 /// before the end of the phase, else 0.
 void mark_phases_cut_short(Json& measured, const Run& run) {
   const RunHistory& history = run.history();
-  for (std::size_t workload = 0; workload < history.workloads.size(); ++workload) {
+  for (std::size_t workload = 0; workload < history.scenario_workloads(); ++workload) {
     const bool ended_early = run.workloads()[workload]->exhausted();
     Time end = never;
     if (ended_early) {

@@ -111,7 +111,7 @@ Scenario pilot_of(const Scenario& scenario, std::size_t number) {
 }
 
 Pilot measure_pilot(const Run& run) {
-  Pilot pilot(run.history().workloads.size());
+  Pilot pilot(run.history().scenario_workloads());
   for (std::size_t workload = 0; workload < pilot.size(); ++workload) {
     const auto operations = arrivals_of(run.history(), static_cast<std::uint16_t>(workload));
     PilotFives& fives = pilot[workload];

@@ -154,7 +154,16 @@ std::string verdict_of(const std::string& service, const Expectation& expectatio
 /// Of several services the worst verdict counts.
 Json judge_check(const Scenario& scenario, const Expectation& expectation, const Json& result) {
   std::string verdict = "valid";
-  for (const auto service : checked_services(scenario, expectation.of, expectation.check)) {
+  auto services = checked_services(scenario, expectation.of, expectation.check);
+  // Endpoints may use a store as a cache, or not at all in this run.
+  const auto is_unjudged = [&](std::uint32_t position) {
+    const ServiceSettings& service = scenario.services[position];
+    return std::ranges::count(service.checkers, expectation.check, &Checker::name) == 0 &&
+           !result["consistency"].contains(service.name);
+  };
+  if (std::ranges::all_of(services, is_unjudged)) verdict = "not judged";
+  std::erase_if(services, is_unjudged);
+  for (const auto service : services) {
     const std::string own = verdict_of(scenario.services[service].name, expectation, result);
     if (verdict != "invalid" && own != "valid" && (passed(verdict) || !passed(own))) verdict = own;
   }

@@ -86,16 +86,21 @@ class Analyst {
     // All of them only read the run, and none sees what the others write.
     auto judging = std::async(std::launch::async, [this] { return judge_all(); });
     auto searching = std::async(std::launch::async, [this] { return find_all_lost_updates(); });
-    for (std::uint16_t i = 0; i < history_.workloads.size(); ++i) {
+    for (std::uint16_t i = 0; i < history_.scenario_workloads(); ++i) {
       outages_.emplace_back(run_, i);
       tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i)));
       series_.emplace_back(history_, i, run_.interval(), Time{scenario_.duration});
       intervals_.push_back(intervals(i));
     }
+    while (tallies_.size() < history_.workloads.size()) {
+      const auto derived = static_cast<std::uint16_t>(tallies_.size());
+      tallies_.push_back(tally_phases(history_, derived, run_.phases(), late(derived)));
+    }
     add_lost_updates(searching.get());
     add_consistency(judging.get());
+    tallies_.resize(history_.scenario_workloads());
     checks_.update(run_checkers(run_));
-    for (std::uint16_t i = 0; i < history_.workloads.size(); ++i) add_workload(i);
+    for (std::uint16_t i = 0; i < history_.scenario_workloads(); ++i) add_workload(i);
     analysis_.series.insert(analysis_.series.end(), run_.recorder().series().begin(),
                             run_.recorder().series().end());
     add_queue_lengths();
@@ -245,7 +250,9 @@ class Analyst {
   void add_stale_read(const ReadStaleness& read) {
     stale_[read.read] = true;
     const Operation& operation = history_.operations[read.read];
-    series_[operation.workload].add_stale(operation, read.behind, read.versions);
+    if (!is_derived(operation.workload)) {
+      series_[operation.workload].add_stale(operation, read.behind, read.versions);
+    }
     for_each_tally_of(read.read,
                       [&](PhaseTally& tally) { tally.staleness.add(read.behind, read.versions); });
   }
@@ -254,14 +261,18 @@ class Analyst {
   void add_staleness(const std::vector<std::uint16_t>& workloads,
                      const std::vector<ReadStaleness>& stale_reads) {
     for (const std::uint16_t workload : workloads) {
-      for (PhaseTally& tally : tallies_[workload]) tally.staleness.reads = tally.answered_gets;
+      for (std::size_t phase = 0; phase < tallies_[workload].size(); ++phase) {
+        const auto reads = tallies_[workload][phase].answered_gets;
+        for_each_owner_of(workload,
+                          [&](auto& tallies) { tallies[phase].staleness.reads += reads; });
+      }
     }
     for (const ReadStaleness& read : stale_reads) add_stale_read(read);
     const Phase& first = run_.phases().front();
     if (!is_undisturbed(first)) return;
     for (const std::uint16_t workload : workloads) {
       const StalenessTally& tally = tallies_[workload].front().staleness;
-      if (tally.reads == 0) continue;
+      if (tally.reads == 0 || is_derived(workload)) continue;
       const RunFigure figure =
           stale_fraction_of_run(history_, workload, first, stale_, tally, late(workload));
       intervals_[workload][first.name][figure.metric] = interval_json(figure);
@@ -281,8 +292,22 @@ class Analyst {
     const Operation& operation = history_.operations[id];
     const auto phase = phase_of(run_.phases(), operation, late(operation.workload));
     if (!phase) return;
-    visit(tallies_[operation.workload][*phase]);
-    visit(tallies_[operation.workload].back());
+    for_each_owner_of(operation.workload, [&](auto& tallies) {
+      visit(tallies[*phase]);
+      visit(tallies.back());
+    });
+  }
+
+  /// The tallies of a workload and, if it is derived, those of its origin.
+  template <class Visitor>
+  void for_each_owner_of(std::uint16_t workload, Visitor visit) {
+    visit(tallies_[workload]);
+    const auto origin = history_.origin_of(workload);
+    if (origin && *origin != workload) visit(tallies_[*origin]);
+  }
+
+  bool is_derived(std::uint16_t workload) const {
+    return workload >= history_.scenario_workloads();
   }
 
   /// The service whose data the workload sees, whatever stands in front of it.
@@ -297,7 +322,9 @@ class Analyst {
 
   std::string phase_name(std::size_t phase) const { return faultline::phase_name(run_, phase); }
 
-  Duration late(std::uint16_t workload) const { return outages_[workload].late(); }
+  Duration late(std::uint16_t workload) const {
+    return is_derived(workload) ? Duration::zero() : outages_[workload].late();
+  }
 
   /// In seconds; of a phase that has not begun by then all of it.
   double length_until(Time end, std::size_t phase) const {
@@ -405,7 +432,7 @@ class Analyst {
 
   Json service_phase(std::size_t index, const ServiceTally& tally, std::size_t phase) const {
     std::uint64_t operations = 0;
-    for (std::size_t workload = 0; workload < tallies_.size(); ++workload) {
+    for (std::size_t workload = 0; workload < history_.scenario_workloads(); ++workload) {
       const std::uint32_t target = target_of(scenario_, workload);
       // Those who are told of what others write ask nothing of whoever stands behind.
       if (is_passive(scenario_.workloads[workload]) && target != index) continue;
@@ -551,10 +578,14 @@ class Analyst {
   /// Whose data is judged: each service that keeps some, with the workloads that see it.
   std::map<std::uint32_t, std::vector<std::uint16_t>> judged_data() const {
     std::map<std::uint32_t, std::vector<std::uint16_t>> seen;
-    for (std::uint16_t workload = 0; workload < history_.workloads.size(); ++workload) {
+    for (std::uint16_t workload = 0; workload < history_.scenario_workloads(); ++workload) {
       if (!accesses_data(scenario_.workloads[workload])) continue;
       const auto keeper = keeper_of_target(workload);
       if (keeper && has_replicas(*keeper)) seen[*keeper].push_back(workload);
+    }
+    auto workload = static_cast<std::uint16_t>(history_.scenario_workloads());
+    for (const RunHistory::Derived& derived : history_.derived) {
+      seen[derived.store].push_back(workload++);
     }
     return seen;
   }

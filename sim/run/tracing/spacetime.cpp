@@ -41,7 +41,11 @@ FilmSettings film_of(const Json& witness) {
 std::vector<bool> nodes_elsewhere(const Run& run, const Json& witness) {
   const Scenario& scenario = run.scenario();
   const auto id = witness["operations"][0]["id"].get<std::size_t>();
-  const std::uint32_t asked = target_of(scenario, run.history().operations[id].workload);
+  const RunHistory& history = run.history();
+  const std::size_t workload = history.operations[id].workload;
+  const std::uint32_t asked = workload < history.scenario_workloads()
+                                  ? target_of(scenario, workload)
+                                  : history.derived[workload - history.scenario_workloads()].store;
   std::vector<bool> elsewhere(run.world().endpoints.size());
   for (std::uint32_t i = 0; i < run.services().size(); ++i) {
     if (reaches(scenario.services, asked, i)) continue;

@@ -33,6 +33,12 @@ struct MeanRate {
   }
 };
 
+double rate_per_weight(const WorkloadSettings& workload) {
+  double weights = std::accumulate(workload.mix.begin(), workload.mix.end(), 0.0);
+  for (const auto& endpoint : workload.endpoints) weights += endpoint.weight;
+  return std::visit(MeanRate{workload}, workload.arrivals) / weights;
+}
+
 Demand demand_of(const WorkloadSettings& workload) {
   Demand demand;
   demand.keys = workload.keys.count;
@@ -51,8 +57,7 @@ Demand demand_of(const WorkloadSettings& workload) {
       };
     }
   }
-  const double rate = std::visit(MeanRate{workload}, workload.arrivals) /
-                      std::accumulate(workload.mix.begin(), workload.mix.end(), 0.0);
+  const double rate = rate_per_weight(workload);
   const auto rate_of = [&](OperationKind kind) {
     return rate * workload.mix[static_cast<std::size_t>(kind)];
   };
@@ -66,15 +71,64 @@ Demand demand_of(const WorkloadSettings& workload) {
   return demand;
 }
 
+/// Follows one kind of request, which endpoints turn into others.
+void announce(Scenario& scenario, std::uint32_t position, OperationKind kind,
+              const Demand& demand) {
+  const ServiceSettings& service = scenario.services[position];
+  void* const parameters = service.parameters.get();
+  const auto pass_on = [&](std::size_t upstream, OperationKind sent, const Demand& part) {
+    announce(scenario, service.upstreams[upstream], sent, part);
+  };
+  service.model->expect_demand(parameters, demand);
+  service.model->pass_demand(parameters, kind, demand, pass_on);
+  for (std::size_t i = 0; i < service.upstreams.size(); ++i) {
+    if (service.model->passes_on(parameters, i, kind)) pass_on(i, kind, demand);
+  }
+}
+
+/// If the workload calls endpoints, announces each kind of its requests; else returns false.
+bool announce_to_endpoints(Scenario& scenario, std::size_t index, Time first_start) {
+  const WorkloadSettings& workload = scenario.workloads[index];
+  const std::uint32_t target = target_of(scenario, index);
+  auto mix = workload.endpoints;
+  for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
+    const auto each = static_cast<OperationKind>(kind);
+    if (workload.mix[kind] > 0)
+      mix.push_back({each, each == OperationKind::get, workload.mix[kind]});
+  }
+  if (std::ranges::none_of(mix, [&](const auto& part) {
+        return who_answers(scenario.services, scenario.services[target], part.kind)
+            .model->has_endpoints();
+      })) {
+    return false;
+  }
+  if (workload.start != first_start) return true;
+  Demand demand = demand_of(workload);
+  for (const auto& part : mix) {
+    const double rate = part.weight * rate_per_weight(workload);
+    demand.read_rate = part.safe ? rate : 0;
+    demand.write_rate = part.safe ? 0 : rate;
+    announce(scenario, target, part.kind, demand);
+  }
+  return true;
+}
+
 }  // namespace
 
 void announce_demand(Scenario& scenario) {
+  const Time earliest =
+      std::ranges::min_element(scenario.workloads, {}, &WorkloadSettings::start)->start;
+  std::vector<bool> announced;
+  announced.reserve(scenario.workloads.size());
+  for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
+    announced.push_back(announce_to_endpoints(scenario, i, earliest));
+  }
   for (std::uint32_t position = 0; position < scenario.services.size(); ++position) {
     std::vector<const WorkloadSettings*> asking;
     Time first_start = never;
     for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
       const WorkloadSettings& workload = scenario.workloads[i];
-      if (workload.type != nullptr) continue;
+      if (workload.type != nullptr || announced[i]) continue;
       if (!reaches(scenario.services, target_of(scenario, i), position)) continue;
       asking.push_back(&workload);
       first_start = std::min(first_start, workload.start);

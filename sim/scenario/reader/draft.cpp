@@ -69,7 +69,7 @@ std::int64_t ReadingDraft::keys_asked_for(const ServiceSettings& service) const 
 
 void ReadingDraft::refuse(const ServiceSettings& service, std::string_view key,
                           std::string message) {
-  reading_.problem(pointer_to(pointer_of(service), key), std::move(message));
+  reading_.problem(place_of(pointer_of(service), key), std::move(message));
 }
 
 }  // namespace faultline

@@ -6,6 +6,7 @@
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/draft.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/read_preset.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -166,7 +167,7 @@ Settlement ask_model(const Reading& reading, ServiceSettings& service) {
 /// default that stands in its place is nobody's fault.
 bool is_doubtful(const Reading& reading, const ServiceSettings& service, const std::string& pointer,
                  const Settlement::Problem& problem) {
-  if (reading.is_at_fault(pointer_to(pointer, problem.parameter))) return true;
+  if (reading.is_at_fault(place_of(pointer, problem.parameter))) return true;
   if (problem.parameter == "upstream") return false;
   const auto names = service.model->parameters().names();
   return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
@@ -185,7 +186,7 @@ void settle(Reading& reading, ServiceSettings& service, const std::string& point
     return is_doubtful(reading, service, pointer, problem);
   });
   for (const Settlement::Problem& problem : settlement.problems) {
-    reading.problem(pointer_to(pointer, problem.parameter), problem.message);
+    reading.problem(place_of(pointer, problem.parameter), problem.message);
   }
   for (const ScenarioRules* rules : reading.registry.rules()) rules->after_settle(draft, service);
   if (!service.upstreams.empty()) {
@@ -319,29 +320,47 @@ const ServiceSettings* looked_after_by(const Reading& reading, const ServiceSett
   return nullptr;
 }
 
+void add_upstream(Reading& reading, ServiceSettings& service, const std::string& name,
+                  const std::string& pointer) {
+  const auto position = reading.service(name, pointer);
+  if (!position) return;
+  const ServiceSettings& upstream = reading.scenario.services[*position];
+  if (std::ranges::count(service.upstreams, *position) > 0) {
+    if (service.model != nullptr && service.model->has_endpoints()) return;
+    reading.problem(pointer, fmt::format("\"{}\" is listed twice", name));
+  } else if (service.model != nullptr && !service.model->finds_copies() && upstream.copies > 1) {
+    reading.problem(pointer, reading.needs_a_map(upstream));
+  } else if (upstream.model != nullptr && !upstream.model->answers()) {
+    reading.problem(pointer, reading.answers_nobody(upstream));
+  } else if (const ServiceSettings* other = looked_after_by(reading, service, *position)) {
+    reading.problem(pointer, fmt::format("\"{}\" already manages \"{}\" (only one service can)",
+                                         other->name, name));
+  } else {
+    service.upstreams.push_back(*position);
+  }
+}
+
+/// Of a service with endpoints, which may also name itself.
+void read_named_upstreams(Reading& reading, ServiceSettings& service, const Located& at) {
+  if (at.value->contains("upstream")) {
+    reading.problem(pointer_to(at.pointer, "upstream"),
+                    "the endpoints name the services that it calls (remove \"upstream\")");
+  }
+  for (const UpstreamName& named : service.model->named_upstreams(service.parameters.get())) {
+    if (named.name != service.name) add_upstream(reading, service, named.name, named.place);
+  }
+}
+
 void read_upstreams(Reading& reading, ServiceSettings& service, const Located& at) {
   if (!at.value->is_object()) return;
+  if (service.model != nullptr && service.model->has_endpoints()) {
+    return read_named_upstreams(reading, service, at);
+  }
   const auto upstream = at.value->find("upstream");
   if (upstream == at.value->end()) return;
   const Located here{&*upstream, pointer_to(at.pointer, "upstream")};
   for (const auto& [name, pointer] : reading.texts(here, "a service")) {
-    const auto position = reading.service(name, pointer);
-    if (!position) continue;
-    auto& known = service.upstreams;
-    if (std::find(known.begin(), known.end(), *position) != known.end()) {
-      reading.problem(pointer, fmt::format("\"{}\" is listed twice", name));
-    } else if (service.model != nullptr && !service.model->finds_copies() &&
-               reading.scenario.services[*position].copies > 1) {
-      reading.problem(pointer, reading.needs_a_map(reading.scenario.services[*position]));
-    } else if (const Model* model = reading.scenario.services[*position].model;
-               model != nullptr && !model->answers()) {
-      reading.problem(pointer, reading.answers_nobody(reading.scenario.services[*position]));
-    } else if (const ServiceSettings* other = looked_after_by(reading, service, *position)) {
-      reading.problem(pointer, fmt::format("\"{}\" already manages \"{}\" (only one service can)",
-                                           other->name, name));
-    } else {
-      known.push_back(*position);
-    }
+    add_upstream(reading, service, name, pointer);
   }
   if (service.model != nullptr && service.model->keeps_data() && !service.upstreams.empty()) {
     reading.problem(
@@ -394,6 +413,20 @@ class Settling {
  private:
   enum class State { waiting, under_way, done };
 
+  void refuse_call_in_cycle(const ServiceSettings& service) {
+    const auto& services = reading_.scenario.services;
+    for (const UpstreamName& named : service.model->named_upstreams(service.parameters.get())) {
+      const auto called = std::ranges::find(services, named.name, &ServiceSettings::name);
+      if (called == services.end() || &*called == &service) continue;
+      if (state_[static_cast<std::size_t>(called - services.begin())] != State::under_way) continue;
+      return reading_.problem(
+          named.place,
+          fmt::format(R"("{}" leads back to "{}", and services cannot call each other in a cycle )"
+                      "(move the endpoint that is called back to a service of its own)",
+                      named.name, service.name));
+    }
+  }
+
   /// Whether the service could be settled, and all that is behind it.
   bool settled(std::uint32_t position) {
     ServiceSettings& service = reading_.scenario.services[position];
@@ -401,7 +434,11 @@ class Settling {
     const std::string upstream = pointer_to(pointer, "upstream");
     if (state_[position] == State::done) return reading_.settled[position];
     if (state_[position] == State::under_way) {
-      reading_.problem(upstream, "the service is its own upstream (remove the cycle)");
+      if (service.model != nullptr && service.model->has_endpoints()) {
+        refuse_call_in_cycle(service);
+      } else {
+        reading_.problem(upstream, "the service is its own upstream (remove the cycle)");
+      }
       return false;
     }
     state_[position] = State::under_way;
@@ -468,6 +505,7 @@ std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services
                                        std::uint32_t position) {
   while (!services[position].model->keeps_data()) {
     if (services[position].upstreams.empty()) return std::nullopt;
+    if (services[position].model->has_endpoints()) return std::nullopt;
     position = services[position].upstreams.front();
   }
   return position;
@@ -507,6 +545,24 @@ std::optional<std::uint32_t> service_meant(const Scenario& scenario, const std::
   return std::nullopt;
 }
 
+/// The stores that endpoints use for requests to `from`: those that have this check, if any does.
+std::vector<std::uint32_t> stores_behind_endpoints(std::span<const ServiceSettings> services,
+                                                   std::uint32_t from, std::string_view check) {
+  std::set<std::uint32_t> stores;
+  for (std::uint32_t i = 0; i < services.size(); ++i) {
+    const Model* model = services[i].model;
+    if (model == nullptr || !model->has_endpoints() || !reaches(services, from, i)) continue;
+    for (const std::uint32_t upstream : services[i].upstreams) {
+      if (const auto keeper = keeper_of(services, upstream)) stores.insert(*keeper);
+    }
+  }
+  std::vector<std::uint32_t> found;
+  std::ranges::copy_if(stores, std::back_inserter(found), [&](std::uint32_t store) {
+    return std::ranges::count(checks_of(services[store]), check) > 0;
+  });
+  return found.empty() ? std::vector(stores.begin(), stores.end()) : found;
+}
+
 }  // namespace
 
 std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject) {
@@ -525,7 +581,7 @@ std::vector<std::uint32_t> checked_services(const Scenario& scenario, const std:
   }
   const auto keeper = keeper_seen_by(scenario, subject);
   if (found.empty() && keeper) found.push_back(*keeper);
-  return found;
+  return found.empty() && from ? stores_behind_endpoints(scenario.services, *from, check) : found;
 }
 
 bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to) {

@@ -372,9 +372,63 @@ class WorkloadReader {
     return {{"uniform", true}};
   }
 
+  /// Those at which requests to the target end.
+  std::vector<NamedEndpoint> endpoints_of_target() const {
+    std::vector<NamedEndpoint> found;
+    const ServiceSettings* target = settled_target();
+    for (const ServiceSettings& service : reading_.scenario.services) {
+      if (target == nullptr || service.model == nullptr) continue;
+      for (const NamedEndpoint& endpoint : service.model->endpoints(service.parameters.get())) {
+        if (&who_answers(reading_.scenario.services, *target, endpoint.kind) == &service) {
+          found.push_back(endpoint);
+        }
+      }
+    }
+    return found;
+  }
+
+  void mix_equally(std::span<const NamedEndpoint> endpoints) {
+    settings_.mix = {};
+    for (const NamedEndpoint& endpoint : endpoints) {
+      if (is_custom(endpoint.kind)) {
+        settings_.endpoints.push_back({endpoint.kind, endpoint.safe, 1});
+      } else {
+        settings_.mix[static_cast<std::size_t>(endpoint.kind)] = 1;
+      }
+    }
+  }
+
+  /// Returns the weight of all custom kinds.
+  double read_weights(const Located& at, std::span<const NamedEndpoint> endpoints,
+                      tables::Mix& mix) {
+    ObjectReader weights(reading_, at);
+    weights.table(tables::mix(), &mix);
+    double total = 0;
+    for (const NamedEndpoint& endpoint : endpoints) {
+      if (!is_custom(endpoint.kind)) continue;
+      const auto given = weights.take(std::string(name_of(endpoint.kind)));
+      const double weight = given ? reading_.number(*given, Unit::none, 0, 1e9).value_or(0) : 0;
+      if (weight > 0) settings_.endpoints.push_back({endpoint.kind, endpoint.safe, weight});
+      total += weight;
+    }
+    // What is wrong with a service with endpoints has been said, and it may have any.
+    const auto is_in_doubt = [&](const ServiceSettings& service) {
+      return service.model != nullptr && service.model->has_endpoints() &&
+             (settled_target() == nullptr ||
+              reading_.is_at_fault(pointer_to("/services", service.name)));
+    };
+    if (std::ranges::none_of(reading_.scenario.services, is_in_doubt)) return total;
+    for (const auto& [name, weight] : at.value->items()) weights.take(name);
+    return 1;
+  }
+
   void read_mix(ObjectReader& object) {
     const auto at = object.take("mix");
-    if (!at && !object.has("preset")) narrow_default_mix();
+    const std::vector<NamedEndpoint> endpoints = endpoints_of_target();
+    if (!at && !object.has("preset")) {
+      narrow_default_mix();
+      if (!endpoints.empty()) mix_equally(endpoints);
+    }
     const auto weight = [this](OperationKind kind) -> double& {
       return settings_.mix[static_cast<std::size_t>(kind)];
     };
@@ -388,7 +442,9 @@ class WorkloadReader {
                     weight(OperationKind::transaction),
                     weight(OperationKind::query)};
     if (!at) {
-      reading_.fill(object.at("mix"), written(tables::mix(), &mix));
+      Json weights = written(tables::mix(), &mix);
+      for (const auto& each : settings_.endpoints) weights[std::string(name_of(each.kind))] = 1;
+      reading_.fill(object.at("mix"), std::move(weights));
       refuse_kinds(object.at("mix"));
       return;
     }
@@ -396,13 +452,13 @@ class WorkloadReader {
       return;
     mix = {};
     const std::size_t before = reading_.count();
-    ObjectReader(reading_, *at).table(tables::mix(), &mix);
+    const double of_endpoints = read_weights(*at, endpoints, mix);
     settings_.mix = {mix.get, mix.put, mix.insert, mix.scan, mix.read_modify_write};
     weight(OperationKind::add) = mix.add;
     weight(OperationKind::remove) = mix.remove;
     weight(OperationKind::transaction) = mix.transaction;
     weight(OperationKind::query) = mix.query;
-    const double total = std::accumulate(settings_.mix.begin(), settings_.mix.end(), 0.0);
+    const double total = std::accumulate(settings_.mix.begin(), settings_.mix.end(), of_endpoints);
     if (before == reading_.count() && total <= 0) {
       reading_.problem(at->pointer, "no operation has a weight above zero");
     }
@@ -505,6 +561,18 @@ class WorkloadReader {
     for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
       const auto each = static_cast<OperationKind>(kind);
       if (does(each)) served += (served.empty() ? "" : ", ") + std::string(name_of(each));
+    }
+    for (const NamedEndpoint& endpoint : endpoints_of_target()) {
+      if (!is_custom(endpoint.kind)) continue;
+      served += (served.empty() ? "" : ", ") + std::string(name_of(endpoint.kind));
+    }
+    for (const auto& endpoint : settings_.endpoints) {
+      for (const ServiceSettings* front : in_front_of_data(*target, endpoint.kind)) {
+        if (serves(*front, endpoint.kind)) continue;
+        reading_.problem(pointer, fmt::format(R"("{}" cannot forward the endpoint {} (name the )"
+                                              R"(endpoint "get" or "put", or target its service))",
+                                              front->name, name_of(endpoint.kind)));
+      }
     }
     for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
       const auto each = static_cast<OperationKind>(kind);

@@ -13,6 +13,7 @@
 #include "sim/core/escape.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/scenario/reader/distribution_object.hpp"
+#include "sim/scenario/reader/read_objects.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
@@ -53,6 +54,8 @@ std::string_view wanted(const ParameterInfo& info) {
     case ParameterKind::duration:
     case ParameterKind::distribution:
       return example_of(info.unit);
+    case ParameterKind::objects:
+      return "a list";
   }
   return "a value";
 }
@@ -280,6 +283,7 @@ bool Reading::assign(const ParameterList& list, void* settings, const ParameterI
     ++count_;
     return false;
   }
+  if (info.objects) return read_objects(*this, *info.objects, settings, at);
   if (info.by_region && at.value->is_object()) {
     const auto counts = counts_by_region(*this, info, at);
     return counts &&

@@ -206,9 +206,10 @@ class ObjectReader {
 /// All that `list` has to say of `settings`, as it would be written in a file.
 Json written(const ParameterList& list, const void* settings);
 
-/// Whom a request of this kind finds at the end of its way.
-const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
-                                   const ServiceSettings& target, OperationKind kind);
+/// The pointer of a parameter of the object at `pointer`, or of a place within one.
+inline std::string place_of(const std::string& pointer, std::string_view parameter) {
+  return parameter.starts_with('/') ? std::string(parameter) : pointer_to(pointer, parameter);
+}
 
 /// What the model sees of its deployment before there are nodes; of several copies, what the first
 /// does. Precondition: what is behind the service is settled.

@@ -118,6 +118,10 @@ Json schema_of_parameter(const ParameterInfo& info) {
     case ParameterKind::distribution:
       schema = reference(info.unit == Unit::none ? "plain_distribution" : "distribution");
       break;
+    case ParameterKind::objects:
+      schema = {{"type", "array"}, {"items", reference(info.objects->name.c_str())}};
+      if (info.objects->add_list) schema = {{"type", "object"}, {"additionalProperties", schema}};
+      break;
   }
   schema = described(std::move(schema), sentence);
   std::visit(
@@ -169,6 +173,15 @@ Json object_of(const ParameterList& list, Json more = Json::object(),
   Json schema = {{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
   if (!required.empty()) schema["required"] = required;
   return schema;
+}
+
+/// Adds a definition for each kind of object that these parameters are lists of.
+void define_objects(const ParameterList& list, Json& definitions) {
+  for (const ParameterInfo& info : list.info()) {
+    if (!info.objects || definitions.contains(info.objects->name)) continue;
+    definitions[info.objects->name] = object_of(info.objects->table());
+    define_objects(info.objects->table(), definitions);
+  }
 }
 
 /// An object of named things.
@@ -409,6 +422,8 @@ Json workload_schema(const Registry& registry) {
               "share of the clients in each region or zone");
   const Json presets = {"ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d", "ycsb-e", "ycsb-f",
                         "ycsb-A", "ycsb-B", "ycsb-C", "ycsb-D", "ycsb-E", "ycsb-F"};
+  Json mix = object_of(tables::mix());
+  mix["additionalProperties"] = {{"type", "number"}, {"minimum", 0}};
   Json schema = object_of(
       tables::workload(),
       {{"preset",
@@ -419,7 +434,7 @@ Json workload_schema(const Registry& registry) {
          {"anyOf", {reference("names"), shares}}}},
        {"arrivals", arrivals_schema()},
        {"keys", described(keys_schema(), "key space and key distribution")},
-       {"mix", described(object_of(tables::mix()), "relative weights of the operation types")},
+       {"mix", described(mix, "relative weights of the operation types or endpoints")},
        {"transaction",
         described(object_of(tables::transaction()), "keys that each transaction reads and writes")},
        {"query", described(object_of(tables::query()), "attribute values that queries look up")},
@@ -563,6 +578,7 @@ Json schema_of(const Registry& registry) {
        {"sweep", sweep_schema()}},
       {"topology", "services", "workloads"}));
   schema["$defs"] = definitions();
+  for (const Model* model : registry.models()) define_objects(model->parameters(), schema["$defs"]);
   return schema;
 }
 

@@ -33,6 +33,8 @@ OperationGenerator::OperationGenerator(const WorkloadSettings& settings, std::ui
   for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
     cumulative_mix_[kind] = sum += std::max(0.0, settings_.mix[kind]);
   }
+  for (const auto& endpoint : settings_.endpoints) sum += endpoint.weight;
+  total_weight_ = sum;
 }
 
 void OperationGenerator::add_streams(StreamDigests& digests) const {
@@ -44,7 +46,7 @@ void OperationGenerator::add_streams(StreamDigests& digests) const {
 }
 
 double OperationGenerator::records_per_operation() const {
-  const double weights = cumulative_mix_.back();
+  const double weights = total_weight_;
   const auto share = [&](OperationKind kind) {
     return weights > 0 ? settings_.mix[static_cast<std::size_t>(kind)] / weights : 0;
   };
@@ -56,7 +58,11 @@ double OperationGenerator::records_per_operation() const {
 OperationGenerator::Plan OperationGenerator::draw(Time intended,
                                                   const TraceArrivals::Entry* entry) {
   Plan plan{intended, 0, 0, streams_.contact.next(), 1, OperationKind::get, nil};
-  plan.kind = entry != nullptr && entry->has_kind ? entry->kind : draw_kind();
+  if (entry != nullptr && entry->has_kind) {
+    plan.kind = entry->kind;
+  } else {
+    draw_kind(plan);
+  }
   if (entry != nullptr && entry->has_key) {
     plan.key = entry->key;
   } else if (plan.kind == OperationKind::insert) {
@@ -66,7 +72,7 @@ OperationGenerator::Plan OperationGenerator::draw(Time intended,
   }
   if (plan.kind == OperationKind::add || plan.kind == OperationKind::remove) {
     plan.operand = 1 + streams_.operands.below(settings_.operands);
-  } else if (writes(plan.kind)) {
+  } else if (writes(plan.kind) || (is_custom(plan.kind) && !plan.safe)) {
     plan.size = whole(settings_.value_size.sample(streams_.sizes), 0);
   } else if (plan.kind == OperationKind::scan) {
     plan.length = static_cast<std::uint32_t>(
@@ -120,12 +126,20 @@ std::vector<Key> OperationGenerator::draw_more_keys(Key first) {
   return keys;
 }
 
-OperationKind OperationGenerator::draw_kind() {
-  const double point = streams_.mix.uniform() * cumulative_mix_.back();
+void OperationGenerator::draw_kind(Plan& plan) {
+  double point = streams_.mix.uniform() * total_weight_;
   for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
-    if (point < cumulative_mix_[kind]) return static_cast<OperationKind>(kind);
+    if (point >= cumulative_mix_[kind]) continue;
+    plan.kind = static_cast<OperationKind>(kind);
+    return;
   }
-  return OperationKind::get;
+  point -= cumulative_mix_.back();
+  for (const auto& endpoint : settings_.endpoints) {
+    plan.kind = endpoint.kind;
+    plan.safe = endpoint.safe;
+    point -= endpoint.weight;
+    if (point < 0) return;
+  }
 }
 
 }  // namespace faultline

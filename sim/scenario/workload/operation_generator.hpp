@@ -26,6 +26,7 @@ class OperationGenerator {
     std::vector<Key> more_keys{};  ///< of a transaction
     std::uint32_t writes = 0;      ///< of a transaction
     std::uint16_t skip = 0;        ///< of a scan; see Request
+    bool safe = false;             ///< see Request
   };
 
   /// `settings` must outlive it.
@@ -44,12 +45,13 @@ class OperationGenerator {
 
   std::vector<Key> draw_more_keys(Key first);
   void turn_to_page(Plan& plan);
-  OperationKind draw_kind();
+  void draw_kind(Plan& plan);
 
   const WorkloadSettings& settings_;
   Streams streams_;
   KeyChooser keys_;
   std::array<double, operation_kinds> cumulative_mix_{};
+  double total_weight_ = 0;  ///< endpoints included
 };
 
 }  // namespace faultline

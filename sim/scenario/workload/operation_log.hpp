@@ -14,6 +14,8 @@ class OperationLog {
  public:
   explicit OperationLog(const WorkloadContext& context)
       : queue_(context.world.queue), history_(context.history), workload_(context.index) {}
+  OperationLog(const EventQueue& queue, RunHistory& history, std::uint16_t workload)
+      : queue_(queue), history_(history), workload_(workload) {}
 
   /// An operation begins now, for a client in `region`. Sets the request's operation, and for a
   /// write its value. `part`: see Operation::part.

@@ -123,6 +123,7 @@ Task<> Population::perform(std::size_t session, Plan plan) {
     request.size = plan.size;
     request.length = plan.length;
     request.skip = plan.skip;
+    request.safe = plan.safe;
     const OperationId operation =
         clients_.log().begin(request, clients_.region_of(session), plan.intended);
     if (plan.kind == OperationKind::transaction) {

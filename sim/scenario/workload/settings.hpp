@@ -129,6 +129,13 @@ struct WorkloadSettings {
   KeySettings keys;
   /// Weights of the kinds of operations, in the order of OperationKind.
   std::array<double, operation_kinds> mix{0.5, 0.5};
+  /// The rest of the mix: custom kinds, which are endpoints of the service that answers.
+  struct EndpointWeight {
+    OperationKind kind = OperationKind::get;
+    bool safe = false;  ///< see Request::safe
+    double weight = 0;
+  };
+  std::vector<EndpointWeight> endpoints{};
   TransactionSettings transaction;
   QuerySettings query;
   /// An add or a remove is of a number from 1 to this: an element, or an amount.

@@ -1,0 +1,50 @@
+// How a service with endpoints puts its own requests to stores into the history of the run, so that
+// each store is checked as if clients had sent them (World::store_log).
+//
+//   const StoreLog::Entry entry = log.begin(*store, request, context);
+//   const Response response = co_await caller.call(request);
+//   log.end(entry, response);
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "sim/model/context.hpp"
+
+namespace faultline {
+
+class StoreLog {
+ public:
+  using Store = std::uint32_t;
+  struct Entry {
+    OperationId operation = 0;
+    Store store = 0;
+    bool spare_session = false;
+  };
+
+  StoreLog() = default;
+  StoreLog(const StoreLog&) = delete;
+  StoreLog& operator=(const StoreLog&) = delete;
+  virtual ~StoreLog() = default;
+
+  /// The service of this name, if the built-in checks apply to its data.
+  virtual std::optional<Store> find(std::string_view name) const = 0;
+  /// `request` comes with the session and operation of the client that has caused it. It gets an
+  /// operation of its own, the session's token, and the value to write. A session does one thing at
+  /// a time, so it gets a spare session if the client's is in use. `rows`: the keys that a
+  /// transaction reads and writes.
+  virtual Entry begin(Store store, Request& request, Context& sender,
+                      std::span<const Key> rows = {}) = 0;
+  /// Without it, as after a crash of the sender, the outcome is unknown.
+  virtual void end(const Entry& entry, const Response& response) = 0;
+
+  // When the run is over:
+  /// Whether it has run to its planned end.
+  virtual bool complete() const = 0;
+  /// Whether a live replica has a value under `key`; nothing if no replica is up.
+  virtual std::optional<bool> holds(Store store, Key key) = 0;
+};
+
+}  // namespace faultline

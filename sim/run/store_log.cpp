@@ -1,0 +1,138 @@
+#include "sim/run/store_log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/scenario/workload/operation_log.hpp"
+#include "sim/scenario/workload/parts.hpp"
+#include "sim/scenario/workload/token_cache.hpp"
+
+namespace faultline {
+namespace {
+
+class RunStoreLog final : public StoreLog {
+ public:
+  RunStoreLog(const Run& run, RunHistory& history, SessionNumbers& sessions)
+      : run_(run), history_(history), sessions_(sessions) {
+    stores_.reserve(run.services().size());
+    for (const auto& service : run.services()) {
+      stores_.push_back({TokenCache(service->token_scope())});
+      stores_.back().derived.resize(history.scenario_workloads() + 1);
+    }
+  }
+
+  std::optional<Store> find(std::string_view name) const override {
+    const auto& services = run_.scenario().services;
+    const auto found = std::ranges::find(services, name, &ServiceSettings::name);
+    if (found == services.end() || !has_replicas(*found->model, found->parameters.get())) {
+      return std::nullopt;
+    }
+    return static_cast<Store>(found - services.begin());
+  }
+
+  Entry begin(Store store, Request& request, Context& sender, std::span<const Key> rows) override {
+    PerStore& state = stores_[store];
+    const std::optional<Operation> cause = cause_of(request);
+    // A consumer has a session of its own, which is not numbered.
+    const bool of_client = cause && cause->session == request.session;
+    const bool spare = !of_client || state.is_busy(request.session);
+    if (spare) request.session = state.take_spare(sessions_);
+    state.set_busy(request.session, true);
+    request.token = state.tokens.find(request.session, request.key);
+    const auto origin = of_client ? std::optional(cause->workload) : std::nullopt;
+    OperationLog log(run_.world().queue, history_, derived_workload(store, origin));
+    const auto region = static_cast<std::uint16_t>(sender.service().regions[sender.number()]);
+    const OperationId operation = log.begin(request, region, sender.elapsed());
+    log.count_attempt(operation);
+    if (request.kind == OperationKind::transaction) {
+      const Value first = Value{operation} + rows.size() + 2;  // the number of the write, from 1
+      request.set(&Particulars::statements, record_parts(history_, rows, rows.size(), first));
+    }
+    return {operation, store, spare};
+  }
+
+  void end(const Entry& entry, const Response& response) override {
+    PerStore& state = stores_[entry.store];
+    const Operation operation = std::as_const(history_).operations[entry.operation];
+    OperationLog log(run_.world().queue, history_, operation.workload);
+    if (log.end(entry.operation, response)) {
+      state.tokens.remember(operation.session, operation.key, response.token);
+    }
+    state.set_busy(operation.session, false);
+    if (entry.spare_session) state.spares.push_back(operation.session);
+  }
+
+  bool complete() const override { return !run_.stopped_early(); }
+
+  std::optional<bool> holds(Store store, Key key) override {
+    const Service& service = *run_.services()[store];
+    bool is_up = false;
+    for (std::size_t node = 0; node < service.size(); ++node) is_up |= service.up(node);
+    if (!is_up || !complete()) return std::nullopt;
+    auto& keys = stores_[store].keys_at_end;
+    if (!keys) {
+      keys.emplace();
+      for (const KeyState& row : run_.replica_states(store)) {
+        if (std::ranges::any_of(row.held, [](Value value) { return value != nil; })) {
+          keys->push_back(row.key);
+        }
+      }
+      std::ranges::sort(*keys);
+    }
+    return std::ranges::binary_search(*keys, key);
+  }
+
+ private:
+  struct PerStore {
+    TokenCache tokens;
+    /// By origin, and last that of consumers.
+    std::vector<std::optional<std::uint16_t>> derived{};
+    std::vector<bool> busy{};  ///< by session
+    std::vector<std::uint32_t> spares{};
+    std::optional<std::vector<Key>> keys_at_end{};
+
+    bool is_busy(std::uint32_t session) const { return session < busy.size() && busy[session]; }
+    void set_busy(std::uint32_t session, bool value) {
+      if (session >= busy.size()) busy.resize(std::size_t{session} + 1);
+      busy[session] = value;
+    }
+    std::uint32_t take_spare(SessionNumbers& numbers) {
+      if (spares.empty()) return numbers.next++;
+      const std::uint32_t session = spares.back();
+      spares.pop_back();
+      return session;
+    }
+  };
+
+  std::optional<Operation> cause_of(const Request& request) const {
+    if (request.operation >= history_.operations.size()) return std::nullopt;
+    const Operation cause = std::as_const(history_).operations[request.operation];
+    return cause.workload < history_.scenario_workloads() ? std::optional(cause) : std::nullopt;
+  }
+
+  std::uint16_t derived_workload(Store store, std::optional<std::uint16_t> origin) {
+    auto& known = stores_[store].derived;
+    std::optional<std::uint16_t>& workload = origin ? known[*origin] : known.back();
+    if (!workload) {
+      workload = static_cast<std::uint16_t>(history_.workloads.size());
+      history_.workloads.push_back((origin ? history_.workloads[*origin] : "consumers") + "@" +
+                                   run_.scenario().services[store].name);
+      history_.derived.push_back({store, origin});
+    }
+    return *workload;
+  }
+
+  const Run& run_;
+  RunHistory& history_;
+  SessionNumbers& sessions_;
+  std::vector<PerStore> stores_;  ///< by service
+};
+
+}  // namespace
+
+std::unique_ptr<StoreLog> make_store_log(const Run& run, RunHistory& history,
+                                         SessionNumbers& sessions) {
+  return std::make_unique<RunStoreLog>(run, history, sessions);
+}
+
+}  // namespace faultline

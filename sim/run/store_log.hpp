@@ -1,0 +1,14 @@
+// The StoreLog of a run (sim/model/store_log.hpp).
+#pragma once
+
+#include <memory>
+
+#include "sim/run/run.hpp"
+
+namespace faultline {
+
+/// All must outlive it. It adds derived workloads to `history` as they are needed.
+std::unique_ptr<StoreLog> make_store_log(const Run& run, RunHistory& history,
+                                         SessionNumbers& sessions);
+
+}  // namespace faultline
