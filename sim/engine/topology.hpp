@@ -40,6 +40,7 @@ struct HostSettings {
   Bandwidth uplink = 1.25e9;
   DiskSettings disk;
   ClockSettings clock;
+  std::string instance_type{};  ///< a row of the price list; empty if none is named
 };
 
 struct Host {
@@ -47,6 +48,7 @@ struct Host {
   std::uint32_t region = 0;
   std::uint32_t zone = 0;  ///< index into Topology::zones
   HostSettings settings;
+  bool dedicated = false;  ///< made for one service; others run there only if they name it
 };
 
 /// A zone of a region; a region without zones has one, named as the region.

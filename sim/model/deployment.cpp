@@ -35,12 +35,15 @@ Duration Deployment::bill() {
 
 /// From the beginning.
 Duration Deployment::core_time() const {
-  const Time now = service_.endpoint(0).queue().now();
-  Duration total = core_time_;
-  for (const Place& place : places_) {
-    if (place.stage != Stage::away) total += (now - place.since) * place.cores;
-  }
+  Duration total{0};
+  for (std::size_t number = 0; number < places_.size(); ++number) total += core_time(number);
   return total;
+}
+
+Duration Deployment::core_time(std::size_t number) const {
+  const Place& place = places_[number];
+  if (place.stage == Stage::away) return place.core_time;
+  return place.core_time + (service_.endpoint(number).queue().now() - place.since) * place.cores;
 }
 
 /// Begins whatever brings the nodes nearer to what they should be; each change that ends comes here
@@ -89,7 +92,7 @@ void Deployment::start(std::size_t number) {
 
 void Deployment::stop(std::size_t number) {
   Place& place = places_[number];
-  core_time_ += (service_.endpoint(number).queue().now() - place.since) * place.cores;
+  place.core_time = core_time(number);
   if (place.stage == Stage::leaving) service_.remove(number);
   place.stage = Stage::away;
 }

@@ -43,13 +43,16 @@ class Deployment {
   /// What all this has cost since the last bill: the time of all cores, each from the order of its
   /// node to the stop.
   Duration bill();
+  /// The same of one node, from the beginning.
+  Duration core_time(std::size_t number) const;
 
  private:
   enum class Stage : std::uint8_t { away, starting, running, leaving };
   struct Place {
     Stage stage = Stage::running;
     int cores = 1;
-    Time since{};  ///< when it was ordered, unless it is away
+    Time since{};           ///< when it was ordered, unless it is away
+    Duration core_time{0};  ///< of its earlier lives
   };
 
   void reconcile();
@@ -68,7 +71,6 @@ class Deployment {
   int cores_ = 1;
   Pace pace_;
   std::vector<Place> places_;
-  Duration core_time_{0};  ///< of nodes that have stopped
   Duration billed_{0};
 };
 

@@ -167,6 +167,11 @@ class Endpoint {
   /// Requests that reached the node here, whoever sent them.
   std::uint64_t requests_taken() const { return requests_taken_; }
   void take_request() { ++requests_taken_; }
+  void take_request(const Request& request) {
+    take_request();
+    if (request_observer_ != nullptr) request_observer_->taken(request);
+  }
+  void observe_requests(RequestObserver* observer) { request_observer_ = observer; }
   ResourceMeter& meter() { return meter_; }
   const ResourceMeter& meter() const { return meter_; }
   /// Decides what the messages from here meet on their way.
@@ -205,6 +210,7 @@ class Endpoint {
   std::uint64_t messages_sent_ = 0;
   Bytes bytes_sent_ = 0;
   std::uint64_t requests_taken_ = 0;
+  RequestObserver* request_observer_ = nullptr;
   RandomStream delays_;
   RandomStream disk_;
   ConnectionCounts connections_;

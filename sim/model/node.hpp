@@ -120,7 +120,7 @@ class Node {
 
   /// Requests are messages too.
   Task<Response> on(EndpointId, Request request) {
-    context_.endpoint().take_request();
+    context_.endpoint().take_request(request);
     request.sees_resets = false;  // whoever it is forwarded to is not the sender's peer
     const bool whole = request.with_value && request.skip == 0;
     return whole ? serve(std::move(request)) : leave_out(std::move(request));

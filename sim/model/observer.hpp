@@ -73,6 +73,15 @@ struct Departure {
   std::uint64_t answers = 0;  ///< the number of the message that it is the answer to; 0: none
 };
 
+struct Request;
+
+/// Sees the requests that reach a node.
+class RequestObserver {
+ public:
+  virtual ~RequestObserver() = default;
+  virtual void taken(const Request& request) = 0;
+};
+
 class MessageObserver {
  public:
   virtual ~MessageObserver() = default;

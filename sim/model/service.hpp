@@ -93,6 +93,7 @@ class Service {
   const DurableState& durable(std::size_t number) const;
   /// Null if its model has none.
   Monitor* monitor() const { return monitor_.get(); }
+  const Deployment& deployment() const { return *deployment_; }
   World& world() const { return world_; }
 
   /// Claims, rules for clients and replica placement of this deployment.

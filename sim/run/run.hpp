@@ -18,6 +18,8 @@
 
 namespace faultline {
 
+class BillingMeter;
+
 class Run {
  public:
   /// `scenario` must outlive the run. With `film`, messages are recorded. Throws
@@ -47,6 +49,8 @@ class Run {
   const Recorder& recorder() const { return *recorder_; }
   const std::vector<std::unique_ptr<Service>>& services() const { return services_; }
   const std::vector<std::unique_ptr<Workload>>& workloads() const { return workloads_; }
+  /// Null unless the scenario asks for a bill.
+  const BillingMeter* billing_meter() const { return billing_meter_.get(); }
   const World& world() const { return world_; }
   const Film* film() const { return film_ ? &*film_ : nullptr; }
   const std::vector<RequestSpan>& request_spans() const { return sampler_->spans(); }
@@ -88,6 +92,7 @@ class Run {
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::unique_ptr<FaultInjector> injector_;
   std::unique_ptr<Recorder> recorder_;
+  std::shared_ptr<BillingMeter> billing_meter_;
   RunHistory history_;
   SessionNumbers numbers_;
   double wall_seconds_ = 0;

@@ -54,6 +54,8 @@ struct Scaling {
   std::string refusal;                     ///< why no such run is meaningful (the remedy)
 };
 
+struct Billing;  // sim/scenario/billing.hpp
+
 /// Each is called for the services of all models, from the back to the front.
 class ScenarioRules {
  public:
@@ -71,6 +73,8 @@ class ScenarioRules {
   /// Adds to `out` how a settled service shrinks, if it has one of the family's models.
   virtual void declare_scaling(const ScalingContext& /*context*/,
                                const ServiceSettings& /*service*/, Scaling& /*out*/) const {}
+  /// Adds to `out` what a settled service is billed for, if it has one of the family's models.
+  virtual void declare_billing(const ServiceSettings& /*service*/, Billing& /*out*/) const {}
 };
 
 }  // namespace faultline

@@ -22,6 +22,7 @@ struct ServiceSettings {
   std::vector<std::uint32_t> upstreams;    ///< positions of the services behind it; no circles
   std::vector<std::string> notes;          ///< what settling derived
   std::vector<const Checker*> checkers{};  ///< the registered ones that apply to it
+  std::string preset{};                    ///< its name; empty if it has none
 
   std::size_t nodes_each() const { return hosts.size() / copies; }
   /// "store/2", or "shard.7/2"

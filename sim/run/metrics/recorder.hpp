@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -54,6 +55,10 @@ class Recorder : public Observer {
 
   /// Schedules the samples: one every interval up to `end`, and one at every phase edge.
   void start(Time end);
+  /// Before start(). `listener` is called at every phase edge, with the phase that ends there.
+  void listen_to_phases(std::function<void(std::optional<std::size_t>)> listener) {
+    phase_listener_ = std::move(listener);
+  }
   /// Clients of a workload, whose messages count as the service's own (their requests).
   void count_client(std::size_t service, std::size_t workload, const Endpoint& client);
   /// From now on: how long the service's diverged keys need to converge. The fault that has just
@@ -147,6 +152,7 @@ class Recorder : public Observer {
   ServiceUsage service_usage_;
   ConnectionUse service_connections_;
   ConnectionUse workload_connections_;
+  std::function<void(std::optional<std::size_t>)> phase_listener_;
   bool stopped_ = false;
   std::vector<std::optional<LostWriteFinder>> lost_writes_;  ///< by service
   std::vector<ChartedCounters> charted_;                     ///< by service

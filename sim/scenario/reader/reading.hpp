@@ -42,6 +42,8 @@ class Reading {
   Scenario& scenario;
   std::vector<FileNotes> notes_on_files;
   TextKeys text_keys;
+  /// Never null once read_prices() has run. The scenario gets it only if it asks for a bill.
+  std::shared_ptr<Pricing> pricing;
 
   void problem(const std::string& pointer, std::string message,
                std::optional<std::size_t> offset = std::nullopt);

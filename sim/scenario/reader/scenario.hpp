@@ -43,6 +43,7 @@ struct SweepSettings {
   std::uint64_t trials = 10;   ///< of each point
 };
 
+struct Pricing;
 struct ScaledDown;
 
 struct Scenario {
@@ -72,6 +73,8 @@ struct Scenario {
   Json as_run;
   /// Null at full size. Otherwise only `as_run` describes the full size (scale_down.hpp).
   std::shared_ptr<const ScaledDown> scaled;
+  /// Null unless the scenario asks for a bill (pricing.hpp).
+  std::shared_ptr<const Pricing> pricing;
 };
 
 /// The position of the service that a workload asks.
