@@ -9,6 +9,7 @@
 
 #include "sim/check/history/operation.hpp"
 #include "sim/core/distribution.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 
