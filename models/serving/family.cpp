@@ -1,4 +1,6 @@
 #include "models/serving/api_gateway/api_gateway.hpp"
+#include "models/serving/application/application.hpp"
+#include "models/serving/application/rules.hpp"
 #include "models/serving/autoscaler/autoscaler.hpp"
 #include "models/serving/load_balancer/load_balancer.hpp"
 #include "models/serving/microservice/microservice.hpp"
@@ -59,11 +61,15 @@ class ServingScaling final : public ScenarioRules {
 
 void register_serving(Registry& registry) {
   registry.add_model<api_gateway::ApiGateway>();
+  registry.add_model<application::Application>();
   registry.add_model<autoscaler::Autoscaler>();
   registry.add_model<load_balancer::LoadBalancer>();
   registry.add_model<microservice::Microservice>();
   registry.add_model<rate_limiter::RateLimiter>();
   registry.add_rules<ServingScaling>();
+  registry.add_rules<application::FlowRules>();
+  registry.add(application::at_most_once);
+  registry.add(application::all_or_nothing);
 }
 
 }  // namespace faultline

@@ -32,6 +32,12 @@ struct StarterVariant {
 };
 constexpr StarterVariant starter_variants[] = {
     {"api_gateway", behind_servers},
+    {"application", R"({"db": {"preset": "postgres", "work": "0.2ms"}})",
+     R"({"services": {"application": {"upstream": null, "endpoints": {
+           "view": [{"work": "2ms"}, {"get": "redis", "on_miss": [{"get": "db"}, {"put": "redis"}]}],
+           "edit": [{"work": "5ms"}, {"put": "db"}, {"delete": "redis"}]}},
+                      "redis": {"model": "cache"}},
+         "workloads": {"clients": {"mix": {"get": null, "put": null, "view": 9, "edit": 1}}}})"},
     {"autoscaler", behind_servers,
      R"({"duration": "120s", "topology": {"regions": {"us-east-1": 6}, "host": {"cores": 1}},
          "services": {"autoscaler": {"nodes": 1}},

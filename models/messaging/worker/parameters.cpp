@@ -3,6 +3,7 @@
 #include "models/messaging/log/metrics.hpp"
 #include "models/messaging/records/metrics.hpp"
 #include "models/messaging/worker/worker.hpp"
+#include "sim/model/unheeded.hpp"
 
 namespace faultline::worker {
 
@@ -33,6 +34,8 @@ const ParameterTable<Parameters>& Worker::parameters() {
              "the request per record to each further upstream that is no broker",
              {{"write", Calls::write, "a write, under a key that no workload uses"},
               {"read", Calls::read, "a read of the record's key"}}),
+      text("endpoint", &Parameters::endpoint,
+           "call this endpoint of the further upstreams instead, with the record's key and size"),
       text("output_topic", &Parameters::output_topic,
            "publish a record here for each one processed: at the brokers among the further "
            "upstreams, or else at its own"),
@@ -55,12 +58,18 @@ void Worker::settle(Parameters& parameters, const ServiceView& service, Settleme
                               parameters.output_topic.has_value(), out);
   queue::settle_consumer(parameters.on_queue, service.upstreams.front(), out);
   bool has_output = parameters.output_topic.has_value();
-  const auto kind = parameters.calls == Calls::write ? OperationKind::put : OperationKind::get;
+  auto kind = parameters.calls == Calls::write ? OperationKind::put : OperationKind::get;
+  if (parameters.endpoint) {
+    parameters.endpoint_kind = kind = custom_kind(*parameters.endpoint);
+    refuse_unheeded(Worker::parameters(), &parameters, {"calls"},
+                    "has no effect with an endpoint (remove it)", out);
+  }
   for (const Upstream& called : std::span(service.upstreams).subspan(1)) {
     has_output |= messaging::is_broker(*called.model);
     if (messaging::is_broker(*called.model) || called.model->serves(called.parameters, kind)) {
       continue;
     }
+    if (called.model->has_endpoints()) continue;  // the rules of endpoints say what it lacks
     out.problems.push_back(
         {"upstream", fmt::format(R"("{}" does not support {} (call another service))", called.name,
                                  name_of(kind))});

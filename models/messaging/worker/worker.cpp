@@ -78,9 +78,16 @@ Task<bool> Worker::handle(messaging::Delivery delivery, Producer* transaction) {
 
 Task<bool> Worker::call_upstreams(RecordId id) {
   const Record& record = group_.broker().record(id);
-  const Request request = parameters_.calls == Calls::write
-                              ? messaging::write_for(context_, id, record)
-                              : messaging::read_for(context_, id, record);
+  Request request = parameters_.calls == Calls::write && !parameters_.endpoint_kind
+                        ? messaging::write_for(context_, id, record)
+                        : messaging::read_for(context_, id, record);
+  if (parameters_.endpoint_kind) {
+    request.kind = *parameters_.endpoint_kind;
+    request.size = record.size;
+    const bool known = record.operation != messaging::no_operation;
+    request.operation =
+        known ? record.operation : messaging::record_operations | group_.broker().original(id);
+  }
   for (const auto& caller : outputs_.services) {
     const Response response = co_await caller->call(request);
     if (!response.accepted()) co_return false;

@@ -39,6 +39,8 @@ struct Parameters {
   double poison_fraction = 0;
   double failure_fraction = 0;
   Calls calls = Calls::write;
+  std::optional<std::string> endpoint;
+  std::optional<OperationKind> endpoint_kind;  ///< set by settle()
   std::optional<std::string> output_topic;
   double output_fraction = 1;
   commit_log::ConsumerSettings log;

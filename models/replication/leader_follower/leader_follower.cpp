@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "models/replication/leader_follower/previous_value.hpp"
+
 namespace faultline::leader_follower {
 
 namespace {
@@ -183,7 +185,11 @@ Task<Response> LeaderFollower::lead(Request request) {
     const Stored* stored = disk().table.find(request.key);
     return stored != nullptr ? stored->value : nil;
   };
-  const Value before = held();
+  Value before = held();
+  const bool exact = request.body().as<ReturnPrevious>() != nullptr;
+  for (Index pending = disk().table.applied() + 1; exact && pending <= log().last(); ++pending) {
+    if (log().at(pending).key == request.key) before = log().at(pending).value;
+  }
   const Index index = append(entry);
   const Position written{term(), index};
   if (commit_ < index &&
@@ -193,7 +199,7 @@ Task<Response> LeaderFollower::lead(Request request) {
     co_return undecided(leading() ? Error::timeout : Error::indeterminate);
   }
   // A second attempt may find that others have written since the first. It replaces nothing.
-  Response response = held() == request.value ? replaced(before) : succeeded();
+  Response response = exact || held() == request.value ? replaced(before) : succeeded();
   give_token(request, written, response);
   co_return response;
 }

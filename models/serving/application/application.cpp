@@ -1,0 +1,201 @@
+#include "models/serving/application/application.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "models/messaging/records/publish.hpp"
+#include "models/serving/server_metrics.hpp"
+#include "sim/components/rpc/together.hpp"
+
+namespace faultline::application {
+namespace {
+
+/// A record from an outbox does not know its request, but a fresh key is named after it.
+OperationId request_behind(const Request& request) {
+  const bool unknown = (request.operation & messaging::record_operations) != 0;
+  const bool named = (request.key & fresh_bit) != 0;
+  return unknown && named ? static_cast<OperationId>(request.key) : request.operation;
+}
+
+}  // namespace
+
+Application::Application(Context& context, const Parameters& parameters)
+    : ModelNode(context),
+      parameters_(parameters),
+      threads_(context.endpoint(), {.threads = parameters.threads,
+                                    .control = std::nullopt,
+                                    .queue = {.most = static_cast<std::uint32_t>(
+                                                  std::max<std::int64_t>(parameters.queue, 1)),
+                                              .classes = criticality_levels},
+                                    .queues = parameters.queue > 0}),
+      run_(RunState::of(context.endpoint().world())) {
+  const StoreLog* const log = context.endpoint().world().store_log;
+  for (const Route& route : parameters.routes) {
+    const Upstream& upstream = context.service().upstreams[route.upstream];
+    connections_.push_back({std::make_unique<Caller>(context, upstream, route.call),
+                            log != nullptr ? log->find(upstream.keeper) : std::nullopt});
+  }
+}
+
+Task<Response> Application::serve(Request request) {
+  const auto endpoint = std::ranges::find_if(
+      parameters_.info, [&](const EndpointInfo& each) { return each.named.kind == request.kind; });
+  if (endpoint == parameters_.info.end()) co_return refused(Error::unavailable);
+  emit(serving::request_received, request.key);
+  emit(*endpoint->requests);
+  const Time arrived = context_.elapsed();
+  Response response = refused(Error::overloaded);
+  const microservice::Turn turn = co_await threads_.take(request);
+  if (turn == microservice::Turn::served) {
+    response = co_await run_endpoint(static_cast<std::size_t>(endpoint - parameters_.info.begin()),
+                                     request);
+    threads_.give_back(std::nullopt);
+  } else {
+    emit(EventKind::request_shed, request.key);
+  }
+  if (response.accepted()) {
+    emit(*endpoint->latency, static_cast<std::uint64_t>((context_.elapsed() - arrived).count()));
+  } else {
+    emit(*endpoint->errors);
+  }
+  co_return response;
+}
+
+Task<Response> Application::run_endpoint(std::size_t position, Request request) {
+  request.operation = request_behind(request);
+  const KeyOrigin origin{request.key & row_mask, request.operation, parameters_.keys.value_or(1)};
+  Flow flow{std::move(request), &parameters_.info[position], origin};
+  LastRow last;
+  const Scope scope{origin.row};
+  const Status status =
+      co_await run_steps(parameters_.endpoints[position].items, flow, scope, last);
+  if (status.failed()) {
+    const bool in_doubt = status.outcome == Outcome::unknown;
+    const bool on_purpose = status.responded;
+    if (flow.request.reads() || on_purpose) co_return refused(status.error);
+    co_return in_doubt || flow.wrote ? undecided(Error::indeterminate) : refused(status.error);
+  }
+  Response response;
+  response.size = flow.response_size;
+  if (flow.degraded) response.lessen();
+  co_return response;
+}
+
+Task<Application::Status> Application::run_steps(const std::vector<Step>& steps, Flow& flow,
+                                                 Scope scope, LastRow& last) {
+  for (const Step& step : steps) {
+    if (parameters_.call.deadlines && context_.elapsed() >= flow.request.deadline) {
+      emit(EventKind::request_expired, flow.request.key);
+      co_return Status{Outcome::failed, Error::overloaded};
+    }
+    const Status status = co_await start_step(step, flow, scope, last);
+    if (status.ends_flow()) co_return status;
+  }
+  co_return Status{};
+}
+
+/// Decides whether, how often and for whom a step runs.
+Task<Application::Status> Application::start_step(const Step& step, Flow& flow, const Scope& outer,
+                                                  LastRow& last) {
+  if (step.probability && !random().chance(*step.probability)) {
+    return run_steps(step.otherwise, flow, outer, last);
+  }
+  if (step.wait == false) {
+    spawn(run_in_background(step, flow, outer, last));
+    return skip();
+  }
+  if (step.for_each) return run_loop(step, flow, outer);
+  return run_once(step, flow, enter(step, outer, 0, flow.origin, random()), last);
+}
+
+Task<Application::Status> Application::skip() { co_return Status{}; }
+
+Task<Application::Status> Application::run_alone(const Step& step, Flow& flow, Scope outer,
+                                                 LastRow last) {
+  co_return co_await start_step(step, flow, outer, last);
+}
+
+Task<> Application::run_in_background(const Step& step, Flow flow, Scope outer, LastRow last) {
+  flow.request.deadline = never;
+  Task<Status> task =
+      step.for_each ? run_loop(step, flow, outer)
+                    : run_once(step, flow, enter(step, outer, 0, flow.origin, random()), last);
+  const Status status = co_await std::move(task);
+  if (status.failed()) emit(background_failure);
+}
+
+Task<Application::Status> Application::run_loop(const Step& step, Flow& flow, Scope outer) {
+  constexpr double max_items = 1e7;
+  const double drawn = step.for_each ? step.for_each->sample(random()) : 0;
+  Items items{static_cast<std::uint64_t>(std::llround(std::clamp(drawn, 0.0, max_items)))};
+  std::vector<Task<Status>> lanes;
+  const std::uint64_t count = std::min<std::uint64_t>(step.concurrency.value_or(1), items.count);
+  lanes.reserve(count);
+  while (lanes.size() < count) lanes.push_back(run_lane(step, flow, outer, items));
+  co_return co_await join(std::move(lanes));
+}
+
+Task<Application::Status> Application::run_lane(const Step& step, Flow& flow, Scope outer,
+                                                Items& items) {
+  while (items.taken < items.count) {
+    LastRow last;
+    const Scope scope = enter(step, outer, ++items.taken, flow.origin, random());
+    const Status status = co_await run_once(step, flow, scope, last);
+    if (!status.ends_flow()) continue;
+    items.taken = items.count;
+    co_return status;
+  }
+  co_return Status{};
+}
+
+/// Waits for all. A failure counts before a response.
+Task<Application::Status> Application::join(std::vector<Task<Status>> branches) {
+  const std::vector<Status> all = co_await together(context_.endpoint(), std::move(branches));
+  auto decisive = std::ranges::find_if(all, &Status::failed);
+  if (decisive == all.end()) decisive = std::ranges::find_if(all, &Status::ends_flow);
+  co_return decisive == all.end() ? Status{} : *decisive;
+}
+
+Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Scope scope,
+                                                LastRow& last) {
+  Status status;
+  if (step.work) {
+    const Duration work = step.work->sample_duration(random());
+    emit(*flow.endpoint->work, static_cast<std::uint64_t>(work.count()));
+    co_await compute(work);
+  } else if (step.delay) {
+    co_await sleep(step.delay->sample_duration(random()));
+  } else if (step.respond) {
+    flow.response_size = static_cast<Bytes>(std::clamp(step.respond->sample(random()), 0.0, 1e15));
+    status.responded = true;
+  } else if (step.fail) {
+    status = {Outcome::failed, *step.fail, true};
+  } else if (step.action == Action::sequence) {
+    status = co_await run_steps(step.steps, flow, scope, last);
+  } else if (step.action == Action::parallel) {
+    std::vector<Task<Status>> branches;
+    branches.reserve(step.parallel.size());
+    for (const Step& branch : step.parallel)
+      branches.push_back(run_alone(branch, flow, scope, last));
+    status = co_await join(std::move(branches));
+  } else {
+    status = co_await send(step, flow, scope, last);
+    // A cache that does not answer has missed, unless the step says what to do then.
+    const bool missed = step.caches && step.on_failure.empty();
+    const std::vector<Step>& next = status.hit ? step.on_hit : step.on_miss;
+    if ((!status.failed() || missed) && !next.empty()) {
+      status = co_await run_steps(next, flow, scope, last);
+    }
+  }
+  if (step.effect && (step.work || step.delay)) {
+    run_.add_effect(*step.effect, flow.origin.request, context_.elapsed()).outcome = Outcome::ok;
+  }
+  if (!status.failed() || status.responded) co_return status;
+  if (!step.on_failure.empty()) status = co_await run_steps(step.on_failure, flow, scope, last);
+  if (!status.failed() || !step.optional) co_return status;
+  flow.degraded = true;
+  emit(EventKind::answer_degraded, flow.request.key);
+  co_return Status{};
+}
+
+}  // namespace faultline::application

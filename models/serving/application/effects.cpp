@@ -1,0 +1,150 @@
+#include "models/serving/application/effects.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "sim/model/service.hpp"
+
+namespace faultline::application {
+namespace {
+
+/// What has become of one effect of one request.
+struct Occurrences {
+  std::vector<Time> certain;
+  bool possible = false;
+  bool lost = false;  ///< a store has acknowledged it, and does not have it
+  std::set<std::pair<StoreLog::Store, Key>> rows;
+};
+using EffectsOfRequest = std::map<std::string_view, Occurrences>;
+
+std::map<OperationId, EffectsOfRequest> by_request(const RunState& run, StoreLog* log) {
+  std::map<OperationId, EffectsOfRequest> requests;
+  for (const Effect& effect : run.effects) {
+    Occurrences& seen = requests[effect.request][effect.name];
+    const auto held = effect.row ? log->holds(effect.row->first, effect.row->second) : std::nullopt;
+    if (held.value_or(effect.outcome == Outcome::ok)) {
+      if (!effect.row || seen.rows.insert(*effect.row).second) seen.certain.push_back(effect.at);
+    } else {
+      seen.possible |= !held && effect.outcome == Outcome::unknown;
+      seen.lost |= effect.outcome == Outcome::ok;
+    }
+  }
+  return requests;
+}
+
+void add_witness(CheckResult& check, OperationId request, std::string explanation) {
+  constexpr std::size_t max_witnesses = 8;
+  check.verdict = Verdict::invalid;
+  if (++check.violations > max_witnesses) return;
+  check.witnesses.push_back({std::move(explanation), request, {}});
+}
+
+void check_once(OperationId request, std::string_view effect, const Occurrences& seen,
+                MonitorReport& report, CheckResult& check) {
+  ++check.checked;
+  if (seen.certain.size() < 2) return;
+  report.events.push_back({seen.certain[1], &repeated_effect});
+  add_witness(check, request,
+              fmt::format(R"(Request {} had the effect "{}" at {:.3f} s, and again at {:.3f} s.)",
+                          request, effect, seconds(seen.certain[0]), seconds(seen.certain[1])));
+}
+
+void check_group(OperationId request, const EffectsOfRequest& effects,
+                 const std::vector<std::string_view>& group, MonitorReport& report,
+                 CheckResult& check) {
+  const auto occurrences = [&](std::string_view name) {
+    return effects.contains(name) ? effects.at(name) : Occurrences{};
+  };
+  const auto done = std::ranges::find_if(
+      group, [&](std::string_view name) { return !occurrences(name).certain.empty(); });
+  if (done == group.end()) return;
+  ++check.checked;
+  const auto missing = std::ranges::find_if(group, [&](std::string_view name) {
+    const Occurrences seen = occurrences(name);
+    return seen.certain.empty() && !seen.possible;
+  });
+  if (missing == group.end()) return;
+  const Time at = occurrences(*done).certain.front();
+  report.events.push_back({at, &partial_request});
+  add_witness(check, request,
+              fmt::format(R"(Request {} had the effect "{}" at {:.3f} s, but "{}" {}.)", request,
+                          *done, seconds(at), *missing,
+                          occurrences(*missing).lost ? "was acknowledged and then lost by its store"
+                                                     : "had not happened when the run ended"));
+}
+
+CheckResult result_of(const Checker& checker) {
+  CheckResult result;
+  result.check = checker.name;
+  return result;
+}
+
+}  // namespace
+
+RunState& RunState::of(World& world) {
+  constexpr std::string_view name = "application";
+  for (const auto& [owner, state] : world.shared) {
+    if (owner == name) return *static_cast<RunState*>(state.get());
+  }
+  const auto state = std::make_shared<RunState>();
+  world.shared.emplace_back(name, state);
+  return *state;
+}
+
+std::vector<std::string> effects_of(const std::vector<NamedList<Step>>& endpoints) {
+  std::set<std::string> names;
+  for (const NamedList<Step>& endpoint : endpoints) {
+    for_each_step(endpoint.items, [&](const Step& step) {
+      if (step.effect) names.insert(*step.effect);
+    });
+  }
+  return {names.begin(), names.end()};
+}
+
+std::string_view group_of(std::string_view effect) {
+  const std::size_t dot = effect.find('.');
+  return effect.substr(0, dot == std::string_view::npos ? 0 : dot);
+}
+
+EffectMonitor::EffectMonitor(const Service& service, std::vector<std::string> effects)
+    : Monitor(service), effects_(std::move(effects)) {
+  RunState::of(service.world()).effect_names.insert(effects_.begin(), effects_.end());
+}
+
+MonitorReport EffectMonitor::finish() {
+  World& world = service().world();
+  const RunState& run = RunState::of(world);
+  std::map<std::string_view, std::vector<std::string_view>> groups;
+  for (const std::string& effect : effects_) {
+    if (!group_of(effect).empty()) groups[group_of(effect)];
+  }
+  for (const std::string& effect : run.effect_names) {
+    if (groups.contains(group_of(effect))) groups[group_of(effect)].emplace_back(effect);
+  }
+  MonitorReport report;
+  CheckResult once = result_of(at_most_once);
+  CheckResult whole = result_of(all_or_nothing);
+  if (world.store_log == nullptr || !world.store_log->complete()) {
+    groups.clear();  // requests were cut off
+  }
+  for (const auto& [request, effects] : by_request(run, world.store_log)) {
+    for (const std::string& name : effects_) {
+      if (effects.contains(name)) check_once(request, name, effects.at(name), report, once);
+    }
+    for (const auto& [name, group] : groups) check_group(request, effects, group, report, whole);
+  }
+  if (once.violations > 0) {
+    report.findings.push_back({"{repeated_effects} requests had an effect more than once.",
+                               MonitorReport::Finding::Tone::bad});
+  }
+  if (whole.violations > 0) {
+    report.findings.push_back({"{partial_requests} requests had only some of their effects.",
+                               MonitorReport::Finding::Tone::bad});
+  }
+  report.checks = {std::move(once), std::move(whole)};
+  return report;
+}
+
+}  // namespace faultline::application

@@ -1,0 +1,73 @@
+// Business effects, such as a charge, and their checks. A request and all its retries count as one.
+//
+//   at_most_once     no request has had the same effect twice
+//   all_or_nothing   a request that has had one effect of a group ("order.charge", "order.ship")
+//                    has had all of them by the end of the run
+//
+// The write of a row that is named after its request takes effect if the store has the row in the
+// end: two such writes are one, and one that a failover has lost is none. An effect whose outcome
+// is unknown counts as whichever satisfies the check.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "models/serving/application/step.hpp"
+#include "sim/model/registry.hpp"
+#include "sim/model/store_log.hpp"
+
+namespace faultline::application {
+
+/// The rules give them to the services that have effects.
+inline constexpr Checker at_most_once{"at_most_once", [](const Model&) { return false; }, nullptr};
+inline constexpr Checker all_or_nothing{"all_or_nothing", [](const Model&) { return false; },
+                                        nullptr};
+
+inline constexpr EventKind repeated_effect =
+    counter_metric("repeated_effects", {.headline = true, .better = MetricStyle::Better::less});
+inline constexpr EventKind partial_request =
+    counter_metric("partial_requests", {.headline = true, .better = MetricStyle::Better::less});
+
+struct Effect {
+  std::string_view name;
+  OperationId request = 0;
+  Time at{};
+  Outcome outcome = Outcome::unknown;
+  std::optional<std::pair<StoreLog::Store, Key>> row{};
+};
+
+/// What all applications of a run share. No fault touches it.
+struct RunState {
+  static RunState& of(World& world);
+  /// `name` must outlive the run.
+  Effect& add_effect(std::string_view name, OperationId request, Time at) {
+    return effects.emplace_back(Effect{name, request, at});
+  }
+
+  std::deque<Effect> effects;
+  std::set<std::string> effect_names;
+  std::uint64_t unrecorded_writes = 0;
+};
+
+/// The names of the effects in these endpoints, each once.
+std::vector<std::string> effects_of(const std::vector<NamedList<Step>>& endpoints);
+/// "order" of "order.charge"; empty without a dot.
+std::string_view group_of(std::string_view effect);
+
+/// Checks the effects of one service, and the groups that they belong to.
+class EffectMonitor final : public Monitor {
+ public:
+  EffectMonitor(const Service& service, std::vector<std::string> effects);
+  MonitorReport finish() override;
+
+ private:
+  std::vector<std::string> effects_;
+};
+
+}  // namespace faultline::application

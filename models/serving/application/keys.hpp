@@ -1,0 +1,52 @@
+// The keys that steps use. A key is a table's number above a row; table 0 has the workloads' keys.
+#pragma once
+
+#include <cstdint>
+
+#include "models/serving/application/step.hpp"
+#include "sim/core/random.hpp"
+
+namespace faultline::application {
+
+/// Marks a row that is named after a request.
+inline constexpr Key fresh_bit = Key{1} << 32U;
+inline constexpr Key row_mask = 2 * fresh_bit - 1;
+
+/// What nested steps inherit.
+struct Scope {
+  Key row = 0;
+  std::uint32_t table = 0;
+  std::uint64_t item = 0;              ///< tells the items of enclosing for_each apart; 0: none
+  const Distribution* size = nullptr;  ///< null: the default
+
+  Key key() const { return Key{table} << 40U | row; }
+};
+
+/// What keys are derived from.
+struct KeyOrigin {
+  Key row = 0;  ///< of the request
+  OperationId request = 0;
+  std::uint32_t keys = 1;  ///< how many rows there are, unless a step says it
+};
+
+/// The scope of `step` within `outer`. `item` counts from 1 under its for_each, and is 0 without.
+inline Scope enter(const Step& step, Scope outer, std::uint64_t item, const KeyOrigin& origin,
+                   RandomStream& random) {
+  if (step.table) outer.table = step.table_number;
+  if (step.size) outer.size = &*step.size;
+  if (item != 0) outer.item = scatter(outer.item + item);
+  const Key rows = step.keys.value_or(origin.keys);
+  if (step.key == KeySource::request) {
+    outer.row = origin.row;
+  } else if (step.key == KeySource::fresh) {
+    outer.row = fresh_bit | static_cast<OperationId>(origin.request + outer.item);
+  } else if (step.key == KeySource::random) {
+    outer.row = random.below(rows);
+  } else if (item != 0) {
+    outer.row = (scatter(outer.row) % rows + item) % rows;  // all different, if there are enough
+  }
+  if (step.keys) outer.row %= rows;
+  return outer;
+}
+
+}  // namespace faultline::application

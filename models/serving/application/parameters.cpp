@@ -1,0 +1,223 @@
+#include <algorithm>
+#include <cctype>
+#include <stdexcept>
+
+#include <fmt/format.h>
+
+#include "models/serving/application/application.hpp"
+#include "models/serving/server_metrics.hpp"
+#include "sim/model/unheeded.hpp"
+
+namespace faultline::application {
+namespace {
+
+bool is_endpoint_name(const std::string& name) {
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
+  return !name.empty() && name.size() <= 40 && std::ranges::all_of(name, fits);
+}
+
+/// Workloads or checks give these a meaning of their own.
+bool is_reserved(OperationKind kind) {
+  using enum OperationKind;
+  return !is_custom(kind) && kind != get && kind != put && kind != insert && kind != scan &&
+         kind != query && kind != add && kind != remove;
+}
+
+/// Throws BadValue.
+OperationKind kind_of_endpoint(const std::string& name) {
+  if (!is_endpoint_name(name)) {
+    throw BadValue("the name of an endpoint must have 1 to 40 letters, digits, _ or -");
+  }
+  try {
+    const OperationKind kind = custom_kind(name);
+    if (!is_reserved(kind)) return kind;
+  } catch (const std::length_error&) {
+    throw BadValue("there are too many endpoints (use at most 200 names)");
+  }
+  throw BadValue(fmt::format(R"("{}" is a built-in operation (rename the endpoint))", name));
+}
+
+EndpointInfo declare_endpoint(const std::string& endpoint, Parameters::Metrics& metrics) {
+  const auto name = [&](const char* metric) -> std::string_view {
+    return metrics.names.emplace_back(endpoint + "_" + metric);
+  };
+  EndpointInfo info{{kind_of_endpoint(endpoint)},
+                    &metrics.kinds.emplace_back(EventKind{name("request")}),
+                    &metrics.kinds.emplace_back(EventKind{name("error")}),
+                    &metrics.kinds.emplace_back(samples_of(name("latency"), Unit::duration)),
+                    &metrics.kinds.emplace_back(samples_of(name("work"), Unit::duration))};
+  const MetricStyle time{.unit = Unit::duration, .better = MetricStyle::Better::less};
+  const MetricStyle share{.unit = Unit::fraction, .better = MetricStyle::Better::less};
+  metrics.ratios.insert(metrics.ratios.end(),
+                        {rate_metric(name("request_rate"), *info.requests, {.unit = Unit::rate}),
+                         {name("error_ratio"), {info.errors}, {info.requests}, share},
+                         quantile_metric(name("latency_p50"), *info.latency, 0.5, time),
+                         quantile_metric(name("latency_p99"), *info.latency, 0.99, time),
+                         {name("cpu_time"), {info.work}, {info.requests}, time}});
+  return info;
+}
+
+/// Follows the steps of an endpoint with the keys and rates that they will have.
+class DemandWalk {
+ public:
+  DemandWalk(const Parameters& parameters, const Demand& demand, const DemandSink& sink)
+      : parameters_(parameters), demand_(demand), sink_(sink) {}
+
+  void walk(const std::vector<Step>& steps, double rate) {
+    for (const Step& step : steps) {
+      const double probability = step.probability.value_or(1);
+      walk(step.otherwise, rate * (1 - probability));
+      if (step.key == KeySource::fresh) continue;  // nobody has read it before the run
+      path_.push_back(&step);
+      const double runs = rate * probability * (step.for_each ? step.for_each->mean() : 1);
+      if (runs > min_rate && runs < max_rate) visit(step, runs);
+      path_.pop_back();
+    }
+  }
+
+ private:
+  static constexpr double min_rate = 1e-3;
+  static constexpr double max_rate = 1e12;
+  static constexpr std::size_t max_depth = 12;
+
+  void visit(const Step& step, double rate) {
+    const bool fills = step.caches && step.action == Action::put;
+    if (step.route && !fills) {
+      sink_(parameters_.routes[*step.route].upstream, step.kind, demand_at(step, rate));
+    } else if (step.action == Action::call && path_.size() < max_depth) {
+      walk(parameters_.endpoints[step.endpoint].items, rate);
+    }
+    for (const auto* nested : {&step.steps, &step.parallel, &step.on_hit, &step.on_miss}) {
+      walk(*nested, rate);
+    }
+  }
+
+  Demand demand_at(const Step& step, double rate) const {
+    Demand part = demand_;
+    part.draw_key = [path = path_, draw = demand_.draw_key, keys = parameters_.keys.value_or(1),
+                     with_table = step.action != Action::call](RandomStream& random) {
+      const KeyOrigin origin{draw(random) & row_mask, 0, keys};
+      Scope scope{origin.row};
+      for (const Step* each : path) {
+        const double items = each->for_each ? std::max(each->for_each->mean(), 1.0) : 0;
+        const auto item = items > 0 ? 1 + static_cast<Key>(random.uniform() * items) : 0;
+        scope = enter(*each, scope, item, origin, random);
+      }
+      return with_table ? scope.key() : scope.row;
+    };
+    for (const Step* each : path_) {
+      if (each->keys) part.keys = *each->keys;
+      if (each->size) part.value_size = *each->size;
+    }
+    const bool reads = step.kind == OperationKind::get;
+    part.read_rate = reads || step.action == Action::call ? rate : 0;
+    part.write_rate = step.action == Action::put || step.action == Action::remove ? rate : 0;
+    part.row_size = static_cast<Bytes>(std::min(part.value_size.mean(), 1e12));
+    return part;
+  }
+
+  const Parameters& parameters_;
+  const Demand& demand_;
+  const DemandSink& sink_;
+  std::vector<const Step*> path_;  ///< the steps that enclose the current one, and itself
+};
+
+}  // namespace
+
+const ParameterTable<Parameters>& Application::parameters() {
+  static const ParameterTable<Parameters> table{
+      named_lists("endpoints", &Parameters::endpoints, "step", step_parameters,
+                  "the steps of each endpoint, by its name; a workload's `mix` weighs these names"),
+      integer("keys", &Parameters::keys,
+              "how many rows random and related keys are drawn from; by default as many as the "
+              "workloads have keys")
+          .between(1, 1e9),
+      integer("threads", &Parameters::threads,
+              "size of a node's thread pool; a request holds its thread while it waits; by default "
+              "an event loop without a limit")
+          .between(1, 1'000'000),
+      integer("queue", &Parameters::queue,
+              "maximum requests waiting for a thread; further ones are shed; 0: no queue")
+          .between(0, 1'000'000),
+      included(&Parameters::call, call_parameters()),
+  };
+  return table;
+}
+
+void Application::settle(Parameters& parameters, const ServiceView&, Settlement& out) {
+  settle_calls(parameters.call, out);
+  if (!parameters.threads) {
+    refuse_unheeded(Application::parameters(), &parameters, {"queue"},
+                    "has no effect without a thread pool (set threads, or remove it)", out);
+  }
+  if (parameters.endpoints.empty()) {
+    out.problems.push_back(
+        {"endpoints",
+         R"(an application needs endpoints (as in "endpoints": {"home": [{"work": "1ms"}]}))"});
+  }
+  parameters.info.clear();
+  parameters.metrics = std::make_shared<Parameters::Metrics>();
+  for (const NamedList<Step>& endpoint : parameters.endpoints) {
+    try {
+      parameters.info.push_back(declare_endpoint(endpoint.name, *parameters.metrics));
+    } catch (const BadValue& error) {
+      out.problems.push_back({endpoint.place, error.what()});
+    }
+  }
+  if (parameters.info.size() < parameters.endpoints.size()) parameters.info.clear();
+}
+
+Figures Application::figures(const Parameters& parameters) {
+  std::vector<const EventKind*> kinds{&background_failure};
+  for (const EventKind& kind : parameters.metrics->kinds) kinds.push_back(&kind);
+  if (!effects_of(parameters.endpoints).empty()) {
+    kinds.insert(kinds.end(), {&repeated_effect, &partial_request});
+  }
+  return serving::server_metrics(parameters.threads ? "Load shedding" : "", parameters.call) +
+         Figures(std::move(kinds), parameters.metrics->ratios);
+}
+
+bool Application::serves(const Parameters& parameters, OperationKind kind) {
+  // Without endpoints it has a problem of its own.
+  return parameters.info.empty() || std::ranges::any_of(parameters.info, [&](const auto& each) {
+           return each.named.kind == kind;
+         });
+}
+
+std::vector<NamedEndpoint> Application::endpoints(const Parameters& parameters) {
+  std::vector<NamedEndpoint> all;
+  all.reserve(parameters.info.size());
+  for (const EndpointInfo& each : parameters.info) all.push_back(each.named);
+  return all;
+}
+
+std::vector<UpstreamName> Application::named_upstreams(const Parameters& parameters) {
+  std::vector<UpstreamName> names;
+  for (const NamedList<Step>& endpoint : parameters.endpoints) {
+    for_each_step(endpoint.items, [&](const Step& step) {
+      for (const GivenAction& given : actions_of(step)) {
+        if (given.target != nullptr)
+          names.push_back({given.service(), step.place + "/" + given.key});
+      }
+    });
+  }
+  return names;
+}
+
+void Application::pass_demand(const Parameters& parameters, OperationKind kind,
+                              const Demand& demand, const DemandSink& sink) {
+  for (std::size_t i = 0; i < parameters.info.size(); ++i) {
+    if (parameters.info[i].named.kind != kind) continue;
+    DemandWalk(parameters, demand, sink)
+        .walk(parameters.endpoints[i].items, demand.read_rate + demand.write_rate);
+  }
+}
+
+std::unique_ptr<Monitor> Application::monitor(const Parameters& parameters,
+                                              const Service& service) {
+  std::vector<std::string> effects = effects_of(parameters.endpoints);
+  if (effects.empty()) return nullptr;
+  return std::make_unique<EffectMonitor>(service, std::move(effects));
+}
+
+}  // namespace faultline::application

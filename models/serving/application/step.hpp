@@ -1,0 +1,115 @@
+// One step of an endpoint's flow, as a scenario writes it and as the rules resolve it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/core/parameters.hpp"
+#include "sim/model/request.hpp"
+
+namespace faultline::application {
+
+enum class Action : std::uint8_t {
+  work,
+  delay,
+  get,
+  put,
+  remove,
+  add,
+  scan,
+  query,
+  transaction,
+  call,
+  publish,
+  sequence,
+  parallel,
+  respond,
+  fail
+};
+
+enum class KeySource : std::uint8_t { request, fresh, random };
+
+/// See step_parameters() for meanings, ranges and defaults in words.
+struct Step {
+  std::optional<Distribution> work, delay, respond;
+  std::optional<std::string> get, put, remove, add, scan, query, transaction, call, publish;
+  std::optional<Error> fail;
+  std::vector<Step> steps, parallel;
+
+  std::optional<KeySource> key;
+  std::optional<std::uint32_t> keys;
+  std::optional<std::string> table;
+  std::optional<Distribution> size;
+  std::optional<std::uint32_t> rows;
+  std::optional<double> probability;
+  std::optional<Distribution> for_each;
+  std::optional<std::uint32_t> concurrency;
+  std::optional<bool> wait;
+  bool optional = false;
+  std::optional<Duration> timeout;
+  std::optional<std::uint32_t> attempts;
+  std::optional<std::string> effect;
+  std::vector<Step> otherwise, on_hit, on_miss, on_failure;
+
+  std::string place;
+
+  // Resolved by the rules:
+  Action action = Action::work;
+  OperationKind kind = OperationKind::get;  ///< of its request
+  bool safe = false;                        ///< see Request::safe
+  std::optional<std::uint32_t> route;       ///< in Parameters::routes, if it sends a request
+  std::uint32_t endpoint = 0;               ///< that a call without a route runs
+  std::uint32_t table_number = 0;           ///< from 1, the same in all services
+  bool caches = false;                      ///< its service holds copies of rows from elsewhere
+  /// The route to the store whose history gets its request. For a get from a cache it is the store
+  /// behind its miss.
+  std::optional<std::uint32_t> recorded_at;
+  Body body;
+};
+
+const ParameterList& step_parameters();
+
+/// An action that a step has a key for. `target` is "service" or "service/part"; null: none.
+struct GivenAction {
+  Action action;
+  const char* key;
+  const std::string* target = nullptr;
+
+  std::string service() const { return target->substr(0, target->find('/')); }
+  /// An endpoint or a topic.
+  std::optional<std::string> part() const;
+};
+/// A valid step has exactly one.
+std::vector<GivenAction> actions_of(const Step& step);
+
+/// Calls `visit` for these steps and all that are nested in them, outer ones first.
+template <class Steps, class Visitor>
+void for_each_step(Steps&& steps, const Visitor& visit) {
+  for (auto& step : steps) {
+    visit(step);
+    for (auto* nested : {&step.steps, &step.parallel, &step.otherwise, &step.on_hit, &step.on_miss,
+                         &step.on_failure}) {
+      for_each_step(*nested, visit);
+    }
+  }
+}
+
+/// Calls `visit(step, times)` likewise, with how often each runs on average. A miss, a hit and a
+/// failure count as certain.
+template <class Visitor>
+void for_each_weighted(const std::vector<Step>& steps, double times, const Visitor& visit) {
+  for (const Step& step : steps) {
+    const double probability = step.probability.value_or(1);
+    const double runs = times * probability * (step.for_each ? step.for_each->mean() : 1);
+    visit(step, runs);
+    for_each_weighted(step.otherwise, times * (1 - probability), visit);
+    for (const auto* nested :
+         {&step.steps, &step.parallel, &step.on_hit, &step.on_miss, &step.on_failure}) {
+      for_each_weighted(*nested, runs, visit);
+    }
+  }
+}
+
+}  // namespace faultline::application
