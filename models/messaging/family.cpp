@@ -14,6 +14,7 @@
 #include "models/messaging/records/topics.hpp"
 #include "models/messaging/worker/worker.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline {
@@ -82,6 +83,33 @@ class MessagingScaling final : public ScenarioRules {
   }
 };
 
+class BrokerBilling final : public ScenarioRules {
+ public:
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (service.model->name() == commit_log::Log::name) {
+      declare_log(*static_cast<const commit_log::Parameters*>(service.parameters.get()), out);
+    }
+    if (service.preset == "sqs") {
+      const bool fifo = static_cast<const queue::Parameters*>(service.parameters.get())->fifo;
+      out.managed = fifo ? "sqs_fifo" : "sqs";
+      out.calls = {{"published", 3}};  // SendMessage, ReceiveMessage and DeleteMessage
+    }
+  }
+
+ private:
+  static void declare_log(const commit_log::Parameters& log, Billing& out) {
+    out.growth_metric = "publish_bandwidth";
+    out.growth_factor = log.replication_factor.value_or(1);
+    if (log.cleanup == commit_log::Cleanup::remove) out.retention = log.retention;
+    if (!log.retention_size) return;
+    double partitions = 0;
+    for (const messaging::Topic& topic : messaging::parse_topics(log.topics)) {
+      partitions += static_cast<double>(topic.partitions.value_or(log.partitions));
+    }
+    out.max_bytes = partitions * static_cast<double>(*log.retention_size) * out.growth_factor;
+  }
+};
+
 }  // namespace
 
 void register_messaging(Registry& registry) {
@@ -96,6 +124,7 @@ void register_messaging(Registry& registry) {
   registry.add_rules<messaging::TopicRules>();
   messaging::add_delivery_checks(registry);
   registry.add_rules<MessagingScaling>();
+  registry.add_rules<BrokerBilling>();
 }
 
 }  // namespace faultline

@@ -10,6 +10,7 @@
 #include "models/replication/raft/raft.hpp"
 #include "sim/components/storage/host/on_engine.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline {
@@ -29,6 +30,18 @@ class RingScaling final : public ScenarioRules {
   }
 };
 
+/// Of the key-value and transactional stores of all families, unless they keep data in memory only.
+class StoreBilling final : public ScenarioRules {
+ public:
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (!has_replicas(*service.model, service.parameters.get())) return;
+    const ParameterList& list = service.model->parameters();
+    const ParameterValue in_memory = std::string("memory");
+    out.stores_keys = list.find("durability") == nullptr ||
+                      list.read(service.parameters.get(), "durability") != in_memory;
+  }
+};
+
 }  // namespace
 
 void register_replication(Registry& registry) {
@@ -43,6 +56,7 @@ void register_replication(Registry& registry) {
   registry.add_model<quorum::Quorum>();
   registry.add_model<OnEngine<raft::Raft>>();
   registry.add_rules<RingScaling>();
+  registry.add_rules<StoreBilling>();
 }
 
 }  // namespace faultline

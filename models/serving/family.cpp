@@ -4,6 +4,7 @@
 #include "models/serving/microservice/microservice.hpp"
 #include "models/serving/rate_limiter/rate_limiter.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline {
@@ -55,6 +56,14 @@ class ServingScaling final : public ScenarioRules {
   }
 };
 
+/// Cloud providers run the control loop of an autoscaler at no charge.
+class ServingBilling final : public ScenarioRules {
+ public:
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (service.model->name() == autoscaler::Autoscaler::name) out.pays_for_hosts = false;
+  }
+};
+
 }  // namespace
 
 void register_serving(Registry& registry) {
@@ -64,6 +73,7 @@ void register_serving(Registry& registry) {
   registry.add_model<microservice::Microservice>();
   registry.add_model<rate_limiter::RateLimiter>();
   registry.add_rules<ServingScaling>();
+  registry.add_rules<ServingBilling>();
 }
 
 }  // namespace faultline

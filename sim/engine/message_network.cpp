@@ -66,6 +66,7 @@ MessageNetwork::~MessageNetwork() {
     return;
   }
   sent_[regions_of(packet)] += size;
+  if (traffic_meter_.started()) traffic_meter_.add(topology_, packet.from, packet.to, size);
   if (const PlatformRoute* route = paths_.route(packet.from, packet.to))
     link_meter_.add(*route, size);
   at_work_.add(packet.from);

@@ -30,6 +30,7 @@
 #include "sim/engine/link_meter.hpp"
 #include "sim/engine/network.hpp"
 #include "sim/engine/paths.hpp"
+#include "sim/engine/traffic_meter.hpp"
 
 namespace faultline {
 
@@ -61,6 +62,7 @@ class MessageNetwork final : public Network {
     return sent_[from * regions_ + to];
   }
   LinkMeter& link_meter() { return link_meter_; }
+  TrafficMeter& traffic_meter() { return traffic_meter_; }
 
  private:
   /// One direction of a link. What a fault or a narrow path slows down also waits in a lane, for
@@ -128,6 +130,7 @@ class MessageNetwork final : public Network {
   std::vector<Line> links_;            ///< likewise; none where a platform file has the links
   std::vector<Line> platform_lines_;   ///< by PlatformLink::number, as far as used
   LinkMeter link_meter_;
+  TrafficMeter traffic_meter_;
 };
 
 }  // namespace faultline

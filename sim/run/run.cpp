@@ -4,6 +4,7 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "sim/run/cost/billing_meter.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/scale_down.hpp"
@@ -103,6 +104,10 @@ void Run::build_services() {
   recorder_ = std::make_unique<Recorder>(*simulation_, services, phases_, interval_,
                                          load_factors(scenario_));
   world_.observer = recorder_.get();
+  if (scenario_.pricing) {
+    billing_meter_ = std::make_shared<BillingMeter>(scenario_, *simulation_, services_);
+    recorder_->listen_to_phases([this](auto phase) { billing_meter_->close_phase(phase); });
+  }
   if (can_lose_writes(scenario_)) recorder_->watch_writes(exact_operations_of(scenario_));
   injector_ = std::make_unique<FaultInjector>(*simulation_, services, scenario_.faults, spans_);
 }

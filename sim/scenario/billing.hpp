@@ -15,8 +15,8 @@ struct Billing {
   /// A row of "managed" in the price list: the service pays for requests and stored bytes at that
   /// row's prices, and nothing for hosts or for traffic within a region. Empty: it pays for hosts.
   std::string managed;
-  /// Billed calls for each time that a metric counts. A metric is named by its figure, or by the
-  /// name of its EventKind; "requests" is what the nodes took.
+  bool pays_for_hosts = true;  ///< false: the provider runs it at no charge
+  /// Billed calls for each time that a counter or a sum of the model counts.
   struct Calls {
     std::string metric;
     double each = 1;
@@ -31,14 +31,14 @@ struct Billing {
   /// It keeps the latest value of each key on the disks of Model::replica_nodes(). Otherwise its
   /// data grows by `growth_metric`, or it stores nothing.
   bool stores_keys = false;
-  /// A rate metric in bytes a second, or a sum of bytes, named as for `calls`.
+  /// A rate metric in bytes a second, or a sum of bytes. It overrides `stores_keys`.
   std::string growth_metric;
-  /// Billed bytes for each byte of that metric: the replication factor if the metric leaves out
-  /// replicas; 1 / redundancy if it has them and the service is managed.
-  double growth_factor = 1;
-  double stored_bytes = 0;  ///< billed, at the start of the run; they do not expire
+  double growth_factor = 1;  ///< the replication factor, if that metric leaves out replicas
+  /// Bytes on disks for each byte of data. A managed service bills the data only.
+  double redundancy = 1;
+  double stored_bytes = 0;  ///< on disks at the start of the run; they do not expire
   std::optional<Duration> retention;
-  std::optional<double> max_bytes;  ///< billed bytes at which the oldest data is deleted
+  std::optional<double> max_bytes;  ///< on disks, at which the oldest data is deleted
 };
 
 }  // namespace faultline

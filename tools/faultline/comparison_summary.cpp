@@ -14,6 +14,7 @@
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 
+#include "tools/faultline/cost_summary.hpp"
 #include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/summary.hpp"
 #include "tools/faultline/terminal.hpp"
@@ -63,6 +64,7 @@ class SideBySide {
     for (const auto& [name, service] : first_["services"].items()) add_service(name, service);
     add_checks();
     add_headline_services();
+    add_cost();
     const std::string text = table_.text();
     return text + failures_footnote(text);
   }
@@ -245,6 +247,20 @@ class SideBySide {
         return verdict_cell(nullptr);
       });
     }
+  }
+
+  void add_cost() {
+    heading_ = "cost";
+    const auto cell = [](const std::string& metric, NumberFormat format) -> CellOf {
+      return [=](const Json& of) {
+        const double amount = cost_of_design(of, metric);
+        if (std::isnan(amount)) return std::string("-");
+        return format(amount) + " " + of["cost"]["currency"].get<std::string>();
+      };
+    };
+    add_row("a month", cell("monthly", money));
+    add_row("per million requests",
+            cell("per_million_requests", [](double amount) { return wording::rounded(amount); }));
   }
 
   void add_checks() {

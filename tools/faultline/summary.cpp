@@ -16,6 +16,7 @@
 #include "sim/scenario/reader/metric_names.hpp"
 
 #include "tools/faultline/consistency_summary.hpp"
+#include "tools/faultline/cost_summary.hpp"
 #include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/load_summary.hpp"
 #include "tools/faultline/outage_summary.hpp"
@@ -447,6 +448,7 @@ std::string run_summary(const Json& result, bool verbose) {
   add_consistency(text, result, verbose);
   add_classes(text, result, verbose);
   if (text.ends_with("\n\n")) text.pop_back();
+  if (result.contains("cost")) text += "\n" + cost_summary(result);
   if (!result["expectations"].empty()) {
     text += "\n";
     add_expectations(text, result);

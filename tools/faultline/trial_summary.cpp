@@ -13,6 +13,7 @@
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
 
+#include "tools/faultline/cost_summary.hpp"
 #include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/service_summary.hpp"
 #include "tools/faultline/summary.hpp"
@@ -256,6 +257,11 @@ class ComparisonTable {
          member_at(scenarios_[0], {"first_trial", "services"}).items()) {
       add_service(name, service);
     }
+    if (const Json& currency = member_at(scenarios_[0], {"first_trial", "cost", "currency"});
+        currency.is_string()) {
+      table_.add({"cost in " + currency.get<std::string>()}, Tone::strong);
+      add(workloads.begin().key(), "all", {"cost.monthly", "a month", as_count});
+    }
     table_.add({"check holds in"}, Tone::strong);
     for (const auto& [name, check] : scenarios_[0]["checks"].items()) add_check(name);
     return table_.text();
@@ -448,6 +454,7 @@ std::string trial_summary(const Json& trials) {
   if (!caveats.empty()) text += caveats + "\n";
   text += warmup_found(trials);
   add_service_metrics(text, trials, means);
+  if (means.contains("cost")) text += cost_summary(means, &trials) + "\n";
   add_checks(text, trials);
   add_classes_found(text, trials);
   if (trials.contains("monitors") && text.ends_with("\n\n")) text.pop_back();

@@ -15,6 +15,7 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 
 #include "tools/faultline/console.hpp"
 #include "tools/faultline/trial_summary.hpp"
@@ -61,7 +62,9 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
   }
   for (const std::string& metric : precision->metrics) {
     const bool known = std::all_of(scenarios.begin(), scenarios.end(), [&](const Scenario& each) {
-      const auto all = all_workload_metrics(each.topology.regions);
+      const auto all = each.pricing && is_cost_metric(metric)
+                           ? cost_metrics()
+                           : all_workload_metrics(each.topology.regions);
       return std::find(all.begin(), all.end(), metric) != all.end();
     });
     if (known) continue;

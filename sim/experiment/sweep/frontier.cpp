@@ -15,6 +15,7 @@
 #include "sim/run/result/extrapolation.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/spelling.hpp"
 
 namespace faultline {
@@ -82,14 +83,25 @@ FigureName read_figure(const std::string& text, const Scenario& scenario) {
     name = trimmed(metric.substr(of + 4));
     metric = trimmed(metric.substr(0, of));
   }
-  if (name.empty()) name = service_with(metric, scenario);
+  const bool is_cost = is_cost_metric(metric);
+  if (name.empty()) {
+    name = is_cost ? scenario.workloads.front().name : service_with(metric, scenario);
+  }
   const Subject subject = subject_of(name, scenario);
   const bool is_service = subject.service != nullptr;
   const auto known =
       is_service ? service_metrics(*subject.service->model, subject.service->parameters.get(),
                                    scenario.topology.regions)
                  : all_workload_metrics(scenario.topology.regions);
-  if (!holds(known, metric)) {
+  if (is_cost && !scenario.pricing) {
+    throw BadValue(
+        fmt::format("the scenario has no prices (add --set /prices={})", built_in_prices));
+  }
+  if (is_cost && !holds(cost_metrics(), metric)) {
+    throw BadValue(
+        fmt::format("unknown metric \"{}\" ({})", metric, suggestion(metric, cost_metrics())));
+  }
+  if (!is_cost && !holds(known, metric)) {
     throw BadValue(fmt::format("unknown metric \"{}\" of {} ({})", metric, subject.name,
                                suggestion(metric, is_service ? known : workload_metrics())));
   }

@@ -4,7 +4,7 @@
 // The search. Where the cost is known before anything runs (a sum of parameters), points are tried
 // from the cheapest on, those of equal cost together (a tier), and the first tier in which a point
 // surely keeps all bounds ends it: nothing dearer is run. Where the cost is itself measured, all
-// points are one tier.
+// points are one tier, unless it is the bill (FrontierSearch::search_by_bill).
 //
 // Within a tier every point first gets a few trials. It then surely *meets* if the interval of
 // every figure lies on the right side of its bound, surely *fails* if that of some figure lies on

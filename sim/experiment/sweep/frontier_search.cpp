@@ -10,6 +10,7 @@
 #include "sim/experiment/sweep/results.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 
 namespace faultline {
 namespace {
@@ -77,7 +78,28 @@ int FrontierSearch::run() {
   return exit_ok;
 }
 
+int FrontierSearch::search_by_bill() {
+  std::map<double, std::vector<std::uint64_t>> by_floor;
+  for (const std::uint64_t point : points_) {
+    const Scenario scenario = plan_.scenario(point);
+    by_floor[scenario.pricing ? min_monthly_cost(scenario) : 0].push_back(point);
+  }
+  for (const auto& [floor, tier] : by_floor) {
+    if (const auto best = answer()) {
+      const Json& high = tried_[*best].figures[question_.measured_cost()->text]["high"];
+      if (high.is_number() && high < floor - 0.005) break;
+    }
+    if (const int status = decide(tier); status != exit_ok) return status;
+  }
+  return exit_ok;
+}
+
 int FrontierSearch::search() {
+  const FigureName* const first = question_.costs.size() == 1 ? question_.measured_cost() : nullptr;
+  if (first != nullptr && first->pointer.starts_with("/workloads/") &&
+      (first->metric == "cost.monthly" || first->metric == "cost.compute")) {
+    return search_by_bill();
+  }
   for (const auto& tier : cost_tiers(question_.costs, plan_, points_)) {
     if (const int status = decide(tier); status != exit_ok) return status;
     const auto meets = [&](std::uint64_t point) {

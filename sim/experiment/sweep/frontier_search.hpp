@@ -66,6 +66,9 @@ class FrontierSearch {
 
  private:
   int search();
+  /// The price of a point's hosts is a floor under its bill. Tries points by that, until it is
+  /// above the bill of one that meets.
+  int search_by_bill();
   /// What a search that is over has found.
   void read_back(const std::string& file);
   /// Runs trials of the tier's points until all are decided, or have had the most.

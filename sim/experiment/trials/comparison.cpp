@@ -80,6 +80,7 @@ class Comparer {
         }
       }
     }
+    add({position, (*measured.front())["workloads"].begin().key(), "all", "cost.monthly"});
     const Json& outline = contenders_.front().trials->front().outline;
     for (const auto& [name, service] : member_at(outline, {"services"}).items()) {
       for (const std::string& metric : headline_metrics(service)) {

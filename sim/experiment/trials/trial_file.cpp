@@ -59,6 +59,7 @@ Json outline_of(const Json& result) {
     if (check.contains("service")) outline["checks"][name]["service"] = check["service"];
   }
   if (result.contains("extrapolation")) outline["extrapolation"] = result["extrapolation"];
+  if (result.contains("cost")) outline["cost"] = result["cost"];
   return outline;
 }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/check/consistency/convergence.hpp"
+#include "sim/run/cost/bill.hpp"
 #include "sim/run/metrics/run_intervals.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/bottleneck.hpp"
@@ -129,6 +130,7 @@ class Analyst {
     result["measured"] = std::move(measured_);
     if (run_.large()) result["sampling"]["checks"] = std::move(sampled_checks_);
     extrapolate(scenario_, analysis_);
+    add_bill(run_, result);
     result["expectations"] = judge_expectations(scenario_, result, analysis_.expectations_met);
     result["events"] = events();
     result["events_omitted"] = run_.recorder().events_dropped() + run_.recorder().events().size() -

@@ -22,12 +22,12 @@ void Reading::index_places() {
   for (std::uint32_t i = 0; i < topology.zones.size(); ++i) {
     zones_.emplace(topology.zones[i].name, i);
   }
-  hosts_of_region_.resize(topology.regions.size());
-  hosts_of_zone_.resize(topology.zones.size());
+  hosts_of_region_.assign(topology.regions.size(), {});
+  hosts_of_zone_.assign(topology.zones.size(), {});
   const std::size_t without_clients = topology.hosts.size() - scenario.client_hosts.size();
   for (std::uint32_t i = 0; i < without_clients; ++i) {
     const Host& host = topology.hosts[i];
-    hosts_.emplace(host.name, i);
+    if (!host.dedicated) hosts_.emplace(host.name, i);  // the others are found as nodes
     hosts_of_region_[host.region].push_back(static_cast<HostId>(i));
     hosts_of_zone_[host.zone].push_back(static_cast<HostId>(i));
   }

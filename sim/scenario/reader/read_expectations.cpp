@@ -6,6 +6,7 @@
 
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 
 namespace faultline {
@@ -95,7 +96,8 @@ class ExpectationReader {
       if (take_text(object, "of", expectation.of)) {
         check_known(reading_, "workload or service", expectation.of, subjects_, object.at("of"));
       }
-    } else if (workloads.size() == 1) {
+    } else if (workloads.size() == 1 ||
+               (!workloads.empty() && is_cost_metric(expectation.metric))) {
       expectation.of = workloads.front().name;
       reading_.fill(object.at("of"), expectation.of);
     } else {
@@ -177,6 +179,10 @@ class ExpectationReader {
     const auto service = std::find_if(scenario.services.begin(), scenario.services.end(), named);
     const bool of_service = service != scenario.services.end() && service->model != nullptr;
     if (!of_workload && !of_service) return false;  // a problem of its own
+    if (is_cost_metric(expectation.metric)) {
+      return check_known(reading_, "metric", expectation.metric, cost_metrics(),
+                         object.at("metric"));
+    }
     const auto known = of_workload ? all_workload_metrics(scenario.topology.regions)
                                    : service_metrics(*service->model, service->parameters.get(),
                                                      scenario.topology.regions);
@@ -198,7 +204,11 @@ class ExpectationReader {
     } else if (take_text(object, "phase", expectation.phase) && phases_) {
       check_known(reading_, "phase", expectation.phase, *phases_, object.at("phase"));
     }
-    expectation.text = fmt::format("{} of {}", expectation.metric, expectation.of);
+    const bool of_design = is_cost_metric(expectation.metric) &&
+                           std::ranges::count(reading_.scenario.workloads, expectation.of,
+                                              &WorkloadSettings::name) > 0;
+    expectation.text =
+        fmt::format("{} of {}", expectation.metric, of_design ? "the design" : expectation.of);
     if (expectation.phase != "all") expectation.text += ", " + expectation.phase;
     const char* separator = ": ";
     const auto read_bound = [&](const char* key, std::optional<double>& into) {

@@ -6,6 +6,7 @@
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/draft.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/read_preset.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/spelling.hpp"
@@ -220,7 +221,8 @@ void read_parameters(Reading& reading, ServiceSettings& service, ObjectReader& o
 /// the keys are reported, and what is wrong besides shows all the same.
 void read_misspelt(Reading& reading, ServiceSettings& service, const Located& at) {
   const ParameterList& list = service.model->parameters();
-  std::vector<std::string> names{"model", "preset", "upstream", "on", "nodes", "copies"};
+  std::vector<std::string> names{"model", "preset", "upstream",     "on",
+                                 "nodes", "copies", "instance_type"};
   for (const ParameterInfo& info : list.info()) {
     names.emplace_back(standard_key(info.name));
     if (!info.alias.empty()) names.push_back(info.alias);
@@ -265,6 +267,7 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at)
   if (at.value->contains("preset")) {
     preset = read_preset(reading, at);
     if (preset == nullptr) return;
+    service.preset = preset->name;
     const Json model = preset->model;
     service.model = find_model(reading, {&model, pointer_to(at.pointer, "preset")});
     reading.fill(pointer_to(at.pointer, "model"), model);
@@ -282,7 +285,7 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at)
   object.take("model");
   object.take("preset");
   object.take("upstream");
-  Placement(reading).read(object, service);
+  if (!place_on_own_hosts(reading, object, service)) Placement(reading).read(object, service);
   read_aliases(reading, service.model->parameters(), object);
   read_parameters(reading, service, object);
   if (preset != nullptr) apply_preset(reading, *preset, service, at);
@@ -564,6 +567,8 @@ void read_services(Reading& reading, ObjectReader& root) {
     services.emplace_back().name = name;
     read_service(reading, services.back(), {&value, pointer_to(at->pointer, name)});
   }
+  // From here on, regions and zones include the hosts that services have added.
+  if (!reading.pricing->has_own_hosts.empty()) reading.index_places();
   for (const ServiceSettings& service : services) refuse_names_of_copies(reading, service, *at);
   std::size_t position = 0;
   for (const auto& [name, value] : at->value->items()) {

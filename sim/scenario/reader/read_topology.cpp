@@ -6,6 +6,7 @@
 #include "sim/core/same_word.hpp"
 #include "sim/core/text.hpp"
 #include "sim/engine/platform_file.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/region_latency.hpp"
 #include "sim/scenario/reader/tables.hpp"
@@ -87,6 +88,11 @@ class TopologyReader {
 
   void read_by_hand(ObjectReader& object) {
     const auto regions = object.take("regions");
+    if (!regions && reading_.pricing->wanted) {  // services bring their own hosts
+      const Json usual = {{"us-east-1", {{"zones", 3}}}};
+      reading_.fill(object.at("regions"), usual);
+      return read_regions({&usual, object.at("regions")});
+    }
     if (!regions) {
       reading_.problem(object.pointer(),
                        "the topology needs \"regions\" (as in {\"here\": {\"hosts\": 3}})");
@@ -127,6 +133,7 @@ class TopologyReader {
     const auto at = object.take("host");
     if (!at || !reading_.is_object(*at, "an object (such as {\"cores\": 8})")) return;
     ObjectReader host(reading_, *at);
+    if (const auto type = host.take("instance_type")) read_instance_type(reading_, *type, settings);
     host.table(tables::host(), &settings);
     host.child("disk", tables::disk(), &settings.disk);
     host.child("clock", tables::clock(), &settings.clock);
@@ -187,6 +194,15 @@ class TopologyReader {
 
   void read_zones(const Located& zones, const std::string& region_name, std::uint32_t region,
                   const HostSettings& settings) {
+    if (zones.value->is_number() && reading_.pricing->wanted) {  // "zones": 3, without hosts
+      const auto count = reading_.whole_number(zones, 1, 26);
+      if (!count) return reading_.doubt_hosts(region_name);
+      for (std::size_t i = 0; i < *count; ++i) {
+        topology_.zones.push_back({region_name + "/" + static_cast<char>('a' + i), region});
+        reading_.pricing->zone_settings.resize(topology_.zones.size(), settings);
+      }
+      return;
+    }
     if (!reading_.is_object(zones, "an object of zones (as in {\"a\": 2, \"b\": 2})")) {
       return reading_.doubt_hosts(region_name);
     }
@@ -220,6 +236,9 @@ class TopologyReader {
 
   void add_hosts(const Located& count, const std::string& prefix, std::uint32_t region,
                  const HostSettings& settings) {
+    if (reading_.pricing->wanted) {
+      reading_.pricing->zone_settings.resize(topology_.zones.size(), settings);
+    }
     const auto hosts = reading_.whole_number(count, 0, most_hosts);
     if (!hosts) return reading_.doubt_hosts(prefix);
     if (topology_.hosts.size() + *hosts > most_hosts) {
@@ -361,7 +380,9 @@ class TopologyReader {
 
 void read_topology(Reading& reading, ObjectReader& root) {
   root.child("network", tables::network(), &reading.scenario.topology.network);
-  const auto at = root.take("topology");
+  auto at = root.take("topology");
+  const Json empty = Json::object();
+  if (!at && reading.pricing->wanted) at = Located{&empty, "/topology"};
   if (!at) {
     reading.problem("", "the scenario needs \"topology\" (an object with \"regions\")");
   }

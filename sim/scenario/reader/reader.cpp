@@ -11,6 +11,7 @@
 #include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/max_events.hpp"
 #include "sim/scenario/reader/platform_use.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/region_latency.hpp"
 #include "sim/scenario/reader/scale_down.hpp"
@@ -117,8 +118,10 @@ void read_all(Reading& reading, const Located& whole) {
   if (const auto at = root.take(scale_key)) reading.number(*at, Unit::fraction, min_scale, 1);
   read_length(reading);
   read_warmup(reading, root);
+  read_prices(reading, root);
   read_topology(reading, root);
   read_services(reading, root);
+  price_services(reading);
   read_workloads(reading, root);
   check_detection(reading);
   read_faults(reading, root);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/scale_load.hpp"
 
@@ -95,6 +96,7 @@ class Shrinker {
     for (std::size_t i = 0; i < small.faults.size(); ++i) note_fault(small, i);
     small.sweep = full_.sweep;
     small.as_run = full_.as_run;
+    if (full_.pricing) small.pricing = extrapolated_pricing(*small.pricing, *full_.pricing);
     small.scaled = std::make_shared<const ScaledDown>(summary());
     return small;
   }
@@ -259,6 +261,7 @@ class Shrinker {
     std::vector<std::size_t> needed(topology.zones.size(), 1);
     for (const std::vector<HostId>& hosts : hosts_) {
       for (const HostId id : hosts) {
+        if (host(id).dedicated) continue;
         const std::uint32_t zone = host(id).zone;
         needed[zone] = std::max(needed[zone], index_of(id) - first[zone] + 1);
       }
@@ -267,6 +270,7 @@ class Shrinker {
       const std::string& region = topology.regions[topology.zones[i].region];
       Json* count = &root["topology"]["regions"][region];
       if (count->contains("zones")) {
+        if ((*count)["zones"].is_number()) continue;
         count = &(*count)["zones"][topology.zones[i].name.substr(region.size() + 1)];
       }
       if (count->is_object()) count = &(*count)["hosts"];
@@ -299,7 +303,11 @@ class Shrinker {
       const ServiceSettings& service = full_.services[i];
       Json& object = root["services"][service.name];
       object["on"] = Json::array();
-      for (const HostId id : hosts_[i]) object["on"].push_back(host(id).name);
+      const bool own = full_.pricing && i < full_.pricing->has_own_hosts.size() &&
+                       full_.pricing->has_own_hosts[i];
+      for (const HostId id : hosts_[i]) {
+        object["on"].push_back(own ? full_.topology.zones[host(id).zone].name : host(id).name);
+      }
       object["copies"] = copies(i);
       object["nodes"] = hosts_[i].size() / copies(i);
       for (const auto& [name, text] : declared_[i].texts) object[name] = text;

@@ -231,9 +231,50 @@ Json definitions() {
           {"distribution_object", distribution_object()}};
 }
 
+Json instance_type_schema(const std::string& sentence) {
+  return described({{"type", "string"}, {"examples", {"m6i.large", "db.r6g.large"}}}, sentence);
+}
+
 Json host_schema() {
   return object_of(tables::host(),
-                   {{"disk", object_of(tables::disk())}, {"clock", object_of(tables::clock())}});
+                   {{"instance_type", instance_type_schema("gives price, cores and uplink")},
+                    {"disk", object_of(tables::disk())},
+                    {"clock", object_of(tables::clock())}});
+}
+
+Json prices_schema() {
+  const Json text = {{"type", "string"}};
+  const Json price = reference("amount");
+  const Json count = {{"type", "integer"}, {"minimum", 1}};
+  const auto row = [&](Json properties) -> Json {
+    properties["source"] = described(text, "where the prices come from");
+    return {{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
+  };
+  const Json type = row({{"per_hour", price},
+                         {"cores", count},
+                         {"uplink", described(quantity(Unit::bandwidth), "sustained bandwidth")},
+                         {"accelerator", described(text, "the kind of GPU, such as h100")},
+                         {"accelerators", count}});
+  const Json managed =
+      row({{"per_gb_month", price}, {"per_million_writes", price}, {"per_million_reads", price}});
+  const Json tier = row({{"up_to", quantity(Unit::size)}, {"per_gb", price}});
+  const Json tiers = {{"type", "array"}, {"minItems", 1}, {"items", tier}};
+  const Json list = row(
+      {{"replace", described({{"type", "boolean"}}, "do not extend the built-in list")},
+       {"name", text},
+       {"date", text},
+       {"currency", text},
+       {"instance_types", by_name(type, "instance types by name")},
+       {"managed", by_name(managed, "managed services by name, such as s3")},
+       {"disk_per_gb_month", price},
+       {"between_zones_per_gb", price},
+       {"between_regions_per_gb", price},
+       {"internet", described({{"anyOf", Json::array({price, tiers})}},
+                              "price per GB sent to clients, or tiers of it")},
+       {"storage_month", described({{"type", "integer"}, {"minimum", 0}, {"default", 12}},
+                                   "bill the bytes that are stored at the end of this month")}});
+  return described({{"anyOf", Json::array({text, list})}},
+                   "the price list: \"aws\" (built in), a JSON file, or an object");
 }
 
 Json topology_schema() {
@@ -245,15 +286,18 @@ Json topology_schema() {
        {{"hosts", described(count, "number of hosts in the availability zone")}, {"host", host}}},
       {"required", {"hosts"}},
       {"additionalProperties", false}};
-  const Json region = {
-      {"type", "object"},
-      {"properties",
-       {{"hosts", described(count, "number of hosts in the region")},
-        {"zones", by_name({{"anyOf", {count, zone}}},
-                          "availability zones by name, each a number of hosts or an object")},
-        {"host", host}}},
-      {"additionalProperties", false},
-      {"oneOf", {requiring("hosts"), requiring("zones")}}};
+  const Json named_zones =
+      by_name({{"anyOf", {count, zone}}},
+              "availability zones by name, each a number of hosts or an object");
+  const Json empty_zones = described({{"type", "integer"}, {"minimum", 1}, {"maximum", 26}},
+                                     "number of zones, for services that have an instance type");
+  const Json region = {{"type", "object"},
+                       {"properties",
+                        {{"hosts", described(count, "number of hosts in the region")},
+                         {"zones", {{"anyOf", Json::array({named_zones, empty_zones})}}},
+                         {"host", host}}},
+                       {"additionalProperties", false},
+                       {"oneOf", {requiring("hosts"), requiring("zones")}}};
   const Json two_names = {
       {"type", "array"}, {"minItems", 2}, {"maxItems", 2}, {"items", {{"type", "string"}}}};
   const Json estimated = described({{"type", "boolean"}}, "the latency is estimated from distance");
@@ -286,7 +330,7 @@ Json topology_schema() {
              {{"type", "string"},
               {"description", "a SimGrid platform file, instead of regions and links"}}}}},
           {"additionalProperties", false},
-          {"oneOf", {requiring("regions"), requiring("platform")}}};
+          {"not", {{"allOf", {requiring("regions"), requiring("platform")}}}}};
 }
 
 /// What a service with this preset may contain: the parameters of its model, which show the
@@ -331,6 +375,7 @@ Json service_schema(const Catalog& catalog) {
       {"properties",
        {{"model", {{"enum", models}, {"description", sentences}}},
         {"preset", {{"enum", preset_names()}, {"description", systems}}},
+        {"instance_type", instance_type_schema("gives each node a host of its own of this type")},
         {"on", described(reference("names"),
                          "regions, zones or hosts that the service runs on; default: all regions")},
         {"nodes",
@@ -554,6 +599,7 @@ Json schema_of(const Registry& registry) {
                      quantity(Unit::fraction)}}},
                   "run this fraction of the load, nodes and shards, and extrapolate to full size")},
        {"network", described(object_of(tables::network()), "how messages are simulated")},
+       {"prices", prices_schema()},
        {"topology", topology_schema()},
        {"services",
         by_name(service_schema(registry.models()), "models deployed on hosts, by name")},
@@ -561,7 +607,7 @@ Json schema_of(const Registry& registry) {
        {"faults", list_of(fault_schema(), "faults to inject")},
        {"expect", list_of(expectation_schema(), "expectations that the run must meet")},
        {"sweep", sweep_schema()}},
-      {"topology", "services", "workloads"}));
+      Json::array({"services", "workloads"})));
   schema["$defs"] = definitions();
   return schema;
 }

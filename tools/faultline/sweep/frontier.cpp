@@ -1,14 +1,18 @@
 #include "tools/faultline/sweep/frontier.hpp"
 
+#include <algorithm>
+
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier_search.hpp"
+#include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/scale_down.hpp"
 #include "sim/scenario/reader/shared_hosts.hpp"
 
 #include "tools/faultline/console.hpp"
+#include "tools/faultline/cost_summary.hpp"
 #include "tools/faultline/extrapolation_summary.hpp"
 #include "tools/faultline/layout.hpp"
 #include "tools/faultline/run_options.hpp"
@@ -141,6 +145,11 @@ class FrontierPrinter {
       const auto best = result["answer"]["point"].get<std::uint64_t>();
       text = layout::sentence(fmt::format("cheapest point that meets the constraints: point {}, {}",
                                           best, plan_.words(best)));
+      if (const auto* cost = question_.measured_cost(); cost && cost->metric == "cost.monthly") {
+        const double amount = search_.tried().at(best).figures[cost->text]["value"];
+        text += fmt::format("{}: {} {}\n", cost->text, money(amount),
+                            plan_.scenario(best).pricing->list.currency);
+      }
       for (const FrontierBound& bound : question_.bounds) text += caveat(best, bound);
       if (const std::size_t near = search_.as_cheap_as(best); near > 0) {
         text += fmt::format("{} may be as cheap: the confidence intervals of {} overlap\n", near,
@@ -223,6 +232,12 @@ int frontier_command(FrontierOptions options) {
   SweepOptions planned = options;
   planned.trials = options.most_trials;
   SweepPlan plan = plan_of(planned);
+  const bool about_cost = std::ranges::any_of(options.minimise, is_cost_metric) ||
+                          std::ranges::any_of(options.where, is_cost_metric);
+  if (about_cost && !plan.base().pricing) {
+    planned.overrides.push_back(fmt::format("/prices={}", built_in_prices));
+    plan = plan_of(planned);
+  }
   FrontierQuestion question = read_question(options, plan);
   plan.set_question({{"where", options.where},
                      {"minimise", options.minimise},

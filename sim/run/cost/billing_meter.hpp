@@ -1,0 +1,90 @@
+// Meters what the services of a run are billed for, by phase: the time of hosts, traffic, requests
+// and newly stored keys.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "sim/engine/simulation.hpp"
+#include "sim/engine/traffic_meter.hpp"
+#include "sim/model/service.hpp"
+#include "sim/scenario/reader/scenario.hpp"
+
+namespace faultline {
+
+/// What a service has taken since the start of the run. Bytes are those of the first value of each
+/// key, on all its replicas.
+struct RequestTotals {
+  double reads = 0;
+  double writes = 0;
+  double keys_in_range = 0;  ///< of the workloads' key space, which bounds their number
+  double bytes_in_range = 0;
+  double bytes_beyond_range = 0;  ///< of inserted keys, and of those that services make up
+};
+
+/// Of one service in one phase.
+struct BilledUse {
+  double host_cost = 0;  ///< price per hour x seconds
+  double between_zones = 0;
+  double between_regions = 0;
+  double internet = 0;
+  RequestTotals before;
+  RequestTotals after;
+};
+
+class BillingMeter {
+ public:
+  /// All three must outlive it. Precondition: the scenario has a pricing.
+  BillingMeter(const Scenario& scenario, Simulation& simulation,
+               const std::vector<std::unique_ptr<Service>>& services);
+  ~BillingMeter();
+
+  /// What was used since the last call belongs to `phase`, if there is one.
+  void close_phase(std::optional<std::size_t> phase);
+  /// By service. The number of phases stands for all of them together.
+  const std::vector<BilledUse>& use(std::size_t phase) const {
+    return phase < phases_.size() ? phases_[phase] : all_;
+  }
+  /// How many keys the workloads that reach a service draw from.
+  std::uint64_t key_space(std::size_t service) const;
+
+ private:
+  class RequestCounter;
+  struct BilledNode {
+    HostId host;
+    std::size_t service;
+    std::size_t number;
+    bool answers_clients;
+  };
+  struct NodeTotals {
+    Duration core_time;
+    Bytes sent;
+    TrafficMeter::Sent of_host;
+  };
+  struct Totals {
+    Time at{};
+    std::vector<NodeTotals> nodes;  ///< as `nodes_`
+    std::vector<RequestTotals> services;
+  };
+
+  Totals totals() const;
+  std::vector<BilledUse> measure(const Totals& from, const Totals& to) const;
+  /// Of the host that has the nodes from `begin` to before `end`.
+  void split_host(std::size_t begin, std::size_t end, const Totals& from, const Totals& to,
+                  std::vector<BilledUse>& uses) const;
+
+  const Scenario& scenario_;
+  Simulation& simulation_;
+  const std::vector<std::unique_ptr<Service>>& services_;
+  TrafficMeter& traffic_;
+  std::vector<std::unique_ptr<RequestCounter>> counters_;  ///< by service
+  std::vector<BilledNode> nodes_;                          ///< by host
+  Totals first_;
+  Totals latest_;
+  std::vector<std::vector<BilledUse>> phases_;
+  std::vector<BilledUse> all_;
+};
+
+}  // namespace faultline

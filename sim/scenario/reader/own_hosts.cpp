@@ -1,0 +1,159 @@
+// Services that get hosts of their own, which the topology does not list. Such a host has the name
+// of its node.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/reader/pricing.hpp"
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+namespace {
+
+class OwnHosts {
+ public:
+  OwnHosts(Reading& reading, ObjectReader& object)
+      : reading_(reading),
+        object_(object),
+        topology_(reading.scenario.topology),
+        listed_(topology_.zones.size()) {
+    for (std::size_t i = 0; i < first_client(); ++i) {
+      if (!topology_.hosts[i].dedicated) listed_[topology_.hosts[i].zone] = true;
+    }
+    if (const auto on = object.take("on")) {
+      places_ = reading.texts(*on, "a place");
+      return;
+    }
+    for (const std::string& region : default_regions()) {
+      places_.emplace_back(region, object.pointer());
+    }
+  }
+
+  /// Whether it is on regions and zones only, and the topology lists no hosts there.
+  bool finds_no_hosts() const {
+    return std::ranges::all_of(places_, [&](const auto& place) {
+      const auto zones = zones_of(place.first);
+      return !zones.empty() &&
+             std::ranges::none_of(zones, [&](std::uint32_t zone) { return listed_[zone]; });
+    });
+  }
+
+  void place(ServiceSettings& service, const std::optional<Located>& type) {
+    const std::size_t before = reading_.count();
+    HostSettings unused;
+    const bool known = !type || read_instance_type(reading_, *type, unused);
+    const auto places = zones_by_place();
+    std::size_t each = 0;
+    for (const auto& zones : places) each += zones.size();
+    if (!service.model->answers()) each = 1;  // a controller
+    each = count("nodes", each);
+    const std::size_t copies = count("copies", 1);
+    if (topology_.platform_file) {
+      reading_.problem(type ? type->pointer : object_.pointer(),
+                       "a platform file defines all hosts (set \"instance_type\" in the "
+                       "topology's \"host\" instead)");
+    } else if (first_client() + each * copies > max_hosts) {
+      reading_.problem(object_.pointer(), fmt::format("more than {} hosts in total", max_hosts));
+    }
+    if (!known || reading_.count() > before || reading_.hosts_in_doubt()) return;
+    if (!object_.has("on")) reading_.fill(object_.at("on"), default_regions());
+    if (!object_.has("nodes")) reading_.fill(object_.at("nodes"), each);
+    service.copies = static_cast<std::uint32_t>(copies);
+    service.hosts.resize(each * copies);
+    std::vector<Host> hosts;
+    hosts.reserve(service.hosts.size());
+    for (std::size_t node = 0; node < service.hosts.size(); ++node) {
+      const auto& zones = places[node % places.size()];
+      const std::uint32_t zone = zones[node / places.size() % zones.size()];
+      HostSettings settings = reading_.pricing->zone_settings[zone];
+      if (type) read_instance_type(reading_, *type, settings);
+      hosts.push_back(
+          {service.node_name(node), topology_.zones[zone].region, zone, settings, true});
+      service.hosts[node] = static_cast<HostId>(first_client() + node);
+    }
+    add(hosts);
+  }
+
+ private:
+  static constexpr std::size_t max_hosts = 200'000;
+
+  std::size_t first_client() const {
+    return topology_.hosts.size() - reading_.scenario.client_hosts.size();
+  }
+
+  /// Those with hosts or zones, since the others are there for clients; all if none has any.
+  std::vector<std::string> default_regions() const {
+    std::vector<std::string> regions;
+    for (std::size_t i = 0; i < topology_.zones.size(); ++i) {
+      const std::string& region = topology_.regions[topology_.zones[i].region];
+      if (!listed_[i] && topology_.zones[i].name == region) continue;
+      if (regions.empty() || regions.back() != region) regions.push_back(region);
+    }
+    return regions.empty() ? topology_.regions : regions;
+  }
+
+  std::vector<std::uint32_t> zones_of(const std::string& place) const {
+    std::vector<std::uint32_t> zones;
+    for (std::uint32_t i = 0; i < topology_.zones.size(); ++i) {
+      const Zone& zone = topology_.zones[i];
+      if (zone.name == place || topology_.regions[zone.region] == place) zones.push_back(i);
+    }
+    return zones;
+  }
+
+  std::vector<std::vector<std::uint32_t>> zones_by_place() {
+    std::vector<std::vector<std::uint32_t>> places;
+    for (const auto& [name, pointer] : places_) {
+      places.push_back(zones_of(name));
+      if (!places.back().empty() || reading_.hosts_in_doubt(name)) continue;
+      std::vector<std::string> known = topology_.regions;
+      for (const Zone& zone : topology_.zones) {
+        if (zone.name != topology_.regions[zone.region]) known.push_back(zone.name);
+      }
+      reading_.note_spelling(pointer, name, known);
+      reading_.problem(pointer, fmt::format("a service with an instance type gets its own hosts in "
+                                            "regions or zones, and \"{}\" is neither ({})",
+                                            name, reading_.hint(name, known)));
+    }
+    return places;
+  }
+
+  std::size_t count(const char* key, std::size_t otherwise) {
+    const auto at = object_.take(key);
+    return at ? reading_.whole_number(*at, 1, max_hosts).value_or(1) : otherwise;
+  }
+
+  /// The hosts of clients stay the last.
+  void add(const std::vector<Host>& hosts) {
+    const auto end = topology_.hosts.begin() + static_cast<std::ptrdiff_t>(first_client());
+    topology_.hosts.insert(end, hosts.begin(), hosts.end());
+    for (HostId& client : reading_.scenario.client_hosts) {
+      client = static_cast<HostId>(index_of(client) + hosts.size());
+    }
+  }
+
+  Reading& reading_;
+  ObjectReader& object_;
+  Topology& topology_;
+  std::vector<bool> listed_;  ///< by zone: whether the topology lists hosts there
+  std::vector<std::pair<std::string, std::string>> places_;  ///< with their pointers
+};
+
+}  // namespace
+
+bool place_on_own_hosts(Reading& reading, ObjectReader& object, ServiceSettings& service) {
+  const auto type = object.take("instance_type");
+  if (!reading.pricing->wanted) return false;
+  const std::size_t before = reading.count();
+  OwnHosts own(reading, object);
+  if (reading.count() > before || (!type && !own.finds_no_hosts())) {
+    if (type) reading.doubt_hosts();
+    return false;
+  }
+  own.place(service, type);
+  reading.pricing->has_own_hosts.resize(reading.scenario.services.size());
+  reading.pricing->has_own_hosts.back() = true;
+  return true;
+}
+
+}  // namespace faultline

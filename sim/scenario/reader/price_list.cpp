@@ -1,0 +1,261 @@
+#include "sim/scenario/reader/price_list.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/core/trimmed.hpp"
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+
+extern const std::string_view aws_price_list;  // see cmake/embedded_data.cmake
+
+namespace {
+
+constexpr double max_price = 1e12;
+
+/// The code that a currency's sign stands for; any other text itself.
+std::string currency_code(std::string_view text) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 3> signs{
+      {{"$", "USD"}, {"€", "EUR"}, {"£", "GBP"}}};
+  for (const auto& [sign, code] : signs) {
+    if (text == sign) return std::string(code);
+  }
+  return std::string(text);
+}
+
+class PriceListReader {
+ public:
+  /// `list` is what the object extends.
+  PriceListReader(Reading& reading, PriceList& list) : reading_(reading), list_(list) {}
+
+  void read(const Located& at) {
+    if (!reading_.is_object(at, "a price list (\"aws\", the name of a file, or an object)")) return;
+    ObjectReader object(reading_, at);
+    const auto replace = object.take("replace");
+    if (replace && reading_.boolean(*replace).value_or(false)) list_ = {};
+    const bool whole = list_.currency.empty();
+    if (whole) require_all(object);
+    read_names(object, whole);
+    read_currency(object, whole);
+    price(object, "disk_per_gb_month", list_.disk_per_gb_month);
+    price(object, "between_zones_per_gb", list_.between_zones_per_gb);
+    price(object, "between_regions_per_gb", list_.between_regions_per_gb);
+    if (const auto tiers = object.take("internet")) read_tiers(*tiers);
+    read_rows(object, "instance_types", &PriceListReader::read_instance_type);
+    read_rows(object, "managed", &PriceListReader::read_managed);
+    if (const auto month = object.take("storage_month")) {
+      list_.storage_month = reading_.whole_number(*month, 0, 1200).value_or(0);
+    }
+  }
+
+ private:
+  void require_all(ObjectReader& object) {
+    for (const char* key : {"date", "currency", "instance_types", "disk_per_gb_month",
+                            "between_zones_per_gb", "between_regions_per_gb", "internet"}) {
+      if (object.has(key)) continue;
+      reading_.problem(
+          object.pointer(),
+          fmt::format(R"(a price list that replaces the built-in one needs "{}")", key));
+    }
+  }
+
+  void text(ObjectReader& object, const char* key, std::string& into) {
+    if (const auto at = object.take(key)) into = reading_.text(*at).value_or(into);
+  }
+  void skip_source(ObjectReader& object) {
+    if (const auto at = object.take("source")) reading_.text(*at);
+  }
+
+  void read_names(ObjectReader& object, bool whole) {
+    const std::array keys{"instance_types",         "managed",
+                          "disk_per_gb_month",      "between_zones_per_gb",
+                          "between_regions_per_gb", "internet"};
+    if (whole) {
+      list_.name = "own prices";
+    } else if (std::ranges::any_of(keys, [&](const char* key) { return object.has(key); })) {
+      list_.name += " and own prices";
+    }
+    text(object, "name", list_.name);
+    text(object, "date", list_.date);
+    skip_source(object);
+  }
+
+  void read_currency(ObjectReader& object, bool whole) {
+    const auto at = object.take("currency");
+    const auto given = at ? reading_.text(*at) : std::nullopt;
+    if (!given) return;
+    const std::string code = currency_code(*given);
+    if (code.empty()) {
+      reading_.problem(at->pointer, "the currency is empty (give its code, such as \"EUR\")");
+    } else if (!whole && code != list_.currency) {
+      reading_.problem(
+          at->pointer,
+          fmt::format(R"(two currencies: {0}, and {1} of the built-in list that this one extends )"
+                      R"((convert the prices to {1}, or give all prices and "replace": true))",
+                      code, list_.currency));
+    }
+    list_.currency = code;
+  }
+
+  /// A number, or a text with its currency: "0.09 USD", "$0.09".
+  void price(const Located& at, double& into) {
+    if (!at.value->is_string()) {
+      into = reading_.number(at, Unit::none, 0, max_price).value_or(into);
+      return;
+    }
+    const std::string whole = reading_.text(at).value_or("");
+    const std::size_t first = whole.find_first_of("-.0123456789");
+    const std::size_t last = whole.find_last_of("0123456789");
+    if (last == std::string::npos) {
+      return reading_.problem(
+          at.pointer,
+          fmt::format(R"({} is not a price (such as 0.09 or "0.09 USD"))", describe(*at.value)));
+    }
+    const std::string around = whole.substr(0, first) + whole.substr(last + 1);
+    const std::string code = currency_code(trimmed(around));
+    if (!code.empty() && !list_.currency.empty() && code != list_.currency) {
+      return reading_.problem(
+          at.pointer, fmt::format("two currencies: this price is in {0}, and the list in {1} "
+                                  "(convert the price to {1})",
+                                  code, list_.currency));
+    }
+    reading_.attempt(at.pointer, [&] {
+      const Json amount = parse_quantity(whole.substr(first, last + 1 - first), Unit::none);
+      price({&amount, at.pointer}, into);
+    });
+  }
+  void price(ObjectReader& object, const char* key, double& into) {
+    if (const auto at = object.take(key)) price(*at, into);
+  }
+
+  void read_tiers(const Located& at) {
+    list_.internet.clear();
+    if (!at.value->is_array() || at.value->empty()) {
+      return price(at, list_.internet.emplace_back().per_gb);
+    }
+    for (std::size_t i = 0; i < at.value->size(); ++i) {
+      const Located item{&(*at.value)[i], pointer_to(at.pointer, i)};
+      if (!reading_.is_object(item, R"(a tier (as in {"up_to": "10TiB", "per_gb": 0.09}))")) return;
+      ObjectReader object(reading_, item);
+      const double before = i == 0 ? 0 : list_.internet.back().up_to;
+      TrafficTier& tier = list_.internet.emplace_back();
+      skip_source(object);
+      price(object, "per_gb", tier.per_gb);
+      const auto limit = object.take("up_to");
+      if (!object.has("per_gb") || limit.has_value() == (i + 1 == at.value->size())) {
+        return reading_.problem(item.pointer,
+                                R"(every tier needs "per_gb", and all but the last "up_to")");
+      }
+      if (!limit) continue;
+      const auto size = reading_.number(*limit, Unit::size, 1);
+      if (!size) return;
+      tier.up_to = *size;
+      if (tier.up_to <= before) {
+        reading_.problem(limit->pointer, "is not above the tier before it (sort the tiers)");
+      }
+    }
+  }
+
+  void read_rows(ObjectReader& object, const char* key,
+                 void (PriceListReader::*read_row)(const std::string&, ObjectReader&)) {
+    const auto rows = object.take(key);
+    if (!rows || !reading_.is_object(*rows, "an object of prices by name")) return;
+    for (const auto& [name, value] : rows->value->items()) {
+      const Located at{&value, pointer_to(rows->pointer, name)};
+      reading_.check_name("price", name, rows->pointer);
+      if (!reading_.is_object(at, "an object of prices")) continue;
+      ObjectReader row(reading_, at);
+      skip_source(row);
+      (this->*read_row)(name, row);
+    }
+  }
+
+  void read_instance_type(const std::string& name, ObjectReader& row) {
+    if (!list_.instance_types.contains(name) && !(row.has("per_hour") && row.has("cores"))) {
+      reading_.problem(row.pointer(), R"(a new instance type needs "per_hour" and "cores")");
+    }
+    InstanceType& type = list_.instance_types[name];
+    price(row, "per_hour", type.per_hour);
+    if (const auto at = row.take("cores")) {
+      type.cores = static_cast<int>(reading_.whole_number(*at, 1, 1024).value_or(1));
+    }
+    type.cores = std::max(type.cores, 1);
+    if (const auto at = row.take("uplink")) {
+      type.uplink = reading_.number(*at, Unit::bandwidth, 1, 1e13);
+    }
+    text(row, "accelerator", type.accelerator);
+    if (!type.accelerator.empty()) type.accelerators = std::max<std::int64_t>(type.accelerators, 1);
+    if (const auto at = row.take("accelerators")) {
+      type.accelerators =
+          static_cast<std::int64_t>(reading_.whole_number(*at, 1, 1024).value_or(1));
+      if (type.accelerator.empty()) {
+        reading_.problem(at->pointer, R"(needs their kind (as in "accelerator": "h100"))");
+      }
+    }
+  }
+
+  void read_managed(const std::string& name, ObjectReader& row) {
+    ManagedPrices& prices = list_.managed[name];
+    price(row, "per_gb_month", prices.per_gb_month);
+    price(row, "per_million_writes", prices.per_million_writes);
+    price(row, "per_million_reads", prices.per_million_reads);
+  }
+
+  Reading& reading_;
+  PriceList& list_;
+};
+
+/// Reads a file over `list`. Throws BadInput with places in that file.
+void read_price_file(const Document& file, const Registry& registry, PriceList& list) {
+  Scenario unused;
+  Reading reading(file, registry, ".", unused);
+  PriceListReader(reading, list).read({&file.root(), ""});
+  if (!reading.clean()) throw BadInput(reading.take_problems());
+}
+
+}  // namespace
+
+double PriceList::internet_cost(double bytes) const {
+  double cost = 0;
+  double below = 0;
+  for (const TrafficTier& tier : internet) {
+    const double reached = std::min(bytes, tier.up_to);
+    cost += (reached - below) / bytes_per_billed_gb * tier.per_gb;
+    below = reached;
+  }
+  return cost;
+}
+
+PriceList read_price_list(Reading& reading, const Located* at) {
+  static const PriceList built_in = [&] {
+    PriceList list;
+    read_price_file(Document::parse(std::string(aws_price_list), built_in_prices), reading.registry,
+                    list);
+    return list;
+  }();
+  PriceList list = built_in;
+  if (at == nullptr || *at->value == built_in_prices) return list;
+  if (!at->value->is_string()) {
+    PriceListReader(reading, list).read(*at);
+  } else if (const auto name = reading.text(*at)) {
+    const std::string path = reading.path_of(*name);
+    if (std::error_code error; !std::filesystem::exists(path, error)) {
+      reading.problem(at->pointer,
+                      fmt::format(R"(there is no file {} (the built-in price list is "{}"))", path,
+                                  built_in_prices));
+      return list;
+    }
+    try {
+      read_price_file(Document::read(path), reading.registry, list);
+    } catch (const BadInput& error) {
+      for (const Problem& problem : error.problems()) reading.problem(at->pointer, problem.text());
+    }
+  }
+  return list;
+}
+
+}  // namespace faultline

@@ -1,0 +1,253 @@
+#include "sim/scenario/reader/pricing.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/scenario/reader/reading.hpp"
+
+namespace faultline {
+namespace {
+
+bool names_instance_type(const Json& json) {
+  return json.is_object() &&
+         (json.contains("instance_type") || std::ranges::any_of(json, names_instance_type));
+}
+
+bool asks_for_bill(const Json& root) {
+  if (root.contains("prices")) return true;
+  for (const char* key : {"topology", "services"}) {
+    if (root.contains(key) && names_instance_type(root[key])) return true;
+  }
+  const auto is_about_cost = [](const Json& expectation) {
+    return expectation.contains("metric") && expectation["metric"].is_string() &&
+           is_cost_metric(expectation["metric"].get_ref<const std::string&>());
+  };
+  return root.contains("expect") && std::ranges::any_of(root["expect"], is_about_cost);
+}
+
+/// Finds the instance type of each host that somebody pays for.
+class HostPricer {
+ public:
+  explicit HostPricer(Reading& reading)
+      : reading_(reading),
+        scenario_(reading.scenario),
+        pricing_(*reading.pricing),
+        uses_(scenario_.topology.hosts.size() - scenario_.client_hosts.size()) {}
+
+  void price_all() {
+    for (std::size_t i = 0; i < scenario_.services.size(); ++i) add_service(i);
+    pricing_.host_per_hour.resize(uses_.size());
+    for (std::size_t i = 0; i < scenario_.services.size(); ++i) price_service(i);
+    for (const auto& [choice, services] : assumed_) {
+      pricing_.notes.push_back(
+          fmt::format("no instance_type for {}: priced as {}", fmt::join(services, ", "), choice));
+    }
+    if (const auto idle = std::ranges::count(uses_, false, &Use::used); idle > 0) {
+      pricing_.notes.push_back(fmt::format("{} without a service {} not billed",
+                                           idle == 1 ? "1 host" : fmt::format("{} hosts", idle),
+                                           idle == 1 ? "is" : "are"));
+    }
+  }
+
+ private:
+  struct Use {
+    bool used = false;
+    int payers = 0;
+    std::string accelerator;
+    std::int64_t accelerators = 0;
+  };
+  struct Choice {
+    std::string name;
+    double per_hour = 0;
+  };
+
+  std::string pointer_of(std::size_t service) const {
+    return pointer_to("/services", scenario_.services[service].name);
+  }
+
+  void add_service(std::size_t position) {
+    const ServiceSettings& service = scenario_.services[position];
+    ServicePricing& own = pricing_.services.emplace_back();
+    for (const ScenarioRules* rules : reading_.registry.rules()) {
+      rules->declare_billing(service, own.billing);
+    }
+    // With an instance type it is the same software on hosts of one's own.
+    if (reading_.document.root()["services"][service.name].contains("instance_type")) {
+      own.billing.managed.clear();
+      own.billing.pays_for_hosts = true;
+    }
+    if (const std::string& row = own.billing.managed; !row.empty()) {
+      if (!pricing_.list.managed.contains(row)) {
+        return reading_.problem(
+            pointer_of(position),
+            fmt::format(R"(the price list has no "{}" (add it to "managed" in "prices"))", row));
+      }
+      own.managed = pricing_.list.managed.at(row);
+    }
+    for (const HostId host : service.hosts) {
+      Use& use = uses_[index_of(host)];
+      use.used = true;
+      if (!own.pays_for_hosts()) continue;
+      ++use.payers;
+      if (own.billing.accelerators == 0) continue;
+      if (!use.accelerator.empty() && use.accelerator != own.billing.accelerator) {
+        return reading_.problem(pointer_of(position),
+                                "shares a host with another kind of accelerator (give it an "
+                                "\"instance_type\" of its own)");
+      }
+      use.accelerator = own.billing.accelerator;
+      use.accelerators += own.billing.accelerators;
+    }
+  }
+
+  static bool has_accelerators(const InstanceType& type, const Use& use) {
+    return use.accelerators == 0 ||
+           (type.accelerator == use.accelerator && type.accelerators >= use.accelerators);
+  }
+
+  /// If no type has so many cores, several of one type together.
+  std::optional<Choice> cheapest(int cores, const Use& use) const {
+    std::optional<Choice> best;
+    for (const bool several : {false, true}) {
+      if (best) break;
+      for (const auto& [name, type] : pricing_.list.instance_types) {
+        const int count = (cores + type.cores - 1) / type.cores;
+        if (!has_accelerators(type, use) || (count > 1 && !several)) continue;
+        if (best && best->per_hour <= count * type.per_hour) continue;
+        best = {count == 1 ? name : fmt::format("{} x {}", count, name), count * type.per_hour};
+      }
+    }
+    return best;
+  }
+
+  std::optional<Choice> choose(std::size_t service, const HostSettings& settings, const Use& use) {
+    const std::string gpus = fmt::format("{} x {}", use.accelerators, use.accelerator);
+    if (!settings.instance_type.empty()) {
+      const InstanceType& type = pricing_.list.instance_types.at(settings.instance_type);
+      if (has_accelerators(type, use)) return Choice{settings.instance_type, type.per_hour};
+      const auto other = cheapest(1, use);
+      reading_.problem(
+          pointer_to(pointer_of(service), "instance_type"),
+          fmt::format("a node needs {}, which {} does not have ({})", gpus, settings.instance_type,
+                      other ? "use " + other->name : "add such a type to \"prices\""));
+      return std::nullopt;
+    }
+    const std::string need =
+        fmt::format("{} core{}{}", settings.cores, settings.cores == 1 ? "" : "s",
+                    use.accelerators > 0 ? " and " + gpus : "");
+    auto choice = cheapest(settings.cores, use);
+    if (!choice) {
+      reading_.problem(pointer_of(service),
+                       fmt::format("no instance type has {} (add one to \"prices\")", need));
+      return std::nullopt;
+    }
+    auto& services = assumed_[fmt::format("{}, the cheapest with {}", choice->name, need)];
+    const std::string& name = scenario_.services[service].name;
+    if (services.empty() || services.back() != name) services.push_back(name);
+    return choice;
+  }
+
+  void price_service(std::size_t position) {
+    ServicePricing& own = pricing_.services[position];
+    if (!own.pays_for_hosts()) {
+      own.hosts = "managed";
+      return;
+    }
+    std::map<std::string, std::size_t> counts;
+    bool shared = false;
+    for (const HostId host : scenario_.services[position].hosts) {
+      const Use& use = uses_[index_of(host)];
+      const auto choice = choose(position, scenario_.topology.hosts[index_of(host)].settings, use);
+      if (!choice || use.payers == 0) return;
+      pricing_.host_per_hour[index_of(host)] = choice->per_hour;
+      own.per_hour += choice->per_hour / use.payers;
+      shared |= use.payers > 1;
+      ++counts[choice->name];
+    }
+    for (const auto& [type, count] : counts) {
+      own.hosts += fmt::format("{}{} x {}", own.hosts.empty() ? "" : ", ", count, type);
+    }
+    if (shared) own.hosts += ", shared";
+  }
+
+  Reading& reading_;
+  const Scenario& scenario_;
+  Pricing& pricing_;
+  std::vector<Use> uses_;                                    ///< by host
+  std::map<std::string, std::vector<std::string>> assumed_;  ///< services, by type and reason
+};
+
+}  // namespace
+
+const std::vector<std::string>& cost_metrics() {
+  static const std::vector<std::string> names{
+      "cost.monthly",       "cost.compute",           "cost.storage",  "cost.requests",
+      "cost.between_zones", "cost.between_regions",   "cost.internet", "cost.per_million_requests",
+      "cost.stored_bytes",  "cost.daily_growth_bytes"};
+  return names;
+}
+
+std::shared_ptr<const Pricing> extrapolated_pricing(const Pricing& small, const Pricing& full) {
+  auto pricing = std::make_shared<Pricing>(small);
+  pricing->notes = full.notes;
+  pricing->services = full.services;
+  for (std::size_t i = 0; i < small.services.size(); ++i) {
+    const double in_run = small.services[i].per_hour;
+    if (in_run > 0) pricing->services[i].size_factor = full.services[i].per_hour / in_run;
+  }
+  return pricing;
+}
+
+double min_monthly_cost(const Scenario& scenario) {
+  std::vector<bool> managed(scenario.services.size());
+  for (const ServiceSettings& service : scenario.services) {
+    if (service.model->answers()) continue;
+    for (const std::uint32_t upstream : service.upstreams) managed[upstream] = true;
+  }
+  double per_hour = 0;
+  for (std::size_t i = 0; i < managed.size(); ++i) {
+    if (!managed[i]) per_hour += scenario.pricing->services[i].per_hour;
+  }
+  return per_hour * hours_per_month;
+}
+
+void read_prices(Reading& reading, ObjectReader& root) {
+  reading.pricing = std::make_shared<Pricing>();
+  const auto at = root.take("prices");
+  if (!asks_for_bill(reading.document.root())) return;
+  reading.pricing->wanted = true;
+  reading.pricing->list = read_price_list(reading, at ? &*at : nullptr);
+  if (!at) reading.fill("/prices", built_in_prices);
+}
+
+bool read_instance_type(Reading& reading, const Located& at, HostSettings& settings) {
+  const auto name = reading.text(at);
+  if (!name) return false;
+  const auto& types = reading.pricing->list.instance_types;
+  const auto found = types.find(*name);
+  if (found == types.end()) {
+    if (reading.is_at_fault("/prices")) return false;  // it may stand in what could not be read
+    std::vector<std::string> known;
+    known.reserve(types.size());
+    for (const auto& type : types) known.push_back(type.first);
+    reading.note_spelling(at.pointer, *name, known);
+    reading.problem(at.pointer, fmt::format("unknown instance type {} ({})", describe(*name),
+                                            reading.hint(*name, known)));
+    return false;
+  }
+  settings.instance_type = *name;
+  settings.cores = found->second.cores;
+  settings.uplink = found->second.uplink.value_or(settings.uplink);
+  return true;
+}
+
+void price_services(Reading& reading) {
+  if (!reading.pricing->wanted || !reading.clean()) return;
+  HostPricer(reading).price_all();
+  reading.scenario.pricing = reading.pricing;
+}
+
+}  // namespace faultline

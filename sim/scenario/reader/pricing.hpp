@@ -1,0 +1,65 @@
+// What is known of a scenario's bill before it runs: the price list, the price of each host, and
+// what each service is billed for. sim/run/cost multiplies that with what the run has metered.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/engine/topology.hpp"
+#include "sim/scenario/billing.hpp"
+#include "sim/scenario/reader/price_list.hpp"
+
+namespace faultline {
+
+struct ServicePricing {
+  Billing billing;
+  std::optional<ManagedPrices> managed;
+  std::string hosts;  ///< "3 x m6i.large", "managed"
+  /// Of its hosts while all nodes run. Services pay equal shares of a host that they share.
+  double per_hour = 0;
+  double size_factor = 1;  ///< `per_hour` at full size over that of a smaller run
+
+  bool pays_for_hosts() const { return billing.pays_for_hosts && !managed; }
+};
+
+struct Pricing {
+  /// Whether the scenario names prices, an instance type or a cost metric. If not, the rest is
+  /// empty.
+  bool wanted = false;
+  PriceList list;
+  std::vector<HostSettings> zone_settings;  ///< by zone: of a host that is added there
+  std::vector<bool> has_own_hosts;          ///< by service
+  std::vector<double> host_per_hour;        ///< by host; 0 if nobody pays for it
+  std::vector<ServicePricing> services;
+  std::vector<std::string> notes;  ///< what was assumed
+};
+
+/// Those of a workload are the whole design's, and those of a service its share.
+const std::vector<std::string>& cost_metrics();
+inline bool is_cost_metric(std::string_view metric) { return metric.starts_with("cost."); }
+
+/// The pricing of a smaller run (scale_down.hpp) that gives the bill of the full size.
+std::shared_ptr<const Pricing> extrapolated_pricing(const Pricing& small, const Pricing& full);
+
+struct Scenario;
+/// What a month of the scenario costs at least: the hosts that no autoscaler can stop.
+/// Precondition: it has a pricing.
+double min_monthly_cost(const Scenario& scenario);
+
+class ObjectReader;
+struct ServiceSettings;
+
+// The steps of the reader, in their order.
+void read_prices(Reading& reading, ObjectReader& root);
+/// Gives `settings` what the instance type named at `at` has. Whether there is such a type.
+bool read_instance_type(Reading& reading, const Located& at, HostSettings& settings);
+/// Adds hosts for a service that has an instance type, or whose places have no hosts in a scenario
+/// with a bill. Whether it is such a service.
+bool place_on_own_hosts(Reading& reading, ObjectReader& object, ServiceSettings& service);
+/// After read_services().
+void price_services(Reading& reading);
+
+}  // namespace faultline
