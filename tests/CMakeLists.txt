@@ -86,6 +86,7 @@ add_test(NAME names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/names.sh $<TARGET_FILE:f
 add_test(NAME other_tools
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_tools.sh $<TARGET_FILE:faultline>)
 add_test(NAME bad_input COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_input.sh $<TARGET_FILE:faultline>)
+add_test(NAME cost COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cost.sh $<TARGET_FILE:faultline>)
 add_test(NAME csv COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/csv.sh $<TARGET_FILE:faultline>)
 add_test(NAME platforms
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/platforms/platforms.sh $<TARGET_FILE:faultline>)

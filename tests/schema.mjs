@@ -23,8 +23,13 @@ const good = {
   workloads: {clients: {target: 'store'}},
 };
 assert.ok(validate(good));
+const prices = {instance_types: {box: {per_hour: '1 USD', cores: 2}}, internet: [{per_gb: 0.1}]};
+const services = {store: {model: 'quorum', instance_type: 'box'}};
+assert.ok(validate({prices, services, workloads: good.workloads}));
+assert.ok(validate({...good, prices: 'aws', topology: {regions: {lab: {zones: 3}}}}));
 for (const change of [
-  {topology: {}},
+  {topology: {regions: {}}},
+  {prices: {instance_types: {box: {per_our: 1}}}},
   {topology: {regions: {lab: 3}, platform: 'lab.xml'}},
   {topology: {regions: {'lab\u009b': 3}}},
   {services: {store: {}}},

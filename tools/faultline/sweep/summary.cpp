@@ -140,6 +140,10 @@ class SweepTable {
       shown.push_back(figure);
       table.add_column(figure.title);
     }
+    if (!largest("workload", workload, "cost.monthly").is_null()) {
+      shown.push_back({"cost.monthly", "monthly cost", as_count});
+      table.add_column(shown.back().title);
+    }
     Statement points = first_points(most_points);
     while (points.step()) add(table, shown, workload, points.whole(0), points.text(1));
     return table.text() + (absent.empty() ? "" : absent + " at any point\n");

@@ -24,6 +24,7 @@ import {
   staleReads,
   stalenessOverTime,
 } from './consistency.mjs';
+import {costByService} from './cost.mjs';
 import {declaredChart, declaredInRuns} from './declared.mjs';
 import {differencesOf, figuresOf} from './differences.mjs';
 import {hierarchy} from './hierarchy.mjs';
@@ -298,6 +299,7 @@ function chartsOverTime(run) {
       leaders(run, s),
     ),
     ...ofAll(chartsOfMetrics(all, hasHeadlines), run.trials),
+    {name: 'cost', absent: null, spec: costByService(run)},
     // Few services are autoscalers: nothing is said of the others.
     ...ofFirst(
       [

@@ -20,6 +20,7 @@ import {
 import {classScope, classesFound, pacelcText, verdictCell} from './checks.mjs';
 import {hasFault, isNothing, longestOutage, phasesWithLostWrites} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
+import {costsSideBySide} from './cost.mjs';
 import {findingsList, namedCharts, topicSections} from './sections.mjs';
 import {servicesSideBySide} from './services.mjs';
 
@@ -304,7 +305,7 @@ ${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}
 ${diagramsOf(diagrams)}
 ${faultsOf(runs)}
 <p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>${servicesSideBySide(runs, comparison)}
-${topicSections(named.others, findings, {consistency: {below: classes(runs) + checks}})}
+${topicSections(named.others, findings, {cost: {below: costsSideBySide(runs)}, consistency: {below: classes(runs) + checks}})}
 ${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
 <footer>${notDrawn(charts)}</footer>`;
   const scaled = runs.map(({result}, i) => extrapolationNote(result, names[i])).join('');

@@ -20,6 +20,7 @@ import {
   outagesList,
   workloadTables,
 } from './clients.mjs';
+import {costTable} from './cost.mjs';
 import {
   expectationText,
   expectationsList,
@@ -164,6 +165,7 @@ function textsOf(run) {
     availability: {above: first(outagesList(result))},
     latency: {below: first(latencyByKind(result))},
     load: {below: first(loadTable(result))},
+    cost: {below: costTable(run)},
     metrics: {below: first(partsTables(result) + services(result))},
     consistency: {
       below:

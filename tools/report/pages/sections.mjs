@@ -38,6 +38,7 @@ const sections = {
     },
   },
   load: {heading: 'Load', topics: {load: [/^utilisation$/, /^load$/, /^queue-length$/]}},
+  cost: {heading: 'Cost', topics: {cost: [/^cost$/]}},
   metrics: {heading: 'Services', topics: {metrics: [/^parts$/, /^metric$/, /^size$/]}},
   consistency: {
     heading: 'Consistency',

@@ -1,0 +1,246 @@
+// Bills worked out by hand, to the cent. A month has 730 h = 2,628,000 s, and a GB 2^30 bytes.
+#include <cmath>
+#include <string>
+
+#include <doctest/doctest.h>
+
+#include "sim/scenario/reader/pricing.hpp"
+#include "sim/scenario/rules.hpp"
+
+#include "tests/close_to.hpp"
+#include "tests/in_child.hpp"
+#include "tests/sim/run/whole_run.hpp"
+
+namespace faultline::testing {
+namespace {
+
+/// Stands in for a family with managed services and accelerators.
+class BillingByName final : public ScenarioRules {
+ public:
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (service.name == "bucket") out.managed = "s3";
+    if (service.name != "llm") return;
+    out.accelerator = "h100";
+    out.accelerators = 1;
+  }
+};
+
+/// Two seconds of 100 requests a second to "app", with `changes` merged in.
+Scenario priced_scenario(const std::string& changes) {
+  static const Registry with_rules = [] {
+    Registry copy = registry();
+    copy.add_rules<BillingByName>();
+    return copy;
+  }();
+  Json root = Json::parse(R"({"duration": "3s", "warmup": "1s", "settle": "100ms", "services": {},
+    "workloads": {"users": {"target": "app", "arrivals": {"constant": "100/s"}}}})");
+  root.merge_patch(Json::parse(changes));
+  return read_scenario(Document::parse(root.dump(), "scenario.json"), with_rules, ".");
+}
+
+Json priced_result(const std::string& changes) {
+  return Json::parse(in_child(std::function<std::string()>([&] {
+    const Scenario scenario = priced_scenario(changes);
+    Run run(scenario);
+    run.simulate();
+    return analyse(run).result.dump();
+  })));
+}
+
+std::string price_problems(const std::string& changes) {
+  try {
+    priced_scenario(changes);
+    return "";
+  } catch (const BadInput& error) {
+    std::string all;
+    for (const Problem& each : error.problems()) {
+      all += (all.empty() ? "" : "\n") + each.pointer + ": " + each.message;
+    }
+    return all;
+  }
+}
+
+/// Of the design, or of a service.
+double billed(const Json& result, const char* item, const std::string& service = "") {
+  const Json& subject =
+      service.empty() ? result["workloads"].front() : result["services"].at(service);
+  return subject.at("phases").at("all").at("cost").at(item);
+}
+long cents(const Json& result, const char* item, const std::string& service = "") {
+  return std::lround(100 * billed(result, item, service));
+}
+
+constexpr const char* api_and_database = R"({"services": {
+  "app": {"model": "microservice", "instance_type": "m6i.large", "nodes": 2, "upstream": "db"},
+  "db": {"preset": "postgres", "instance_type": "db.r6g.large"}},
+  "workloads": {"users": {"mix": {"insert": 1}, "value_size": "1000B"}}})";
+
+TEST_CASE("a service with an instance type gets hosts of its own, spread over three zones") {
+  const Scenario scenario = priced_scenario(api_and_database);
+  std::string hosts;
+  for (const Host& host : scenario.topology.hosts) {
+    hosts += host.name + " " + scenario.topology.zones[host.zone].name + ", ";
+  }
+  CHECK(hosts ==
+        "app/0 us-east-1/a, app/1 us-east-1/b, db/0 us-east-1/a, db/1 us-east-1/b, "
+        "db/2 us-east-1/c, clients@us-east-1 us-east-1/a, ");
+  CHECK(scenario.client_hosts == std::vector{HostId{5}});
+  CHECK(scenario.topology.hosts[0].settings.cores == 2);
+  CHECK(scenario.topology.hosts[0].settings.uplink == close_to(0.78e9 / 8));
+  const Document stored = Document::parse(scenario.as_run.dump(), "scenario.json");
+  CHECK(read_scenario(stored, registry(), ".").as_run == scenario.as_run);
+}
+
+TEST_CASE("hosts and a growing database") {
+  const Json result = priced_result(api_and_database);
+  CHECK(cents(result, "compute", "app") == 140'16);  // 2 x 0.096 x 730
+  CHECK(cents(result, "compute", "db") == 492'75);   // 3 x 0.225 x 730
+  CHECK(cents(result, "compute") == 632'91);
+  // 100/s x 1000 B x 3 replicas for 12 months are 8811.06 GB, at 0.08.
+  CHECK(billed(result, "daily_growth_bytes") == close_to(3e5 * 86'400));
+  CHECK(cents(result, "storage", "db") == 704'88);
+  CHECK(cents(result, "storage", "app") == 0);
+}
+
+TEST_CASE("overwrites store no more than the key space") {
+  const Json result = priced_result(R"({
+    "services": {"app": {"preset": "postgres", "instance_type": "db.r6g.large"}},
+    "workloads": {"users": {"mix": {"put": 1}, "value_size": "1000B", "keys": {"count": 1e7}}}})");
+  CHECK(billed(result, "stored_bytes") == close_to(1e7 * 1000 * 3));
+  CHECK(cents(result, "storage") == 2'24);
+}
+
+TEST_CASE("traffic between zones, between regions and to the internet in tiers") {
+  // Every message has 100,000 B, so 1000/s of them are 244,751.572 GB a month.
+  const Json result = priced_result(R"({"network": {"overhead": "99968B"},
+    "topology": {"regions": {"us": {"zones": 2}, "eu": 0},
+                 "host": {"instance_type": "m6i.8xlarge"},
+                 "links": [{"between": ["us", "eu"], "latency": "10ms"}]},
+    "services": {"app": {"model": "microservice", "on": "us/a", "work": "1ms", "upstream": "mid"},
+                 "mid": {"model": "microservice", "on": "us/b", "work": "1ms", "upstream": "far"},
+                 "far": {"preset": "redis", "on": "eu"}},
+    "workloads": {"users": {"from": "us", "mix": {"get": 1}, "arrivals": {"constant": "1000/s"}}}})");
+  CHECK(cents(result, "between_zones", "app") == 4895'03);
+  CHECK(cents(result, "between_zones") == 9790'06);
+  CHECK(cents(result, "between_regions", "mid") == 4895'03);
+  CHECK(cents(result, "between_regions") == 9790'06);
+  // 10,240 x 0.09 + 40,960 x 0.085 + 102,400 x 0.07 + 91,151.572 x 0.05
+  CHECK(cents(result, "internet", "app") == 16'128'78);
+  CHECK(cents(result, "compute") == 3363'84);  // 3 x 1.536 x 730
+  CHECK(cents(result, "monthly") == 39'072'74);
+  CHECK(billed(result, "per_million_requests") == close_to(39'072.744 / 2628));
+}
+
+TEST_CASE("a log keeps its records for the retention period") {
+  const Json result = priced_result(R"({
+    "services": {"app": {"preset": "kafka", "instance_type": "m6i.large"}},
+    "workloads": {"users": {"produce": {}, "value_size": "1000B"}}})");
+  // 100/s x 1000 B x 3 replicas x 7 days = 168.98 GB
+  CHECK(cents(result, "storage") == 13'52);
+}
+
+TEST_CASE("managed services pay for calls and stored data, not for hosts or their replication") {
+  const Json queue = priced_result(R"({"prices": "aws", "services": {"app": {"preset": "sqs"},
+    "mailer": {"model": "worker", "instance_type": "t3.medium", "upstream": "app"}},
+    "workloads": {"users": {"produce": {}}}})");
+  CHECK(cents(queue, "requests", "app") == 315'36);  // 3 x 262.8 million x 0.40
+  CHECK(cents(queue, "compute", "app") == 0);
+  CHECK(billed(queue, "between_zones") == 0);
+
+  const Json bucket = priced_result(R"({"prices": {"storage_month": 1},
+    "services": {"bucket": {"preset": "postgres", "nodes": 1}},
+    "workloads": {"users": {"target": "bucket", "mix": {"insert": 1}, "value_size": "1000B"},
+      "readers": {"target": "bucket", "mix": {"get": 1}, "arrivals": {"constant": "200/s"}}}})");
+  CHECK(cents(bucket, "requests") == 1524'24);  // 262.8 x 5 + 525.6 x 0.40
+  CHECK(cents(bucket, "storage") == 5'63);      // 244.75 GB x 0.023
+}
+
+TEST_CASE("hosts without a type are priced as the cheapest that fits, and idle ones are free") {
+  const Json result = priced_result(R"({"prices": "aws", "topology": {"regions": {"dc": 5}},
+    "services": {"app": {"model": "microservice", "nodes": 2, "upstream": "db"},
+                 "db": {"preset": "redis", "nodes": 1}}})");
+  CHECK(cents(result, "compute") == 242'94);       // 2 x 0.1664 x 730
+  CHECK(cents(result, "compute", "db") == 60'74);  // half of one
+  CHECK(result["cost"]["notes"] ==
+        Json::array({"no instance_type for app, db: priced as t3.xlarge, the cheapest with 4 cores",
+                     "3 hosts without a service are not billed"}));
+  const Scenario gpu = priced_scenario(R"({"prices": "aws",
+    "services": {"llm": {"model": "microservice", "nodes": 2}},
+    "workloads": {"users": {"target": "llm"}}})");
+  CHECK(gpu.pricing->services[0].hosts == "2 x p5.4xlarge");
+  CHECK(min_monthly_cost(gpu) == close_to(2 * 55.04 / 8 * 730));
+}
+
+TEST_CASE("autoscaled nodes cost for the time they run") {
+  const Json result = priced_result(R"({"services": {
+    "app": {"model": "microservice", "instance_type": "m6i.large", "nodes": 6},
+    "scaler": {"model": "autoscaler", "upstream": "app", "first": 2}}})");
+  CHECK(cents(result, "compute") == 140'16);
+}
+
+TEST_CASE("a zone outage hits a service's own hosts, which are still billed") {
+  const Json result = priced_result(R"({
+    "services": {"app": {"model": "microservice", "instance_type": "m6i.large"}},
+    "faults": [{"at": "2s", "crash": "us-east-1/b"}]})");
+  CHECK(result["strikes"][0]["nodes"] == Json::array({"app/1"}));
+  for (const Json& phase : result["workloads"]["users"]["phases"]) {
+    CHECK(phase["cost"]["compute"].get<double>() == close_to(210.24));
+  }
+}
+
+TEST_CASE("a run at a tenth of the size gives the bill of the full size") {
+  const Json result = priced_result(R"({"scale": 0.1, "services": {
+    "app": {"model": "microservice", "instance_type": "m6i.large", "nodes": 31, "upstream": "db"},
+    "db": {"preset": "postgres", "instance_type": "db.r6g.large"}},
+    "workloads": {"users": {"mix": {"insert": 1}, "value_size": "100B",
+                            "arrivals": {"constant": "1000/s"}}}})");
+  CHECK(result["services"]["app"]["nodes"].size() == 4);
+  CHECK(result["cost"]["hosts"]["app"] == "31 x m6i.large");
+  CHECK(cents(result, "compute") == 2665'23);  // 31 x 70.08 + 492.75
+  CHECK(cents(result, "storage") == 704'88);
+}
+
+TEST_CASE("own prices, and expectations of cost") {
+  const Json result = priced_result(R"({"prices": {"replace": true, "date": "2027", "currency": "€",
+      "instance_types": {"box": {"per_hour": "0.10 EUR", "cores": 8}}, "disk_per_gb_month": 0,
+      "between_zones_per_gb": 0, "between_regions_per_gb": 0, "internet": 0},
+    "services": {"app": {"model": "microservice", "instance_type": "box"}},
+    "workloads": {"others": {"target": "app"}},
+    "expect": [{"metric": "cost.monthly", "above": 218.99, "below": 219.01},
+               {"metric": "cost.compute", "of": "app", "below": 200}]})");
+  CHECK(result["cost"]["currency"] == "EUR");
+  CHECK(result["expectations"][0]["met"] == true);
+  CHECK(result["expectations"][1]["met"] == false);
+}
+
+TEST_CASE("a scenario that names no price has no bill") {
+  const Json result = priced_result(
+      R"({"topology": {"regions": {"dc": 1}}, "services": {"app": {"model": "microservice"}}})");
+  CHECK(result.dump().find("\"cost\"") == std::string::npos);
+}
+
+TEST_CASE("bad prices and instance types get one located message") {
+  const auto with = [](const std::string& type, const std::string& prices) {
+    return price_problems(R"({"services": {"app": {"model": "microservice", "instance_type": ")" +
+                          type + R"("}}, "prices": )" + prices + "}");
+  };
+  CHECK(
+      with("m6i.larg", "{}") ==
+      R"(/services/app/instance_type: unknown instance type "m6i.larg" (did you mean "m6i.large"?))");
+  CHECK(with("m6i.large", R"({"disk_per_gb_month": "0.07 EUR"})") ==
+        "/prices/disk_per_gb_month: two currencies: this price is in EUR, and the list in USD "
+        "(convert the price to USD)");
+  CHECK(with("m6i.large", R"({"currency": "EUR", "disk_per_gb_month": "0.07 EUR"})") ==
+        "/prices/currency: two currencies: EUR, and USD of the built-in list that this one extends "
+        R"((convert the prices to USD, or give all prices and "replace": true))");
+  CHECK(with("box", R"({"instance_types": {"box": {"cores": 2}}})") ==
+        R"(/prices/instance_types/box: a new instance type needs "per_hour" and "cores")");
+  CHECK(with("box", R"("missing.json")").starts_with("/prices: there is no file"));
+  CHECK(price_problems(R"({"workloads": {"users": {"target": "llm"}},
+    "services": {"llm": {"model": "microservice", "instance_type": "g6.xlarge"}}})") ==
+        "/services/llm/instance_type: a node needs 1 x h100, which g6.xlarge does not have (use "
+        "p5.4xlarge)");
+}
+
+}  // namespace
+}  // namespace faultline::testing

@@ -1,0 +1,81 @@
+// The monthly bill, by service and item.
+import {config, palette, schema, titled} from '../theme.mjs';
+import {roughPercent} from '../words.mjs';
+
+/** @typedef {Record<string, any>} Json */
+
+/** The items of a bill, by their keys in results. */
+export const billItems = {
+  compute: 'compute',
+  storage: 'storage',
+  requests: 'requests',
+  between_zones: 'cross-zone',
+  between_regions: 'cross-region',
+  internet: 'internet',
+};
+
+/** @param {number} amount @returns {string} as "1,234.56" */
+export const money = (amount) =>
+  amount.toLocaleString('en-US', {minimumFractionDigits: 2, maximumFractionDigits: 2});
+
+/**
+ * @param {Json} subject a workload or a service, of a result or of trials
+ * @param {string} item
+ * @returns {number} over the whole run; the mean of trials
+ */
+export function billed(subject, item) {
+  const found = subject.phases.all.cost[item];
+  return (typeof found === 'number' ? found : found.value) ?? 0;
+}
+
+/**
+ * @param {Json} run
+ * @returns {Json | null} null without a bill
+ */
+export function costByService({result, trials}) {
+  if (!result.cost) return null;
+  const services = Object.entries((trials ?? result).services);
+  const values = services
+    .flatMap(([service, own]) =>
+      Object.entries(billItems).map(([key, item], order) => {
+        const amount = billed(own, key);
+        return {service, item, order, amount, cost: money(amount)};
+      }),
+    )
+    .filter(({amount}) => amount >= 0.005);
+  if (values.length === 0) return null;
+  const total = services.reduce((sum, [, own]) => sum + billed(own, 'monthly'), 0);
+  const largest = values.reduce((a, b) => (b.amount > a.amount ? b : a));
+  const {currency, prices, date} = result.cost;
+  const items = Object.values(billItems)
+    .map((name, i) => ({name, colour: palette[i]}))
+    .filter(({name}) => values.some(({item}) => item === name));
+  return {
+    $schema: schema,
+    config: {...config, legend: {...config.legend, columns: 6}},
+    title: titled(
+      `${money(total)} ${currency} a month; the largest item is ${largest.item} of ${largest.service} (${roughPercent(largest.amount / total)})`,
+      `monthly cost by service; prices: ${prices}, ${date}`,
+    ),
+    width: 620,
+    height: services.length * 26,
+    data: {values},
+    mark: {type: 'bar'},
+    encoding: {
+      x: {field: 'amount', type: 'quantitative', title: `${currency} a month`, axis: {tickCount: 6}},
+      y: {
+        field: 'service',
+        type: 'nominal',
+        title: null,
+        scale: {domain: services.map(([name]) => name), paddingInner: 0.25},
+      },
+      color: {
+        field: 'item',
+        type: 'nominal',
+        scale: {domain: items.map(({name}) => name), range: items.map(({colour}) => colour)},
+      },
+      order: {field: 'order'},
+      tooltip: [{field: 'service'}, {field: 'item'}, {field: 'cost'}],
+    },
+  };
+}

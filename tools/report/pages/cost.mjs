@@ -1,0 +1,59 @@
+// Tables of the monthly bill.
+import {billItems, billed, money} from '../charts/cost.mjs';
+import {escape, table} from '../html.mjs';
+import {amount} from '../words.mjs';
+
+/** @typedef {Record<string, any>} Json */
+
+/** @param {Json} run @returns {Json} whoever has the bill of the whole design */
+const designOf = ({result, trials}) => Object.values((trials ?? result).workloads)[0];
+
+/**
+ * @param {string[]} headings of the columns that `rows` give
+ * @param {{cells: string[], subject: Json}[]} rows
+ */
+function billTable(headings, rows) {
+  const items = Object.entries({...billItems, monthly: 'total'}).filter(([key]) =>
+    rows.some(({subject}) => billed(subject, key) >= 0.005),
+  );
+  return table(
+    [...headings, ...items.map(([, name]) => name), 'per million requests'],
+    rows.map(({cells, subject}) => ({
+      cells: [
+        ...cells,
+        ...items.map(([key]) => (billed(subject, key) < 0.005 ? '–' : money(billed(subject, key)))),
+        amount(billed(subject, 'per_million_requests')).replace(/^0$/, '–'),
+      ],
+    })),
+  );
+}
+
+/** @param {Json} run @returns {string} empty without a bill */
+export function costTable(run) {
+  const {cost} = run.result;
+  if (!cost) return '';
+  const rows = Object.entries((run.trials ?? run.result).services).map(([name, subject]) => ({
+    cells: [name, cost.hosts[name]],
+    subject,
+  }));
+  const design = designOf(run);
+  const stored = billed(design, 'stored_bytes') / 1e9;
+  const notes = [
+    `${cost.currency} a month${run.trials ? `, means of ${run.trials.trials} trials` : ''}`,
+    ...(stored > 0 ? [`storage of ${amount(stored)} GB at the end of month ${cost.storage_month}`] : []),
+    ...cost.notes,
+  ];
+  return `${billTable(['service', 'hosts'], [...rows, {cells: ['total', ''], subject: design}])}
+<p class="dim">${escape(notes.join('; '))}.</p>`;
+}
+
+/** @param {Json[]} runs @returns {string} a row for each run that has a bill */
+export function costsSideBySide(runs) {
+  const rows = runs
+    .filter(({result}) => result.cost)
+    .map((run) => ({
+      cells: [run.result.scenario, `${run.result.cost.currency} a month`],
+      subject: designOf(run),
+    }));
+  return rows.length === 0 ? '' : billTable(['scenario', 'in'], rows);
+}
