@@ -29,7 +29,7 @@ test('a bill has a chart and a table', async () => {
   const chart = named(charts, 'cost');
   assert.equal(titleOf(chart), '2,000.00 EUR a month; the largest item is compute of store (75 %)');
   assert.deepEqual((await drawn(chart)).warnings, []);
-  const page = runPage(run, [], '');
+  const page = runPage(run, [], []);
   assert.match(page, /id="section-cost".*1,500\.00.*500\.00.*2,000\.00.*0\.25.*month 12/s);
   assert.doesNotMatch(page, /cross-zone/);
   assert.match(costsSideBySide([run, madeUp('plain')]), /priced.*2,000\.00/s);
@@ -38,5 +38,5 @@ test('a bill has a chart and a table', async () => {
 test('a run without a bill has neither', () => {
   const run = madeUp('plain');
   assert.equal(chartsOfRun(run).find(({name}) => name === 'cost')?.spec, null);
-  assert.doesNotMatch(runPage(run, [], ''), /section-cost/);
+  assert.doesNotMatch(runPage(run, [], []), /section-cost/);
 });
