@@ -78,6 +78,9 @@ inline const std::vector<Design>& designs() {
   };
   static const std::vector<Design> all{
       in_front("api_gateway", store),
+      {.model = "application",
+       .parameters = R"("endpoints": {"get": [{"get": "db"}], "put": [{"put": "db"}]})",
+       .behind = store},
       unreplicated("atomic_commit", 1),
       scaler,
       // With the default period, no run would fall into the time that is measured.

@@ -93,10 +93,27 @@ std::string about_intervals(const Json& of_phase, bool before_a_fault) {
   return text;
 }
 
-/// Latencies of reads and writes apart, where there are both.
+std::string endpoint_table(const Json& workload, const Json& kinds) {
+  Table table({"  endpoint", "operations", "availability", "goodput/s", "p50", "p99", "max"});
+  for (const auto& [name, endpoint] : kinds.items()) {
+    const auto latency = [&, &name = name, &endpoint = endpoint](const char* key) {
+      return percentile_mark(workload, "all", "kinds." + name + ".latency." + key) +
+             shown(endpoint["latency"][key], terminal::milliseconds);
+    };
+    table.add({"  " + name, shown(endpoint["operations"], terminal::count),
+               shown(endpoint["availability"], sure_figures[0].alone),
+               shown(endpoint["goodput"], sure_figures[1].alone), latency("p50"), latency("p99"),
+               latency("max")});
+    if (endpoint["availability"] < 0.99) table.tint(2, Tone::bad);
+  }
+  return table.text();
+}
+
+/// Latencies of reads and writes apart, where there are both; or a table of endpoints.
 std::string about_kinds(const Json& workload) {
   const Json kinds = workload["phases"]["all"].value("kinds", Json::object());
   if (kinds.size() < 2) return {};
+  if (kinds.front().contains("goodput")) return endpoint_table(workload, kinds);
   std::vector<std::string> each;
   for (const auto& [kind, figures] : kinds.items()) {
     const std::string prefix = "kinds." + kind + ".latency.";

@@ -212,6 +212,11 @@ class Analyst {
     for (std::size_t i = 0; i < tallies.size(); ++i) {
       Json& figures = by_phase[phase_name(i)] = phase_json(tallies[i], length_until(end, i));
       outages_[workload].add_to_phase(figures, i);
+      for (const auto& [kind, tally] : tallies[i].kinds) {
+        if (scenario_.workloads[workload].endpoints.empty()) break;
+        figures["kinds"][std::string(name_of(kind))]["goodput"] =
+            static_cast<double>(tally.ok + tally.degraded) / length_until(end, i);
+      }
       understated[phase_name(i)] = understated_percentiles(figures);
       if (!connection.connects()) continue;
       figures["connections"] =

@@ -245,6 +245,9 @@ std::vector<std::string> all_workload_metrics(const std::vector<std::string>& re
     }
     for (const std::string& region : regions) names.push_back("regions." + region + "." + metric);
   }
+  for (std::size_t kind = operation_kinds; kind < known_operation_kinds(); ++kind) {
+    names.push_back(fmt::format("kinds.{}.goodput", name_of(static_cast<OperationKind>(kind))));
+  }
   for (const std::string& metric : query_metrics()) names.push_back("kinds.query." + metric);
   return names;
 }

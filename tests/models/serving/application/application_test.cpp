@@ -71,7 +71,7 @@ TEST_CASE("a closed loop keeps the response time law at its bottleneck") {
   const Json result = run(json);
   CHECK(of_clients(result, "throughput") == close_to(500, 0.02));
   CHECK(of_clients(result, "latency/mean") == close_to(0.060, 0.03));
-  CHECK(of_clients(result, "kinds/heavy/operations") == close_to(7500, 0.03));
+  CHECK(of_clients(result, "kinds/heavy/goodput") == close_to(125, 0.03));
   CHECK(of_service(result, "api", "heavy_cpu_time") == close_to(0.005, 0.001));
 }
 
