@@ -99,6 +99,7 @@ inline const std::vector<Design>& designs() {
       {.model = "multi_leader"},
       {.model = "multi_paxos", .trips_to_leader = 1},
       in_front("notifier", store),
+      {.model = "object_store"},
       relay,
       unreplicated("percolator", 1),
       {.model = "primary_backup", .trips_to_leader = 1},

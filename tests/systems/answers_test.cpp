@@ -41,6 +41,7 @@ TEST_CASE("nginx: a dead host gets requests for 60 s") { check_answer("nginx"); 
 TEST_CASE("postgres: outage and lost writes of a failover") { check_answer("postgres"); }
 TEST_CASE("rabbitmq: a failover loses no confirmed message") { check_answer("rabbitmq"); }
 TEST_CASE("redis: a split brain loses the old master's writes") { check_answer("redis"); }
+TEST_CASE("s3: first-byte latency and multipart reads") { check_answer("s3"); }
 TEST_CASE("sqs: a crash hides messages for the visibility timeout") { check_answer("sqs"); }
 TEST_CASE("zookeeper: writes stop for syncLimit") { check_answer("zookeeper"); }
 
