@@ -151,7 +151,7 @@ TEST_CASE("repair reads one piece for a replica, and six for a piece of 6+3") {
 
 TEST_CASE("6+3 survives a zone of three, and 7+2 does not") {
   Json scenario = store_scenario(R"({"services": {"s": {"erasure_code": "6+3"}},
-      "faults": [{"at": "1s", "for": "1h", "crash": {"target": "dc/c", "disk": "lost"}}]})");
+      "faults": [{"at": "1s", "label": "crash", "crash": {"target": "dc/c", "disk": "lost"}}]})");
   const StoreRun survives(scenario);
   CHECK(survives["degraded_chunks"] == 600);
   CHECK(survives["unreadable_chunks"] == 0);
@@ -176,7 +176,7 @@ TEST_CASE("a put that meets a dead zone succeeds elsewhere once the zone is know
 
 TEST_CASE("an outage with the disks intact makes chunks unreadable, and loses none") {
   const StoreRun run(store_scenario(R"({"services": {"s": {"erasure_code": "7+2"}},
-      "faults": [{"at": "1s", "for": "5s", "crash": "dc/c"}]})"));
+      "faults": [{"at": "1s", "for": "5s", "label": "crash", "crash": "dc/c"}]})"));
   CHECK(run["unreadable_chunks"] == 600);
   CHECK(run["lost_chunks"] == 0);
   CHECK(run["repaired_bytes"] == 0);
@@ -244,7 +244,9 @@ TEST_CASE("settings that cannot work are refused with place and remedy") {
     says(fmt::format(R"({{"erasure_code": "{}"}})", code).c_str(), "is not an erasure code");
   }
   says(R"({"scatter_width": 4})", "no effect with random placement");
-  says(R"({"copies": 3, "nodes": 3})", R"("replicas" is the number of copies)");
+  // The workload is refused too, because it cannot choose among copies.
+  CHECK(refusal_of(R"({"copies": 3, "nodes": 3})").find(R"("replicas" is the number of copies)") !=
+        std::string::npos);
 }
 
 }  // namespace
