@@ -92,6 +92,8 @@ inline const std::vector<Design>& designs() {
       name("dns"),
       {.model = "epaxos"},
       {.model = "gossip"},
+      // Short answers, which come within the default timeout.
+      {.model = "inference", .parameters = R"("input_tokens": 16, "output_tokens": 8)"},
       {.model = "leader_follower", .trips_to_leader = 1},
       in_front("load_balancer", servers),
       log,

@@ -46,6 +46,13 @@ constexpr StarterVariant starter_variants[] = {
         })json"},
     {"causal", "{}", R"({"topology": {"regions": {"eu-west-1": 3}}})"},
     {"dns", behind_servers},
+    {"inference", "{}",
+     R"json({"duration": "60s",
+         "services": {"inference": {"llm": "llama-3.1-8b", "accelerator": "h100",
+                                    "input_tokens": "lognormal(1000, 0.5)",
+                                    "output_tokens": "lognormal(200, 0.5)"}},
+         "workloads": {"clients": {"arrivals": {"poisson": "60/s"}, "mix": null, "timeout": "60s"}}
+        })json"},
     {"load_balancer", behind_servers},
     {"log", "{}",
      R"({"services": {"worker": {"model": "worker", "upstream": "log"}},
