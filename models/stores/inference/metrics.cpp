@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "models/stores/inference/roofline.hpp"
+#include "sim/components/rpc/settings.hpp"
 #include "sim/model/service.hpp"
 
 namespace faultline::inference {
@@ -32,7 +32,7 @@ Figures inference_metrics(const Parameters& parameters) {
         MetricStyle{Unit::fraction, "Load shedding", true, less}}});
   if (!parameters.generates()) return of_all;
   const Figures of_llms(
-      {&tokens_prefilled, &tokens_generated, &first_token, &output_token, &kv_time, &too_long},
+      {&tokens_prefilled, &tokens_generated, &first_token, &output_token, &too_long},
       {rate_metric("token_rate", tokens_generated,
                    {Unit::rate, "Output tokens per second", true, more}),
        rate_metric("input_token_rate", tokens_prefilled, {Unit::rate}),
@@ -41,12 +41,13 @@ Figures inference_metrics(const Parameters& parameters) {
                        {Unit::duration, "Time to first token, p99", true, less}),
        quantile_metric("tpot_p50", output_token, 0.5,
                        {Unit::duration, "Time per output token, median", true, less}),
-       quantile_metric("tpot_p99", output_token, 0.99, {Unit::duration, "", false, less}),
-       {"kv_cache_utilisation",
-        {&kv_time},
-        {&accelerator_time},
-        MetricStyle{Unit::fraction, "KV cache in use"}}});
-  return of_llms + of_all;
+       quantile_metric("tpot_p99", output_token, 0.99, {Unit::duration, "", false, less})});
+  // Summaries quote the first charted fraction, which is to be the accelerators' utilisation.
+  const Figures of_kv_cache({&kv_time}, {{"kv_cache_utilisation",
+                                          {&kv_time},
+                                          {&accelerator_time},
+                                          MetricStyle{Unit::fraction, "KV cache in use"}}});
+  return of_llms + of_all + of_kv_cache;
 }
 
 namespace {
@@ -109,9 +110,10 @@ MonitorReport InferenceMonitor::finish() {
   };
   if (percent(counts.late) >= 1) {
     report.findings.push_back(
-        {fmt::format("{:.0f} % of the calls to {} timed out at the caller. Raise the caller's "
-                     "\"timeout\", or add accelerators.",
-                     percent(counts.late), name),
+        {fmt::format(
+             "{:.0f} % of the calls to {} outlasted the caller's timeout. Raise \"timeout\" "
+             "({} by default for a workload), or add accelerators if they are saturated.",
+             percent(counts.late), name, print_duration(CallSettings{}.timeout)),
          Tone::bad});
   }
   if (counts.too_long > 0) {
@@ -135,15 +137,12 @@ MonitorReport InferenceMonitor::finish() {
                      name, percent(counts.waited_for_batch)),
          Tone::plain, "batch_size"});
   }
-  if (counts.finished == 0) return report;
-  report.findings.push_back(
-      {fmt::format("{} uses {{accelerator_utilisation}} of its {} accelerators' capacity{}.", name,
-                   accelerator_name(parameters_.accelerator),
-                   parameters_.generates()
-                       ? ". The first token takes {ttft_p50} and each further one {tpot_p50} "
-                         "(medians)"
-                       : ", with {batch_size} requests in a batch on average"),
-       Tone::plain, "accelerator_utilisation"});
+  if (parameters_.generates() && counts.finished > 0) {
+    report.findings.push_back(
+        {name + " generates tokens at {token_rate}. The first of an answer takes "
+                "{ttft_p50} and each further one {tpot_p50} (medians).",
+         Tone::plain, "token_rate"});
+  }
   return report;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "models/stores/inference/parameters.hpp"
 #include "sim/model/context.hpp"

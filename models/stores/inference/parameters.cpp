@@ -232,8 +232,7 @@ void Inference::settle(Parameters& parameters, const ServiceView& service, Settl
   }
   if (slow.empty()) return;
   parameters.caller_timeout = parameters.caller_timeout.value_or(std::chrono::seconds(60));
-  out.notes.push_back(fmt::format(R"({}: a workload needs a "timeout" above that ({} by default))",
-                                  slow, print_duration(usual_timeout)));
+  out.notes.push_back(slow);
 }
 
 }  // namespace faultline::inference
