@@ -169,7 +169,7 @@ TEST_CASE("dynamic batches have the size and the wait of the closed forms") {
   const Served by_timer(scenario);  // 1 + rate x T, and T (1 + rate x T / 2) / (1 + rate x T)
   CHECK(by_timer["batch_size"] == close_to(6, 0.02));
   CHECK(wait(by_timer) == close_to(0.002917, 0.02));
-  scenario["services"]["s"].update({{"max_batch_size", 8}, {"max_batch_delay", "1s"}});
+  scenario["services"]["s"].update({{"max_batch_size", 8}, {"max_batch_delay", "50ms"}});
   const Served by_size(scenario);  // (B - 1) / (2 x rate)
   CHECK(by_size["batch_size"] == 8);
   CHECK(wait(by_size) == close_to(0.0035, 0.02));
