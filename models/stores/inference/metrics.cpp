@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/components/rpc/settings.hpp"
 #include "sim/model/service.hpp"
 
 namespace faultline::inference {
@@ -112,8 +111,8 @@ MonitorReport InferenceMonitor::finish() {
     report.findings.push_back(
         {fmt::format(
              "{:.0f} % of the calls to {} outlasted the caller's timeout. Raise \"timeout\" "
-             "({} by default for a workload), or add accelerators if they are saturated.",
-             percent(counts.late), name, print_duration(CallSettings{}.timeout)),
+             "there, or add accelerators if they are saturated.",
+             percent(counts.late), name),
          Tone::bad});
   }
   if (counts.too_long > 0) {

@@ -195,7 +195,7 @@ const ParameterTable<Parameters>& Inference::parameters() {
                    "CPU time per request, such as tokenizing or decoding an image"),
       number("answer_size", &Parameters::answer_size, Unit::size, "size of a response"),
       period("caller_timeout", &Parameters::caller_timeout,
-             "the `timeout` of services in front of this one that set none; 60s for an LLM, and "
+             "the `timeout` of workloads and services in front that set none; 60s for an LLM, and "
              "where a full batch takes over 250ms"),
       number("billion_parameters", &Parameters::billion_parameters, Unit::none,
              "size of a dense LLM. This and the next four describe your own, or override `llm`")

@@ -120,7 +120,7 @@ std::string resource_in_use(const Json& bottleneck) {
   if (resource == "link") return "bandwidth " + utilisation;
   const bool threads = resource == "threads";
   std::string text = resource == "cpu" ? "CPU" : resource;
-  text = (threads ? "thread pool" : text) + " " + utilisation;
+  text = (threads ? bottleneck.value("pool", "thread pool") : text) + " " + utilisation;
   if (const auto places = bottleneck.at("out_of").get<std::size_t>(); places > 1) {
     text += fmt::format(" on {} of {} {}", bottleneck.at("on").get<std::size_t>(), places,
                         threads ? "nodes" : "hosts");

@@ -17,6 +17,17 @@ constexpr std::array<const char*, all_resources.size()> resource_names{"cpu", "d
 constexpr std::array<const char*, all_resources.size()> utilisation_names{
     "cpu_utilisation", "disk_utilisation", "network_utilisation", "thread_utilisation"};
 
+/// What a service's pool is, if not threads: X, if its model declares the ratio X_utilisation.
+std::optional<std::string> pool_of(const ServiceSettings& service) {
+  constexpr std::string_view suffix = "_utilisation";
+  const Figures figures = service.model->figures(service.parameters.get());
+  for (const Ratio& ratio : figures.ratios()) {
+    if (!ratio.figure.ends_with(suffix)) continue;
+    return std::string(ratio.figure.substr(0, ratio.figure.size() - suffix.size()));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 /// A resource of a service, or a link between regions or of a platform file.
@@ -188,6 +199,9 @@ Json LoadAnalysis::candidate_json(const Candidate& candidate, std::size_t phase)
         run_.recorder().service_usage().load(phase, *candidate.service)[resource];
     json["resource"] = resource_names[resource];
     json["of"] = services[*candidate.service].name;
+    if (candidate.resource == Resource::threads) {
+      if (const auto pool = pool_of(services[*candidate.service])) json["pool"] = *pool;
+    }
     json["on"] = load.at_peak;
     json["out_of"] = load.places;
     json["shared_with"] = Json::array();

@@ -43,6 +43,7 @@ class WorkloadReader {
     read_backoff(object, "retry", retry_parameters());
     read_connection(object);
     defer_to_driver(object);
+    wait_for_slow_services(object);
     read_start(object);
     read_stop(object);
   }
@@ -80,6 +81,24 @@ class WorkloadReader {
     if (!reading_.is_settled(settings_.target)) return nullptr;
     return &*std::ranges::find(reading_.scenario.services, settings_.target,
                                &ServiceSettings::name);
+  }
+
+  /// Without a timeout of its own, a workload takes the longest "caller_timeout" behind its target.
+  void wait_for_slow_services(ObjectReader& object) {
+    const ServiceSettings* target = settled_target();
+    if (target == nullptr || object.has("timeout")) return;
+    const auto& services = reading_.scenario.services;
+    const auto from = static_cast<std::uint32_t>(target - services.data());
+    for (std::uint32_t i = 0; i < services.size(); ++i) {
+      if (!reading_.is_settled(services[i].name)) continue;
+      const ParameterList& list = services[i].model->parameters();
+      if (list.find("caller_timeout") == nullptr || !reaches(services, from, i)) continue;
+      const ParameterValue value = list.read(services[i].parameters.get(), "caller_timeout");
+      const auto* text = std::get_if<std::string>(&value);
+      if (text == nullptr || parse_duration(*text) <= settings_.timeout) continue;
+      settings_.timeout = parse_duration(*text);
+      reading_.fill(object.at("timeout"), *text);
+    }
   }
 
   /// A target's own client library chooses nodes and retries, and has timeouts of its own.

@@ -76,6 +76,7 @@ TEST_CASE("saturated throughput is within 20 % of TensorRT-LLM's for Llama 3.1 8
     INFO(column.input, "/", column.output, ": ", run["token_rate"]);
     CHECK(std::abs(run["token_rate"] / column.tokens_per_second - 1) < 0.2);
     CHECK(run.bottleneck()["of"] == "s");
+    CHECK(run.bottleneck()["pool"] == "accelerator");
     CHECK(run.bottleneck()["saturated"] == true);
   }
 }
@@ -211,7 +212,7 @@ TEST_CASE("a crash loses the batch, and a pause holds it up") {
 
 TEST_CASE("a timeout shorter than the answers is pointed out") {
   const Served run(server(R"({"services": {"s": {"output_tokens": 1000}},
-      "workloads": {"w": {"arrivals": {"constant": "1/s"}, "timeout": null}}})"));
+      "workloads": {"w": {"arrivals": {"constant": "1/s"}, "timeout": "500ms"}}})"));
   CHECK(run.finds("100 % of the calls to s outlasted the caller's timeout"));
 }
 
@@ -219,7 +220,7 @@ TEST_CASE("a microservice and a worker wait for an LLM with their default settin
   Json scenario = server(R"({"services": {"s": {"output_tokens": 1000},
       "api": {"model": "microservice", "upstream": "s"},
       "front": {"model": "load_balancer", "upstream": "api"}},
-      "workloads": {"w": {"target": "front", "arrivals": {"constant": "5/s"}}}})");
+      "workloads": {"w": {"target": "front", "timeout": null, "arrivals": {"constant": "5/s"}}}})");
   CHECK(Served(scenario).clients()["availability"] == 1);
   scenario["services"]["api"]["timeout"] = "1s";
   CHECK(Served(scenario).clients()["availability"] == 0);
