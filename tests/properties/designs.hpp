@@ -111,6 +111,14 @@ inline const std::vector<Design>& designs() {
        .parameters = R"("upstream": "db", "limit": 1000)",
        .behind = store},
       unreplicated("saga", 1),
+      // A get visits one copy and a put two. Elasticsearch takes 30 s to give up a silent node.
+      {.model = "search_index",
+       .visits = 1.5,
+       .parameters = R"("index_work": "0s", "heartbeat": "200ms", "failure_timeout": "1s")"},
+      // A query visits one replica and a put three. A small head is replayed in time.
+      {.model = "time_series",
+       .visits = 2,
+       .parameters = R"("series": 1000, "query_series": 1, "ingest_work": "0s")"},
       in_front("secondary_index", shards),
       name("service_discovery"),
       in_front("sharded", shards),

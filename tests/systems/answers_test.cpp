@@ -33,12 +33,14 @@ TEST_CASE("every preset has a scenario") {
 TEST_CASE("cassandra: three consistency levels in a partition") { check_answer("cassandra"); }
 TEST_CASE("celery: a crash loses the running tasks") { check_answer("celery"); }
 TEST_CASE("dynamodb: reads outlive the leader") { check_answer("dynamodb"); }
+TEST_CASE("elasticsearch: a frozen node holds up writes") { check_answer("elasticsearch"); }
 TEST_CASE("etcd: each kill of the leader costs one election") { check_answer("etcd"); }
 TEST_CASE("haproxy: six servers survive the loss of one") { check_answer("haproxy"); }
 TEST_CASE("kafka: a dead broker's partitions wait for its session") { check_answer("kafka"); }
 TEST_CASE("mongodb: secondaries lag behind majority writes") { check_answer("mongodb"); }
 TEST_CASE("nginx: a dead host gets requests for 60 s") { check_answer("nginx"); }
 TEST_CASE("postgres: outage and lost writes of a failover") { check_answer("postgres"); }
+TEST_CASE("prometheus: a restart replays the head") { check_answer("prometheus"); }
 TEST_CASE("rabbitmq: a failover loses no confirmed message") { check_answer("rabbitmq"); }
 TEST_CASE("redis: a split brain loses the old master's writes") { check_answer("redis"); }
 TEST_CASE("sqs: a crash hides messages for the visibility timeout") { check_answer("sqs"); }

@@ -1,0 +1,28 @@
+// The metrics of a search index.
+#pragma once
+
+#include "models/stores/search_index/parameters.hpp"
+#include "sim/model/monitor.hpp"
+
+namespace faultline::search_index {
+
+inline constexpr EventKind searches = counter_metric("searches");
+inline constexpr EventKind merged_hits = samples_of("merged hits");
+inline constexpr EventKind compared_vectors = samples_of("compared vectors");
+/// These count at every copy.
+inline constexpr EventKind refreshed_documents = samples_of("refreshed documents");
+inline constexpr EventKind visibility_delay = samples_of("visibility delay", Unit::duration);
+inline constexpr EventKind indexed_bytes = samples_of("indexed bytes", Unit::size);
+inline constexpr EventKind refreshed_bytes = samples_of("refreshed bytes", Unit::size);
+inline constexpr EventKind merged_bytes = samples_of("merged bytes", Unit::size);
+
+const Figures& index_metrics();
+
+class IndexMonitor final : public Monitor {
+ public:
+  using Monitor::Monitor;
+  Gauges gauges() const override;
+  MonitorReport finish() override;
+};
+
+}  // namespace faultline::search_index

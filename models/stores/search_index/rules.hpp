@@ -1,0 +1,20 @@
+// How a search index runs at a smaller scale.
+#pragma once
+
+#include "models/stores/search_index/search_index.hpp"
+#include "sim/scenario/rules.hpp"
+
+namespace faultline::search_index {
+
+/// Every search goes to every shard, so the cluster keeps its nodes and its documents.
+class Rules final : public ScenarioRules {
+ public:
+  void declare_scaling(const ScalingContext&, const ServiceSettings& service,
+                       Scaling& out) const override {
+    if (service.model->name() != SearchIndex::name) return;
+    out.fixed_metrics = {"segments", "index_size", "unassigned_shards"};
+    out.caveats.emplace_back("new segments are smaller than at full size, and so are merges");
+  }
+};
+
+}  // namespace faultline::search_index

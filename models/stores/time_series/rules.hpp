@@ -1,0 +1,20 @@
+// How a time-series database runs at a smaller scale.
+#pragma once
+
+#include "models/stores/time_series/time_series.hpp"
+#include "sim/scenario/rules.hpp"
+
+namespace faultline::time_series {
+
+/// Every query goes to every shard, so the service keeps its nodes and its series.
+class Rules final : public ScenarioRules {
+ public:
+  void declare_scaling(const ScalingContext&, const ServiceSettings& service,
+                       Scaling& out) const override {
+    if (service.model->name() != TimeSeries::name) return;
+    out.fixed_metrics = {"head_series", "head_memory", "disk_size", "head_compactions",
+                         "oom_kills"};
+  }
+};
+
+}  // namespace faultline::time_series
