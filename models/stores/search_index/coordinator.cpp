@@ -45,11 +45,15 @@ Task<SearchIndex::Answered> SearchIndex::call_node(std::uint32_t node, Message m
     co_await replies.all(failure_poll);
   }
   --in_flight_[node];
-  if (replies.size() > 0) answered.reply = replies.begin()->reply;
+  if (replies.size() > 0) {
+    answered.reply = replies.begin()->reply;
+  } else if (node != context_.number()) {
+    ++overdue_[node];
+  }
   co_return answered;
 }
 
-/// Tries the copies of a shard, that with the fewest calls in flight first: a simple form of
+/// Tries the copies of a shard, that with the fewest unanswered calls first: a simple form of
 /// adaptive replica selection.
 template <class Message>
 Task<SearchIndex::Answered> SearchIndex::call_any_copy(Message message, Time deadline) {
@@ -59,8 +63,8 @@ Task<SearchIndex::Answered> SearchIndex::call_any_copy(Message message, Time dea
   while (answered.reply.error != Error::none && context_.elapsed() < deadline) {
     std::erase_if(copies, [&](std::uint32_t node) { return !membership_.hears(node); });
     if (copies.empty()) break;
-    const auto best =
-        std::ranges::min_element(copies, {}, [&](std::uint32_t node) { return in_flight_[node]; });
+    const auto best = std::ranges::min_element(
+        copies, {}, [&](std::uint32_t node) { return in_flight_[node] + overdue_[node]; });
     const std::uint32_t node = *best;
     copies.erase(best);
     answered = co_await call_node(node, message, deadline);

@@ -21,7 +21,8 @@ SearchIndex::SearchIndex(Context& context, const Parameters& parameters, Durable
       parameters_(parameters),
       durable_(durable),
       membership_(context, parameters),
-      in_flight_(context.nodes().size()) {}
+      in_flight_(context.nodes().size()),
+      overdue_(context.nodes().size()) {}
 
 void SearchIndex::start() {
   ClusterState& state = membership_.state();
@@ -58,6 +59,7 @@ void SearchIndex::hang_up() { broadcast({std::nullopt, true}); }
 void SearchIndex::on(EndpointId from, Heartbeat heartbeat) {
   const std::uint32_t node = context_.number_of(from);
   membership_.receive(node, heartbeat);
+  overdue_[node] = 0;
   if (heartbeat.closing && node == membership_.state().master) broadcast(membership_.heartbeat());
   if (heartbeat.closing || heartbeat.lost_master) membership_.review();
 }

@@ -110,6 +110,7 @@ class SearchIndex final : public ModelNode<SearchIndex> {
   Membership membership_;
   std::map<std::uint32_t, OpenCopy> open_;  ///< by shard
   std::vector<std::uint32_t> in_flight_;    ///< this coordinator's calls, by node
+  std::vector<std::uint32_t> overdue_;      ///< those given up since the node's last heartbeat
   std::uint32_t searching_ = 0;
   std::uint32_t indexing_ = 0;
   std::uint64_t appended_ = 0;

@@ -56,6 +56,9 @@ Monitor::Gauges TsdbMonitor::gauges() const {
     if (service().up(node)) series = std::max(series, tsdb.head_series(now()));
     size += tsdb.disk_size(now());
   }
+  // A node that keeps being killed gets no further.
+  if (parameters_.series_memory > 0)
+    series = std::min(series, parameters_.memory / parameters_.series_memory);
   const auto whole = [](double value) { return static_cast<std::uint64_t>(std::round(value)); };
   return {{&head_series, whole(series)},
           {&head_memory, whole(series * parameters_.series_memory)},

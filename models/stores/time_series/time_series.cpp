@@ -67,7 +67,6 @@ Task<Response> TimeSeries::serve(Request request) {
 // ---- writing ----------------------------------------------------------------------------------
 
 Task<Response> TimeSeries::write(Request request) {
-  if (!admits()) co_return refused(Error::unavailable);
   const auto samples = static_cast<std::uint64_t>(
       std::max(1.0, std::round(static_cast<double>(request.size) / parameters_.wire_size)));
   if (is_late()) {
@@ -129,7 +128,6 @@ Task<Appended> TimeSeries::on(EndpointId, Append append) {
 // ---- reading ----------------------------------------------------------------------------------
 
 Task<Response> TimeSeries::read(Request request) {
-  if (!admits()) co_return refused(Error::unavailable);
   RangeQuery query;
   query.series = std::max(0.0, parameters_.query_series.sample(random())) /
                  static_cast<double>(shards_.size());
@@ -155,9 +153,11 @@ Task<Response> TimeSeries::read(Request request) {
   co_return response;
 }
 
-/// Reads its own shard itself. Of another it asks all replicas, and takes the first answer.
+/// Reads its own shard itself if it can. Otherwise it asks all replicas, and takes the first
+/// answer.
 Task<RangeResult> TimeSeries::read_shard(std::uint32_t shard, RangeQuery query) {
-  if (std::ranges::count(shards_[shard], self()) > 0) co_return co_await on(self(), query);
+  const bool is_local = std::ranges::count(shards_[shard], self()) > 0;
+  if (is_local && admits()) co_return co_await on(self(), query);
   auto results = ask(shards_[shard], query);
   co_await results.until(1, std::max(query.deadline - context_.elapsed(), Duration::zero()));
   RangeResult best{Error::unavailable};

@@ -8,7 +8,8 @@
 // 3. Blocks. When the head covers 1.5 x block_duration, its oldest part becomes a block. Old
 //    samples are downsampled, and expire after the retention.
 // 4. Queries. A get, scan or query reads series x range / scrape_interval samples, in all shards.
-// 5. Recovery. A restarted node answers nothing until it has replayed the log of its whole head.
+// 5. Recovery. A restarted node only forwards requests until it has replayed the log of its whole
+// head.
 // 6. Late samples. A batch is dropped if a newer one of its series came first or the head has moved
 //    on, unless it is within out_of_order_window.
 #pragma once

@@ -89,13 +89,13 @@ TEST_CASE("exact search is linear in vectors and dimensions, and HNSW logarithmi
 TEST_CASE("a process crash is noticed at once, and a silent node holds up writes for 30 s") {
   const StoreRun crash = run_of(R"({"faults": [{"at": "5s", "for": "5s", "crash": "s/0"}]})");
   CHECK(crash.workload("availability") > 0.998);
-  CHECK(crash.service("unassigned_shards", "during crash") == 2);
+  CHECK(crash.service("unassigned_shards", "during crash s/0") == 2);
   // Two of three shards have a copy on the node. It is dropped 29 to 31 s after its last heartbeat.
   const StoreRun pause = run_of(R"({"duration": "65s", "faults": [{"at": "5s", "pause": "s/2"}],
       "workloads": {"w": {"mix": {"put": 1}, "client": "naive", "contact": "by_key",
                           "keys": {"count": 100000}}}})");
   // A third of the requests go to the paused node itself.
-  CHECK(pause.workload("availability", "during pause") ==
+  CHECK(pause.workload("availability", "during pause s/2") ==
         close_to(2.0 / 3 * (1 - 2.0 / 3 / 2), 0.06));
 }
 
@@ -103,8 +103,8 @@ TEST_CASE("without replicas a lost node makes results partial, and a lost disk f
   const StoreRun run = run_of(R"({"services": {"s": {"replicas": 0}},
       "workloads": {"w": {"mix": {"scan": 1}}},
       "faults": [{"at": "5s", "for": "1s", "crash": {"target": "s/1", "disk": "lost"}}]})");
-  CHECK(run.workload("degraded_fraction", "after crash") == 1);
-  CHECK(run.service("hits_per_search", "after crash") == 2 * 50);
+  CHECK(run.workload("degraded_fraction", "after crash s/1") == 1);
+  CHECK(run.service("hits_per_search", "after crash s/1") == 2 * 50);
   CHECK(run.finds("lost 1 of its shards"));
 }
 

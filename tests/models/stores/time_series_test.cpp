@@ -50,7 +50,7 @@ TEST_CASE("downsampling shrinks old data and the queries over it") {
 
 TEST_CASE("shards divide series and queries, and survive the loss of a replica") {
   const StoreRun run = run_of(R"({"topology": {"regions": {"dc": 4}},
-      "faults": [{"at": "5s", "crash": "s/3"}]})");
+      "faults": [{"at": "5s", "for": "1s", "crash": "s/3"}]})");
   CHECK(run.service("head_series") == 50'000);
   CHECK(run.service("samples_per_query") == 100 * 240);
   CHECK(run.workload("availability") > 0.999);
@@ -74,6 +74,7 @@ TEST_CASE("churn fills the head until a compaction, or until the node is killed 
   const StoreRun explosion = run_of(R"({"duration": "60s",
       "services": {"s": {"memory": "1GB", "churn": "15000/s", "churn_from": "5s"}}})");
   CHECK(explosion.workload("availability") == close_to(15.0 / 60, 0.005));
+  CHECK(explosion.service("head_memory") == 1e9);
   CHECK(explosion.finds("ran out of memory at 15 s"));
 }
 
