@@ -128,6 +128,7 @@ const modelsByIcon = [
   ['store', 'atomic_commit calvin causal chain_replication epaxos gossip leader_follower'],
   ['store', 'multi_leader multi_paxos percolator primary_backup quorum raft saga spanner'],
   ['store', 'object_store'],
+  ['store', 'search_index time_series'],
 ];
 
 /**
