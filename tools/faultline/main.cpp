@@ -25,6 +25,7 @@
 #include "sim/scenario/reader/schema.hpp"
 
 #include "tools/faultline/browser.hpp"
+#include "tools/faultline/capacity.hpp"
 #include "tools/faultline/check.hpp"
 #include "tools/faultline/compare.hpp"
 #include "tools/faultline/completion.hpp"
@@ -398,7 +399,8 @@ int parse_and_run(int argc, char** argv) {
   }
   std::vector<std::string> folders;
   CLI::App* report = add(running, "report", "Draw the reports of result folders again");
-  report->add_option("DIR", folders, "folders of runs, comparisons or sweeps")->required();
+  report->add_option("DIR", folders, "folders of runs, comparisons, sweeps or capacity searches")
+      ->required();
   report->add_flag("--open", options.open, "open the reports in a browser");
   report->footer("example: faultline report result --open");
   ReproduceOptions reproducing;
@@ -412,6 +414,8 @@ int parse_and_run(int argc, char** argv) {
   CLI::App* query = add_query_command(app, querying)->group(exploring);
   FrontierOptions searching;
   CLI::App* frontier = add_frontier_command(app, searching)->group(exploring);
+  CapacityOptions loading;
+  CLI::App* capacity = add_capacity_command(app, loading)->group(exploring);
   PlacementOptions placing;
   CLI::App* placement = add_placement_command(app, placing)->group(exploring);
 
@@ -442,8 +446,9 @@ int parse_and_run(int argc, char** argv) {
   CLI::App* sweep_collect = add_sweep_collect_command(app, piece)->group(internal_commands);
 
   std::vector<std::string> plugins;
-  for (CLI::App* command : {run, compare, validate, draw, hunt, reproduce, sweep, sweep_task,
-                            sweep_worker, sweep_collect, frontier, init, models, schema}) {
+  for (CLI::App* command :
+       {run, compare, validate, draw, hunt, reproduce, sweep, sweep_task, sweep_worker,
+        sweep_collect, frontier, capacity, init, models, schema}) {
     add_plugin_option(*command, plugins);
   }
   check_values(app);
@@ -472,6 +477,7 @@ int parse_and_run(int argc, char** argv) {
   if (sweep_worker->parsed()) return sweep_worker_command(worker);
   if (sweep_collect->parsed()) return sweep_collect_command(piece);
   if (frontier->parsed()) return frontier_command(searching);
+  if (capacity->parsed()) return capacity_command(loading);
   if (query->parsed()) return query_command(querying);
   if (placement->parsed()) return placement_command(placing);
   if (models->parsed()) return models_command(model);

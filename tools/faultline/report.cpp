@@ -48,7 +48,7 @@ int report_command(const std::vector<std::string>& folders, bool open) {
       for (const std::string& each : compared) read_result(each);
       alone.insert(alone.end(), compared.begin(), compared.end());
     } else {
-      if (!holds(folder, "sweep.json")) read_result(folder);
+      if (!holds(folder, "sweep.json") && !holds(folder, "capacity.json")) read_result(folder);
       alone.push_back(folder);
     }
   }
@@ -60,6 +60,7 @@ int report_command(const std::vector<std::string>& folders, bool open) {
   };
   for (const std::string& folder : folders) {
     if (holds(folder, "sweep.json")) announce(folder + "/sweep.html");
+    if (holds(folder, "capacity.json")) announce(folder + "/capacity.html");
     if (comparisons.count(folder) > 0 || holds(folder, "result.json")) {
       announce(folder + "/report.html");
     }

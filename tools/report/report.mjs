@@ -1,6 +1,7 @@
 // Draws reports from result directories:
 //   node report.mjs DIR...                      report.html and charts in each directory;
-//                                               sweep.html where there is a sweep.json
+//                                               sweep.html where there is a sweep.json, and
+//                                               capacity.html where there is a capacity.json
 //   node report.mjs --sweep DIR                 the sweep alone
 //   node report.mjs --compare OUT DIR DIR...    a comparison of several runs in OUT; of trials if
 //                                               there is a comparison.json
@@ -12,6 +13,7 @@ import {basename, join, relative} from 'node:path';
 import {setFlagsFromString} from 'node:v8';
 
 import {architectureSection, drawArchitecture} from './architecture/index.mjs';
+import {chartsOfCapacity} from './charts/capacity.mjs';
 import {
   chartsOfComparison,
   chartsOfRun,
@@ -19,6 +21,7 @@ import {
   chartsOfVerdict,
 } from './charts/index.mjs';
 import {BadInput, readJson} from './json.mjs';
+import {capacityPage, readCapacity} from './pages/capacity.mjs';
 import {comparisonPage} from './pages/comparison.mjs';
 import {runPage} from './pages/run.mjs';
 import {sweepPage} from './pages/sweep.mjs';
@@ -117,6 +120,13 @@ async function drawSweep(drawing, {directory, sweep}, runtime) {
   drawing.add(join(directory, 'sweep.html'), sweepPage(sweep, charts, runtime));
 }
 
+async function drawCapacity(drawing, directory, runtime) {
+  const result = readCapacity(join(directory, 'capacity.json'));
+  const charts = chartsOfCapacity(result);
+  await drawing.charts(charts, directory);
+  drawing.add(join(directory, 'capacity.html'), capacityPage(result, charts, runtime));
+}
+
 const usage =
   'usage: report.mjs DIR... | --sweep DIR | --compare OUT DIR DIR... | --verdict DIR | ' +
   '--draw ARCHITECTURE OUT';
@@ -140,11 +150,14 @@ async function main(words) {
   } else {
     if (words.length === 0) throw new BadInput(usage);
     const swept = (folder) => existsSync(join(folder, 'sweep.json'));
-    const ran = (folder) => !swept(folder) || existsSync(join(folder, 'result.json'));
+    const searched = (folder) => existsSync(join(folder, 'capacity.json'));
+    const ran = (folder) =>
+      !(swept(folder) || searched(folder)) || existsSync(join(folder, 'result.json'));
     const sweeps = words.filter(swept).map(sweepIn);
     const runs = words.filter(ran).map(readRun);
     const runtime = runtimeSources();
     for (const sweep of sweeps) await drawSweep(drawing, sweep, runtime);
+    for (const folder of words.filter(searched)) await drawCapacity(drawing, folder, runtime);
     for (const run of runs) await drawRun(drawing, run, runtime);
   }
   drawing.write();

@@ -1,0 +1,174 @@
+#include "sim/experiment/capacity/load.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/core/random.hpp"
+#include "sim/core/text.hpp"
+#include "sim/core/units.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
+#include "sim/scenario/reader/scale_load.hpp"
+#include "sim/scenario/workload/arrivals.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+namespace faultline::capacity {
+namespace {
+
+/// Multiplies every rate in the "arrivals" of a scenario as run. Returns the highest.
+double multiply_rates(Json& arrivals, double factor) {
+  double highest = 0;
+  for (const char* place : {"/poisson", "/constant", "/bursts/rate", "/bursts/burst_rate",
+                            "/diurnal/low", "/diurnal/high"}) {
+    const Json::json_pointer at(place);
+    if (!arrivals.contains(at) || !arrivals[at].is_string()) continue;
+    const double rate = factor * parse_quantity(arrivals[at].get<std::string>(), Unit::rate);
+    arrivals[at] = print_quantity(rate, Unit::rate);
+    highest = std::max(highest, rate);
+  }
+  return highest;
+}
+
+/// Every request appears `factor` times on average. Its copies fall within half a second of it, so
+/// the trace keeps its keys and its shape without becoming a series of batches.
+void resample(TraceArrivals& trace, double factor) {
+  if (trace.entries.empty()) return;
+  RandomStream random(1, "capacity/trace");
+  const Time first = trace.entries.front().at;
+  const Time last = trace.entries.back().at;
+  const double window = std::min(1.0, seconds(last - first));
+  std::vector<TraceArrivals::Entry> entries;
+  for (const TraceArrivals::Entry& entry : trace.entries) {
+    const auto copies = static_cast<std::size_t>(factor + random.uniform());
+    for (std::size_t copy = 0; copy < copies; ++copy) {
+      Time& at = entries.emplace_back(entry).at;
+      if (copy == 0) continue;
+      at += from_seconds(window * random.uniform()) - from_seconds(window / 2);
+      if (at < first) at = first + (first - at);
+      if (at > last) at = last - (at - last);
+    }
+  }
+  std::ranges::stable_sort(entries, {}, &TraceArrivals::Entry::at);
+  trace.entries = std::move(entries);
+}
+
+bool has_operation_limit(const WorkloadSettings& workload) {
+  return workload.most_operations != WorkloadSettings().most_operations;
+}
+
+}  // namespace
+
+double simulated_fraction(const Scenario& scenario) {
+  return scenario.scaled ? scenario.scaled->scale : 1;
+}
+
+LoadedScenario::LoadedScenario(Document document, Scenario base, const Registry& registry,
+                               std::string folder, const std::vector<std::string>& workloads)
+    : document_(std::move(document)),
+      base_(std::move(base)),
+      registry_(registry),
+      folder_(std::move(folder)) {
+  std::vector<std::string> senders;
+  for (std::size_t i = 0; i < base_.workloads.size(); ++i) {
+    if (is_passive(base_.workloads[i])) continue;
+    senders.push_back(base_.workloads[i].name);
+    if (workloads.empty() || std::ranges::count(workloads, senders.back()) > 0) {
+      varied_.push_back(i);
+    }
+  }
+  if (senders.empty()) {
+    refuse(document_.name(), "no workload sends requests (add one with \"arrivals\")");
+  }
+  for (const std::string& name : workloads) {
+    if (std::ranges::count(senders, name) > 0) continue;
+    refuse("--workload " + name,
+           fmt::format("not a workload that sends requests ({})", suggestion(name, senders)));
+  }
+  if (!base_.warmup_detection.is_null()) {
+    document_.set("/warmup", print_duration(base_.warmup));
+  }
+}
+
+Json LoadedScenario::settings(double factor) const {
+  Json values = Json::object();
+  for (const std::size_t i : varied_) {
+    const std::string& name = base_.workloads[i].name;
+    const std::string at = pointer_to("/workloads", name);
+    if (const std::uint64_t count = sessions(i, factor); count > 0) {
+      values[at + "/sessions"] = count;
+      continue;
+    }
+    Json arrivals = base_.as_run["workloads"][name]["arrivals"];
+    multiply_rates(arrivals, factor);
+    values[at + "/arrivals"] = std::move(arrivals);
+    values["factor"] = factor;  // tells the loads of a trace apart
+  }
+  return values;
+}
+
+Scenario LoadedScenario::at(double factor) const {
+  Document document = document_;
+  const Json values = settings(factor);
+  for (const auto& [pointer, value] : values.items()) {
+    if (pointer.starts_with('/')) document.set(pointer, value.dump());
+  }
+  Scenario scenario = read_scenario(document, registry_, folder_);
+  for (const std::size_t i : varied_) {
+    WorkloadSettings& workload = scenario.workloads[i];
+    workload.most_operations = WorkloadSettings().most_operations;
+    if (auto* trace = std::get_if<TraceArrivals>(&workload.arrivals)) resample(*trace, factor);
+  }
+  return scenario;
+}
+
+double LoadedScenario::max_factor() const {
+  constexpr double max_rate = 0.99e9;
+  constexpr double max_sessions = 0.99e7;
+  double factor = 1e9;
+  for (const std::size_t i : varied_) {
+    Json arrivals = base_.as_run["workloads"][base_.workloads[i].name]["arrivals"];
+    factor = std::min({factor, max_rate / std::max(1.0, multiply_rates(arrivals, 1)),
+                       max_sessions / std::max(1.0, static_cast<double>(sessions(i, 1)))});
+  }
+  return factor;
+}
+
+double LoadedScenario::rate(std::size_t workload) const {
+  const WorkloadSettings& settings = base_.workloads[workload];
+  return ArrivalProcess(settings.arrivals, settings.start, settings.stop).expected() /
+         seconds(settings.stop - settings.start) / simulated_fraction(base_);
+}
+
+std::uint64_t LoadedScenario::sessions(std::size_t workload, double factor) const {
+  const WorkloadSettings& settings = base_.workloads[workload];
+  if (!std::holds_alternative<ClosedLoop>(settings.arrivals)) return 0;
+  const Json& full = base_.as_run["workloads"][settings.name]["sessions"];
+  return scaled_count(full.is_number() ? full.get<double>() : settings.sessions, factor);
+}
+
+std::vector<std::string> LoadedScenario::notes() const {
+  std::vector<std::string> notes;
+  for (std::size_t i = 0; i < base_.workloads.size(); ++i) {
+    const WorkloadSettings& workload = base_.workloads[i];
+    const auto note = [&](const char* text) { notes.push_back(workload.name + ": " + text); };
+    if (std::ranges::count(varied_, i) == 0) {
+      note("stays as in the scenario, and is not counted in the load");
+      continue;
+    }
+    if (has_operation_limit(workload)) note("max_operations is lifted");
+    if (std::holds_alternative<TraceArrivals>(workload.arrivals)) {
+      note("the trace is sampled, or its requests are repeated within half a second");
+    }
+    if (std::holds_alternative<BurstArrivals>(workload.arrivals) ||
+        std::holds_alternative<DiurnalArrivals>(workload.arrivals)) {
+      note("its load is the mean over the run, and its peaks grow in proportion");
+    }
+  }
+  return notes;
+}
+
+}  // namespace faultline::capacity

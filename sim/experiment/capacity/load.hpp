@@ -1,0 +1,52 @@
+// A scenario at a multiple of its own load. Unlike --scale (scale_load.hpp), this leaves keys and
+// services as they are.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/reader/document.hpp"
+#include "sim/scenario/reader/scenario.hpp"
+
+namespace faultline::capacity {
+
+/// Multiplies the rates of open-loop workloads and the sessions of closed loops, and samples or
+/// repeats the requests of traces. Workloads that only listen stay as they are.
+class LoadedScenario {
+ public:
+  /// `base` was read from `document`, whose paths are relative to `folder`. `workloads` are those
+  /// to multiply; empty: all. Throws BadInput.
+  LoadedScenario(Document document, Scenario base, const Registry& registry, std::string folder,
+                 const std::vector<std::string>& workloads);
+
+  const Scenario& base() const { return base_; }
+  /// The positions of the workloads that are multiplied.
+  const std::vector<std::size_t>& varied() const { return varied_; }
+  /// Throws BadInput.
+  Scenario at(double factor) const;
+  /// Whether two factors give the same scenario, as they may where sessions are rounded.
+  bool same(double factor, double other) const { return settings(factor) == settings(other); }
+  /// The largest factor that a scenario can state.
+  double max_factor() const;
+  /// The mean requests a second of a workload while it is active, at full size; 0 of a closed loop.
+  double rate(std::size_t workload) const;
+  /// The sessions of a closed loop at full size; 0 of any other workload.
+  std::uint64_t sessions(std::size_t workload, double factor) const;
+  /// What a reader should know about how the load is changed.
+  std::vector<std::string> notes() const;
+
+ private:
+  /// Values by JSON pointer.
+  Json settings(double factor) const;
+
+  Document document_;
+  Scenario base_;
+  const Registry& registry_;
+  std::string folder_;
+  std::vector<std::size_t> varied_;
+};
+
+/// The fraction of the full size that is simulated.
+double simulated_fraction(const Scenario& scenario);
+
+}  // namespace faultline::capacity

@@ -1,0 +1,172 @@
+#include "sim/experiment/capacity/measurement.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/jobs/watchdog.hpp"
+#include "sim/experiment/trials/trials.hpp"
+#include "sim/run/result/service_usage.hpp"
+#include "sim/run/result/usage_figures.hpp"
+#include "sim/run/result/write.hpp"
+
+namespace faultline::capacity {
+namespace {
+
+/// A result names only the busiest resource; the next bottleneck is among the others.
+Json resources_in_use(const Run& run, const Json& result, std::size_t phase) {
+  constexpr std::array<const char*, all_resources.size()> names{"cpu", "disk", "network",
+                                                                "threads"};
+  const auto& services = run.scenario().services;
+  Json all = Json::array();
+  for (std::size_t service = 0; service < services.size(); ++service) {
+    const ServiceLoad& loads = run.recorder().service_usage().load(phase, service);
+    for (std::size_t resource = 0; resource < loads.size(); ++resource) {
+      const ResourceLoad& load = loads[resource];
+      if (load.peak <= 0) continue;
+      Json others = Json::array();
+      for (const std::size_t other : load.shared_with) others.push_back(services[other].name);
+      all.push_back({{"of", services[service].name},
+                     {"resource", names[resource]},
+                     {"utilisation", load.peak},
+                     {"on", load.at_peak},
+                     {"out_of", load.places},
+                     {"shared_with", others},
+                     {"waits_for_calls", false}});
+    }
+  }
+  for (const auto& [name, link] : result["links"].items()) {
+    const double used = number_at(link, {"phases", phase_name(run, phase), "utilisation"});
+    if (used > 0) all.push_back({{"of", name}, {"resource", "link"}, {"utilisation", used}});
+  }
+  return all;
+}
+
+int simulate_into(const Scenario& scenario, const std::string& folder) {
+  WatchedRun watched(scenario);
+  const Run& run = watched.simulate();
+  const Json result = analyse(run).result;
+  Json kept;
+  for (const char* kind : {"workloads", "services"}) {
+    for (const auto& [name, subject] : result[kind].items()) {
+      kept[kind][name]["phases"] = subject["phases"];
+    }
+  }
+  for (const char* key : {"expectations", "cost"}) {
+    if (result.contains(key)) kept[key] = result[key];
+  }
+  for (std::size_t phase = 0; phase <= run.phases().size(); ++phase) {
+    kept["resources"][phase_name(run, phase)] = resources_in_use(run, result, phase);
+  }
+  prepare_folder(folder);
+  write_json(folder + "/result.json", kept);
+  return exit_ok;
+}
+
+}  // namespace
+
+double Measurement::utilisation(const std::string& phase) const {
+  double highest = 0;
+  for (const Json& resource : member_at(result, {"resources", phase})) {
+    highest = std::max(highest, resource["utilisation"].get<double>());
+  }
+  return highest;
+}
+
+std::string normal_phase(const LoadedScenario& scenario, const Measurement& run) {
+  const bool active = std::ranges::all_of(scenario.varied(), [&](std::size_t i) {
+    const std::string& name = scenario.base().workloads[i].name;
+    return baseline_phase(member_at(run.result, {"workloads", name, "phases"})) == "before";
+  });
+  return active ? "before" : "all";
+}
+
+const Measurement* Runner::find(const Probe& probe) const {
+  const auto found = std::ranges::find_if(done_, [&](const Measurement& each) {
+    return each.trial == probe.trial && each.factor == probe.factor;
+  });
+  return found == done_.end() ? nullptr : &*found;
+}
+
+void Runner::add(const Probe& probe, Json result) {
+  Measurement run{probe, 0, std::move(result)};
+  const std::string phase = normal_phase(scenario_, run);
+  for (const std::size_t i : scenario_.varied()) {
+    const std::string& name = scenario_.base().workloads[i].name;
+    run.load += scenario_.sessions(i, 1) > 0
+                    ? number_at(run.result, {"workloads", name, "phases", phase, "throughput"})
+                    : probe.factor * scenario_.rate(i);
+  }
+  done_.push_back(std::move(run));
+}
+
+std::vector<const Measurement*> Runner::measure(const std::vector<Probe>& probes) {
+  std::vector<Probe> open;
+  std::vector<Scenario> scenarios;
+  for (const Probe& probe : probes) {
+    if (find(probe) != nullptr) continue;
+    const auto twin = std::ranges::find_if(done_, [&](const Measurement& each) {
+      return each.trial == probe.trial && scenario_.same(each.factor, probe.factor);
+    });
+    if (twin != done_.end()) {
+      add(probe, twin->result);
+      continue;
+    }
+    open.push_back(probe);
+    scenarios.push_back(
+        with_seed(scenario_.at(probe.factor), seed_of_trial(scenario_.base().seed, probe.trial)));
+  }
+  if (!open.empty()) {
+    const auto bar =
+        progress_.stage(fmt::format("{}, run {} at {} times its load", scenario_.base().name,
+                                    simulated_ + 1, wording::rounded(open.front().factor)));
+    bar->count_runs(0, open.size());
+    const auto folder = [&](std::uint64_t i) { return fmt::format("{}/{}", scratch_.path(), i); };
+    const std::size_t before = simulated_;
+    std::size_t next = 0;
+    int status = exit_ok;
+    run_in_processes(
+        {jobs_, [&] { return next < open.size() ? std::optional(next++) : std::nullopt; },
+         [&](std::uint64_t i) { return simulate_into(scenarios[i], folder(i)); },
+         [&](std::uint64_t i, const ProcessEnd& end) {
+           status = std::max(status, end.status);
+           if (end.status == exit_ok) {
+             add(open[i], read_result(folder(i)));
+             bar->show(static_cast<double>(++simulated_ - before) /
+                       static_cast<double>(open.size()));
+           } else if (end.status != exit_interrupted) {
+             progress_.warn(fmt::format(
+                 "the run at {} times the scenario's load did not finish: {}",
+                 wording::rounded(open[i].factor),
+                 end.status == exit_bad_input ? "see above (--max-load keeps the search below it)"
+                                              : words_of(end)));
+           }
+           return status == exit_ok;
+         }},
+        progress_);
+    if (simulated_ - before < open.size()) {
+      throw Stopped{interrupted() ? exit_interrupted : std::max<int>(status, exit_bad_input)};
+    }
+  }
+  std::vector<const Measurement*> all;
+  all.reserve(probes.size());
+  for (const Probe& probe : probes) all.push_back(find(probe));
+  return all;
+}
+
+std::vector<const Measurement*> Runner::of_trial(std::size_t trial) const {
+  std::vector<const Measurement*> runs;
+  for (const Measurement& run : done_) {
+    if (run.trial == trial) runs.push_back(&run);
+  }
+  std::ranges::sort(runs, {}, &Measurement::factor);
+  return runs;
+}
+
+}  // namespace faultline::capacity

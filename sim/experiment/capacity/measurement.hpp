@@ -1,0 +1,62 @@
+// One run of a capacity search, and the process pool that makes them.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "sim/experiment/capacity/load.hpp"
+#include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/jobs/progress.hpp"
+
+namespace faultline::capacity {
+
+struct Probe {
+  std::size_t trial = 1;  ///< counts from 1, as in seed_of_trial()
+  double factor = 1;      ///< of the scenario's load
+};
+
+struct Measurement : Probe {
+  /// Requests a second of the varied workloads: offered by open loops, reached by closed ones.
+  double load = 0;
+  /// The metrics of result.json, its "expectations" and "cost", and "resources": by phase, all that
+  /// was in use, as in "bottlenecks".
+  Json result;
+
+  /// The utilisation of the busiest resource.
+  double utilisation(const std::string& phase) const;
+};
+
+/// The phase before the first fault, if every varied workload is active in it; else "all".
+std::string normal_phase(const LoadedScenario& scenario, const Measurement& run);
+
+/// A run did not finish; the reason has been reported.
+struct Stopped {
+  int status;
+};
+
+class Runner {
+ public:
+  Runner(const LoadedScenario& scenario, std::size_t jobs, Progress& progress)
+      : scenario_(scenario), jobs_(jobs), progress_(progress) {}
+
+  /// In the order of `probes`. Throws Stopped, and keeps the runs that have finished.
+  std::vector<const Measurement*> measure(const std::vector<Probe>& probes);
+  const Measurement& measure_one(const Probe& probe) { return *measure({probe}).front(); }
+  /// The runs of a trial, by ascending load.
+  std::vector<const Measurement*> of_trial(std::size_t trial) const;
+  std::size_t simulated() const { return simulated_; }
+
+ private:
+  const Measurement* find(const Probe& probe) const;
+  void add(const Probe& probe, Json result);
+
+  const LoadedScenario& scenario_;
+  std::size_t jobs_;
+  Progress& progress_;
+  ScratchFolder scratch_;
+  std::deque<Measurement> done_;
+  std::size_t simulated_ = 0;
+};
+
+}  // namespace faultline::capacity

@@ -1,0 +1,196 @@
+#include "sim/experiment/capacity/objectives.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "sim/core/text.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/sweep/frontier.hpp"
+#include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+namespace faultline::capacity {
+namespace {
+
+constexpr double default_availability = 0.999;
+constexpr double default_slowdown = 10;
+/// A run of finite length cannot tell a queue that is busier from one that grows for ever.
+constexpr double max_utilisation = 0.99;
+
+const ServiceSettings* service_named(const Scenario& scenario, const std::string& name) {
+  const auto found = std::ranges::find(scenario.services, name, &ServiceSettings::name);
+  return found == scenario.services.end() ? nullptr : &*found;
+}
+
+/// Which direction of a metric is an improvement, whatever the load.
+MetricStyle::Better direction_of(const Expectation& expectation, const ServiceSettings* service) {
+  using Better = MetricStyle::Better;
+  const std::string& metric = expectation.metric;
+  const Unit unit = unit_of_metric(metric, service);
+  if (metric.ends_with("availability") || metric.ends_with("hit_ratio")) return Better::more;
+  if (service != nullptr) {
+    for (const auto& [name, style] : service->model->figures(service->parameters.get()).styles()) {
+      if (name != metric || style.better == Better::neither) continue;
+      // Totals and rates of useful work rise with the load.
+      return style.better == Better::more && unit != Unit::fraction ? Better::neither
+                                                                    : style.better;
+    }
+  }
+  const bool never = unit == Unit::none && expectation.below && *expectation.below <= 1;
+  const bool share = unit == Unit::fraction && metric != "latency_share";
+  return never || share || unit == Unit::duration || metric == "attempts" ? Better::less
+                                                                          : Better::neither;
+}
+
+/// Empty if the expectation is an objective.
+std::string why_set_aside(const Expectation& expectation, const ServiceSettings* service) {
+  if (!expectation.check.empty()) {
+    return expectation.verdict == "valid" ? "" : "expects a violation";
+  }
+  if (expectation.metric.starts_with("cost.")) return "a budget for one load";
+  if (expectation.below && expectation.above) return "a range describes one load";
+  const MetricStyle::Better better = direction_of(expectation, service);
+  if (better == MetricStyle::Better::neither) return "describes one load";
+  const bool wanted = (better == MetricStyle::Better::less) == expectation.below.has_value();
+  return wanted ? "" : "expects a bad value";
+}
+
+Objective objective_of(const FrontierBound& bound, Objective::Source source) {
+  const auto steps = steps_of(bound.figure.pointer).value_or(std::vector<std::string>{});
+  const auto phases = std::ranges::find(steps, "phases");
+  return {.text = bound.text,
+          .source = source,
+          .metric = bound.figure.metric,
+          .pointer = bound.figure.pointer,
+          .expectation = std::nullopt,
+          .phase = steps.end() - phases > 1 ? phases[1] : "all",
+          .unit = bound.figure.unit,
+          .below = bound.below,
+          .bound = bound.bound};
+}
+
+/// A default objective on a metric, still without its bound.
+Objective default_on(const char* kind, const std::string& subject, const std::string& phase,
+                     const std::string& metric) {
+  std::string path = metric;
+  std::ranges::replace(path, '.', '/');
+  Objective objective;
+  objective.text = fmt::format("{} of {}{}", metric, subject, phase == "all" ? "" : ", " + phase);
+  objective.metric = metric;
+  objective.pointer =
+      (Json::json_pointer() / kind / subject / "phases" / phase).to_string() + "/" + path;
+  objective.phase = phase;
+  objective.unit = unit_of_metric(metric);
+  return objective;
+}
+
+}  // namespace
+
+Json Objective::value(const Measurement& run) const {
+  if (expectation) return run.result["expectations"][*expectation]["value"];
+  if (is_stability()) return std::max(run.utilisation(phase), run.utilisation("all"));
+  const Json::json_pointer at(pointer);
+  return run.result.contains(at) ? run.result[at] : Json();
+}
+
+bool Objective::met(const Measurement& run) const {
+  const Json found = value(run);
+  // A checker that gives up has found nothing wrong with the system.
+  if (metric.empty()) return found != "invalid";
+  if (expectation) return run.result["expectations"][*expectation]["met"].get<bool>();
+  // Under another seed, random faults may leave no phase before them.
+  if (!found.is_number()) return source == Source::by_default;
+  return below ? found.get<double>() < bound : found.get<double>() > bound;
+}
+
+bool Objectives::met(const Measurement& run) const {
+  return std::ranges::all_of(used, [&](const Objective& each) { return each.met(run); });
+}
+
+Objectives stated_objectives(const Scenario& scenario, const std::vector<std::string>& where) {
+  Objectives objectives;
+  for (const std::string& text : where) {
+    try {
+      objectives.used.push_back(
+          objective_of(read_frontier_bound(text, scenario), Objective::Source::where));
+    } catch (const BadValue& error) {
+      refuse(fmt::format("--where \"{}\"", text), error.what());
+    }
+  }
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const Expectation& expectation = scenario.expectations[i];
+    const ServiceSettings* service = service_named(scenario, expectation.of);
+    const std::string why =
+        where.empty() ? why_set_aside(expectation, service) : "replaced by --where";
+    if (!why.empty()) {
+      objectives.set_aside.push_back({expectation.text, why});
+      continue;
+    }
+    objectives.used.push_back({.text = expectation.text,
+                               .source = Objective::Source::expect,
+                               .metric = expectation.metric,
+                               .pointer = {},
+                               .expectation = i,
+                               .phase = expectation.phase,
+                               .unit = unit_of_metric(expectation.metric, service),
+                               .below = expectation.below.has_value(),
+                               .bound = expectation.below.value_or(expectation.above.value_or(0))});
+  }
+  return objectives;
+}
+
+void add_default_objectives(Objectives& objectives, const LoadedScenario& scenario,
+                            const Measurement& light) {
+  const Scenario& base = scenario.base();
+  const std::string phase = normal_phase(scenario, light);
+  std::vector<Objective>& used = objectives.used;
+  const bool times_stated =
+      std::ranges::any_of(used, [](const Objective& each) { return each.unit == Unit::duration; });
+  const auto add_latency = [&](Objective objective) {
+    const Json unloaded = objective.value(light);
+    if (times_stated || !unloaded.is_number() || unloaded == 0) return;
+    objective.unit = Unit::duration;
+    objective.bound = default_slowdown * unloaded.get<double>();
+    objective.text += fmt::format(": below {}, {} times that at light load",
+                                  wording::duration(objective.bound), default_slowdown);
+    used.push_back(std::move(objective));
+  };
+  for (const WorkloadSettings& workload : base.workloads) {
+    if (is_passive(workload)) continue;
+    add_latency(default_on("workloads", workload.name, phase, "latency.p99"));
+    const bool stated = std::ranges::any_of(used, [&](const Objective& each) {
+      return each.metric == "availability" &&
+             (each.expectation
+                  ? base.expectations[*each.expectation].of == workload.name
+                  : each.pointer.starts_with(pointer_to("/workloads", workload.name) + "/"));
+    });
+    Objective success = default_on("workloads", workload.name, phase, "availability");
+    const Json unloaded = success.value(light);
+    if (stated || !unloaded.is_number()) continue;
+    // Failures at light load are not for lack of capacity. Twice as many, and 1 %, are.
+    const double failing = 1 - unloaded.get<double>();
+    const bool relaxed = failing >= 1 - default_availability;
+    success.below = false;
+    success.bound = relaxed ? std::max(0.0, 0.99 - 2 * failing) : default_availability;
+    success.text += fmt::format(": above {:.3g} %", 100 * success.bound);
+    if (relaxed)
+      success.text += fmt::format(", as {} fail at light load", wording::percent(failing));
+    used.push_back(std::move(success));
+  }
+  for (const ServiceSettings& service : base.services) {
+    add_latency(default_on("services", service.name, phase, "end_to_end_p99"));
+  }
+  Objective stable;
+  stable.text = fmt::format("stable queues: every utilisation below {:g} %", 100 * max_utilisation);
+  stable.metric = "utilisation";
+  stable.phase = phase;
+  stable.unit = Unit::fraction;
+  stable.bound = max_utilisation;
+  used.push_back(std::move(stable));
+}
+
+}  // namespace faultline::capacity

@@ -1,0 +1,52 @@
+// What a system must keep for a load to count as within its capacity.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/core/units.hpp"
+#include "sim/experiment/capacity/measurement.hpp"
+
+namespace faultline::capacity {
+
+struct Objective {
+  enum class Source : std::uint8_t { expect, where, by_default };
+
+  std::string text;
+  Source source = Source::by_default;
+  std::string metric;   ///< empty of a check
+  std::string pointer;  ///< into a result; empty of an expectation, and of stable queues
+  std::optional<std::size_t> expectation;
+  std::string phase = "all";
+  Unit unit = Unit::none;
+  bool below = true;
+  double bound = 0;
+
+  /// A number, the verdict of a check, or null.
+  Json value(const Measurement& run) const;
+  bool met(const Measurement& run) const;
+  bool is_stability() const { return pointer.empty() && !expectation; }
+};
+
+struct Objectives {
+  struct SetAside {
+    std::string text;
+    std::string why;
+  };
+  std::vector<Objective> used;
+  std::vector<SetAside> set_aside;
+
+  bool met(const Measurement& run) const;
+};
+
+/// The conditions of `where` (read_frontier_bound), or without any the expectations that are
+/// objectives at every load. Throws BadInput.
+Objectives stated_objectives(const Scenario& scenario, const std::vector<std::string>& where);
+
+/// Adds stable queues; a success rate for each workload without one; and, if no stated objective is
+/// about a time, latencies relative to those of the run `light`.
+void add_default_objectives(Objectives& objectives, const LoadedScenario& scenario,
+                            const Measurement& light);
+
+}  // namespace faultline::capacity

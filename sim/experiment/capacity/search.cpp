@@ -1,0 +1,205 @@
+#include "sim/experiment/capacity/search.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/run/result/service_usage.hpp"
+
+namespace faultline::capacity {
+namespace {
+
+constexpr double resolution = 1.025;  // the ratio of a closed bracket's ends
+constexpr double max_step = 10;
+constexpr double light_utilisation = 0.1;
+constexpr double min_run_operations = 200;  // fewer have no p99
+
+class Search {
+ public:
+  Search(const LoadedScenario& scenario, const SearchOptions& options, Runner& runner,
+         SearchResult& result)
+      : scenario_(scenario), options_(options), runner_(runner), result_(result) {}
+
+  void run() {
+    add_default_objectives(result_.objectives, scenario_, light_run());
+    close_brackets(1, 1);
+    const Bracket first = bracket_of(1);
+    if (first.met == nullptr) return;
+    if (first.missed != nullptr) close_brackets(2, options_.trials);
+    fill_curve(first);
+  }
+
+  /// Of the trials that have begun.
+  std::vector<Bracket> brackets() const {
+    std::vector<Bracket> all;
+    if (result_.objectives.used.empty() || !result_.objectives.used.back().is_stability()) {
+      return all;  // stopped before the objectives were known
+    }
+    for (std::size_t trial = 1; trial <= options_.trials; ++trial) {
+      if (runner_.of_trial(trial).empty()) continue;
+      all.push_back(bracket_of(trial));
+      all.back().closed = !next_factor(trial);
+    }
+    return all;
+  }
+
+ private:
+  /// Runs the scenario's own load, sets the range of the search from it, and lowers the load until
+  /// hardly any request waits.
+  const Measurement& light_run() {
+    double offered = 0;
+    for (const std::size_t i : scenario_.varied()) offered += scenario_.rate(i);
+    const bool capped = options_.max_load && *options_.max_load < offered;
+    const Measurement* run = &runner_.measure_one({1, capped ? *options_.max_load / offered : 1});
+    phase_ = normal_phase(scenario_, *run);
+    double operations = 0;
+    for (const std::size_t i : scenario_.varied()) {
+      const std::string& name = scenario_.base().workloads[i].name;
+      operations += number_at(run->result, {"workloads", name, "phases", "all", "operations"});
+    }
+    operations = std::max(1.0, operations * simulated_fraction(scenario_.base())) / run->factor;
+    ceiling_ = options_.max_load && run->load > 0 ? *options_.max_load / run->load * run->factor
+                                                  : std::max(4.0, max_run_operations / operations);
+    ceiling_ = std::min(ceiling_, scenario_.max_factor());
+    floor_ = std::min(run->factor, min_run_operations / operations);
+    // Always lower it once: a lock or a rate limit may be saturated and show in no utilisation.
+    for (double last = 2; run->factor > floor_;) {
+      const double used = run->utilisation(phase_);
+      if (last < 2 && (used < 2 * light_utilisation || used > 0.8 * last) && used < saturation &&
+          !drops_requests(*run)) {
+        break;
+      }
+      last = std::min(used, 1.0);
+      const double share = std::min(0.25, light_utilisation / std::max(used, light_utilisation));
+      run = &runner_.measure_one({1, std::max(floor_, run->factor * share)});
+    }
+    return *run;
+  }
+
+  bool drops_requests(const Measurement& run) const {
+    return std::ranges::any_of(run.result["workloads"], [&](const Json& workload) {
+      return number_at(workload, {"phases", phase_, "availability"}) < 0.999;
+    });
+  }
+
+  /// An objective may be missed at a lower load, too, as when a cache stays cold.
+  Bracket bracket_of(std::size_t trial) const {
+    Bracket bracket;
+    for (const Measurement* run : runner_.of_trial(trial)) {
+      if (result_.objectives.met(*run)) {
+        bracket = {run, nullptr};
+      } else if (bracket.missed == nullptr) {
+        bracket.missed = run;
+      }
+    }
+    return bracket;
+  }
+
+  /// Where the first trial goes from a load that meets the objectives: to just below the predicted
+  /// saturation, then just above it, and further each time the prediction proves too low.
+  double predicted_step(const Measurement& met) const {
+    const double used = met.utilisation(phase_);
+    if (used < 0.75) return 0.88 / std::max(used, 0.88 / max_step);
+    const auto near = std::ranges::count_if(runner_.of_trial(1), [&](const Measurement* run) {
+      return run->factor < met.factor && run->utilisation(phase_) >= 0.75;
+    });
+    return std::max(1.01 / used, std::pow(resolution, std::exp2(static_cast<double>(near))));
+  }
+
+  /// For a first trial in which no load has met the objectives yet.
+  std::optional<double> untried_factor() const {
+    const auto runs = runner_.of_trial(1);
+    const Measurement& lightest = *runs.front();
+    if (lightest.factor > floor_) return std::max(floor_, lightest.factor / max_step);
+    for (auto run = runs.rbegin(); run != runs.rend(); ++run) {
+      const double used = (*run)->utilisation(phase_);
+      if (used <= 0 || used >= saturation) continue;
+      // Only more load helps a lower bound, such as one on throughput or on a hit ratio.
+      const bool helps = std::ranges::all_of(result_.objectives.used, [&](const Objective& each) {
+        return each.met(**run) || (!each.below && !each.metric.ends_with("availability"));
+      });
+      const double higher = std::min(ceiling_, (*run)->factor * std::min(max_step, 0.7 / used));
+      const double tried = nearest_run(runs, higher).factor;
+      if (helps && std::max(tried / higher, higher / tried) > 1.2) return higher;
+      break;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<double> next_factor(std::size_t trial) const {
+    const auto runs = runner_.of_trial(trial);
+    if (runs.empty()) return bracket_of(1).met->factor;
+    const auto [met, missed, closed] = bracket_of(trial);
+    const double step =
+        std::min(max_step, std::pow(resolution, std::exp2(static_cast<double>(runs.size() - 1))));
+    if (met == nullptr) {
+      if (trial == 1) return untried_factor();
+      if (missed->factor <= floor_) return std::nullopt;
+      return std::max(floor_, missed->factor / step);
+    }
+    const double up = met->factor * std::min(max_step, trial == 1 ? predicted_step(*met) : step);
+    if (missed == nullptr) {
+      return met->factor < ceiling_ ? std::optional(std::min(ceiling_, up)) : std::nullopt;
+    }
+    if (missed->factor <= met->factor * resolution * 1.001) return std::nullopt;
+    const bool follows_prediction =
+        trial == 1 && up * 1.05 < missed->factor && missed->utilisation(phase_) >= saturation;
+    return follows_prediction ? up : std::sqrt(met->factor * missed->factor);
+  }
+
+  /// The trials advance in rounds, so that the result does not depend on the number of jobs.
+  void close_brackets(std::size_t first, std::size_t last) {
+    while (true) {
+      std::vector<Probe> probes;
+      for (std::size_t trial = first; trial <= last; ++trial) {
+        if (const auto factor = next_factor(trial)) probes.push_back({trial, *factor});
+      }
+      if (probes.empty()) return;
+      runner_.measure(probes);
+    }
+  }
+
+  /// Adds the points that the curve of latency against throughput still lacks.
+  void fill_curve(const Bracket& first) {
+    const auto runs = runner_.of_trial(1);
+    std::vector<Probe> probes;
+    for (const double share : {0.25, 0.5, 0.75}) {
+      const double factor = share * first.met->factor;
+      const double gap = std::abs(nearest_run(runs, factor).factor - factor) / first.met->factor;
+      if (gap > 0.08 && factor > floor_) probes.push_back({1, factor});
+    }
+    runner_.measure(probes);
+  }
+
+  const LoadedScenario& scenario_;
+  const SearchOptions& options_;
+  Runner& runner_;
+  SearchResult& result_;
+  std::string phase_ = "all";
+  double floor_ = 1;  ///< the factors between which it searches
+  double ceiling_ = 1;
+};
+
+}  // namespace
+
+const Measurement& nearest_run(const std::vector<const Measurement*>& runs, double factor) {
+  return *std::ranges::min(runs, {}, [&](const Measurement* run) {
+    return std::max(run->factor / factor, factor / run->factor);
+  });
+}
+
+SearchResult search(const LoadedScenario& scenario, Objectives objectives,
+                    const SearchOptions& options, Runner& runner) {
+  SearchResult result{std::move(objectives), {}, exit_ok};
+  Search searching(scenario, options, runner, result);
+  try {
+    searching.run();
+  } catch (const Stopped& stopped) {
+    result.status = stopped.status;
+  }
+  result.brackets = searching.brackets();
+  return result;
+}
+
+}  // namespace faultline::capacity

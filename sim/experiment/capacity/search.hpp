@@ -1,0 +1,43 @@
+// The highest load that meets some objectives.
+//
+// Each trial has a seed of its own, and brackets the load at which its runs begin to miss an
+// objective. The first starts from the utilisation law's prediction, and the others from the first
+// one's bracket. The trials' limits are independent, so their spread gives the interval.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "sim/experiment/capacity/objectives.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+
+namespace faultline::capacity {
+
+struct SearchOptions {
+  std::size_t trials = 3;
+  std::optional<double> max_load;  ///< requests a second
+};
+
+/// Without `max_load`, the load rises until a run has this many operations.
+inline constexpr double max_run_operations = 10e6;
+
+/// The limit of one trial lies between two runs.
+struct Bracket {
+  const Measurement* met = nullptr;     ///< the highest load that meets all objectives
+  const Measurement* missed = nullptr;  ///< the next higher one
+  bool closed = false;                  ///< the search for it has ended
+};
+
+struct SearchResult {
+  Objectives objectives;
+  std::vector<Bracket> brackets;  ///< by trial; they point into the runner
+  int status = exit_ok;           ///< of the run that stopped the search, if one did
+};
+
+SearchResult search(const LoadedScenario& scenario, Objectives objectives,
+                    const SearchOptions& options, Runner& runner);
+
+/// The run whose load is nearest to `factor`, by ratio. Precondition: there are runs.
+const Measurement& nearest_run(const std::vector<const Measurement*>& runs, double factor);
+
+}  // namespace faultline::capacity

@@ -1,0 +1,360 @@
+#include "sim/experiment/capacity/summary.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "sim/core/statistics/interval.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+#include "sim/run/result/result.hpp"
+#include "sim/scenario/reader/scale_down.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+namespace faultline::capacity {
+namespace {
+
+/// A service that is less busy than this at capacity says little about where it would saturate.
+constexpr double min_ranked_utilisation = 0.01;
+
+/// The objective that is missed first within a bracket, and how far into the bracket, from 0 to 1.
+struct Crossing {
+  std::size_t objective = 0;
+  double position = 1;
+};
+
+Crossing crossing_of(const Bracket& bracket, const Objectives& objectives) {
+  std::optional<Crossing> first;
+  for (std::size_t i = 0; i < objectives.used.size(); ++i) {
+    const Objective& objective = objectives.used[i];
+    if (objective.met(*bracket.missed)) continue;
+    const Json from = bracket.met != nullptr ? objective.value(*bracket.met) : Json();
+    const Json to = objective.value(*bracket.missed);
+    double position = 0;
+    if (from.is_number() && to.is_number() && from != to) {
+      position = (objective.bound - from.get<double>()) / (to.get<double>() - from.get<double>());
+    }
+    position = std::clamp(position, 0.0, 1.0);
+    if (!first || position < first->position) first = Crossing{i, position};
+  }
+  return first.value_or(Crossing{});
+}
+
+std::string rate_text(double rate) { return wording::rounded(rate) + " requests/s"; }
+
+class Summary {
+ public:
+  Summary(const LoadedScenario& scenario, const SearchResult& found, const Runner& runner)
+      : scenario_(scenario),
+        found_(found),
+        runner_(runner),
+        first_(found.brackets.front()),
+        runs_(runner.of_trial(1)),
+        phase_(normal_phase(scenario, *runs_.back())) {
+    if (first_.missed == nullptr) return;
+    limit_ = crossing_of(first_, found.objectives).objective;
+    const std::string& phase = found.objectives.used[*limit_].phase;
+    if (runs_.front()->result["resources"].contains(phase)) phase_ = phase;
+  }
+
+  Json json() const {
+    const Scenario& base = scenario_.base();
+    Json json = {{"faultline", version},
+                 {"scenario", base.name},
+                 {"seed", base.seed},
+                 {"outcome", outcome()},
+                 {"confidence", usual_confidence},
+                 {"runs", runner_.simulated()},
+                 {"phase", phase_},
+                 {"capacity", estimate()},
+                 {"limited_by", or_null(limit_)},
+                 {"bottlenecks", bottlenecks()},
+                 {"objectives", objectives()},
+                 {"set_aside", Json::array()},
+                 {"curve", curve()}};
+    for (const auto& [text, why] : found_.objectives.set_aside) {
+      json["set_aside"].push_back({{"text", text}, {"why", why}});
+    }
+    if (const Json bill = cost(); !bill.is_null()) json["cost"] = bill;
+    if (base.scaled) json["extrapolation"] = extrapolation_of(base);
+    json["findings"] = findings(json);
+    json["notes"] = notes();
+    json["as_run"] = base.as_run;
+    return json;
+  }
+
+ private:
+  std::string outcome() const {
+    if (!first_.closed) return "incomplete";
+    if (first_.met == nullptr) return "none";
+    return first_.missed == nullptr ? "at_least" : "found";
+  }
+
+  /// The mean of the trials' limits. Its interval covers their spread and their brackets.
+  Json estimate() const {
+    if (first_.met == nullptr) return nullptr;
+    std::vector<double> loads;
+    std::vector<double> factors;
+    double bracket_low = 0;
+    double bracket_high = 0;
+    bool bounded = true;
+    for (const Bracket& bracket : found_.brackets) {
+      if (!bracket.closed && !loads.empty()) continue;
+      const Probe none{1, 0};
+      const Probe& from = bracket.met != nullptr ? *bracket.met : none;
+      const double low = bracket.met != nullptr ? bracket.met->load : 0;
+      const Measurement& to = bracket.missed != nullptr ? *bracket.missed : *bracket.met;
+      const double high = std::max(low, to.load);
+      const bool between = bracket.closed && bracket.missed != nullptr;
+      const double position = between ? crossing_of(bracket, found_.objectives).position : 0;
+      loads.push_back(low + position * (high - low));
+      factors.push_back(from.factor + position * (to.factor - from.factor));
+      bracket_low += low;
+      bracket_high += high;
+      bounded = bounded && bracket.missed != nullptr;
+    }
+    const auto trials = static_cast<double>(loads.size());
+    const Estimate load = mean_interval(loads);
+    const double spread = loads.size() > 1 ? load.half_width() : 0;
+    const double factor = mean_interval(factors).value;
+    const double high = std::max(load.value + spread, bracket_high / trials);
+    Json json = {{"value", load.value},
+                 {"low", std::max(0.0, std::min(load.value - spread, bracket_low / trials))},
+                 {"high", bounded ? Json(high) : Json()},
+                 {"trials", loads.size()},
+                 {"factor", factor}};
+    for (const std::size_t i : scenario_.varied()) {
+      // Between two numbers of sessions, only the lower one is known to meet the objectives.
+      const std::uint64_t sessions = scenario_.sessions(i, std::min(factor, first_.met->factor));
+      json["workloads"][scenario_.base().workloads[i].name] =
+          sessions > 0 ? Json{{"sessions", sessions}} : Json{{"rate", factor * scenario_.rate(i)}};
+    }
+    return json;
+  }
+
+  /// The utilisation that a resource's own demand accounts for at capacity. Threads that wait for a
+  /// busy upstream are busier than that, so theirs is projected from a lighter run.
+  double own_utilisation(const Json& resource) const {
+    const auto used = resource["utilisation"].get<double>();
+    const auto& services = scenario_.base().services;
+    const auto service =
+        std::ranges::find(services, resource["of"].get<std::string>(), &ServiceSettings::name);
+    if (resource["resource"] != "threads" || service->upstreams.empty()) return used;
+    const Measurement& lighter = nearest_run(runs_, first_.met->factor / 4);
+    for (const Json& same : member_at(lighter.result, {"resources", phase_})) {
+      if (same["of"] != resource["of"] || same["resource"] != "threads") continue;
+      return std::min(used, same["utilisation"].get<double>() * first_.met->load / lighter.load);
+    }
+    return used;
+  }
+
+  /// The busiest resource of each service and link at capacity, in the order of saturation.
+  Json bottlenecks() const {
+    Json ranked = Json::array();
+    if (first_.met == nullptr) return ranked;
+    std::vector<Json> all;
+    for (Json resource : member_at(first_.met->result, {"resources", phase_})) {
+      const double used = own_utilisation(resource);
+      if (!(used >= min_ranked_utilisation)) continue;
+      resource["saturates_at"] = first_.met->load / used;  // the utilisation law
+      all.push_back(std::move(resource));
+    }
+    // A pool that is only as busy as the cores under it is not the limit.
+    std::ranges::stable_sort(all, {}, [](const Json& each) {
+      return each["saturates_at"].get<double>() * (each["resource"] == "threads" ? 1.05 : 1);
+    });
+    for (const Json& resource : all) {
+      const auto same = [&](const Json& each) { return each["of"] == resource["of"]; };
+      if (std::ranges::none_of(ranked, same)) ranked.push_back(resource);
+    }
+    return ranked;
+  }
+
+  Json objectives() const {
+    constexpr std::array sources{"expect", "--where", "default"};
+    Json all = Json::array();
+    for (const Objective& objective : found_.objectives.used) {
+      const Measurement& run = first_.met != nullptr ? *first_.met : *first_.missed;
+      all.push_back({{"text", objective.text},
+                     {"source", sources.at(static_cast<std::size_t>(objective.source))},
+                     {"metric", objective.metric},
+                     {"unit", name_of(objective.unit)},
+                     {"bound", objective.metric.empty() ? Json() : Json(objective.bound)},
+                     {"value", objective.value(run)},
+                     {"met", objective.met(run)}});
+    }
+    return all;
+  }
+
+  Json point_of(const Measurement& run) const {
+    Json point = {{"factor", run.factor},
+                  {"load", run.load},
+                  {"goodput", 0.0},
+                  {"utilisation", run.utilisation(phase_)},
+                  {"workloads", Json::object()},
+                  {"values", Json::array()},
+                  {"missed", Json::array()}};
+    for (const std::size_t i : scenario_.varied()) {
+      const std::string& name = scenario_.base().workloads[i].name;
+      const Json& metrics = member_at(run.result, {"workloads", name, "phases", phase_});
+      if (!metrics.is_object()) continue;
+      point["goodput"] = point["goodput"].get<double>() + number_at(metrics, {"goodput"});
+      point["workloads"][name] = {{"p50", member_at(metrics, {"latency", "p50"})},
+                                  {"p99", member_at(metrics, {"latency", "p99"})},
+                                  {"availability", member_at(metrics, {"availability"})}};
+    }
+    for (const Objective& objective : found_.objectives.used) {
+      if (!objective.met(run)) point["missed"].push_back(point["values"].size());
+      point["values"].push_back(objective.value(run));
+    }
+    return point;
+  }
+
+  Json curve() const {
+    Json points = Json::array();
+    const Measurement* last = nullptr;
+    for (const Measurement* run : runs_) {
+      if (last == nullptr || !scenario_.same(last->factor, run->factor)) {
+        points.push_back(point_of(*run));
+      }
+      last = run;
+    }
+    return points;
+  }
+
+  Json cost() const {
+    if (first_.met == nullptr) return nullptr;
+    const Json& bill = member_at(first_.met->result, {"cost"});
+    const Json& metrics = bill.contains("phases") ? member_at(bill, {"phases", "all"}) : bill;
+    if (!member_at(metrics, {"monthly"}).is_number()) return nullptr;
+    return {{"monthly", metrics["monthly"]},
+            {"per_million_requests", member_at(metrics, {"per_million_requests"})},
+            {"currency", member_at(bill, {"currency"})}};
+  }
+
+  std::string headline(const Json& capacity) const {
+    if (capacity.is_null()) {
+      return fmt::format("{} the objectives, down to {}.",
+                         first_.closed ? "No load meets" : "No load so far meets",
+                         rate_text(first_.missed->load));
+    }
+    const auto number = [&](const char* key) { return capacity[key].get<double>(); };
+    const std::string times = wording::rounded(number("factor"), 2) + " times the scenario's load";
+    if (capacity["high"].is_null()) {
+      return fmt::format("Capacity: at least {}, {}.", rate_text(number("value")), times);
+    }
+    return fmt::format("Capacity: {} ({} to {}), {}.", rate_text(number("value")),
+                       wording::rounded(number("low")), wording::rounded(number("high")), times);
+  }
+
+  static std::string of_workloads(const Json& workloads) {
+    std::vector<std::string> parts;
+    for (const auto& [name, load] : workloads.items()) {
+      parts.push_back(fmt::format("{} of {}",
+                                  load.contains("rate")
+                                      ? wording::rounded(load["rate"].get<double>()) + "/s"
+                                      : wording::counted(load["sessions"].get<double>(), "session"),
+                                  name));
+    }
+    return fmt::format("That is {}.", wording::listed(parts));
+  }
+
+  static std::string saturation_text(const Json& bottleneck) {
+    return fmt::format("{} ({}), at about {}", bottleneck["of"].get<std::string>(),
+                       wording::resource_in_use(bottleneck),
+                       wording::rounded(bottleneck["saturates_at"].get<double>()) + "/s");
+  }
+
+  static std::string cost_text(const Json& bill) {
+    const std::string currency =
+        bill["currency"].is_string() ? " " + bill["currency"].get<std::string>() : "";
+    std::string text = fmt::format("Cost at capacity: {}{} a month",
+                                   wording::number(bill["monthly"].get<double>()), currency);
+    if (const Json& unit = bill["per_million_requests"]; unit.is_number()) {
+      text += fmt::format(", {}{} per million requests", wording::rounded(unit.get<double>()),
+                          currency);
+    }
+    return text + ".";
+  }
+
+  std::vector<std::string> findings(const Json& json) const {
+    const Json& capacity = json["capacity"];
+    std::vector<std::string> lines{headline(capacity)};
+    if (capacity.is_null()) {
+      for (const Json& objective : json["objectives"]) {
+        if (objective["met"] == true) continue;
+        lines.push_back(fmt::format("Missed: {} (it is {}).", objective["text"].get<std::string>(),
+                                    value_text(objective, objective["value"])));
+      }
+      return lines;
+    }
+    const Json& workloads = capacity["workloads"];
+    if (workloads.size() > 1 || workloads.front().contains("sessions")) {
+      lines.push_back(of_workloads(workloads));
+    }
+    if (limit_) {
+      lines.push_back(fmt::format("Limited by {}.", found_.objectives.used[*limit_].text));
+    } else if (first_.closed) {
+      lines.emplace_back(
+          "The search ends there: raise --max-load, with a shorter duration or --scale to keep the "
+          "runs small.");
+    }
+    const Json& ranked = json["bottlenecks"];
+    if (limit_ && first_.closed && first_.missed->utilisation(phase_) < 0.5) {
+      lines.emplace_back(
+          "No CPU, disk, link or thread pool is even half busy at that load: look for a lock, a "
+          "rate limit, a connection pool, bursts or a tight objective.");
+    }
+    const std::string when = phase_ == "before" ? "" : wording::phase_clause(phase_);
+    if (!ranked.empty()) {
+      lines.push_back(fmt::format("First to saturate{}{}: {}.", when.empty() ? "" : " ", when,
+                                  saturation_text(ranked[0])));
+    }
+    if (ranked.size() > 1) lines.push_back(fmt::format("Next: {}.", saturation_text(ranked[1])));
+    if (json.contains("cost")) lines.push_back(cost_text(json["cost"]));
+    return lines;
+  }
+
+  std::vector<std::string> notes() const {
+    std::vector<std::string> notes = scenario_.notes();
+    const bool only_before = std::ranges::all_of(found_.objectives.used, [](const Objective& each) {
+      return each.metric.empty() || each.phase == "before";
+    });
+    if (only_before) {
+      notes.emplace_back(
+          "the objectives cover the time before the first fault; --where can name another phase");
+    }
+    if (found_.status != exit_ok) {
+      notes.emplace_back("partial result: the search was stopped before its end");
+    }
+    return notes;
+  }
+
+  const LoadedScenario& scenario_;
+  const SearchResult& found_;
+  const Runner& runner_;
+  const Bracket& first_;
+  std::vector<const Measurement*> runs_;  ///< of the first trial
+  std::string phase_;                     ///< of the curve and the bottlenecks
+  std::optional<std::size_t> limit_;      ///< the objective that the first trial misses first
+};
+
+}  // namespace
+
+std::string value_text(const Json& objective, const Json& value) {
+  if (value.is_string()) return value.get<std::string>();
+  if (!value.is_number()) return "not measured";
+  const auto number = value.get<double>();
+  if (objective["unit"] == "duration") return wording::duration(number);
+  if (objective["unit"] == "fraction") return wording::percent(number);
+  if (objective["unit"] == "size") return wording::bytes(number);
+  return wording::number(number);
+}
+
+Json summarise(const LoadedScenario& scenario, const SearchResult& found, const Runner& runner) {
+  return Summary(scenario, found, runner).json();
+}
+
+}  // namespace faultline::capacity

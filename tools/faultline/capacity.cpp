@@ -1,0 +1,257 @@
+#include "tools/faultline/capacity.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <iostream>
+#include <set>
+#include <utility>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "models/catalog.hpp"
+#include "sim/experiment/capacity/summary.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/findings/wording.hpp"
+#include "sim/experiment/jobs/drawing.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/trials/pilots.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/reader/shared_hosts.hpp"
+
+#include "tools/faultline/browser.hpp"
+#include "tools/faultline/console.hpp"
+#include "tools/faultline/extrapolation_summary.hpp"
+#include "tools/faultline/layout.hpp"
+#include "tools/faultline/run_options.hpp"
+#include "tools/faultline/terminal.hpp"
+#include "tools/faultline/trials.hpp"
+
+namespace faultline {
+namespace capacity {
+namespace {
+
+SearchOptions search_options(const CapacityOptions& options) {
+  constexpr std::int64_t max_trials = 1'000;
+  check_jobs(options.jobs);
+  check_range("--trials", options.trials, max_trials);
+  SearchOptions search;
+  search.trials = static_cast<std::size_t>(options.trials);
+  if (options.max_load.empty()) return search;
+  const std::string place = "--max-load " + options.max_load;
+  try {
+    search.max_load = parse_quantity(options.max_load, Unit::rate);
+  } catch (const BadValue& error) {
+    refuse(place, error.what());
+  }
+  if (search.max_load < 1e-3) refuse(place, "must be at least 0.001/s (for example 50000/s)");
+  return search;
+}
+
+/// The positions of a few points that show the shape of the curve, and the two around the limit.
+std::set<std::size_t> shown_points(const Json& curve) {
+  std::size_t met = 0;
+  for (std::size_t i = 0; i < curve.size(); ++i) {
+    if (curve[i]["missed"].empty()) met = i;
+  }
+  const auto factor = [&](std::size_t i) { return curve[i]["factor"].get<double>(); };
+  std::set<std::size_t> shown{0, met, std::min(met + 1, curve.size() - 1)};
+  for (const double share : {0.25, 0.5, 0.75, 0.9, 1.2}) {
+    const auto gap = [&](std::size_t i) { return std::abs(factor(i) - share * factor(met)); };
+    std::size_t nearest = 0;
+    for (std::size_t i = 0; i < curve.size(); ++i) {
+      if (gap(i) < gap(nearest)) nearest = i;
+    }
+    shown.insert(nearest);
+  }
+  return shown;
+}
+
+/// Of several workloads, the worst.
+std::string worst_cell(const Json& point, const std::string& metric) {
+  std::vector<double> values;
+  for (const Json& workload : point["workloads"]) {
+    if (workload[metric].is_number()) values.push_back(workload[metric].get<double>());
+  }
+  if (values.empty()) return "-";
+  return metric == "availability" ? wording::percent(std::ranges::min(values))
+                                  : wording::duration(std::ranges::max(values));
+}
+
+std::string curve_table(const Json& result) {
+  const Json& curve = result["curve"];
+  const auto phase = result["phase"].get<std::string>();
+  const std::string worst = curve[0]["workloads"].size() > 1 ? "worst " : "";
+  terminal::Table table({phase == "all" ? "load/s" : "load/s, " + phase, "goodput/s", worst + "p50",
+                         worst + "p99", "availability", "utilisation"});
+  table.add_column("objectives", terminal::Table::Align::left);
+  for (const std::size_t i : shown_points(curve)) {
+    const Json& point = curve[i];
+    std::string verdict = "met";
+    if (!point["missed"].empty()) {
+      const bool limits = std::ranges::count(point["missed"], result["limited_by"]) > 0;
+      const auto which = (limits ? result["limited_by"] : point["missed"][0]).get<std::size_t>();
+      const Json& objective = result["objectives"][which];
+      const auto metric = objective["metric"].get<std::string>();
+      const auto text = objective["text"].get<std::string>();
+      verdict =
+          fmt::format("missed: {} {}", metric.empty() ? text.substr(0, text.find(' ')) : metric,
+                      value_text(objective, point["values"][which]));
+    }
+    table.add({"  " + wording::number(point["load"].get<double>()),
+               wording::number(point["goodput"].get<double>()), worst_cell(point, "p50"),
+               worst_cell(point, "p99"), worst_cell(point, "availability"),
+               wording::whole_percent(point["utilisation"].get<double>()), verdict});
+    table.tint(6, point["missed"].empty() ? terminal::Tone::good : terminal::Tone::bad);
+  }
+  return table.text();
+}
+
+std::string objective_lines(const Json& result) {
+  std::string text = "objectives\n";
+  for (const Json& objective : result["objectives"]) {
+    text += layout::wrap(fmt::format("  {:<9}", objective["source"].get<std::string>()),
+                         objective["text"].get<std::string>(), 11);
+  }
+  if (!result["set_aside"].empty()) text += "expectations set aside\n";
+  for (const Json& each : result["set_aside"]) {
+    text += layout::wrap(
+        "  ",
+        fmt::format("{} ({})", each["text"].get<std::string>(), each["why"].get<std::string>()), 4);
+  }
+  return text;
+}
+
+std::string summary_text(const Json& result) {
+  const Json& scaled = member_at(result, {"extrapolation"});
+  std::string text =
+      layout::sentence(result["scenario"].get<std::string>()) + extrapolation_line(scaled) + "\n";
+  terminal::Tone tone = result["capacity"].is_null() ? terminal::Tone::bad : terminal::Tone::strong;
+  for (const Json& finding : result["findings"]) {
+    text += terminal::tinted(layout::sentence(finding.get<std::string>()),
+                             std::exchange(tone, terminal::Tone::plain));
+  }
+  text += "\n" + curve_table(result) + "\n" + objective_lines(result) + "\n";
+  for (const Json& note : result["notes"]) text += layout::sentence(note.get<std::string>());
+  text += extrapolation_caveats(scaled) + wording::counted(result["runs"].get<double>(), "run");
+  if (member_at(result, {"capacity", "high"}).is_number()) {
+    const auto trials = result["capacity"]["trials"].get<std::size_t>();
+    text += trials > 1 ? fmt::format(
+                             "; the range is the 95 % confidence interval of {} trials "
+                             "(--trials narrows it)",
+                             trials)
+                       : "; the range is that of one trial, without run-to-run variation";
+  }
+  return text + "\n";
+}
+
+/// Returns the line that says where the results are.
+std::string write_results(const Json& result, const CapacityOptions& options, bool partial) {
+  std::string folder = options.out;
+  if (partial && std::filesystem::exists(folder + "/capacity.json")) folder += "/partial";
+  const auto write = [&] {
+    prepare_folder(folder);
+    write_json(folder + "/capacity.json", result);
+    std::error_code absent;
+    for (const char* outdated :
+         {"capacity.html", "latency-throughput.svg", "latency-throughput.vl.json"}) {
+      std::filesystem::remove(folder + "/" + outdated, absent);
+    }
+  };
+  if (!try_to_write(write, console())) return "";
+  const bool drawn = !options.no_report && draw_report({folder}, console());
+  return drawn ? fmt::format("\nreport {}/capacity.html\n", folder)
+               : fmt::format("\nresults {}/capacity.json\n", folder);
+}
+
+int find(const CapacityOptions& options) {
+  const SearchOptions limits = search_options(options);
+  Document document = Document::read(options.scenario);
+  apply_overrides(document, options.overrides, options.seed);
+  const std::string folder = folder_of_file(options.scenario);
+  std::vector<Scenario> base{read_scenario(document, registry(), folder)};
+  Objectives objectives = stated_objectives(base.front(), options.where);
+  std::optional<HeldFolder> held;
+  if (!options.out.empty()) held.emplace(options.out);
+  warn_of_files(base);
+  const int settled = find_warmups(base, {options.scenario}, options.jobs, false, console());
+  if (settled != exit_ok) return settled;
+  const LoadedScenario scenario(std::move(document), std::move(base.front()), registry(), folder,
+                                options.workloads);
+  catch_interrupts();
+  Runner runner(scenario, static_cast<std::size_t>(options.jobs), console());
+  const SearchResult found = search(scenario, std::move(objectives), limits, runner);
+  if (found.brackets.empty()) return found.status;
+
+  const Json result = summarise(scenario, found, runner);
+  if (options.json) {
+    print_json(result);
+  } else {
+    fmt::print("{}{}", summary_text(result), shared_host_warnings(scenario.base()));
+  }
+  std::cout.flush();
+  if (!options.out.empty()) {
+    const std::string place = write_results(result, options, found.status != exit_ok);
+    if (!options.json) fmt::print("{}", place);
+  }
+  if (found.status != exit_ok) return found.status;
+  if (result["outcome"] == "none") return exit_unmet;
+  return result["outcome"] == "found" ? exit_ok : exit_undecided;
+}
+
+}  // namespace
+}  // namespace capacity
+
+CLI::App* add_capacity_command(CLI::App& app, CapacityOptions& options) {
+  CLI::App* command = app.add_subcommand(
+      "capacity", "Find the highest load that meets the objectives, and its bottlenecks");
+  command->add_option("SCENARIO", options.scenario, "a scenario file")->required();
+  command
+      ->add_option("--where", options.where,
+                   "an objective instead of the scenario's expectations: METRIC [of WORKLOAD][, "
+                   "PHASE] < VALUE (or >), such as \"latency.p99 < 50ms\" (repeatable)")
+      ->type_name("CONDITION")
+      ->take_all()
+      ->allow_extra_args(false);
+  command
+      ->add_option("--workload", options.workloads,
+                   "vary only this workload's load; by default all in proportion (repeatable)")
+      ->type_name("NAME")
+      ->take_all()
+      ->allow_extra_args(false);
+  command
+      ->add_option("--max-load", options.max_load,
+                   fmt::format("the highest load to try, such as 50000/s; by default that of {:g} "
+                               "million operations in a run",
+                               capacity::max_run_operations / 1e6))
+      ->type_name("RATE");
+  add_override_options(*command, options.overrides, options.seed);
+  command->add_option("--trials", options.trials, "searches with different seeds, for the interval")
+      ->capture_default_str();
+  command->add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
+  command->add_option("--out", options.out, "write capacity.json and the report into this folder")
+      ->type_name("DIR");
+  CLI::Option* const open = command->add_flag(
+      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
+  command->add_flag("--json", options.json, "print capacity.json instead of text");
+  command->add_flag("--no-report", options.no_report, "write capacity.json only")->excludes(open);
+  command->footer(
+      "Without objectives in the scenario: 99.9 % success, and p99 within 10 times that at light "
+      "load.\n"
+      "exit status: 0 found, 1 no load meets the objectives, 2 bad input, 4 no limit found\n"
+      "example: faultline capacity scenarios/scalability/one-server.json --where \"latency.p99 < "
+      "20ms\"");
+  return command;
+}
+
+int capacity_command(CapacityOptions options) {
+  if (!options.open) return capacity::find(options);
+  return run_and_open(
+      options.out, [&] { return capacity::find(options); },
+      [&] { return std::vector{options.out + "/capacity.html"}; });
+}
+
+}  // namespace faultline
