@@ -80,7 +80,8 @@ class Capacity(unittest.TestCase):
 
     def test_two_tiers(self) -> None:
         """Demands of 2 ms and 5 ms saturate at 500/s and 200/s, wherever the search starts."""
-        services = {"app": server("2ms", upstream="db", threads=50), "db": server("5ms")}
+        services = {"app": server("2ms", upstream="db", threads=50, on="here/0"),
+                    "db": server("5ms", on="here/1")}
         for rate in ("10/s", "1000/s"):
             result = self.result(scenario(services, {"constant": rate}, duration="10s"))
             self.assert_capacity(result, 0.99 * 200, 0.025)
@@ -90,11 +91,18 @@ class Capacity(unittest.TestCase):
             self.assertAlmostEqual(first["saturates_at"], 200, delta=2)
             self.assertAlmostEqual(second["saturates_at"], 500, delta=5)
 
+    def test_shared_host(self) -> None:
+        """Demands on one core add up to 7 ms, and nothing is next."""
+        services = {"app": server("2ms", upstream="db", threads=50, on="here/0"),
+                    "db": server("5ms", on="here/0")}
+        [only] = self.result(scenario(services, {"constant": "10/s"}))["bottlenecks"]
+        self.assertAlmostEqual(only["saturates_at"], 1000 / 7, delta=1)
+
     def test_closed_loop(self) -> None:
-        """A session asks every 10 + 85 ms, so nine fit and reach 9 / 95 ms."""
+        """At saturation N sessions wait N x 10 ms - 85 ms, which is below 100 ms up to N = 18."""
         result = self.result(scenario({"app": server("10ms")}, {"closed": {"think": "85ms"}}))
-        self.assertEqual(result["capacity"]["workloads"]["users"], {"sessions": 9})
-        self.assert_capacity(result, 99, 0.05)
+        self.assertEqual(result["capacity"]["workloads"]["users"], {"sessions": 18})
+        self.assertAlmostEqual(result["capacity"]["value"], 100, delta=1)
 
     def test_trace(self) -> None:
         Path("t.csv").write_text("time\n" + "".join(f"{i / 20}\n" for i in range(400)),
@@ -114,7 +122,7 @@ class Capacity(unittest.TestCase):
     def test_faults(self) -> None:
         """At half speed, a request takes 20 ms."""
         content = dd1(faults=[{"label": "heat", "at": "10s", "for": "10s",
-                               "slow": {"target": "app", "factor": 0.5}}])
+                               "slow": {"target": "app/0", "factor": 0.5}}])
         self.assert_capacity(self.result(content), 99, 0.025)
         during = self.result(content, "--where", "latency.p99, during heat < 30ms")
         self.assert_capacity(during, 50, 0.025)
@@ -136,6 +144,15 @@ class Capacity(unittest.TestCase):
             {"metric": "cpu_utilisation", "of": "app", "below": "60%"}]))
         self.assertEqual(len(result["set_aside"]), 4)
         self.assert_capacity(result, 60, 0.025)
+
+    def test_limit_without_a_utilisation(self) -> None:
+        """Two connections of 10 ms each carry 200 requests a second, with idle cores."""
+        services = {"app": server("1us", upstream="db"),
+                    "db": server("1us", wait="10ms", window=2)}
+        for rate in ("20/s", "2000/s"):
+            result = self.result(scenario(services, {"constant": rate}, duration="10s"))
+            self.assertAlmostEqual(result["capacity"]["value"], 200, delta=5)
+            self.assertIn("a connection pool", " ".join(result["findings"]))
 
     def test_no_load_meets_the_objectives(self) -> None:
         text = self.text(dd1(), "--where", "latency.p99 < 5ms", status=1)
@@ -160,7 +177,7 @@ class Capacity(unittest.TestCase):
                       Path("out/capacity.html").read_text(encoding="utf-8"))
 
     def test_bad_input(self) -> None:
-        for option, value, remedy in (("--where", "latency.p98 < 1s", "latency.p99"),
+        for option, value, remedy in (("--where", "latncy.p99 < 1s", "latency.p99"),
                                       ("--workload", "user", "users"),
                                       ("--max-load", "0/s", "50000/s"),
                                       ("--trials", "0", "from 1")):

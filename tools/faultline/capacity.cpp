@@ -85,8 +85,12 @@ std::string curve_table(const Json& result) {
   const Json& curve = result["curve"];
   const auto phase = result["phase"].get<std::string>();
   const std::string worst = curve[0]["workloads"].size() > 1 ? "worst " : "";
-  terminal::Table table({phase == "all" ? "load/s" : "load/s, " + phase, "goodput/s", worst + "p50",
-                         worst + "p99", "availability", "utilisation"});
+  terminal::Table table;
+  for (const std::string& title :
+       std::vector<std::string>{phase == "all" ? "  load/s" : "  load/s, " + phase, "goodput/s",
+                                worst + "p50", worst + "p99", "availability", "utilisation"}) {
+    table.add_column(title);
+  }
   table.add_column("objectives", terminal::Table::Align::left);
   for (const std::size_t i : shown_points(curve)) {
     const Json& point = curve[i];
@@ -183,7 +187,7 @@ int find(const CapacityOptions& options) {
                                 options.workloads);
   catch_interrupts();
   Runner runner(scenario, static_cast<std::size_t>(options.jobs), console());
-  const SearchResult found = search(scenario, std::move(objectives), limits, runner);
+  const TrialLimits found = search(scenario, std::move(objectives), limits, runner);
   if (found.brackets.empty()) return found.status;
 
   const Json result = summarise(scenario, found, runner);

@@ -139,6 +139,7 @@ double LoadedScenario::max_factor() const {
 
 double LoadedScenario::rate(std::size_t workload) const {
   const WorkloadSettings& settings = base_.workloads[workload];
+  if (settings.stop <= Time{base_.warmup}) return 0;
   return ArrivalProcess(settings.arrivals, settings.start, settings.stop).expected() /
          seconds(settings.stop - settings.start) / simulated_fraction(base_);
 }

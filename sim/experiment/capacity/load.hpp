@@ -28,7 +28,8 @@ class LoadedScenario {
   bool same(double factor, double other) const { return settings(factor) == settings(other); }
   /// The largest factor that a scenario can state.
   double max_factor() const;
-  /// The mean requests a second of a workload while it is active, at full size; 0 of a closed loop.
+  /// The mean requests a second of a workload while it is active, at full size. 0 of a closed loop,
+  /// and of a workload that ends within the warm-up.
   double rate(std::size_t workload) const;
   /// The sessions of a closed loop at full size; 0 of any other workload.
   std::uint64_t sessions(std::size_t workload, double factor) const;

@@ -69,6 +69,15 @@ int simulate_into(const Scenario& scenario, const std::string& folder) {
   return exit_ok;
 }
 
+std::string label_of(const std::vector<LoadProbe>& probes) {
+  const LoadProbe& first = probes.front();
+  const std::string trials = first.trial == probes.back().trial
+                                 ? fmt::format("trial {}", first.trial)
+                                 : fmt::format("trials {} to {}", first.trial, probes.back().trial);
+  return fmt::format("{} {} {} times the scenario's load", trials,
+                     probes.size() == 1 ? "at" : "from", wording::rounded(first.factor));
+}
+
 }  // namespace
 
 double Measurement::utilisation(const std::string& phase) const {
@@ -82,19 +91,36 @@ double Measurement::utilisation(const std::string& phase) const {
 std::string normal_phase(const LoadedScenario& scenario, const Measurement& run) {
   const bool active = std::ranges::all_of(scenario.varied(), [&](std::size_t i) {
     const std::string& name = scenario.base().workloads[i].name;
-    return baseline_phase(member_at(run.result, {"workloads", name, "phases"})) == "before";
+    const Json& phases = member_at(run.result, {"workloads", name, "phases"});
+    const bool idle = phases.contains("before") && number_at(phases, {"all", "operations"}) == 0;
+    return idle || baseline_phase(phases) == "before";
   });
   return active ? "before" : "all";
 }
 
-const Measurement* Runner::find(const Probe& probe) const {
+void Runner::warn_of_size(double factor) {
+  constexpr double large = 2e6;
+  double operations = 0;
+  for (const std::size_t i : scenario_.varied()) {
+    const WorkloadSettings& workload = scenario_.base().workloads[i];
+    operations += factor * scenario_.rate(i) * seconds(workload.stop - workload.start);
+  }
+  operations *= simulated_fraction(scenario_.base());
+  if (operations < large || std::exchange(warned_of_size_, true)) return;
+  progress_.warn(fmt::format(
+      "a run now has {:.0f} million operations, and the search may take 15 more (a shorter "
+      "duration or --scale makes it faster)",
+      operations / 1e6));
+}
+
+const Measurement* Runner::find(const LoadProbe& probe) const {
   const auto found = std::ranges::find_if(done_, [&](const Measurement& each) {
     return each.trial == probe.trial && each.factor == probe.factor;
   });
   return found == done_.end() ? nullptr : &*found;
 }
 
-void Runner::add(const Probe& probe, Json result) {
+void Runner::add(const LoadProbe& probe, Json result) {
   Measurement run{probe, 0, std::move(result)};
   const std::string phase = normal_phase(scenario_, run);
   for (const std::size_t i : scenario_.varied()) {
@@ -106,10 +132,10 @@ void Runner::add(const Probe& probe, Json result) {
   done_.push_back(std::move(run));
 }
 
-std::vector<const Measurement*> Runner::measure(const std::vector<Probe>& probes) {
-  std::vector<Probe> open;
+std::vector<const Measurement*> Runner::measure(const std::vector<LoadProbe>& probes) {
+  std::vector<LoadProbe> open;
   std::vector<Scenario> scenarios;
-  for (const Probe& probe : probes) {
+  for (const LoadProbe& probe : probes) {
     if (find(probe) != nullptr) continue;
     const auto twin = std::ranges::find_if(done_, [&](const Measurement& each) {
       return each.trial == probe.trial && scenario_.same(each.factor, probe.factor);
@@ -123,9 +149,8 @@ std::vector<const Measurement*> Runner::measure(const std::vector<Probe>& probes
         with_seed(scenario_.at(probe.factor), seed_of_trial(scenario_.base().seed, probe.trial)));
   }
   if (!open.empty()) {
-    const auto bar =
-        progress_.stage(fmt::format("{}, run {} at {} times its load", scenario_.base().name,
-                                    simulated_ + 1, wording::rounded(open.front().factor)));
+    warn_of_size(open.front().factor);
+    const auto bar = progress_.stage(label_of(open));
     bar->count_runs(0, open.size());
     const auto folder = [&](std::uint64_t i) { return fmt::format("{}/{}", scratch_.path(), i); };
     const std::size_t before = simulated_;
@@ -156,7 +181,7 @@ std::vector<const Measurement*> Runner::measure(const std::vector<Probe>& probes
   }
   std::vector<const Measurement*> all;
   all.reserve(probes.size());
-  for (const Probe& probe : probes) all.push_back(find(probe));
+  for (const LoadProbe& probe : probes) all.push_back(find(probe));
   return all;
 }
 

@@ -11,12 +11,12 @@
 
 namespace faultline::capacity {
 
-struct Probe {
+struct LoadProbe {
   std::size_t trial = 1;  ///< counts from 1, as in seed_of_trial()
   double factor = 1;      ///< of the scenario's load
 };
 
-struct Measurement : Probe {
+struct Measurement : LoadProbe {
   /// Requests a second of the varied workloads: offered by open loops, reached by closed ones.
   double load = 0;
   /// The metrics of result.json, its "expectations" and "cost", and "resources": by phase, all that
@@ -41,15 +41,16 @@ class Runner {
       : scenario_(scenario), jobs_(jobs), progress_(progress) {}
 
   /// In the order of `probes`. Throws Stopped, and keeps the runs that have finished.
-  std::vector<const Measurement*> measure(const std::vector<Probe>& probes);
-  const Measurement& measure_one(const Probe& probe) { return *measure({probe}).front(); }
+  std::vector<const Measurement*> measure(const std::vector<LoadProbe>& probes);
+  const Measurement& measure_one(const LoadProbe& probe) { return *measure({probe}).front(); }
   /// The runs of a trial, by ascending load.
   std::vector<const Measurement*> of_trial(std::size_t trial) const;
   std::size_t simulated() const { return simulated_; }
 
  private:
-  const Measurement* find(const Probe& probe) const;
-  void add(const Probe& probe, Json result);
+  const Measurement* find(const LoadProbe& probe) const;
+  void warn_of_size(double factor);
+  void add(const LoadProbe& probe, Json result);
 
   const LoadedScenario& scenario_;
   std::size_t jobs_;
@@ -57,6 +58,7 @@ class Runner {
   ScratchFolder scratch_;
   std::deque<Measurement> done_;
   std::size_t simulated_ = 0;
+  bool warned_of_size_ = false;
 };
 
 }  // namespace faultline::capacity

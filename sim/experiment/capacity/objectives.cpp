@@ -11,6 +11,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
+#include "sim/scenario/reader/scale_load.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
 namespace faultline::capacity {
@@ -184,6 +185,8 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
   for (const ServiceSettings& service : base.services) {
     add_latency(default_on("services", service.name, phase, "end_to_end_p99"));
   }
+  // The queues of a closed loop are bounded by its sessions.
+  if (std::ranges::all_of(base.workloads, is_sized_by_sessions)) return;
   Objective stable;
   stable.text = fmt::format("stable queues: every utilisation below {:g} %", 100 * max_utilisation);
   stable.metric = "utilisation";

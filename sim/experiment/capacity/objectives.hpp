@@ -44,8 +44,8 @@ struct Objectives {
 /// objectives at every load. Throws BadInput.
 Objectives stated_objectives(const Scenario& scenario, const std::vector<std::string>& where);
 
-/// Adds stable queues; a success rate for each workload without one; and, if no stated objective is
-/// about a time, latencies relative to those of the run `light`.
+/// Adds stable queues, unless all loops are closed; a success rate for each workload without one;
+/// and, if no stated objective is about a time, latencies relative to those of the run `light`.
 void add_default_objectives(Objectives& objectives, const LoadedScenario& scenario,
                             const Measurement& light);
 

@@ -18,11 +18,12 @@ constexpr double min_run_operations = 200;  // fewer have no p99
 class Search {
  public:
   Search(const LoadedScenario& scenario, const SearchOptions& options, Runner& runner,
-         SearchResult& result)
+         TrialLimits& result)
       : scenario_(scenario), options_(options), runner_(runner), result_(result) {}
 
   void run() {
     add_default_objectives(result_.objectives, scenario_, light_run());
+    has_objectives_ = true;
     close_brackets(1, 1);
     const Bracket first = bracket_of(1);
     if (first.met == nullptr) return;
@@ -33,9 +34,7 @@ class Search {
   /// Of the trials that have begun.
   std::vector<Bracket> brackets() const {
     std::vector<Bracket> all;
-    if (result_.objectives.used.empty() || !result_.objectives.used.back().is_stability()) {
-      return all;  // stopped before the objectives were known
-    }
+    if (!has_objectives_) return all;
     for (std::size_t trial = 1; trial <= options_.trials; ++trial) {
       if (runner_.of_trial(trial).empty()) continue;
       all.push_back(bracket_of(trial));
@@ -63,6 +62,11 @@ class Search {
                                                   : std::max(4.0, max_run_operations / operations);
     ceiling_ = std::min(ceiling_, scenario_.max_factor());
     floor_ = std::min(run->factor, min_run_operations / operations);
+    // A saturated closed loop does not do less with fewer sessions.
+    for (const std::size_t i : scenario_.varied()) {
+      const auto sessions = static_cast<double>(scenario_.sessions(i, 1));
+      if (sessions > 0) floor_ = std::min(floor_, 1 / sessions);
+    }
     // Always lower it once: a lock or a rate limit may be saturated and show in no utilisation.
     for (double last = 2; run->factor > floor_;) {
       const double used = run->utilisation(phase_);
@@ -151,7 +155,7 @@ class Search {
   /// The trials advance in rounds, so that the result does not depend on the number of jobs.
   void close_brackets(std::size_t first, std::size_t last) {
     while (true) {
-      std::vector<Probe> probes;
+      std::vector<LoadProbe> probes;
       for (std::size_t trial = first; trial <= last; ++trial) {
         if (const auto factor = next_factor(trial)) probes.push_back({trial, *factor});
       }
@@ -163,7 +167,7 @@ class Search {
   /// Adds the points that the curve of latency against throughput still lacks.
   void fill_curve(const Bracket& first) {
     const auto runs = runner_.of_trial(1);
-    std::vector<Probe> probes;
+    std::vector<LoadProbe> probes;
     for (const double share : {0.25, 0.5, 0.75}) {
       const double factor = share * first.met->factor;
       const double gap = std::abs(nearest_run(runs, factor).factor - factor) / first.met->factor;
@@ -175,9 +179,10 @@ class Search {
   const LoadedScenario& scenario_;
   const SearchOptions& options_;
   Runner& runner_;
-  SearchResult& result_;
+  TrialLimits& result_;
   std::string phase_ = "all";
-  double floor_ = 1;  ///< the factors between which it searches
+  bool has_objectives_ = false;  ///< the default ones need the run at light load
+  double floor_ = 1;             ///< the factors between which it searches
   double ceiling_ = 1;
 };
 
@@ -189,9 +194,9 @@ const Measurement& nearest_run(const std::vector<const Measurement*>& runs, doub
   });
 }
 
-SearchResult search(const LoadedScenario& scenario, Objectives objectives,
-                    const SearchOptions& options, Runner& runner) {
-  SearchResult result{std::move(objectives), {}, exit_ok};
+TrialLimits search(const LoadedScenario& scenario, Objectives objectives,
+                   const SearchOptions& options, Runner& runner) {
+  TrialLimits result{std::move(objectives), {}, exit_ok};
   Search searching(scenario, options, runner, result);
   try {
     searching.run();

@@ -28,14 +28,14 @@ struct Bracket {
   bool closed = false;                  ///< the search for it has ended
 };
 
-struct SearchResult {
+struct TrialLimits {
   Objectives objectives;
   std::vector<Bracket> brackets;  ///< by trial; they point into the runner
   int status = exit_ok;           ///< of the run that stopped the search, if one did
 };
 
-SearchResult search(const LoadedScenario& scenario, Objectives objectives,
-                    const SearchOptions& options, Runner& runner);
+TrialLimits search(const LoadedScenario& scenario, Objectives objectives,
+                   const SearchOptions& options, Runner& runner);
 
 /// The run whose load is nearest to `factor`, by ratio. Precondition: there are runs.
 const Measurement& nearest_run(const std::vector<const Measurement*>& runs, double factor);

@@ -46,7 +46,7 @@ std::string rate_text(double rate) { return wording::rounded(rate) + " requests/
 
 class Summary {
  public:
-  Summary(const LoadedScenario& scenario, const SearchResult& found, const Runner& runner)
+  Summary(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner)
       : scenario_(scenario),
         found_(found),
         runner_(runner),
@@ -102,8 +102,8 @@ class Summary {
     bool bounded = true;
     for (const Bracket& bracket : found_.brackets) {
       if (!bracket.closed && !loads.empty()) continue;
-      const Probe none{1, 0};
-      const Probe& from = bracket.met != nullptr ? *bracket.met : none;
+      const LoadProbe none{1, 0};
+      const LoadProbe& from = bracket.met != nullptr ? *bracket.met : none;
       const double low = bracket.met != nullptr ? bracket.met->load : 0;
       const Measurement& to = bracket.missed != nullptr ? *bracket.missed : *bracket.met;
       const double high = std::max(low, to.load);
@@ -124,10 +124,12 @@ class Summary {
                  {"low", std::max(0.0, std::min(load.value - spread, bracket_low / trials))},
                  {"high", bounded ? Json(high) : Json()},
                  {"trials", loads.size()},
-                 {"factor", factor}};
+                 {"factor", factor},
+                 {"workloads", Json::object()}};
     for (const std::size_t i : scenario_.varied()) {
       // Between two numbers of sessions, only the lower one is known to meet the objectives.
       const std::uint64_t sessions = scenario_.sessions(i, std::min(factor, first_.met->factor));
+      if (sessions == 0 && scenario_.rate(i) == 0) continue;
       json["workloads"][scenario_.base().workloads[i].name] =
           sessions > 0 ? Json{{"sessions", sessions}} : Json{{"rate", factor * scenario_.rate(i)}};
     }
@@ -150,7 +152,8 @@ class Summary {
     return used;
   }
 
-  /// The busiest resource of each service and link at capacity, in the order of saturation.
+  /// The busiest resource of each service and link at capacity, in the order of saturation. A
+  /// service that shares a saturated host does not appear again.
   Json bottlenecks() const {
     Json ranked = Json::array();
     if (first_.met == nullptr) return ranked;
@@ -166,7 +169,10 @@ class Summary {
       return each["saturates_at"].get<double>() * (each["resource"] == "threads" ? 1.05 : 1);
     });
     for (const Json& resource : all) {
-      const auto same = [&](const Json& each) { return each["of"] == resource["of"]; };
+      const auto same = [&](const Json& each) {
+        const Json& neighbors = member_at(each, {"shared_with"});
+        return each["of"] == resource["of"] || std::ranges::count(neighbors, resource["of"]) > 0;
+      };
       if (std::ranges::none_of(ranked, same)) ranked.push_back(resource);
     }
     return ranked;
@@ -199,7 +205,7 @@ class Summary {
     for (const std::size_t i : scenario_.varied()) {
       const std::string& name = scenario_.base().workloads[i].name;
       const Json& metrics = member_at(run.result, {"workloads", name, "phases", phase_});
-      if (!metrics.is_object()) continue;
+      if (!(number_at(metrics, {"operations"}) > 0)) continue;
       point["goodput"] = point["goodput"].get<double>() + number_at(metrics, {"goodput"});
       point["workloads"][name] = {{"p50", member_at(metrics, {"latency", "p50"})},
                                   {"p99", member_at(metrics, {"latency", "p99"})},
@@ -226,12 +232,13 @@ class Summary {
 
   Json cost() const {
     if (first_.met == nullptr) return nullptr;
-    const Json& bill = member_at(first_.met->result, {"cost"});
-    const Json& metrics = bill.contains("phases") ? member_at(bill, {"phases", "all"}) : bill;
+    // Every workload has the bill of the whole system.
+    const Json& result = first_.met->result;
+    const Json& metrics = member_at(result["workloads"].front(), {"phases", "all", "cost"});
     if (!member_at(metrics, {"monthly"}).is_number()) return nullptr;
     return {{"monthly", metrics["monthly"]},
             {"per_million_requests", member_at(metrics, {"per_million_requests"})},
-            {"currency", member_at(bill, {"currency"})}};
+            {"currency", member_at(result, {"cost", "currency"})}};
   }
 
   std::string headline(const Json& capacity) const {
@@ -291,7 +298,7 @@ class Summary {
       return lines;
     }
     const Json& workloads = capacity["workloads"];
-    if (workloads.size() > 1 || workloads.front().contains("sessions")) {
+    if (workloads.size() > 1 || (!workloads.empty() && workloads.front().contains("sessions"))) {
       lines.push_back(of_workloads(workloads));
     }
     if (limit_) {
@@ -333,7 +340,7 @@ class Summary {
   }
 
   const LoadedScenario& scenario_;
-  const SearchResult& found_;
+  const TrialLimits& found_;
   const Runner& runner_;
   const Bracket& first_;
   std::vector<const Measurement*> runs_;  ///< of the first trial
@@ -353,7 +360,7 @@ std::string value_text(const Json& objective, const Json& value) {
   return wording::number(number);
 }
 
-Json summarise(const LoadedScenario& scenario, const SearchResult& found, const Runner& runner) {
+Json summarise(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner) {
   return Summary(scenario, found, runner).json();
 }
 

@@ -6,7 +6,7 @@
 namespace faultline::capacity {
 
 /// Precondition: the search has a bracket.
-Json summarise(const LoadedScenario& scenario, const SearchResult& found, const Runner& runner);
+Json summarise(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner);
 
 /// The value of an entry of "objectives" as people read it: "12.3 ms", "99.2 %", "invalid".
 std::string value_text(const Json& objective, const Json& value);
