@@ -71,7 +71,7 @@ class Capacity(unittest.TestCase):
         self.assert_capacity(result, 100 - 1 / 0.04, 0.04)
         self.assertAlmostEqual(result["bottlenecks"][0]["saturates_at"], 100, delta=3)
         self.assertEqual(result["objectives"][result["limited_by"]]["metric"], "latency.mean")
-        self.assertLessEqual(result["runs"], 25)
+        self.assertLessEqual(result["runs"], 10 + 4 * result["capacity"]["trials"])
 
     def test_mm1_p99(self) -> None:
         """The time in the system is exponential, so p99 = ln(100) / (mu - lambda)."""
@@ -118,6 +118,14 @@ class Capacity(unittest.TestCase):
         self.assert_capacity(self.result(content, *where, "--workload", "users"), 50, 0.025)
         both = self.result(content, *where)["capacity"]["workloads"]
         self.assertAlmostEqual(both["batch"]["rate"], 35, delta=1)
+
+    def test_defaults_spare_a_workload_that_no_objective_names(self) -> None:
+        content = dd1(expect=[{"metric": "latency.p99", "of": "users", "below": "30ms"}])
+        content["services"]["other"] = server("1us", wait="40ms", on="here/2")
+        content["workloads"]["flood"] = content["workloads"]["users"] | {"target": "other"}
+        texts = [each["text"] for each in self.result(content)["objectives"]]
+        self.assertIn("availability of users: above 99.9 %", texts)
+        self.assertNotIn("flood", " ".join(texts))
 
     def test_faults(self) -> None:
         """At half speed, a request takes 20 ms."""

@@ -37,9 +37,11 @@ namespace {
 SearchOptions search_options(const CapacityOptions& options) {
   constexpr std::int64_t max_trials = 1'000;
   check_jobs(options.jobs);
-  check_range("--trials", options.trials, max_trials);
   SearchOptions search;
-  search.trials = static_cast<std::size_t>(options.trials);
+  if (options.trials) {
+    check_range("--trials", *options.trials, max_trials);
+    search.trials = static_cast<std::size_t>(*options.trials);
+  }
   if (options.max_load.empty()) return search;
   const std::string place = "--max-load " + options.max_load;
   try {
@@ -233,8 +235,9 @@ CLI::App* add_capacity_command(CLI::App& app, CapacityOptions& options) {
                                capacity::max_run_operations / 1e6))
       ->type_name("RATE");
   add_override_options(*command, options.overrides, options.seed);
-  command->add_option("--trials", options.trials, "searches with different seeds, for the interval")
-      ->capture_default_str();
+  command->add_option(
+      "--trials", options.trials,
+      "searches with different seeds, for the interval; by default 3, and 7 if those disagree");
   command->add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
   command->add_option("--out", options.out, "write capacity.json and the report into this folder")
       ->type_name("DIR");

@@ -19,7 +19,7 @@ struct CapacityOptions {
   std::vector<std::string> where;
   std::vector<std::string> workloads;  ///< empty: all
   std::string max_load;                ///< a rate; empty: by the size of a run
-  std::int64_t trials = 3;
+  std::optional<std::int64_t> trials;
   std::int64_t jobs = 1;
   std::string out;
   bool json = false;

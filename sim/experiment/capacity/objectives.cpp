@@ -74,6 +74,15 @@ Objective objective_of(const FrontierBound& bound, Objective::Source source) {
           .bound = bound.bound};
 }
 
+/// Whether the objective is on a metric of the workload.
+bool is_about(const Objective& objective, const Scenario& scenario,
+              const WorkloadSettings& workload) {
+  if (objective.metric.empty()) return false;
+  return objective.expectation
+             ? scenario.expectations[*objective.expectation].of == workload.name
+             : objective.pointer.starts_with(pointer_to("/workloads", workload.name) + "/");
+}
+
 /// A default objective on a metric, still without its bound.
 Objective default_on(const char* kind, const std::string& subject, const std::string& phase,
                      const std::string& metric) {
@@ -160,18 +169,22 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
                                   wording::duration(objective.bound), default_slowdown);
     used.push_back(std::move(objective));
   };
+  const std::vector<Objective> stated = used;
+  const auto is_named = [&](const WorkloadSettings& workload) {
+    return std::ranges::any_of(
+        stated, [&](const Objective& each) { return is_about(each, base, workload); });
+  };
+  // A scenario that names some workloads does not care for the others, such as an attacker's.
+  const bool names_some = std::ranges::any_of(base.workloads, is_named);
   for (const WorkloadSettings& workload : base.workloads) {
-    if (is_passive(workload)) continue;
+    if (is_passive(workload) || (names_some && !is_named(workload))) continue;
     add_latency(default_on("workloads", workload.name, phase, "latency.p99"));
-    const bool stated = std::ranges::any_of(used, [&](const Objective& each) {
-      return each.metric == "availability" &&
-             (each.expectation
-                  ? base.expectations[*each.expectation].of == workload.name
-                  : each.pointer.starts_with(pointer_to("/workloads", workload.name) + "/"));
+    const bool has_own = std::ranges::any_of(stated, [&](const Objective& each) {
+      return each.metric == "availability" && is_about(each, base, workload);
     });
     Objective success = default_on("workloads", workload.name, phase, "availability");
     const Json unloaded = success.value(light);
-    if (stated || !unloaded.is_number()) continue;
+    if (has_own || !unloaded.is_number()) continue;
     // Failures at light load are not for lack of capacity. Twice as many, and 1 %, are.
     const double failing = 1 - unloaded.get<double>();
     const bool relaxed = failing >= 1 - default_availability;

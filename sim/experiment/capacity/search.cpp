@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "sim/core/statistics/interval.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/run/result/service_usage.hpp"
 
@@ -11,6 +12,9 @@ namespace faultline::capacity {
 namespace {
 
 constexpr double resolution = 1.025;  // the ratio of a closed bracket's ends
+constexpr std::size_t usual_trials = 3;
+constexpr std::size_t more_trials = 7;
+constexpr double wanted_precision = 0.07;
 constexpr double max_step = 10;
 constexpr double light_utilisation = 0.1;
 constexpr double min_run_operations = 200;  // fewer have no p99
@@ -27,7 +31,13 @@ class Search {
     close_brackets(1, 1);
     const Bracket first = bracket_of(1);
     if (first.met == nullptr) return;
-    if (first.missed != nullptr) close_brackets(2, options_.trials);
+    if (first.missed != nullptr) {
+      close_brackets(2, trials_);
+      if (!options_.trials && trials_disagree()) {
+        trials_ = more_trials;
+        close_brackets(2, trials_);
+      }
+    }
     fill_curve(first);
   }
 
@@ -35,7 +45,7 @@ class Search {
   std::vector<Bracket> brackets() const {
     std::vector<Bracket> all;
     if (!has_objectives_) return all;
-    for (std::size_t trial = 1; trial <= options_.trials; ++trial) {
+    for (std::size_t trial = 1; trial <= trials_; ++trial) {
       if (runner_.of_trial(trial).empty()) continue;
       all.push_back(bracket_of(trial));
       all.back().closed = !next_factor(trial);
@@ -164,6 +174,15 @@ class Search {
     }
   }
 
+  bool trials_disagree() const {
+    std::vector<double> loads;
+    for (const Bracket& bracket : brackets()) {
+      loads.push_back(bracket.met != nullptr ? bracket.met->load : 0);
+    }
+    const Estimate load = mean_interval(loads);
+    return load.half_width() > wanted_precision * load.value;
+  }
+
   /// Adds the points that the curve of latency against throughput still lacks.
   void fill_curve(const Bracket& first) {
     const auto runs = runner_.of_trial(1);
@@ -173,6 +192,11 @@ class Search {
       const double gap = std::abs(nearest_run(runs, factor).factor - factor) / first.met->factor;
       if (gap > 0.08 && factor > floor_) probes.push_back({1, factor});
     }
+    // The knee, if the objectives are missed well before it.
+    const double knee = std::min(ceiling_, 1.2 * first.met->factor);
+    if (knee > 1.08 * runs.back()->factor && runs.back()->utilisation(phase_) < saturation) {
+      probes.push_back({1, knee});
+    }
     runner_.measure(probes);
   }
 
@@ -180,6 +204,7 @@ class Search {
   const SearchOptions& options_;
   Runner& runner_;
   TrialLimits& result_;
+  std::size_t trials_ = options_.trials.value_or(usual_trials);
   std::string phase_ = "all";
   bool has_objectives_ = false;  ///< the default ones need the run at light load
   double floor_ = 1;             ///< the factors between which it searches

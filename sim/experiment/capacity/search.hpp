@@ -14,8 +14,8 @@
 namespace faultline::capacity {
 
 struct SearchOptions {
-  std::size_t trials = 3;
-  std::optional<double> max_load;  ///< requests a second
+  std::optional<std::size_t> trials;  ///< by default 3, and 7 if those disagree
+  std::optional<double> max_load;     ///< requests a second
 };
 
 /// Without `max_load`, the load rises until a run has this many operations.

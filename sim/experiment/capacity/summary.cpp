@@ -248,7 +248,11 @@ class Summary {
                          rate_text(first_.missed->load));
     }
     const auto number = [&](const char* key) { return capacity[key].get<double>(); };
-    const std::string times = wording::rounded(number("factor"), 2) + " times the scenario's load";
+    const bool closed = std::ranges::all_of(
+        scenario_.varied(), [&](std::size_t i) { return scenario_.sessions(i, 1) > 0; });
+    const std::string times =
+        fmt::format("{} times the scenario's {}", wording::rounded(number("factor"), 2),
+                    closed ? "sessions" : "load");
     if (capacity["high"].is_null()) {
       return fmt::format("Capacity: at least {}, {}.", rate_text(number("value")), times);
     }
