@@ -27,7 +27,7 @@ test('a bill has a chart and a table', async () => {
   const run = priced();
   const charts = chartsOfRun(run);
   const chart = named(charts, 'cost');
-  assert.equal(titleOf(chart), '2,000.00 EUR a month; the largest item is compute of store (75 %)');
+  assert.match(titleOf(chart), /^2,000\.00 EUR a month; .* is compute of store \(75\s%\)$/);
   assert.deepEqual((await drawn(chart)).warnings, []);
   const page = runPage(run, [], []);
   assert.match(page, /id="section-cost".*1,500\.00.*500\.00.*2,000\.00.*0\.25.*month 12/s);

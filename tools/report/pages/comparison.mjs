@@ -298,6 +298,7 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
   const large = (comparison?.scenarios ?? runs.map(({result}) => result)).map(largeRunNote).join('');
   const named = namedCharts(findings, charts);
+  const texts = {cost: {below: costsSideBySide(runs)}, consistency: {below: classes(runs) + checks}};
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
 ${unmetList(unmet)}${cutShort(runs, comparison)}${large}
 ${settingsTable(settings, names, folders)}
@@ -305,7 +306,7 @@ ${figures(charts.filter(({kind}) => kind === 'partition'))}${named.html}
 ${diagramsOf(diagrams)}
 ${faultsOf(runs)}
 <p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>${servicesSideBySide(runs, comparison)}
-${topicSections(named.others, findings, {cost: {below: costsSideBySide(runs)}, consistency: {below: classes(runs) + checks}})}
+${topicSections(named.others, findings, texts)}
 ${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
 <footer>${notDrawn(charts)}</footer>`;
   const scaled = runs.map(({result}, i) => extrapolationNote(result, names[i])).join('');

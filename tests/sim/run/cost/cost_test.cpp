@@ -119,7 +119,8 @@ TEST_CASE("traffic between zones, between regions and to the internet in tiers")
     "services": {"app": {"model": "microservice", "on": "us/a", "work": "1ms", "upstream": "mid"},
                  "mid": {"model": "microservice", "on": "us/b", "work": "1ms", "upstream": "far"},
                  "far": {"preset": "redis", "on": "eu"}},
-    "workloads": {"users": {"from": "us", "mix": {"get": 1}, "arrivals": {"constant": "1000/s"}}}})");
+    "workloads": {"users": {"from": "us", "mix": {"get": 1},
+                            "arrivals": {"constant": "1000/s"}}}})");
   CHECK(cents(result, "between_zones", "app") == 4895'03);
   CHECK(cents(result, "between_zones") == 9790'06);
   CHECK(cents(result, "between_regions", "mid") == 4895'03);
@@ -224,9 +225,9 @@ TEST_CASE("bad prices and instance types get one located message") {
     return price_problems(R"({"services": {"app": {"model": "microservice", "instance_type": ")" +
                           type + R"("}}, "prices": )" + prices + "}");
   };
-  CHECK(
-      with("m6i.larg", "{}") ==
-      R"(/services/app/instance_type: unknown instance type "m6i.larg" (did you mean "m6i.large"?))");
+  CHECK(with("m6i.larg", "{}") ==
+        R"(/services/app/instance_type: unknown instance type "m6i.larg" )"
+        R"((did you mean "m6i.large"?))");
   CHECK(with("m6i.large", R"({"disk_per_gb_month": "0.07 EUR"})") ==
         "/prices/disk_per_gb_month: two currencies: this price is in EUR, and the list in USD "
         "(convert the price to USD)");
