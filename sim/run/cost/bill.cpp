@@ -158,10 +158,8 @@ class PhaseBill {
     const auto projected = [&](double RequestTotals::*bytes) {
       return after.*bytes + (after.*bytes - before.*bytes) * phases;
     };
-    const double full = after.bytes_in_range / std::max(after.keys_in_range, 1.0) *
-                        static_cast<double>(run_.billing_meter()->key_space(service));
-    return std::min(projected(&RequestTotals::bytes_in_range), full) +
-           projected(&RequestTotals::bytes_beyond_range);
+    return std::min(projected(&RequestTotals::bounded_bytes), after.full_bytes) +
+           projected(&RequestTotals::new_bytes);
   }
 
   const Run& run_;

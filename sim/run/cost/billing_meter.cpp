@@ -1,6 +1,7 @@
 #include "sim/run/cost/billing_meter.hpp"
 
 #include <algorithm>
+#include <map>
 #include <unordered_set>
 
 #include "sim/scenario/reader/pricing.hpp"
@@ -9,8 +10,16 @@ namespace faultline {
 
 class BillingMeter::RequestCounter final : public RequestObserver {
  public:
-  RequestCounter(const Service& service, bool stores_keys, std::uint64_t key_space)
-      : service_(service), stores_keys_(stores_keys), key_space_(key_space) {}
+  RequestCounter(const Scenario& scenario, std::uint32_t position, const Service& service,
+                 bool stores_keys)
+      : service_(service), stores_keys_(stores_keys) {
+    for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
+      if (!reaches(scenario.services, target_of(scenario, i), position)) continue;
+      const WorkloadSettings& workload = scenario.workloads[i];
+      key_space_ = std::max<Key>(key_space_, workload.keys.count);
+      inserts_ |= workload.mix[static_cast<std::size_t>(OperationKind::insert)] > 0;
+    }
+  }
 
   void taken(const Request& request) override {
     using enum OperationKind;
@@ -29,9 +38,27 @@ class BillingMeter::RequestCounter final : public RequestObserver {
       store(key, static_cast<double>(request.size) / static_cast<double>(keys.size()));
     }
   }
-  const RequestTotals& totals() const { return totals_; }
+  RequestTotals totals() const {
+    RequestTotals all = totals_;
+    for (const auto& [number, table] : tables_) {
+      const Key rows = number == 0 ? std::max(table.rows, key_space_) : table.rows;
+      all.bounded_bytes += table.bytes;
+      all.full_bytes += table.bytes / table.keys * static_cast<double>(rows);
+    }
+    return all;
+  }
 
  private:
+  // Services that derive keys put a table's number above the row, and mark rows that they make up.
+  // Table 0 has the keys of workloads, which insert beyond their key space.
+  static constexpr unsigned table_shift = 40;
+  static constexpr Key made_up = Key{1} << 32U;
+  struct Table {
+    Key rows = 0;  ///< as the highest one shows
+    double keys = 0;
+    double bytes = 0;
+  };
+
   /// Above so many keys, half of them by hash stand for all, then a quarter, and so on (Gibbons,
   /// "Distinct Sampling", VLDB 2001).
   static constexpr std::size_t max_keys = 500'000;
@@ -41,11 +68,14 @@ class BillingMeter::RequestCounter final : public RequestObserver {
     if (!is_sampled(key) || !seen_.insert(key).second) return;
     const auto weight = static_cast<double>(weight_);
     const double bytes = weight * size * static_cast<double>(service_.replica_nodes(key).size());
-    if (key < key_space_) {
-      totals_.keys_in_range += weight;
-      totals_.bytes_in_range += bytes;
+    const Key number = key >> table_shift;
+    if ((key & made_up) != 0 || (number == 0 && inserts_ && key >= key_space_)) {
+      totals_.new_bytes += bytes;
     } else {
-      totals_.bytes_beyond_range += bytes;
+      Table& table = tables_[number];
+      table.rows = std::max(table.rows, key % made_up + 1);
+      table.keys += weight;
+      table.bytes += bytes;
     }
     if (seen_.size() < max_keys) return;
     weight_ *= 2;
@@ -54,7 +84,9 @@ class BillingMeter::RequestCounter final : public RequestObserver {
 
   const Service& service_;
   bool stores_keys_;
-  std::uint64_t key_space_;
+  Key key_space_ = 0;
+  bool inserts_ = false;
+  std::map<Key, Table> tables_;
   RequestTotals totals_;
   std::unordered_set<Key> seen_;
   std::uint64_t weight_ = 1;
@@ -69,10 +101,10 @@ BillingMeter::BillingMeter(const Scenario& scenario, Simulation& simulation,
   using Role = TrafficMeter::Role;
   std::vector<Role> roles(simulation.topology().hosts.size(), Role::managed);
   for (const HostId host : scenario.client_hosts) roles[index_of(host)] = Role::client;
-  for (std::size_t i = 0; i < services.size(); ++i) {
+  for (std::uint32_t i = 0; i < services.size(); ++i) {
     const ServicePricing& pricing = scenario.pricing->services[i];
     const bool stores_keys = pricing.billing.stores_keys && pricing.billing.growth_metric.empty();
-    counters_.push_back(std::make_unique<RequestCounter>(*services[i], stores_keys, key_space(i)));
+    counters_.push_back(std::make_unique<RequestCounter>(scenario, i, *services[i], stores_keys));
     const bool is_target =
         std::ranges::count(scenario.workloads, services[i]->name(), &WorkloadSettings::target) > 0;
     for (std::size_t number = 0; number < services[i]->size(); ++number) {
@@ -88,16 +120,6 @@ BillingMeter::BillingMeter(const Scenario& scenario, Simulation& simulation,
 }
 
 BillingMeter::~BillingMeter() = default;
-
-std::uint64_t BillingMeter::key_space(std::size_t service) const {
-  std::uint64_t keys = 0;
-  for (std::size_t i = 0; i < scenario_.workloads.size(); ++i) {
-    if (reaches(scenario_.services, target_of(scenario_, i), static_cast<std::uint32_t>(service))) {
-      keys = std::max<std::uint64_t>(keys, scenario_.workloads[i].keys.count);
-    }
-  }
-  return keys;
-}
 
 BillingMeter::Totals BillingMeter::totals() const {
   Totals now;

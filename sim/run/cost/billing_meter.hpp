@@ -19,9 +19,9 @@ namespace faultline {
 struct RequestTotals {
   double reads = 0;
   double writes = 0;
-  double keys_in_range = 0;  ///< of the workloads' key space, which bounds their number
-  double bytes_in_range = 0;
-  double bytes_beyond_range = 0;  ///< of inserted keys, and of those that services make up
+  double new_bytes = 0;      ///< of keys that are inserted, of which there is no end
+  double bounded_bytes = 0;  ///< of keys that are drawn from a key space
+  double full_bytes = 0;     ///< what those would come to if all were written
 };
 
 /// Of one service in one phase.
@@ -47,8 +47,6 @@ class BillingMeter {
   const std::vector<BilledUse>& use(std::size_t phase) const {
     return phase < phases_.size() ? phases_[phase] : all_;
   }
-  /// How many keys the workloads that reach a service draw from.
-  std::uint64_t key_space(std::size_t service) const;
 
  private:
   class RequestCounter;

@@ -298,7 +298,10 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
   const large = (comparison?.scenarios ?? runs.map(({result}) => result)).map(largeRunNote).join('');
   const named = namedCharts(findings, charts);
-  const texts = {cost: {below: costsSideBySide(runs)}, consistency: {below: classes(runs) + checks}};
+  const texts = {
+    cost: {below: costsSideBySide(runs)},
+    consistency: {below: classes(runs) + checks},
+  };
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
 ${unmetList(unmet)}${cutShort(runs, comparison)}${large}
 ${settingsTable(settings, names, folders)}
