@@ -27,8 +27,9 @@ struct Copy {
 /// Whether a request has found a row under its key.
 bool is_hit(const Step& step, const Request& request, const Response& response) {
   if (!response.accepted()) return false;
-  // A put that was repeated is not told what it replaced, and must not be taken for the first.
-  if (response.values.empty()) return request.kind == OperationKind::put;
+  // A put that was repeated is not told what it replaced, and must not be taken for the first. Rows
+  // and objects from before the run have a size and no value.
+  if (response.values.empty()) return request.kind == OperationKind::put || response.size > 0;
   const Value found = response.values[0];
   // A cache-aside cache answers nil for a row from before the run.
   if (step.caches) return Copy::content(found) != Copy::deleted;

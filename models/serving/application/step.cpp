@@ -14,7 +14,7 @@ const ParameterList& step_parameters() {
       text("put", &Step::put,
            "action: write the key to this service; a cache gets the row that was last read or "
            "written"),
-      text("delete", &Step::remove, "action: remove the key from this cache, set or object store"),
+      text("delete", &Step::remove, "action: remove the key from this cache or set"),
       text("add", &Step::add, "action: add to the counter or set under the key at this service"),
       text("scan", &Step::scan, "action: read `rows` rows from the key on at this service"),
       text("query", &Step::query, "action: send a query or search to this service"),

@@ -58,4 +58,10 @@ void InferenceRules::declare_scaling(const ScalingContext&, const ServiceSetting
       "shrink exactly as the load does");
 }
 
+void InferenceRules::declare_billing(const ServiceSettings& service, Billing& out) const {
+  if (!is_inference(service)) return;
+  out.accelerator = std::get<std::string>(service.parameter("accelerator"));
+  out.accelerators = static_cast<const Parameters*>(service.parameters.get())->accelerators;
+}
+
 }  // namespace faultline::inference

@@ -12,6 +12,7 @@ class InferenceRules final : public ScenarioRules {
   void before_settle(const ScenarioDraft& draft, ServiceSettings& service) const override;
   void declare_scaling(const ScalingContext& context, const ServiceSettings& service,
                        Scaling& out) const override;
+  void declare_billing(const ServiceSettings& service, Billing& out) const override;
 };
 
 }  // namespace faultline::inference

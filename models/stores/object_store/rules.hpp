@@ -28,6 +28,19 @@ class Rules final : public ScenarioRules {
         "the loss of a node affects a larger share of the chunks than at full size, and copysets "
         "counts those of the smaller cluster");
   }
+
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (service.model->name() != ObjectStore::name) return;
+    const auto& parameters = *static_cast<const Parameters*>(service.parameters.get());
+    if (service.preset == "s3") out.managed = "s3";
+    out.growth_metric = "storage_growth";
+    out.redundancy = static_cast<double>(parameters.code.width()) / parameters.code.data;
+    out.retention = parameters.retention;
+    if (parameters.objects && parameters.object_size) {
+      out.stored_bytes = static_cast<double>(*parameters.objects) * parameters.object_size->mean() *
+                         out.redundancy;
+    }
+  }
 };
 
 }  // namespace faultline::object_store

@@ -1,6 +1,7 @@
 // How a search index runs at a smaller scale.
 #pragma once
 
+#include "models/stores/search_index/costs.hpp"
 #include "models/stores/search_index/search_index.hpp"
 #include "sim/scenario/rules.hpp"
 
@@ -14,6 +15,15 @@ class Rules final : public ScenarioRules {
     if (service.model->name() != SearchIndex::name) return;
     out.fixed_metrics = {"segments", "index_size", "unassigned_shards"};
     out.caveats.emplace_back("new segments are smaller than at full size, and so are merges");
+  }
+
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (service.model->name() != SearchIndex::name) return;
+    const auto& parameters = *static_cast<const Parameters*>(service.parameters.get());
+    out.growth_metric = "storage_growth";
+    out.stored_bytes = static_cast<double>(parameters.documents) *
+                       stored_size(parameters, parameters.document_size) *
+                       (1 + parameters.replicas.value_or(0));
   }
 };
 

@@ -15,6 +15,12 @@ class Rules final : public ScenarioRules {
     out.fixed_metrics = {"head_series", "head_memory", "disk_size", "head_compactions",
                          "oom_kills"};
   }
+
+  void declare_billing(const ServiceSettings& service, Billing& out) const override {
+    if (service.model->name() != TimeSeries::name) return;
+    out.growth_metric = "storage_growth";
+    out.retention = static_cast<const Parameters*>(service.parameters.get())->retention;
+  }
 };
 
 }  // namespace faultline::time_series

@@ -91,9 +91,9 @@ class WorkloadReader {
     const auto from = static_cast<std::uint32_t>(target - services.data());
     for (std::uint32_t i = 0; i < services.size(); ++i) {
       if (!reading_.is_settled(services[i].name)) continue;
-      const ParameterList& list = services[i].model->parameters();
-      if (list.find("caller_timeout") == nullptr || !reaches(services, from, i)) continue;
-      const ParameterValue value = list.read(services[i].parameters.get(), "caller_timeout");
+      if (services[i].model->parameters().find("caller_timeout") == nullptr) continue;
+      if (!reaches(services, from, i)) continue;
+      const ParameterValue value = services[i].parameter("caller_timeout");
       const auto* text = std::get_if<std::string>(&value);
       if (text == nullptr || parse_duration(*text) <= settings_.timeout) continue;
       settings_.timeout = parse_duration(*text);

@@ -127,8 +127,7 @@ const modelsByIcon = [
   ['gear', 'worker stream_processor batch_job'],
   ['store', 'atomic_commit calvin causal chain_replication epaxos gossip leader_follower'],
   ['store', 'multi_leader multi_paxos percolator primary_backup quorum raft saga spanner'],
-  ['store', 'object_store'],
-  ['store', 'search_index time_series'],
+  ['store', 'object_store search_index time_series'],
 ];
 
 /**
