@@ -1,6 +1,7 @@
 // Rules about an inference server and the services around it.
 #pragma once
 
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline::inference {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "models/stores/object_store/object_store.hpp"
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline::object_store {

@@ -3,6 +3,7 @@
 
 #include "models/stores/search_index/costs.hpp"
 #include "models/stores/search_index/search_index.hpp"
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline::search_index {

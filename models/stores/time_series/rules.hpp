@@ -2,6 +2,7 @@
 #pragma once
 
 #include "models/stores/time_series/time_series.hpp"
+#include "sim/scenario/billing.hpp"
 #include "sim/scenario/rules.hpp"
 
 namespace faultline::time_series {
