@@ -329,6 +329,27 @@ std::vector<std::string> runs_apart(const std::vector<ComparedRun>& runs) {
   return names;
 }
 
+/// The cheapest and the most expensive run, if their bills differ by 2 % or more.
+std::optional<Finding> cost_contrast(const std::vector<ComparedRun>& runs) {
+  std::vector<std::pair<double, std::string>> bills;
+  std::set<std::string> currencies;
+  for (const ComparedRun& run : runs) {
+    const double monthly =
+        number_at(run.result.at("workloads").front(), {"phases", "all", "cost", "monthly"});
+    if (!(monthly > 0)) continue;
+    bills.emplace_back(monthly, run.name);
+    currencies.insert(member_at(run.result, {"cost", "currency"}).get<std::string>());
+  }
+  if (currencies.size() != 1) return std::nullopt;
+  const auto [least, most] = std::ranges::minmax(bills);
+  if (most.first < 1.02 * least.first) return std::nullopt;
+  return Finding{
+      fmt::format("Cost: {} is the cheapest at {} {} a month; {} costs {}, {:.0f} % more.",
+                  least.second, wording::number(least.first), *currencies.begin(), most.second,
+                  wording::number(most.first), 100 * (most.first / least.first - 1)),
+      Finding::Tone::plain, "cost"};
+}
+
 // ---- settings -----------------------------------------------------------------------------------
 
 std::string setting_text(const Json& value) {
@@ -397,7 +418,9 @@ std::vector<Finding> findings_of_comparison(const std::vector<ComparedRun>& runs
     }
   }
   add_service_contrasts(runs, found);
-  found.resize(std::min(found.size(), max_findings));
+  const auto cost = cost_contrast(runs);
+  found.resize(std::min(found.size(), max_findings - (cost ? 1 : 0)));
+  if (cost) found.push_back(*cost);
   if (found.empty()) {
     found.push_back(
         {"No clear difference: availability, stale reads, lost writes, latency and "

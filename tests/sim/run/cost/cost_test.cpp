@@ -110,6 +110,17 @@ TEST_CASE("overwrites store no more than the key space") {
   CHECK(cents(result, "storage") == 2'24);
 }
 
+TEST_CASE("an application's tables fill up, and its new keys do not") {
+  const Json result = priced_result(R"({"services": {
+    "app": {"model": "application", "instance_type": "m6i.large", "endpoints": {"save": [
+      {"put": "profiles", "table": "users", "key": "random", "keys": 10, "size": "1000B"},
+      {"put": "orders", "table": "orders", "key": "new", "size": "1000B"}]}},
+    "profiles": {"preset": "postgres", "instance_type": "db.r6g.large"},
+    "orders": {"preset": "postgres", "instance_type": "db.r6g.large"}}})");
+  CHECK(billed(result, "stored_bytes", "profiles") == 10 * 1000 * 3);
+  CHECK(cents(result, "storage", "orders") == 704'88);
+}
+
 TEST_CASE("traffic between zones, between regions and to the internet in tiers") {
   // Every message has 100,000 B, so 1000/s of them are 244,751.572 GB a month.
   const Json result = priced_result(R"({"network": {"overhead": "99968B"},
@@ -135,7 +146,7 @@ TEST_CASE("traffic between zones, between regions and to the internet in tiers")
 TEST_CASE("a log keeps its records for the retention period") {
   const Json result = priced_result(R"({
     "services": {"app": {"preset": "kafka", "instance_type": "m6i.large"}},
-    "workloads": {"users": {"produce": {}, "value_size": "1000B"}}})");
+    "workloads": {"users": {"produce": {"size": "1000B"}}}})");
   // 100/s x 1000 B x 3 replicas x 7 days = 168.98 GB
   CHECK(cents(result, "storage") == 13'52);
 }
@@ -183,7 +194,7 @@ TEST_CASE("a zone outage hits a service's own hosts, which are still billed") {
   const Json result = priced_result(R"({
     "services": {"app": {"model": "microservice", "instance_type": "m6i.large"}},
     "faults": [{"at": "2s", "crash": "us-east-1/b"}]})");
-  CHECK(result["strikes"][0]["nodes"] == Json::array({"app/1"}));
+  CHECK(result.at("faults").at(0).at("hosts") == Json::array({"app/1"}));
   for (const Json& phase : result["workloads"]["users"]["phases"]) {
     CHECK(phase["cost"]["compute"].get<double>() == close_to(210.24));
   }
