@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/core/trimmed.hpp"
 #include "sim/scenario/reader/reading.hpp"
@@ -54,13 +55,16 @@ class PriceListReader {
 
  private:
   void require_all(ObjectReader& object) {
+    std::vector<std::string_view> missing;
     for (const char* key : {"date", "currency", "instance_types", "disk_per_gb_month",
                             "between_zones_per_gb", "between_regions_per_gb", "internet"}) {
-      if (object.has(key)) continue;
-      reading_.problem(
-          object.pointer(),
-          fmt::format(R"(a price list that replaces the built-in one needs "{}")", key));
+      if (!object.has(key)) missing.emplace_back(key);
     }
+    if (missing.empty()) return;
+    reading_.problem(object.pointer(),
+                     fmt::format("a price list that replaces the built-in one must be complete "
+                                 "(add {})",
+                                 fmt::join(missing, ", ")));
   }
 
   void text(ObjectReader& object, const char* key, std::string& into) {
