@@ -23,7 +23,7 @@ class Rules final : public ScenarioRules {
     const auto& parameters = *static_cast<const Parameters*>(service.parameters.get());
     out.growth_metric = "storage_growth";
     out.stored_bytes = static_cast<double>(parameters.documents) *
-                       stored_size(parameters, parameters.document_size) *
+                       static_cast<double>(stored_size(parameters, parameters.document_size)) *
                        (1 + parameters.replicas.value_or(0));
   }
 };

@@ -14,6 +14,8 @@ void for_each_query_answer(const Run& run, std::uint16_t workload,
   const WorkloadSettings& asking = scenario.workloads[workload];
   const auto keeper = keeper_seen_by(scenario, asking.name);
   if (!keeper || asking.mix[static_cast<std::size_t>(OperationKind::query)] <= 0) return;
+  const ServiceSettings& store = scenario.services[*keeper];
+  if (!has_replicas(*store.model, store.parameters.get())) return;
   // Others may have written the rows.
   std::vector<std::uint16_t> writers;
   for (std::uint16_t other = 0; other < scenario.workloads.size(); ++other) {
