@@ -28,6 +28,13 @@ bool asks_for_bill(const Json& root) {
   return root.contains("expect") && std::ranges::any_of(root["expect"], is_about_cost);
 }
 
+/// A service that takes no requests manages its upstream.
+bool is_autoscaled(const Scenario& scenario, std::size_t position) {
+  return std::ranges::any_of(scenario.services, [&](const ServiceSettings& other) {
+    return !other.model->answers() && std::ranges::count(other.upstreams, position) > 0;
+  });
+}
+
 /// Finds the instance type of each host that somebody pays for.
 class HostPricer {
  public:
@@ -170,6 +177,7 @@ class HostPricer {
     for (const auto& [type, count] : counts) {
       own.hosts += fmt::format("{}{} x {}", own.hosts.empty() ? "" : ", ", count, type);
     }
+    if (is_autoscaled(scenario_, position)) own.hosts.insert(0, "up to ");
     if (shared) own.hosts += ", shared";
   }
 
@@ -202,14 +210,9 @@ std::shared_ptr<const Pricing> extrapolated_pricing(const Pricing& small, const 
 }
 
 double min_monthly_cost(const Scenario& scenario) {
-  std::vector<bool> managed(scenario.services.size());
-  for (const ServiceSettings& service : scenario.services) {
-    if (service.model->answers()) continue;
-    for (const std::uint32_t upstream : service.upstreams) managed[upstream] = true;
-  }
   double per_hour = 0;
-  for (std::size_t i = 0; i < managed.size(); ++i) {
-    if (!managed[i]) per_hour += scenario.pricing->services[i].per_hour;
+  for (std::size_t i = 0; i < scenario.services.size(); ++i) {
+    if (!is_autoscaled(scenario, i)) per_hour += scenario.pricing->services[i].per_hour;
   }
   return per_hour * hours_per_month;
 }

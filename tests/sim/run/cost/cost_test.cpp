@@ -188,6 +188,7 @@ TEST_CASE("autoscaled nodes cost for the time they run") {
     "app": {"model": "microservice", "instance_type": "m6i.large", "nodes": 6},
     "scaler": {"model": "autoscaler", "upstream": "app", "first": 2}}})");
   CHECK(cents(result, "compute") == 140'16);
+  CHECK(result["cost"]["hosts"]["app"] == "up to 6 x m6i.large");
 }
 
 TEST_CASE("a zone outage hits a service's own hosts, which are still billed") {
