@@ -38,8 +38,11 @@ function everything() {
       .filter(wanted)
       .map(({name}) => relative('.', join(root, folder, name)) || '.');
   return [
-    ...list('scenarios', (entry) => entry.isDirectory()),
-    ...['.', 'docs', 'scenarios'].flatMap((folder) => list(folder, (e) => e.name.endsWith('.md'))),
+    ...list('scenarios', (entry) => entry.isDirectory() && entry.name !== 'designs'),
+    ...list('scenarios/designs', (entry) => entry.isDirectory()),
+    ...['.', 'docs', 'scenarios', 'scenarios/designs'].flatMap((folder) =>
+      list(folder, (entry) => entry.name.endsWith('.md')),
+    ),
   ];
 }
 

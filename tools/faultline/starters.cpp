@@ -34,7 +34,8 @@ constexpr StarterVariant starter_variants[] = {
     {"api_gateway", behind_servers},
     {"application", R"({"db": {"preset": "postgres", "work": "0.2ms"}})",
      R"({"services": {"application": {"upstream": null, "endpoints": {
-           "view": [{"work": "2ms"}, {"get": "redis", "on_miss": [{"get": "db"}, {"put": "redis"}]}],
+           "view": [{"work": "2ms"},
+                    {"get": "redis", "on_miss": [{"get": "db"}, {"put": "redis"}]}],
            "edit": [{"work": "5ms"}, {"put": "db"}, {"delete": "redis"}]}},
                       "redis": {"model": "cache"}},
          "workloads": {"clients": {"mix": {"get": null, "put": null, "view": 9, "edit": 1}}}})"},

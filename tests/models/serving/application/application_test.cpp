@@ -78,7 +78,8 @@ TEST_CASE("a closed loop keeps the response time law at its bottleneck") {
 TEST_CASE("steps add up in sequence and overlap in parallel") {
   const Json result = run(scenario(api(R"(
       "sequence": [{"delay": "10ms"}, {"delay": "20ms"}],
-      "parallel": [{"parallel": [{"delay": "10ms"}, {"steps": [{"delay": "20ms"}, {"delay": "5ms"}]}]}],
+      "parallel": [{"parallel": [{"delay": "10ms"},
+                                 {"steps": [{"delay": "20ms"}, {"delay": "5ms"}]}]}],
       "loop": [{"delay": "10ms", "for_each": 6}],
       "lanes": [{"delay": "10ms", "for_each": 7, "concurrency": 2}],
       "background": [{"delay": "10ms"}, {"delay": "100ms", "wait": false}],
@@ -190,7 +191,7 @@ TEST_CASE("retries without an idempotency key charge twice") {
 
 TEST_CASE("an idempotency key charges once, but a shop that gives up books nothing") {
   const Json result = run(payments(R"({"put": "db", "key": "new", "table": "keys",
-                                       "on_miss": [{"work": "0.1ms", "effect": "order.charge"}]})"));
+      "on_miss": [{"work": "0.1ms", "effect": "order.charge"}]})"));
   CHECK(verdict(result, "at_most_once of provider") == "valid");
   CHECK(verdict(result, "all_or_nothing of api") == "invalid");
   CHECK(of_service(result, "api", "partial_requests") == of_clients(result, "unknown"));
