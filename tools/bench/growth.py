@@ -52,6 +52,8 @@ FAMILIES: dict[str, tuple[Json, Json]] = {
     "replication": ({"store": {"model": "raft", "nodes": 3}}, KEYS),
     "serving": ({"balancer": {"model": "load_balancer", "nodes": 1, "upstream": "app"},
                  "app": APP}, {}),
+    "stores": ({"search": {"preset": "elasticsearch", "nodes": 3}},
+               KEYS | {"mix": {"get": 1, "put": 1}}),
     "streaming": ({"kafka": KAFKA,
                    "job": {"model": "stream_processor", "nodes": 2, "upstream": "kafka"}},
                   {"produce": {}}),
