@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/flat_map.hpp"
 #include "sim/scenario/workload/operation_log.hpp"
 #include "sim/scenario/workload/parts.hpp"
 #include "sim/scenario/workload/token_cache.hpp"
@@ -35,15 +36,17 @@ class RunStoreLog final : public StoreLog {
     const std::optional<Operation> cause = cause_of(request);
     // A consumer has a session of its own, which is not numbered.
     const bool of_client = cause && cause->session == request.session;
-    const bool spare = !of_client || state.is_busy(request.session);
-    if (spare) request.session = state.take_spare(sessions_);
-    state.set_busy(request.session, true);
+    const OperationId caused_by = request.operation;
+    const bool spare = !of_client || state.session(request.session).busy;
+    if (spare) request.session = state.take_spare(request.session, sessions_);
+    state.session(request.session).busy = true;
     request.token = state.tokens.find(request.session, request.key);
     const auto origin = of_client ? std::optional(cause->workload) : std::nullopt;
     OperationLog log(run_.world().queue, history_, derived_workload(store, origin));
     const auto region = static_cast<std::uint16_t>(sender.service().regions[sender.number()]);
     const OperationId operation = log.begin(request, region, sender.elapsed());
     log.count_attempt(operation);
+    pair_with_read(state.session(request.session), request, caused_by);
     if (request.kind == OperationKind::transaction) {
       const Value first = Value{operation} + rows.size() + 2;  // the number of the write, from 1
       request.set(&Particulars::statements, record_parts(history_, rows, rows.size(), first));
@@ -58,8 +61,9 @@ class RunStoreLog final : public StoreLog {
     if (log.end(entry.operation, response)) {
       state.tokens.remember(operation.session, operation.key, response.token);
     }
-    state.set_busy(operation.session, false);
-    if (entry.spare_session) state.spares.push_back(operation.session);
+    Session& session = state.session(operation.session);
+    session.busy = false;
+    if (entry.spare_session) state.spares[session.owner].push_back(operation.session);
   }
 
   bool complete() const override { return !run_.stopped_early(); }
@@ -83,26 +87,52 @@ class RunStoreLog final : public StoreLog {
   }
 
  private:
+  struct Session {
+    bool busy = false;
+    std::uint32_t owner = 0;  ///< of a spare: the session that it stands in for
+    std::optional<OperationId> last_get{};
+    OperationId caused_by = 0;  ///< of that get
+  };
   struct PerStore {
     TokenCache tokens;
     /// By origin, and last that of consumers.
     std::vector<std::optional<std::uint16_t>> derived{};
-    std::vector<bool> busy{};  ///< by session
-    std::vector<std::uint32_t> spares{};
+    std::vector<Session> sessions{};
+    /// The idle ones, by owner: a session that served several clients would hop between replicas.
+    FlatMap<std::uint32_t, std::vector<std::uint32_t>> spares{};
     std::optional<std::vector<Key>> keys_at_end{};
 
-    bool is_busy(std::uint32_t session) const { return session < busy.size() && busy[session]; }
-    void set_busy(std::uint32_t session, bool value) {
-      if (session >= busy.size()) busy.resize(std::size_t{session} + 1);
-      busy[session] = value;
+    Session& session(std::uint32_t number) {
+      if (number >= sessions.size()) sessions.resize(std::size_t{number} + 1);
+      return sessions[number];
     }
-    std::uint32_t take_spare(SessionNumbers& numbers) {
-      if (spares.empty()) return numbers.next++;
-      const std::uint32_t session = spares.back();
-      spares.pop_back();
-      return session;
+    std::uint32_t take_spare(std::uint32_t owner, SessionNumbers& numbers) {
+      std::vector<std::uint32_t>& idle = spares[owner];
+      if (idle.empty()) {
+        session(numbers.next).owner = owner;
+        return numbers.next++;
+      }
+      const std::uint32_t spare = idle.back();
+      idle.pop_back();
+      return spare;
     }
   };
+
+  /// A put that follows a get of its key for the same request is a read-modify-write, whose parts
+  /// are checked for lost updates.
+  void pair_with_read(Session& session, const Request& request, OperationId caused_by) {
+    if (request.kind == OperationKind::get) {
+      session.last_get = request.operation;
+      session.caused_by = caused_by;
+      return;
+    }
+    const auto read = session.last_get;
+    if (request.kind != OperationKind::put || !read || session.caused_by != caused_by) return;
+    if (std::as_const(history_).operations[*read].key != request.key) return;
+    history_.operations[*read].part = true;
+    history_.operations[request.operation].part = true;
+    session.last_get.reset();
+  }
 
   std::optional<Operation> cause_of(const Request& request) const {
     if (request.operation >= history_.operations.size()) return std::nullopt;

@@ -26,7 +26,7 @@ test('findings come first, link to their charts and order the sections', () => {
     {text: 'A hot shard.', tone: 'bad', chart: 'load', of: 'store'},
     {text: 'Misses.', tone: 'plain', chart: 'metrics', of: 'cache'},
     {text: 'Unmet.', tone: 'bad', chart: 'expectations', of: null},
-    {text: 'Of a later version.', tone: 'plain', chart: 'cost', of: null},
+    {text: 'Of a later version.', tone: 'plain', chart: 'carbon', of: null},
   ];
   const diagram = {html: '<figure id="architecture"></figure>'};
   const page = plain(runPage(run, chartsOfRun(run), [], diagram));

@@ -14,8 +14,8 @@
 namespace faultline {
 namespace {
 
-const Json& bill_of_design(const Json& result) {
-  return member_at(result["workloads"].front(), {"phases", "all", "cost"});
+const Json& bill_of(const Json& result, const Json& subject) {
+  return member_at(subject, {"phases", billed_phase(result), "cost"});
 }
 
 std::string bill_table(const Json& result) {
@@ -41,10 +41,9 @@ std::string bill_table(const Json& result) {
   };
   const Json& services = result["cost"]["hosts"];
   for (const auto& [name, hosts] : services.items()) {
-    add(name, hosts.get<std::string>(),
-        member_at(result, {"services", name, "phases", "all", "cost"}));
+    add(name, hosts.get<std::string>(), bill_of(result, result["services"][name]));
   }
-  if (services.size() > 1) add("total", "", bill_of_design(result));
+  if (services.size() > 1) add("total", "", bill_of(result, result["workloads"].front()));
   table.drop_columns_of({"-"}, 2);
   return table.text();
 }
@@ -52,7 +51,7 @@ std::string bill_table(const Json& result) {
 std::string storage_line(const Json& result) {
   std::vector<std::string> parts;
   for (const auto& [name, hosts] : result["cost"]["hosts"].items()) {
-    const Json& bill = member_at(result, {"services", name, "phases", "all", "cost"});
+    const Json& bill = bill_of(result, result["services"][name]);
     const double stored = number_at(bill, {"stored_bytes"});
     const double growth = number_at(bill, {"daily_growth_bytes"});
     if (!(stored > 0)) continue;
@@ -77,21 +76,23 @@ std::string money(double amount) {
 }
 
 double cost_of_design(const Json& result, const std::string& metric) {
-  return number_at(bill_of_design(result), {metric});
+  return number_at(bill_of(result, result["workloads"].front()), {metric});
 }
 
 std::string cost_summary(const Json& result, const Json* trials) {
   if (!result.contains("cost")) return "";
   const Json& about = result["cost"];
-  const std::string amount = trials != nullptr
-                                 ? plus_minus(bill_of_design(*trials)["monthly"], as_count)
-                                 : money(cost_of_design(result, "monthly"));
+  const std::string amount =
+      trials != nullptr
+          ? plus_minus(bill_of(result, (*trials)["workloads"].front())["monthly"], as_count)
+          : money(cost_of_design(result, "monthly"));
   std::string text =
       fmt::format("{}  {} {} a month", terminal::tinted("cost", terminal::Tone::strong), amount,
                   about["currency"].get<std::string>());
   if (const double each = cost_of_design(result, "per_million_requests"); !std::isnan(each)) {
     text += fmt::format(", {} per million requests", wording::rounded(each));
   }
+  if (billed_phase(result) != "all") text += ", without faults";
   text += "\n" + bill_table(result) + storage_line(result);
   for (const Json& note : about["notes"]) text += terminal::paragraph(note.get<std::string>());
   return text +

@@ -4,8 +4,10 @@
 // Nothing has been written at the start of a run, so every entry says just that, as the store
 // would: no read is stale because of it.
 #include <algorithm>
+#include <utility>
 
 #include "models/caching/cache/cache.hpp"
+#include "models/stores/object_store/parameters.hpp"
 
 namespace faultline::cache {
 namespace {
@@ -14,6 +16,13 @@ namespace {
 constexpr double requests_per_entry = 50;
 /// Bounds the time that one node takes, except that a larger cache still gets 5 for each entry.
 constexpr double usual_request_limit = 5e6;
+
+struct EarlierRequest {
+  Key key;
+  float ahead;  ///< how many came from it on, until the run began
+  bool writes;
+};
+using EarlierRequests = std::vector<EarlierRequest>;
 
 }  // namespace
 
@@ -56,6 +65,11 @@ void Cache::warm_up() {
   Response answer;
   if (write_rate > 0) answer.size = static_cast<Bytes>(std::min(bytes / write_rate, 1e12));
   for (const Demand& demand : workloads) answer.size = std::max(answer.size, demand.row_size);
+  for (const Upstream& origin : context_.service().upstreams) {
+    if (origin.model == nullptr || origin.model->name() != "object_store") continue;
+    const auto& objects = *static_cast<const object_store::Parameters*>(origin.parameters);
+    answer.size = static_cast<Bytes>(std::min(objects.existing_size().mean(), 1e12));
+  }
   if (parameters_.reads == Reads::aside) answer.values.add(nil);
   double room = parameters_.memory
                     ? static_cast<double>(*parameters_.memory) / static_cast<double>(answer.bytes())
@@ -70,15 +84,27 @@ void Cache::warm_up() {
                                         [](EndpointId) { return Duration::zero(); });
   constexpr double longest_history = 1e9;  // seconds
   const double gap = std::min(1 / rate, longest_history / requests);
-  for (auto left = static_cast<std::uint64_t>(requests); left > 0; --left) {
-    const auto which =
-        std::upper_bound(cumulative.begin(), cumulative.end() - 1, random().uniform() * rate);
-    const Demand& demand = workloads[static_cast<std::size_t>(which - cumulative.begin())];
-    const Key key = demand.draw_key(random());
-    if (by_key && Route(order, 0, 0, key).next() != self()) continue;
-    const bool writes = random().chance(demand.write_rate / (demand.read_rate + demand.write_rate));
-    const auto ahead = static_cast<double>(left);
-    replay(key, answer, writes, Time{} - from_seconds(ahead * gap), ahead > requests / 2);
+  // Nodes that divide the keys divide one history, which the first of them draws.
+  std::shared_ptr<void> own;
+  std::shared_ptr<void>& drawn = by_key ? context_.service().external_state : own;
+  if (!drawn) {
+    const auto histories = std::make_shared<std::vector<EarlierRequests>>(nodes().size());
+    for (auto left = static_cast<std::uint64_t>(requests); left > 0; --left) {
+      const auto which =
+          std::upper_bound(cumulative.begin(), cumulative.end() - 1, random().uniform() * rate);
+      const Demand& demand = workloads[static_cast<std::size_t>(which - cumulative.begin())];
+      const Key key = demand.draw_key(random());
+      const EndpointId node = by_key ? Route(order, 0, 0, key).next() : self();
+      const bool writes =
+          random().chance(demand.write_rate / (demand.read_rate + demand.write_rate));
+      (*histories)[context_.number_of(node)].push_back({key, static_cast<float>(left), writes});
+    }
+    drawn = histories;
+  }
+  auto& histories = *static_cast<std::vector<EarlierRequests>*>(drawn.get());
+  for (const EarlierRequest& each : std::exchange(histories[context_.number()], {})) {
+    const double ahead = each.ahead;
+    replay(each.key, answer, each.writes, Time{} - from_seconds(ahead * gap), ahead > requests / 2);
   }
 }
 

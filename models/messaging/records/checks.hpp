@@ -36,7 +36,7 @@ void add_violation(CheckResult& check, const Record& record, Explain explain) {
   Witness& witness = check.witnesses.emplace_back();
   witness.explanation = explain();
   witness.key = record.key;
-  if (record.operation != no_operation) witness.operations = {record.operation};
+  if ((record.operation & record_operations) == 0) witness.operations = {record.operation};
 }
 
 inline CheckResult check_named(std::string_view name) {

@@ -62,6 +62,9 @@ class LagHistory {
     const auto drained =
         std::find_if(peak, samples_.end(), [&](const Sample& each) { return each.records <= low; });
     if (drained == samples_.end()) return Backlog{peak->at};
+    // Where each record takes seconds, those in progress are a steady lag from the start.
+    const bool from_start = first->at - first->age < Time{noticeable};
+    if (from_start && 3 * peak->age < drained->at - first->at) return std::nullopt;
     return Backlog{peak->at, drained->at - peak->at};
   }
 

@@ -38,9 +38,6 @@ inline std::uint32_t session_of(const Context& context) {
   return ~static_cast<std::uint32_t>(index_of(context.self()));
 }
 
-/// Set in Request::operation by a consumer whose record comes from no client's operation.
-inline constexpr OperationId record_operations = OperationId{1} << 31U;
-
 struct Publish {
   std::optional<std::string> topic{};  ///< the broker's first by default
   bool wait = true;                    ///< for the broker's acknowledgement

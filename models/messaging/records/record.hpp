@@ -16,6 +16,8 @@ using RecordId = std::uint32_t;
 using TopicId = std::uint16_t;
 using RecordVisitor = std::function<void(RecordId)>;
 inline constexpr OperationId no_operation = ~OperationId{0};
+/// Set in the number of an operation that is no client's, and so not in the history.
+inline constexpr OperationId record_operations = OperationId{1} << 31U;
 
 struct Record {
   /// A new record for another topic, with this one's key, size and origin.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "models/messaging/records/publish.hpp"
+#include "models/messaging/records/record.hpp"
 #include "models/serving/server_metrics.hpp"
 #include "sim/components/rpc/together.hpp"
 
@@ -48,7 +48,7 @@ Task<Response> Application::serve(Request request) {
   const microservice::Turn turn = co_await threads_.take(request);
   if (turn == microservice::Turn::served) {
     response = co_await run_endpoint(static_cast<std::size_t>(endpoint - parameters_.info.begin()),
-                                     request);
+                                     request, nullptr);
     threads_.give_back(std::nullopt);
   } else {
     emit(EventKind::request_shed, request.key);
@@ -61,10 +61,14 @@ Task<Response> Application::serve(Request request) {
   co_return response;
 }
 
-Task<Response> Application::run_endpoint(std::size_t position, Request request) {
+Task<Response> Application::run_endpoint(std::size_t position, Request request,
+                                         const Flow* caller) {
+  const std::uint32_t depth = caller != nullptr ? caller->depth + 1 : 0;
+  if (depth > max_call_depth) co_return refused(Error::overloaded);
   request.operation = request_behind(request);
   const KeyOrigin origin{request.key & row_mask, request.operation, parameters_.keys.value_or(1)};
-  Flow flow{std::move(request), &parameters_.info[position], origin};
+  Flow flow{std::move(request), caller != nullptr ? caller->endpoint : &parameters_.info[position],
+            depth, origin};
   LastRow last;
   const Scope scope{origin.row};
   const Status status =
@@ -104,6 +108,11 @@ Task<Application::Status> Application::start_step(const Step& step, Flow& flow, 
     spawn(run_in_background(step, flow, outer, last));
     return skip();
   }
+  return run_step(step, flow, outer, last);
+}
+
+Task<Application::Status> Application::run_step(const Step& step, Flow& flow, const Scope& outer,
+                                                LastRow& last) {
   if (step.for_each) return run_loop(step, flow, outer);
   return run_once(step, flow, enter(step, outer, 0, flow.origin, random()), last);
 }
@@ -117,17 +126,17 @@ Task<Application::Status> Application::run_alone(const Step& step, Flow& flow, S
 
 Task<> Application::run_in_background(const Step& step, Flow flow, Scope outer, LastRow last) {
   flow.request.deadline = never;
-  Task<Status> task =
-      step.for_each ? run_loop(step, flow, outer)
-                    : run_once(step, flow, enter(step, outer, 0, flow.origin, random()), last);
-  const Status status = co_await std::move(task);
+  const Status status = co_await run_step(step, flow, outer, last);
   if (status.failed()) emit(background_failure);
 }
 
 Task<Application::Status> Application::run_loop(const Step& step, Flow& flow, Scope outer) {
-  constexpr double max_items = 1e7;
-  const double drawn = step.for_each ? step.for_each->sample(random()) : 0;
-  Items items{static_cast<std::uint64_t>(std::llround(std::clamp(drawn, 0.0, max_items)))};
+  const double drawn =
+      std::clamp(step.for_each ? step.for_each->sample(random()) : 0, 0.0, max_items);
+  Items items{static_cast<std::uint64_t>(drawn)};
+  // Rounding at random keeps the mean.
+  if (const double rest = drawn - std::floor(drawn); rest > 0 && random().chance(rest))
+    ++items.count;
   std::vector<Task<Status>> lanes;
   const std::uint64_t count = std::min<std::uint64_t>(step.concurrency.value_or(1), items.count);
   lanes.reserve(count);
@@ -180,6 +189,11 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
     status = co_await join(std::move(branches));
   } else {
     status = co_await send(step, flow, scope, last);
+    const bool updates_cache = step.caches && step.action != Action::get;
+    if (status.failed() && updates_cache && step.on_failure.empty() && !step.optional) {
+      emit(background_failure);
+      co_return Status{};
+    }
     // A cache that does not answer has missed, unless the step says what to do then.
     const bool missed = step.caches && step.on_failure.empty();
     const std::vector<Step>& next = status.hit ? step.on_hit : step.on_miss;
@@ -192,7 +206,7 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
   }
   if (!status.failed() || status.responded) co_return status;
   if (!step.on_failure.empty()) status = co_await run_steps(step.on_failure, flow, scope, last);
-  if (!status.failed() || !step.optional) co_return status;
+  if (!status.failed() || status.responded || !step.optional) co_return status;
   flow.degraded = true;
   emit(EventKind::answer_degraded, flow.request.key);
   co_return Status{};

@@ -66,6 +66,9 @@ struct Parameters {
   std::shared_ptr<Metrics> metrics = std::make_shared<Metrics>();
 };
 
+/// Of the calls between the endpoints of one service.
+inline constexpr std::uint32_t max_call_depth = 500;
+
 inline constexpr EventKind background_failure =
     counter_metric("background_failures", {.headline = true, .better = MetricStyle::Better::less});
 
@@ -97,7 +100,8 @@ class Application final : public ModelNode<Application> {
   /// What all steps of one request share.
   struct Flow {
     Request request;
-    const EndpointInfo* endpoint;
+    const EndpointInfo* endpoint;  ///< at which it came to the node
+    std::uint32_t depth;           ///< of calls within the node
     KeyOrigin origin;
     Bytes response_size = 0;
     bool degraded = false;
@@ -129,9 +133,10 @@ class Application final : public ModelNode<Application> {
     std::optional<StoreLog::Store> store;
   };
 
-  Task<Response> run_endpoint(std::size_t position, Request request);
+  Task<Response> run_endpoint(std::size_t position, Request request, const Flow* caller);
   Task<Status> run_steps(const std::vector<Step>& steps, Flow& flow, Scope scope, LastRow& last);
   Task<Status> start_step(const Step& step, Flow& flow, const Scope& outer, LastRow& last);
+  Task<Status> run_step(const Step& step, Flow& flow, const Scope& outer, LastRow& last);
   Task<Status> run_alone(const Step& step, Flow& flow, Scope outer, LastRow last);
   Task<> run_in_background(const Step& step, Flow flow, Scope outer, LastRow last);
   Task<Status> run_loop(const Step& step, Flow& flow, Scope outer);

@@ -4,7 +4,9 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "models/messaging/records/record.hpp"
 #include "sim/model/service.hpp"
 
 namespace faultline::application {
@@ -22,6 +24,7 @@ using EffectsOfRequest = std::map<std::string_view, Occurrences>;
 std::map<OperationId, EffectsOfRequest> by_request(const RunState& run, StoreLog* log) {
   std::map<OperationId, EffectsOfRequest> requests;
   for (const Effect& effect : run.effects) {
+    if (effect.outcome == Outcome::failed) continue;
     Occurrences& seen = requests[effect.request][effect.name];
     const auto held = effect.row ? log->holds(effect.row->first, effect.row->second) : std::nullopt;
     if (held.value_or(effect.outcome == Outcome::ok)) {
@@ -93,6 +96,16 @@ RunState& RunState::of(World& world) {
   return *state;
 }
 
+OperationId RunState::identity_of_item(OperationId request, std::uint64_t item) {
+  constexpr OperationId of_items = messaging::record_operations >> 1U;
+  const std::uint64_t hash = scatter(item + request);
+  auto number = static_cast<OperationId>(hash);
+  if (!effect_names.empty()) {
+    number = items.emplace(hash, static_cast<OperationId>(items.size())).first->second;
+  }
+  return messaging::record_operations | of_items | number;
+}
+
 std::vector<std::string> effects_of(const std::vector<NamedList<Step>>& endpoints) {
   std::set<std::string> names;
   for (const NamedList<Step>& endpoint : endpoints) {
@@ -129,19 +142,28 @@ MonitorReport EffectMonitor::finish() {
   if (world.store_log == nullptr || !world.store_log->complete()) {
     groups.clear();  // requests were cut off
   }
-  for (const auto& [request, effects] : by_request(run, world.store_log)) {
-    for (const std::string& name : effects_) {
+  const auto requests = by_request(run, world.store_log);
+  const auto say = [&](std::size_t violations, const std::string& what) {
+    if (violations == 0) return;
+    report.findings.push_back(
+        {fmt::format("{} request{} had {}.", violations, violations == 1 ? "" : "s", what),
+         MonitorReport::Finding::Tone::bad});
+  };
+  for (const std::string& name : effects_) {
+    const std::size_t before = once.violations;
+    for (const auto& [request, effects] : requests) {
       if (effects.contains(name)) check_once(request, name, effects.at(name), report, once);
     }
-    for (const auto& [name, group] : groups) check_group(request, effects, group, report, whole);
+    say(once.violations - before, fmt::format(R"(the effect "{}" more than once)", name));
   }
-  if (once.violations > 0) {
-    report.findings.push_back({"{repeated_effects} requests had an effect more than once.",
-                               MonitorReport::Finding::Tone::bad});
-  }
-  if (whole.violations > 0) {
-    report.findings.push_back({"{partial_requests} requests had only some of their effects.",
-                               MonitorReport::Finding::Tone::bad});
+  for (const auto& [name, group] : groups) {
+    const std::size_t before = whole.violations;
+    for (const auto& [request, effects] : requests)
+      check_group(request, effects, group, report, whole);
+    // Of the services that share a group, one says it.
+    if (std::ranges::count(effects_, group.front()) == 0) continue;
+    say(whole.violations - before,
+        fmt::format(R"(only some of the effects "{}")", fmt::join(group, R"(", ")")));
   }
   report.checks = {std::move(once), std::move(whole)};
   return report;

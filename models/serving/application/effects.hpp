@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "models/serving/application/step.hpp"
+#include "sim/core/flat_map.hpp"
 #include "sim/model/registry.hpp"
 #include "sim/model/store_log.hpp"
 
@@ -31,8 +32,13 @@ inline constexpr Checker all_or_nothing{"all_or_nothing", [](const Model&) { ret
 
 inline constexpr EventKind repeated_effect =
     counter_metric("repeated_effects", {.headline = true, .better = MetricStyle::Better::less});
-inline constexpr EventKind partial_request =
-    counter_metric("partial_requests", {.headline = true, .better = MetricStyle::Better::less});
+/// Those that a fault has caught in flight count in its phase.
+inline constexpr EventKind partial_request = [] {
+  EventKind kind =
+      counter_metric("partial_requests", {.headline = true, .better = MetricStyle::Better::less});
+  kind.counts_while_settling = true;
+  return kind;
+}();
 
 struct Effect {
   std::string_view name;
@@ -49,8 +55,12 @@ struct RunState {
   Effect& add_effect(std::string_view name, OperationId request, Time at) {
     return effects.emplace_back(Effect{name, request, at});
   }
+  /// What stands for the operation of a call or a record under for_each, each of which is a request
+  /// of its own. It is a hash, unless there are effects to check.
+  OperationId identity_of_item(OperationId request, std::uint64_t item);
 
   std::deque<Effect> effects;
+  FlatMap<std::uint64_t, OperationId> items;
   std::set<std::string> effect_names;
   std::uint64_t unrecorded_writes = 0;
 };

@@ -65,11 +65,10 @@ class DemandWalk {
 
   void walk(const std::vector<Step>& steps, double rate) {
     for (const Step& step : steps) {
-      const double probability = step.probability.value_or(1);
-      walk(step.otherwise, rate * (1 - probability));
+      walk(step.otherwise, rate * (1 - step.probability.value_or(1)));
       if (step.key == KeySource::fresh) continue;  // nobody has read it before the run
       path_.push_back(&step);
-      const double runs = rate * probability * (step.for_each ? step.for_each->mean() : 1);
+      const double runs = rate * step.mean_runs();
       if (runs > min_rate && runs < max_rate) visit(step, runs);
       path_.pop_back();
     }

@@ -9,6 +9,8 @@ namespace {
 constexpr Bytes default_row_size = 1000;
 constexpr std::uint32_t default_scan_rows = 20;
 constexpr std::uint32_t query_values = 100;
+/// Keeps copies apart from the rows of a store that is also used as a cache.
+constexpr Key copies_bit = Key{1} << 52U;
 
 /// A write that is not in the history: a cache's copy of a row, or data that no check knows. Stores
 /// take a value that they have seen for a retry, so each has a serial number above its content.
@@ -69,6 +71,9 @@ Request Application::request_for(const Step& step, const Flow& flow, const Scope
                                  const LastRow& last) {
   const bool names_row = step.action != Action::call && step.action != Action::publish;
   Request request = beside(flow.request, names_row ? scope.key() : scope.row);
+  if (!names_row && scope.item != 0) {
+    request.operation = run_.identity_of_item(flow.origin.request, scope.item);
+  }
   request.kind = step.kind;
   request.safe = step.safe;
   request.set_body(step.body);
@@ -103,6 +108,8 @@ Task<Application::Status> Application::send(const Step& step, Flow& flow, Scope 
                        transacts ? rows_of(step, flow, scope) : std::vector<Key>());
     if (step.caches) request.token = {};
   }
+  const Key key = request.key;
+  if (step.caches && connections_[step.route.value_or(0)].store) request.key |= copies_bit;
   Effect* effect = nullptr;
   if (step.effect) {
     effect = &run_.add_effect(*step.effect, flow.origin.request, context_.elapsed());
@@ -110,7 +117,7 @@ Task<Application::Status> Application::send(const Step& step, Flow& flow, Scope 
   }
 
   Task<Response> call = step.route ? connections_[*step.route].caller->call(request)
-                                   : run_endpoint(step.endpoint, request);
+                                   : run_endpoint(step.endpoint, request, &flow);
   const Response response = co_await std::move(call);
 
   const bool hit = is_hit(step, request, response);
@@ -129,7 +136,9 @@ Task<Application::Status> Application::send(const Step& step, Flow& flow, Scope 
   if (step.action == Action::get && (hit || !step.caches)) {
     const Value value = response.values.empty() ? nil : Copy::content(response.values[0]);
     const bool is_one_value = response.values.size() <= 1 && !response.degraded();
-    last = {request.key, is_one_value && (store || step.caches) ? value : Copy::unchecked, size};
+    last = {key, is_one_value && (store || step.caches) ? value : Copy::unchecked, size};
+  } else if (request.reads() && !step.caches) {
+    last = {scope.key(), Copy::unchecked, size};
   } else if (step.action == Action::put && !step.caches) {
     const Value value = request.statements() ? request.statements()->value(0) : request.value;
     last = {request.key, Copy::content(value), request.size};

@@ -133,9 +133,10 @@ class Resolver {
     for (NamedList<Step>& endpoint : parameters_.endpoints) {
       for_each_step(endpoint.items, [&](Step& step) { link_cache(step); });
     }
-    refuse_endless_calls();
+    refuse_endless_flows();
     mark_safe_endpoints();
     add_checkers();
+    add_notes();
   }
 
  private:
@@ -349,37 +350,49 @@ class Resolver {
 
   static bool is_local_call(const Step& step) { return step.action == Action::call && !step.route; }
 
-  /// Calls between its own endpoints end if each generation of them is smaller than the one before.
-  void refuse_endless_calls() {
-    constexpr int generations = 1000;
-    constexpr double negligible = 1e-3;
+  /// Counts the steps of each endpoint, following its calls one level deeper in each round. Calls
+  /// end if each level has fewer of them than the one before.
+  void refuse_endless_flows() {
+    constexpr double negligible = 1e-6;
+    constexpr double max_steps = 2 * max_items;
     const auto& endpoints = parameters_.endpoints;
-    std::vector<double> calls(endpoints.size(), 1);
+    std::vector<double> deepest(endpoints.size(), 1);  // calls at that level
+    std::vector<double> steps(endpoints.size(), 0);
     std::vector<const Step*> main_call(endpoints.size());
-    for (int generation = 0; generation < generations; ++generation) {
-      std::vector<double> next(endpoints.size());
+    for (std::uint32_t level = 0; level < max_call_depth && std::ranges::max(deepest) > 0;
+         ++level) {
+      std::vector<double> deeper(endpoints.size());
+      std::vector<double> more_steps(endpoints.size());
       for (std::size_t i = 0; i < endpoints.size(); ++i) {
         double most = 0;
         for_each_weighted(endpoints[i].items, 1, [&](const Step& step, double times) {
-          if (!is_local_call(step) || calls[step.endpoint] == 0 || times == 0) return;
-          const double more = std::min(times * calls[step.endpoint], 1e30);
-          next[i] += more;
-          if (more > most) main_call[i] = &step;
-          most = std::max(most, more);
+          more_steps[i] += times;
+          if (!is_local_call(step)) return;
+          more_steps[i] += std::min(times * steps[step.endpoint], 1e30);
+          const double calls = std::min(times * deepest[step.endpoint], 1e30);
+          deeper[i] += calls;
+          if (calls > most) main_call[i] = &step;
+          most = std::max(most, calls);
         });
       }
-      calls = std::move(next);
-      if (std::ranges::max(calls) == 0) return;
+      deepest = std::move(deeper);
+      steps = std::move(more_steps);
     }
-    auto at = static_cast<std::size_t>(std::ranges::max_element(calls) - calls.begin());
-    if (calls[at] < negligible) return;
-    for (std::size_t i = 0; i < endpoints.size(); ++i)
-      at = main_call[at]->endpoint;  // into the cycle
+    auto at = static_cast<std::size_t>(std::ranges::max_element(deepest) - deepest.begin());
+    if (deepest[at] > negligible) {
+      for (std::size_t i = 0; i < endpoints.size(); ++i)
+        at = main_call[at]->endpoint;  // into the cycle
+      return draft_.refuse(
+          service_, main_call[at]->place + "/call",
+          fmt::format(R"(the endpoint "{}" calls itself for ever (remove the call, )"
+                      R"(or give it a "probability" of at most 0.97))",
+                      endpoints[at].name));
+    }
+    at = static_cast<std::size_t>(std::ranges::max_element(steps) - steps.begin());
+    if (steps[at] <= max_steps) return;
     draft_.refuse(
-        service_, main_call[at]->place + "/call",
-        fmt::format(R"(the endpoint "{}" calls itself for ever (remove the call, or give )"
-                    R"(it a "probability" below 1))",
-                    endpoints[at].name));
+        service_, endpoints[at].place,
+        R"(a request would run more than 20 million steps (lower its "for_each" or its calls))");
   }
 
   /// An endpoint is safe if no response of it waits for a write.
@@ -410,6 +423,27 @@ class Resolver {
     });
   }
 
+  void add_notes() {
+    std::set<std::string> without_work;
+    for (const std::uint32_t position : service_.upstreams) {
+      const ServiceSettings& upstream = services_[position];
+      if (upstream.model->key_map(upstream.parameters.get()) != nullptr) {
+        service_.notes.push_back(fmt::format(
+            "its steps have no shard map, and go through the nodes of {}", upstream.name));
+      }
+      const ServiceSettings& store = services_[keeper_of(services_, position).value_or(position)];
+      if (has_replicas(*store.model, store.parameters.get()) &&
+          store.model->parameters().find("work") != nullptr &&
+          store.parameter("work") == ParameterValue(std::string("0s"))) {
+        without_work.insert(store.name);
+      }
+    }
+    if (without_work.empty()) return;
+    service_.notes.push_back(fmt::format(
+        R"(requests to {} cost no CPU time, so capacity is overstated (set "work" there))",
+        fmt::join(without_work, ", ")));
+  }
+
   void add_checkers() {
     const std::vector<std::string> own = effects_of(parameters_.endpoints);
     if (!own.empty()) service_.checkers.push_back(&at_most_once);
@@ -434,14 +468,13 @@ class Resolver {
 void check_worker(ScenarioDraft& draft, const ServiceSettings& worker) {
   const ParameterValue given = worker.parameter("endpoint");
   const auto* endpoint = std::get_if<std::string>(&given);
-  const bool reads = worker.parameter("calls") == ParameterValue(std::string("read"));
-  const OperationKind kind = custom_kind(endpoint != nullptr ? *endpoint : reads ? "get" : "put");
+  const OperationKind kind = custom_kind(endpoint != nullptr ? *endpoint : "put");
   bool calls_application = false;
   for (std::size_t i = 1; i < worker.upstreams.size(); ++i) {
     const ServiceSettings& called =
         who_answers(draft.services(), draft.services()[worker.upstreams[i]], kind);
     calls_application |= is_application(called);
-    if (!is_application(called) || serves(called, kind)) continue;
+    if (!is_application(called) || (endpoint != nullptr && serves(called, kind))) continue;
     const std::vector<std::string> names = endpoint_names(called);
     draft.refuse(worker, endpoint != nullptr ? "endpoint" : "upstream",
                  endpoint != nullptr

@@ -53,7 +53,7 @@ const ParameterList& step_parameters() {
       steps("otherwise", &Step::otherwise, "run when `probability` skips the step"),
       distribution("for_each", &Step::for_each, Unit::none,
                    "run the step this many times, each with a key of its own")
-          .between(0, 1e7),
+          .between(0, max_items),
       integer("concurrency", &Step::concurrency, "items of `for_each` in flight; 1 by default")
           .between(1, 10'000),
       boolean("wait", &Step::wait,
@@ -61,7 +61,7 @@ const ParameterList& step_parameters() {
       steps("on_hit", &Step::on_hit, "run if a get, put or transaction finds a row under the key"),
       steps("on_miss", &Step::on_miss, "run if it finds none, or if a cache does not answer"),
       steps("on_failure", &Step::on_failure,
-            "run if the step or one nested in it fails; the request then goes on"),
+            "run if a call of the step, or of one nested in it, fails; the request then goes on"),
       boolean("optional", &Step::optional,
               "if the step fails, go on without it; the response counts as degraded"),
       duration("timeout", &Step::timeout,

@@ -1,6 +1,7 @@
 // One step of an endpoint's flow, as a scenario writes it and as the rules resolve it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,6 +31,8 @@ enum class Action : std::uint8_t {
 };
 
 enum class KeySource : std::uint8_t { request, fresh, random };
+
+inline constexpr double max_items = 1e7;  ///< of a for_each
 
 /// See step_parameters() for meanings, ranges and defaults in words.
 struct Step {
@@ -67,6 +70,11 @@ struct Step {
   /// behind its miss.
   std::optional<std::uint32_t> recorded_at;
   Body body;
+
+  /// How often it runs on average, each time that it is reached.
+  double mean_runs() const {
+    return probability.value_or(1) * (for_each ? std::min(for_each->mean(), max_items) : 1);
+  }
 };
 
 const ParameterList& step_parameters();
@@ -101,10 +109,9 @@ void for_each_step(Steps&& steps, const Visitor& visit) {
 template <class Visitor>
 void for_each_weighted(const std::vector<Step>& steps, double times, const Visitor& visit) {
   for (const Step& step : steps) {
-    const double probability = step.probability.value_or(1);
-    const double runs = times * probability * (step.for_each ? step.for_each->mean() : 1);
+    const double runs = times * step.mean_runs();
     visit(step, runs);
-    for_each_weighted(step.otherwise, times * (1 - probability), visit);
+    for_each_weighted(step.otherwise, times * (1 - step.probability.value_or(1)), visit);
     for (const auto* nested :
          {&step.steps, &step.parallel, &step.on_hit, &step.on_miss, &step.on_failure}) {
       for_each_weighted(*nested, runs, visit);

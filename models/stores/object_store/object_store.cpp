@@ -131,8 +131,9 @@ Task<bool> ObjectStore::write_chunk(Bytes size, std::size_t& extent) {
   co_return co_await write_pieces(group, size, extent);
 }
 
-/// Waits for all pieces, but for stragglers only briefly once a quorum is stored; repair adds the
-/// others later. Without a quorum it starts over when a receiver turns out to be dead.
+/// Waits for all pieces, but once a quorum is stored only for receivers that still take data;
+/// repair adds the others later. Without a quorum it starts over when a receiver turns out to be
+/// dead.
 Task<bool> ObjectStore::write_pieces(std::size_t group, Bytes size, std::size_t& extent) {
   const Code code = parameters_.code;
   const Time asked = context_.elapsed();
@@ -157,7 +158,15 @@ Task<bool> ObjectStore::write_pieces(std::size_t group, Bytes size, std::size_t&
       holders[static_cast<std::size_t>(std::ranges::find(targets, node) - targets.begin())] = node;
       ++stored;
     }
-    if (stored >= code.write_quorum()) {
+    const auto is_receiving = [&](EndpointId node) {
+      const Endpoint& peer = context_.endpoint().world().endpoint(node);  // as its connection shows
+      return peer.up() && !peer.paused() &&
+             metadata_.alive(context_.number_of(node), context_.elapsed()) &&
+             std::ranges::count(replies, node, &Answer<PieceWritten>::from) == 0;
+    };
+    const bool waits =
+        context_.elapsed() - asked <= piece_timeout && std::ranges::any_of(receivers, is_receiving);
+    if (stored >= code.write_quorum() && !waits) {
       emit(uploaded_bytes, size);
       emit(written_bytes, stored * write.size);
       extent = metadata_.add_chunk(group, holders, size, context_.elapsed());
@@ -169,7 +178,8 @@ Task<bool> ObjectStore::write_pieces(std::size_t group, Bytes size, std::size_t&
     const bool more = co_await replies.until(replies.size() + 1, Metadata::heartbeat_interval / 10);
     if (more) {
       observe_latency(asked);
-    } else if (metadata_.targets(group, context_.elapsed()) != targets) {
+    } else if (stored < code.write_quorum() &&
+               metadata_.targets(group, context_.elapsed()) != targets) {
       co_return co_await write_pieces(group, size, extent);
     }
   }

@@ -334,8 +334,8 @@ std::optional<Finding> cost_contrast(const std::vector<ComparedRun>& runs) {
   std::vector<std::pair<double, std::string>> bills;
   std::set<std::string> currencies;
   for (const ComparedRun& run : runs) {
-    const double monthly =
-        number_at(run.result.at("workloads").front(), {"phases", "all", "cost", "monthly"});
+    const double monthly = number_at(run.result.at("workloads").front(),
+                                     {"phases", billed_phase(run.result), "cost", "monthly"});
     if (!(monthly > 0)) continue;
     bills.emplace_back(monthly, run.name);
     currencies.insert(member_at(run.result, {"cost", "currency"}).get<std::string>());

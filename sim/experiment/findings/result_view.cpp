@@ -110,6 +110,10 @@ std::string baseline_phase(const Json& phases) {
   return number_at(phases, {"before", "operations"}) > 0 ? "before" : "all";
 }
 
+std::string billed_phase(const Json& result) {
+  return baseline_phase(member_at(result.at("workloads").front(), {"phases"}));
+}
+
 std::string highest_phase(const Json& workload, const std::string& metric) {
   std::string found = "all";
   const Json& phases = member_at(workload, {"phases"});

@@ -22,6 +22,8 @@ Json means_of_trials(const Json& trials);
 
 /// The phase without faults at the start of the run; "all" if there is none.
 std::string baseline_phase(const Json& phases);
+/// The phase whose bill is shown: a month is not made of outages.
+std::string billed_phase(const Json& result);
 /// The phase in which a workload's `metric` is highest; "all" if it has only one.
 std::string highest_phase(const Json& workload, const std::string& metric);
 /// The phase in which most of a workload's requests failed or timed out; "all" if it has only one.

@@ -73,13 +73,21 @@ class RunFindings {
     std::vector<Finding> found;
     for (const auto& finding :
          {cut_short(), early, overloaded ? limit : none, availability(),
-          saturated && !overloaded ? limit : none, lost_writes(), violated ? guarantees : none,
-          ratio(), latency(), saturated ? none : limit, slowest_hop(),
+          saturated && !overloaded ? limit : none, lost_writes(), lost_updates(),
+          violated ? guarantees : none, ratio(), latency(), saturated ? none : limit, slowest_hop(),
           violated ? none : guarantees}) {
       if (finding) found.push_back(*finding);
     }
     add_monitors(found);
-    found.resize(std::min(found.size(), max_findings));
+    const auto bill = cost();
+    if (bill) {  // of a whole design, these come before the details of its parts
+      std::ranges::stable_partition(found, [](const Finding& finding) {
+        return finding.tone == Tone::bad || finding.chart == "availability" ||
+               finding.chart == "load" || finding.chart == "latency";
+      });
+    }
+    found.resize(std::min(found.size(), max_findings - (bill ? 1 : 0)));
+    if (bill) found.push_back(*bill);
     return found;
   }
 
@@ -297,6 +305,24 @@ class RunFindings {
     return Finding{wording::sentence(text), Tone::bad, "consistency", worst.name};
   }
 
+  /// Of endpoints that read a row and then write it.
+  std::optional<Finding> lost_updates() const {
+    const auto losses = ranking(workloads_, [](const Json& workload) {
+      const Json& all = member_at(workload, {"phases", "all"});
+      const Json& kinds = member_at(all, {"kinds"});
+      const bool of_endpoints = !kinds.empty() && kinds.front().contains("goodput");
+      return of_endpoints ? number_at(all, {"lost_updates"}) : 0;
+    });
+    const auto writes = lost_writes();
+    if (losses.empty() || losses.front().value == 0 || (writes && writes->tone == Tone::bad)) {
+      return std::nullopt;
+    }
+    return Finding{fmt::format("{}{}: requests read the same row and then overwrote each other.",
+                               wording::counted(losses.front().value, "lost update"),
+                               for_workload(losses.front().name)),
+                   Tone::bad, "consistency"};
+  }
+
   /// "28.5 % of reads were stale during ..."; empty if none was.
   std::string staleness_text(std::string& workload) const {
     const auto highest = [](const Json& of) { return highest_phase(of, "stale_fraction"); };
@@ -406,6 +432,24 @@ class RunFindings {
                    Tone::plain, "load", link ? "" : name};
   }
 
+  std::optional<Finding> cost() const {
+    if (!result_.contains("cost")) return std::nullopt;
+    const std::string phase = billed_phase(result_);
+    const auto monthly = [&](const Json& of) {
+      return number_at(of, {"phases", phase, "cost", "monthly"});
+    };
+    const auto services = ranking(services_, monthly);
+    const double total = monthly(workloads_.front());
+    if (services.empty() || !(total > 0)) return std::nullopt;
+    std::string text = fmt::format("It costs {} {} a month", wording::number(total),
+                                   member_at(result_, {"cost", "currency"}).get<std::string>());
+    if (services.size() > 1) {
+      text += fmt::format(", {} of it for {}", wording::whole_percent(services[0].value / total),
+                          services[0].name);
+    }
+    return Finding{text + ".", Tone::plain, "cost"};
+  }
+
   /// The first ratio that a model declares with a chart, such as a cache's hit ratio.
   std::optional<Finding> ratio() const {
     for (const Json& declaring : services_) {
@@ -439,10 +483,16 @@ class RunFindings {
 
   /// By p99 before any fault, the slowest first.
   std::vector<Ranked> slowest_workloads() const {
-    return ranking(workloads_, [](const Json& workload) {
+    auto all = ranking(workloads_, [](const Json& workload) {
       return number_at(workload,
                        {"phases", baseline_phase(workload.at("phases")), "latency", "p99"});
     });
+    // A handful of requests has no percentiles.
+    const auto is_tiny = [&](const Ranked& workload) {
+      return number_at(workloads_, {workload.name, "phases", "all", "operations"}) < 10;
+    };
+    if (!std::ranges::all_of(all, is_tiny)) std::erase_if(all, is_tiny);
+    return all;
   }
 
   std::optional<Finding> latency() const {

@@ -71,15 +71,26 @@ Demand demand_of(const WorkloadSettings& workload) {
   return demand;
 }
 
+/// Whether `workload` is among the first that reach a service; a later one is a change of load.
+bool starts_first(const Scenario& scenario, const WorkloadSettings& workload,
+                  std::uint32_t position) {
+  for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
+    const WorkloadSettings& other = scenario.workloads[i];
+    if (other.type != nullptr || other.start >= workload.start) continue;
+    if (reaches(scenario.services, target_of(scenario, i), position)) return false;
+  }
+  return true;
+}
+
 /// Follows one kind of request, which endpoints turn into others.
-void announce(Scenario& scenario, std::uint32_t position, OperationKind kind,
-              const Demand& demand) {
+void announce(Scenario& scenario, const WorkloadSettings& workload, std::uint32_t position,
+              OperationKind kind, const Demand& demand) {
   const ServiceSettings& service = scenario.services[position];
   void* const parameters = service.parameters.get();
   const auto pass_on = [&](std::size_t upstream, OperationKind sent, const Demand& part) {
-    announce(scenario, service.upstreams[upstream], sent, part);
+    announce(scenario, workload, service.upstreams[upstream], sent, part);
   };
-  service.model->expect_demand(parameters, demand);
+  if (starts_first(scenario, workload, position)) service.model->expect_demand(parameters, demand);
   service.model->pass_demand(parameters, kind, demand, pass_on);
   for (std::size_t i = 0; i < service.upstreams.size(); ++i) {
     if (service.model->passes_on(parameters, i, kind)) pass_on(i, kind, demand);
@@ -87,9 +98,8 @@ void announce(Scenario& scenario, std::uint32_t position, OperationKind kind,
 }
 
 /// If the workload calls endpoints, announces each kind of its requests; else returns false.
-bool announce_to_endpoints(Scenario& scenario, std::size_t index, Time first_start) {
-  const WorkloadSettings& workload = scenario.workloads[index];
-  const std::uint32_t target = target_of(scenario, index);
+bool announce_to_endpoints(Scenario& scenario, const WorkloadSettings& workload,
+                           std::uint32_t target) {
   auto mix = workload.endpoints;
   for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
     const auto each = static_cast<OperationKind>(kind);
@@ -102,13 +112,12 @@ bool announce_to_endpoints(Scenario& scenario, std::size_t index, Time first_sta
       })) {
     return false;
   }
-  if (workload.start != first_start) return true;
   Demand demand = demand_of(workload);
   for (const auto& part : mix) {
     const double rate = part.weight * rate_per_weight(workload);
     demand.read_rate = part.safe ? rate : 0;
     demand.write_rate = part.safe ? 0 : rate;
-    announce(scenario, target, part.kind, demand);
+    announce(scenario, workload, target, part.kind, demand);
   }
   return true;
 }
@@ -116,27 +125,15 @@ bool announce_to_endpoints(Scenario& scenario, std::size_t index, Time first_sta
 }  // namespace
 
 void announce_demand(Scenario& scenario) {
-  const Time earliest =
-      std::ranges::min_element(scenario.workloads, {}, &WorkloadSettings::start)->start;
-  std::vector<bool> announced;
-  announced.reserve(scenario.workloads.size());
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
-    announced.push_back(announce_to_endpoints(scenario, i, earliest));
-  }
-  for (std::uint32_t position = 0; position < scenario.services.size(); ++position) {
-    std::vector<const WorkloadSettings*> asking;
-    Time first_start = never;
-    for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
-      const WorkloadSettings& workload = scenario.workloads[i];
-      if (workload.type != nullptr || announced[i]) continue;
-      if (!reaches(scenario.services, target_of(scenario, i), position)) continue;
-      asking.push_back(&workload);
-      first_start = std::min(first_start, workload.start);
-    }
-    const ServiceSettings& service = scenario.services[position];
-    for (const WorkloadSettings* workload : asking) {
-      if (workload->start != first_start) continue;  // a later one is a change of load
-      service.model->expect_demand(service.parameters.get(), demand_of(*workload));
+    const WorkloadSettings& workload = scenario.workloads[i];
+    const std::uint32_t target = target_of(scenario, i);
+    if (workload.type != nullptr || announce_to_endpoints(scenario, workload, target)) continue;
+    for (std::uint32_t position = 0; position < scenario.services.size(); ++position) {
+      if (!reaches(scenario.services, target, position)) continue;
+      if (!starts_first(scenario, workload, position)) continue;
+      const ServiceSettings& service = scenario.services[position];
+      service.model->expect_demand(service.parameters.get(), demand_of(workload));
     }
   }
 }

@@ -40,8 +40,8 @@ class OwnHosts {
 
   void place(ServiceSettings& service, const std::optional<Located>& type) {
     const std::size_t before = reading_.count();
-    HostSettings unused;
-    const bool known = !type || read_instance_type(reading_, *type, unused);
+    HostSettings typed;
+    const bool known = !type || read_instance_type(reading_, *type, typed);
     const auto places = zones_by_place();
     std::size_t each = 0;
     for (const auto& zones : places) each += zones.size();
@@ -67,15 +67,36 @@ class OwnHosts {
       const std::uint32_t zone = zones[node / places.size() % zones.size()];
       HostSettings settings = reading_.pricing->zone_settings[zone];
       if (type) read_instance_type(reading_, *type, settings);
+      if (!type && reading_.pricing->list.managed.contains(service.preset)) make_ample(settings);
       hosts.push_back(
           {service.node_name(node), topology_.zones[zone].region, zone, settings, true});
       service.hosts[node] = static_cast<HostId>(first_client() + node);
     }
     add(hosts);
+    if (type) offer_accelerators(service, *type, typed.instance_type);
   }
 
  private:
   static constexpr std::size_t max_hosts = 200'000;
+
+  /// A provider scales a managed service by itself.
+  static void make_ample(HostSettings& settings) {
+    settings.cores = 256;
+    settings.uplink = settings.disk.bandwidth = 1e12;
+    settings.disk.write = settings.disk.access = std::chrono::nanoseconds(100);
+  }
+
+  /// They are the defaults of a model that uses any.
+  void offer_accelerators(ServiceSettings& service, const Located& at, const std::string& name) {
+    const InstanceType& type = reading_.pricing->list.instance_types.at(name);
+    const ParameterList& list = service.model->parameters();
+    if (type.accelerators == 0 || list.find("accelerator") == nullptr) return;
+    reading_.attempt(at.pointer, [&] {
+      if (object_.has("accelerator")) return;
+      list.assign(service.parameters.get(), "accelerator", type.accelerator, ".");
+      list.assign(service.parameters.get(), "accelerators", std::int64_t{type.accelerators}, ".");
+    });
+  }
 
   std::size_t first_client() const {
     return topology_.hosts.size() - reading_.scenario.client_hosts.size();

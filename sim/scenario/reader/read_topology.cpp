@@ -381,8 +381,12 @@ class TopologyReader {
 void read_topology(Reading& reading, ObjectReader& root) {
   root.child("network", tables::network(), &reading.scenario.topology.network);
   auto at = root.take("topology");
-  const Json empty = Json::object();
-  if (!at && reading.pricing->wanted) at = Located{&empty, "/topology"};
+  // Between a cloud's zones, only the hosts' own uplinks limit traffic.
+  const Json cloud = {{"between_zones", {{"bandwidth", "1000Gbps"}}}};
+  if (!at && reading.pricing->wanted) {
+    at = Located{&cloud, "/topology"};
+    reading.fill(at->pointer, cloud);
+  }
   if (!at) {
     reading.problem("", "the scenario needs \"topology\" (an object with \"regions\")");
   }

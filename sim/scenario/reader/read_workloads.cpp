@@ -422,6 +422,9 @@ class WorkloadReader {
                       tables::Mix& mix) {
     ObjectReader weights(reading_, at);
     weights.table(tables::mix(), &mix);
+    std::vector<std::string> names;
+    names.reserve(endpoints.size());
+    for (const NamedEndpoint& endpoint : endpoints) names.emplace_back(name_of(endpoint.kind));
     double total = 0;
     for (const NamedEndpoint& endpoint : endpoints) {
       if (!is_custom(endpoint.kind)) continue;
@@ -436,9 +439,17 @@ class WorkloadReader {
              (settled_target() == nullptr ||
               reading_.is_at_fault(pointer_to("/services", service.name)));
     };
-    if (std::ranges::none_of(reading_.scenario.services, is_in_doubt)) return total;
-    for (const auto& [name, weight] : at.value->items()) weights.take(name);
-    return 1;
+    const bool in_doubt = std::ranges::any_of(reading_.scenario.services, is_in_doubt);
+    if (!in_doubt && endpoints.empty()) return total;
+    for (const auto& [name, weight] : at.value->items()) {
+      if (std::ranges::count(names, name) > 0 || tables::mix().find(name) != nullptr) continue;
+      weights.take(name);
+      if (in_doubt) continue;
+      reading_.problem_at_key(
+          at.pointer, name,
+          fmt::format("unknown endpoint {} ({})", describe(name), reading_.hint(name, names)));
+    }
+    return in_doubt ? 1 : total;
   }
 
   void read_mix(ObjectReader& object) {

@@ -285,8 +285,7 @@ export class Views {
       const isNext = isFirst && i === null && system.length > 1 && busiest.value >= 0.1;
       const lag = services[name].consumes && headlineWith(services[name], 'type', 'gauge');
       loads.set(name, {
-        resource: (busiest.key === 'threads' && limits.find(({of, pool}) => of === name && pool)?.pool) ||
-          busiest.name,
+        resource: busiest.key === 'threads' && 'accelerator_utilisation' in means ? 'GPU' : busiest.name,
         utilisation: busiest.value,
         queue: queueOf(this.#values(`service ${lag || 'queue_length'}`, name) ?? []),
         lags: Boolean(lag),

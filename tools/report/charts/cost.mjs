@@ -21,10 +21,10 @@ export const money = (amount) =>
 /**
  * @param {Json} subject a workload or a service, of a result or of trials
  * @param {string} item
- * @returns {number} over the whole run; the mean of trials
+ * @returns {number} before the first fault, or of the whole run; the mean of trials
  */
 export function billed(subject, item) {
-  const found = subject.phases.all.cost[item];
+  const found = (subject.phases.before?.cost ?? subject.phases.all.cost)[item];
   return (typeof found === 'number' ? found : found.value) ?? 0;
 }
 

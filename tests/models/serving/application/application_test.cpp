@@ -168,6 +168,7 @@ TEST_CASE("a get and then a put sell a seat twice") {
   const Json result =
       run(seats(R"({"get": "db", "on_hit": [{"fail": "conflict"}]}, {"put": "db"})"));
   CHECK(of_clients(result, "ok") > 55);
+  CHECK(of_clients(result, "lost_updates") == of_clients(result, "ok") - 50);
 }
 
 /// One answer in ten comes after the shop's timeout, and the shop tries once more.
@@ -226,6 +227,40 @@ TEST_CASE("a request keeps its identity through an outbox and a worker") {
   CHECK(verdict(result, "at_most_once") == "valid");
 }
 
+TEST_CASE("each record of a fan-out is a request of its own") {
+  const Json result = run(scenario(api(R"("post": [{"publish": "mq", "for_each": 2.5}],
+             "deliver": [{"put": "db", "key": "new", "on_miss": [{"work": "0s", "effect": "mail"}]}])") +
+                                       postgres + R"(, "mq": {"model": "queue"},
+          "jobs": {"model": "worker", "upstream": ["mq", "api"], "endpoint": "deliver"})",
+                                   R"("mix": {"post": 1}, "arrivals": {"constant": "100/s"})"));
+  CHECK(verdict(result, "at_most_once") == "valid");
+  CHECK(result["checks"]["at_most_once"]["checked"].get<double>() == close_to(2500, 0.03));
+}
+
+TEST_CASE("parallel steps keep the sessions of clients apart") {
+  Json json = scenario(R"("api": {"model": "application", "on": ["a", "b"], "endpoints": {
+      "edit": [{"parallel": [{"put": "db"}, {"put": "db", "key": "random"}]}],
+      "view": [{"parallel": [{"get": "db"}, {"get": "db", "key": "random"}]}]}},
+      "db": {"model": "multi_leader", "on": ["a", "b"]})",
+                       R"("keys": {"count": 10}, "arrivals": {"poisson": "200/s"})");
+  json["topology"] = Json::parse(
+      R"({"regions": {"a": 1, "b": 1}, "links": [{"between": ["a", "b"], "latency": "50ms"}]})");
+  const Json result = run(json);
+  CHECK(verdict(result, "linearizable") == "invalid");
+  CHECK(verdict(result, "read_your_writes") == "valid");
+}
+
+TEST_CASE("a dead cache fails no request") {
+  Json json = scenario(
+      api(std::string(read_through_cache) + R"(, "edit": [{"put": "db"}, {"delete": "redis"}])") +
+          postgres + R"(, "redis": {"model": "cache"})",
+      R"("arrivals": {"constant": "100/s"})");
+  json["faults"] = Json::parse(R"([{"at": "5s", "crash": "dc/2"}])");
+  const Json result = run(json);
+  CHECK(of_clients(result, "availability") == 1);
+  CHECK(of_service(result, "api", "background_failures") == close_to(500, 0.03));
+}
+
 TEST_CASE("transactions of a flow are checked for isolation") {
   const Json result = run(
       scenario(api(R"("transfer": [{"transaction": "db", "table": "accounts"}, {"put": "db"}])") +
@@ -244,6 +279,8 @@ TEST_CASE("a flow that cannot run is refused once, at its step") {
   const std::vector<Case> cases{
       {R"("a": [{"call": "api/a"}])", "/a/0/call", "calls itself for ever"},
       {R"("a": [{"call": "api/a", "probability": 0.6, "for_each": 2}])", "/a/0/call", "for ever"},
+      {R"("a": [{"for_each": 1e6, "steps": [{"work": "0s", "for_each": 100}]}])", "/a",
+       "20 million"},
       {R"("a": [{"call": "api/loadd"}], "load": [])", "/a/0/call", R"(did you mean "load")"},
       {R"("a": [{"get": "bd"}])", "/a/0/get", "bd"},
       {R"("a": [{"transaction": "db"}])", "/a/0/transaction", "does not support transaction"},
