@@ -83,7 +83,7 @@ class OwnHosts {
   static void make_ample(HostSettings& settings) {
     settings.cores = 256;
     settings.uplink = settings.disk.bandwidth = 1e12;
-    settings.disk.write = settings.disk.access = std::chrono::nanoseconds(100);
+    settings.disk.access = settings.disk.write = Distribution::constant(100e-9);
   }
 
   /// They are the defaults of a model that uses any.
