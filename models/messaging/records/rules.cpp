@@ -31,7 +31,8 @@ std::vector<std::string> topics_at(const ServiceSettings& broker) {
 
 /// The brokers that a service publishes to. A consumer's own is one only if there is no other.
 std::vector<std::uint32_t> outputs_of(Services services, const ServiceSettings& service) {
-  if (!service.model->answers()) return {};
+  // Where endpoints publish is for their own rules to check.
+  if (!service.model->answers() || service.model->has_endpoints()) return {};
   const auto source = source_of(service);
   std::vector<std::uint32_t> brokers;
   for (const std::uint32_t upstream : service.upstreams) {

@@ -464,6 +464,26 @@ class Resolver {
   std::set<std::string> effects_;
 };
 
+/// How many records the endpoint publishes, on average, that `worker` consumes again.
+double records_back_to(const ServiceSettings& worker, const ServiceSettings& broker,
+                       const std::vector<Step>& steps) {
+  const auto topics = messaging::topics_of(*broker.model, broker.parameters.get());
+  const ParameterValue given = worker.parameter("topic");
+  const auto* list = std::get_if<std::string>(&given);
+  const auto consumed =
+      messaging::find_topics(topics, list != nullptr ? std::optional(*list) : std::nullopt);
+  double records = 0;
+  // Branches are the exits of such a cycle.
+  for (const Step& step : steps) {
+    const GivenAction publish{Action::publish, "publish", step.publish ? &*step.publish : nullptr};
+    if (publish.target == nullptr || publish.service() != broker.name) continue;
+    if (std::ranges::count(consumed, messaging::find_topic(topics, publish.part())) > 0) {
+      records += step.mean_runs();
+    }
+  }
+  return records;
+}
+
 /// A worker that calls an application must name one of its endpoints, and only then.
 void check_worker(ScenarioDraft& draft, const ServiceSettings& worker) {
   const ParameterValue given = worker.parameter("endpoint");
@@ -474,8 +494,20 @@ void check_worker(ScenarioDraft& draft, const ServiceSettings& worker) {
     const ServiceSettings& called =
         who_answers(draft.services(), draft.services()[worker.upstreams[i]], kind);
     calls_application |= is_application(called);
-    if (!is_application(called) || (endpoint != nullptr && serves(called, kind))) continue;
+    if (!is_application(called) || draft.has_problem(called)) continue;
     const std::vector<std::string> names = endpoint_names(called);
+    if (endpoint != nullptr && serves(called, kind)) {
+      const ServiceSettings& broker = draft.services()[worker.upstreams.front()];
+      const auto own =
+          std::ranges::find(parameters_of(called).endpoints, *endpoint, &NamedList<Step>::name);
+      if (!draft.has_problem(worker) && !draft.has_problem(broker) &&
+          messaging::is_broker(*broker.model) && records_back_to(worker, broker, own->items) >= 1) {
+        draft.refuse(worker, "endpoint",
+                     "records go round for ever: the endpoint publishes to the topic that this "
+                     "worker consumes (publish to another topic)");
+      }
+      continue;
+    }
     draft.refuse(worker, endpoint != nullptr ? "endpoint" : "upstream",
                  endpoint != nullptr
                      ? fmt::format(R"("{}" has no endpoint "{}" ({}))", called.name, *endpoint,

@@ -237,6 +237,13 @@ TEST_CASE("each record of a fan-out is a request of its own") {
   CHECK(result["checks"]["at_most_once"]["checked"].get<double>() == close_to(2500, 0.03));
 }
 
+TEST_CASE("a worker whose endpoint publishes its own input is refused") {
+  const Json json = scenario(api(R"("post": [{"publish": "mq"}])") + R"(, "mq": {"model": "queue"},
+      "jobs": {"model": "worker", "upstream": ["mq", "api"], "endpoint": "post"})",
+                             R"("mix": {"post": 1})");
+  CHECK_THROWS_AS(run(json), BadInput);
+}
+
 TEST_CASE("parallel steps keep the sessions of clients apart") {
   Json json = scenario(R"("api": {"model": "application", "on": ["a", "b"], "endpoints": {
       "edit": [{"parallel": [{"put": "db"}, {"put": "db", "key": "random"}]}],
