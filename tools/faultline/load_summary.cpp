@@ -32,13 +32,27 @@ std::string also_saturated(const Json& bottlenecks) {
   return others.empty() ? "" : terminal::filled(others, "; ");
 }
 
+/// An inference server's pool is its accelerators.
+std::string pool_heading(const Json& result, const std::string& phase) {
+  bool threads = false;
+  bool accelerators = false;
+  for (const Json& service : result["services"]) {
+    const Json& metrics = service["phases"][phase];
+    const bool accelerated = metrics.contains("accelerator_utilisation");
+    accelerators |= accelerated;
+    threads |= !accelerated && metrics["thread_utilisation"].is_number();
+  }
+  if (!accelerators) return "threads";
+  return threads ? "thr/GPU" : "GPU";
+}
+
 }  // namespace
 
 std::string load_summary(const Json& result, bool verbose) {
   const std::string phase = bottleneck_phase(result);
   terminal::Table table({phase == "all" ? "load" : "load, " + phase, "requests/s", "busiest node",
                          "in queue", "in service", "of latency", "CPU", "disk", "network",
-                         "threads", "GPU"});
+                         pool_heading(result, phase)});
   const Json& bottlenecks = result["bottlenecks"][phase];
   double unaccounted = 1;
   bool batches_syncs = false;
@@ -53,18 +67,16 @@ std::string load_summary(const Json& result, bool verbose) {
       untraced += terminal::paragraph(
           fmt::format("the time in {} includes any wait for {}", name, wording::listed(names)));
     }
-    const bool has_gpu = metrics.contains("accelerator_utilisation");  // which is its pool
-    const std::string pool = cell("thread_utilisation", whole_percent);
     table.add(
         {"  " + name, cell("request_rate", rate_text), cell("request_rate_max", rate_text),
          cell("queue_time", terminal::milliseconds), cell("service_time", terminal::milliseconds),
          traced ? cell("latency_share", whole_percent) : "-",
          cell("cpu_utilisation", whole_percent), cell("disk_utilisation", whole_percent),
-         cell("network_utilisation", whole_percent), has_gpu ? "-" : pool, has_gpu ? pool : "-"});
+         cell("network_utilisation", whole_percent), cell("thread_utilisation", whole_percent)});
     std::size_t column = 6;
-    for (const char* metric : {"cpu_utilisation", "disk_utilisation", "network_utilisation",
-                               "thread_utilisation", "accelerator_utilisation"}) {
-      if (metrics.value(metric, Json()) >= saturation) table.tint(column, terminal::Tone::bad);
+    for (const char* metric :
+         {"cpu_utilisation", "disk_utilisation", "network_utilisation", "thread_utilisation"}) {
+      if (metrics[metric] >= saturation) table.tint(column, terminal::Tone::bad);
       ++column;
     }
     if (metrics["latency_share"].is_number()) unaccounted -= metrics["latency_share"].get<double>();

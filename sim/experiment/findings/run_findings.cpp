@@ -435,19 +435,25 @@ class RunFindings {
   std::optional<Finding> cost() const {
     if (!result_.contains("cost")) return std::nullopt;
     const std::string phase = billed_phase(result_);
-    const auto monthly = [&](const Json& of) {
-      return number_at(of, {"phases", phase, "cost", "monthly"});
+    const auto billed = [&](const Json& of, const char* item) {
+      return number_at(of, {"phases", phase, "cost", item});
     };
-    const auto services = ranking(services_, monthly);
-    const double total = monthly(workloads_.front());
-    if (services.empty() || !(total > 0)) return std::nullopt;
-    std::string text = fmt::format("It costs {} {} a month", wording::number(total),
-                                   member_at(result_, {"cost", "currency"}).get<std::string>());
-    if (services.size() > 1) {
-      text += fmt::format(", {} of it for {}", wording::whole_percent(services[0].value / total),
-                          services[0].name);
+    const Json& design = workloads_.front();
+    const double total = billed(design, "monthly");
+    if (!(total > 0)) return std::nullopt;
+    std::vector<Ranked> items{{"traffic to the internet", billed(design, "internet")},
+                              {"traffic between zones", billed(design, "between_zones")},
+                              {"traffic between regions", billed(design, "between_regions")}};
+    for (const auto& [name, service] : services_.items()) {
+      items.insert(items.end(), {{"the hosts of " + name, billed(service, "compute")},
+                                 {"storage in " + name, billed(service, "storage")},
+                                 {"requests to " + name, billed(service, "requests")}});
     }
-    return Finding{text + ".", Tone::plain, "cost"};
+    const Ranked largest = std::ranges::max(items, {}, &Ranked::value);
+    return Finding{fmt::format("It costs {} {} a month, {} of it for {}.", wording::number(total),
+                               member_at(result_, {"cost", "currency"}).get<std::string>(),
+                               wording::whole_percent(largest.value / total), largest.name),
+                   Tone::plain, "cost"};
   }
 
   /// The first ratio that a model declares with a chart, such as a cache's hit ratio.
