@@ -23,11 +23,8 @@ class CacheScaling final : public ScenarioRules {
       return other.model->name() == "load_balancer" &&
              std::ranges::count(other.upstreams, &service - context.services.data()) > 0;
     };
-    const auto value = [&](std::string_view name) {
-      return service.model->parameters().read(service.parameters.get(), name);
-    };
-    out.nodes = value("contact") == ParameterValue(std::string("by_key")) && context.own_contact &&
-                std::ranges::none_of(context.services, balances_it);
+    out.nodes = service.parameter("contact") == ParameterValue(std::string("by_key")) &&
+                context.own_contact && std::ranges::none_of(context.services, balances_it);
     for (const char* capacity : {"entries", "memory", "dirty_entries"}) {
       out.factors.emplace_back(capacity, context.scale / context.kept);
     }

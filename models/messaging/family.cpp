@@ -43,7 +43,7 @@ class MessagingScaling final : public ScenarioRules {
 
  private:
   static std::int64_t integer_of(const ServiceSettings& log, std::string_view name) {
-    return std::get<std::int64_t>(log.model->parameters().read(log.parameters.get(), name));
+    return std::get<std::int64_t>(log.parameter(name));
   }
 
   /// The parameter "topics" with fewer partitions; empty if the log keeps its size.
@@ -53,7 +53,7 @@ class MessagingScaling final : public ScenarioRules {
       const bool consumes_it = source && &context.services[*source] == &log;
       if (consumes_it && other.model->name() != worker::Worker::name) return "";
     }
-    const ParameterValue topics = log.model->parameters().read(log.parameters.get(), "topics");
+    const ParameterValue topics = log.parameter("topics");
     std::string list;
     for (const messaging::Topic& topic : messaging::parse_topics(std::get<std::string>(topics))) {
       const auto all = topic.partitions.value_or(integer_of(log, "partitions"));

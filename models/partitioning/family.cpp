@@ -15,18 +15,15 @@ class ShardScaling final : public ScenarioRules {
                        Scaling& out) const override {
     const std::string_view model = service.model->name();
     if (model != sharded::Sharded::name) return;
-    const auto value = [&](std::string_view name) {
-      return service.model->parameters().read(service.parameters.get(), name);
-    };
     const auto has = [&](std::string_view name) {
-      return !std::holds_alternative<std::monostate>(value(name));
+      return !std::holds_alternative<std::monostate>(service.parameter(name));
     };
     out.nodes = true;
     // One shard that joins three moves far more of the keys than one that joins 300.
     out.shards = !has("joins_at") && !has("leaves_at") &&
-                 value("partitioner") != ParameterValue(std::string("geographic"));
+                 service.parameter("partitioner") != ParameterValue(std::string("geographic"));
     out.factors = {{"keys", context.scale}, {"move_rate", context.scale}};
-    if (value("key_ranges") != ParameterValue(std::string())) {
+    if (service.parameter("key_ranges") != ParameterValue(std::string())) {
       out.refusal = "\"key_ranges\" names keys that the smaller run does not have (remove it)";
     }
   }

@@ -23,8 +23,7 @@ class RingScaling final : public ScenarioRules {
                        Scaling& out) const override {
     if (service.model->name() != quorum::Quorum::name) return;
     out.nodes = true;
-    const ParameterValue replicas =
-        service.model->parameters().read(service.parameters.get(), "replicas");
+    const ParameterValue replicas = service.parameter("replicas");
     if (const auto* total = std::get_if<std::int64_t>(&replicas)) out.min_nodes = *total;
     if (const auto* each = std::get_if<CountsByRegion>(&replicas)) out.min_nodes.by_region = *each;
   }

@@ -17,16 +17,13 @@ class ServingScaling final : public ScenarioRules {
   void declare_scaling(const ScalingContext& context, const ServiceSettings& service,
                        Scaling& out) const override {
     const std::string_view model = service.model->name();
-    const auto value = [&](std::string_view name) {
-      return service.model->parameters().read(service.parameters.get(), name);
-    };
     const auto is = [&](std::string_view name, const char* choice) {
-      return value(name) == ParameterValue(std::string(choice));
+      return service.parameter(name) == ParameterValue(std::string(choice));
     };
     const bool fewer_behind = context.upstream_kept < 1;
     if (model == microservice::Microservice::name) {
       out.nodes = true;
-      if (fewer_behind && value("fan_out") != ParameterValue(std::int64_t{1})) {
+      if (fewer_behind && service.parameter("fan_out") != ParameterValue(std::int64_t{1})) {
         out.caveats.emplace_back(
             "its fan-out meets fewer nodes, so the calls of one request queue behind each other "
             "more than at full size");

@@ -12,7 +12,7 @@
 // Its requests to stores go into the history (sim/model/store_log.hpp), so every store is checked.
 // A hit in a cache counts as a read of the store behind the miss.
 //
-// Where to find it: step.hpp what a step says; rules.cpp what it may say, and whom it means;
+// Where to find it: step.hpp what a step says; resolver.cpp what it may say, and whom it means;
 // keys.hpp its key; application.cpp how it runs; effects.hpp the checks of business effects.
 #pragma once
 

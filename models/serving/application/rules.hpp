@@ -1,4 +1,5 @@
-// Resolves the steps of applications against the other services, and refuses those that cannot run.
+// What applications mean for the services around them: caches, workers, and runs at a smaller
+// scale.
 #pragma once
 
 #include "sim/scenario/rules.hpp"

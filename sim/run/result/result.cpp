@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/check/consistency/convergence.hpp"
 #include "sim/run/cost/bill.hpp"
 #include "sim/run/metrics/run_intervals.hpp"
 #include "sim/run/result/architecture.hpp"
@@ -18,9 +17,9 @@
 #include "sim/run/result/expectations.hpp"
 #include "sim/run/result/extrapolation.hpp"
 #include "sim/run/result/measured_class.hpp"
-#include "sim/run/result/monitor_json.hpp"
 #include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/query_figures.hpp"
+#include "sim/run/result/services_json.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/scenario/reader/exact_operations.hpp"
 #include "sim/scenario/reader/metric_names.hpp"
@@ -73,11 +72,6 @@ std::string pointer_in_phase(std::string metric) {
   return "/" + metric;
 }
 
-const char* letter(Claims::Partition claim) {
-  return claim == Claims::Partition::availability ? "A" : "C";
-}
-const char* letter(Claims::Else claim) { return claim == Claims::Else::latency ? "L" : "C"; }
-
 class Analyst {
  public:
   explicit Analyst(const Run& run)
@@ -126,7 +120,7 @@ class Analyst {
     result["faults"] = faults();
     result["strikes"] = strikes();
     result["workloads"] = std::move(workloads_);
-    result["services"] = services();
+    result["services"] = services_json(run_, tallies_, load_);
     result["hosts"] = figures_of_hosts(run_);
     result["links"] = figures_of_links(run_);
     result["bottlenecks"] = load_.bottlenecks();
@@ -369,215 +363,6 @@ class Analyst {
     json["attempts"] = or_null(tally.all.by_operation(tally.all.attempts));
     json["in_flight_at_fault"] = tally.in_flight_at_fault;
     return json;
-  }
-
-  // ---- services and hosts ---------------------------------------------------------------------
-
-  Json services() const {
-    Json all;
-    for (std::size_t i = 0; i < run_.services().size(); ++i)
-      all[scenario_.services[i].name] = service(i);
-    return all;
-  }
-
-  Json service(std::size_t index) const {
-    const Service& service = *run_.services()[index];
-    Json json;
-    json["model"] = std::string(service.settings().model->name());
-    json["copies"] = service.copies();
-    for (std::size_t i = 0; i < service.size(); ++i) {
-      json["nodes"].push_back(service.endpoint(i).name());
-    }
-    json["upstream"] = Json::array();
-    for (const std::uint32_t behind : scenario_.services[index].upstreams) {
-      json["upstream"].push_back(scenario_.services[behind].name);
-    }
-    json["notes"] = scenario_.services[index].notes;
-    json["claims"] = nullptr;
-    if (has_replicas(index)) {
-      json["claims"] = {{"partition", letter(service.claims().on_partition)},
-                        {"else", letter(service.claims().otherwise)}};
-    }
-    const auto& tallies = run_.recorder().services()[index];
-    json["figures"] = own_figures(*tallies.front().figures);
-    if (const Json declared = declared_metrics(*tallies.front().figures); !declared.empty()) {
-      json["metrics"] = declared;
-    }
-    for (std::size_t i = 0; i < tallies.size(); ++i) {
-      json["phases"][phase_name(i)] = service_phase(index, tallies[i], i);
-    }
-    if (const Json regions = leader_regions(index); !regions.empty())
-      json["leader_regions"] = regions;
-    json["request_rate_by_node"] = load_.request_rates(index);
-    json["calls"] = load_.call_rates(index);
-    json["convergence"] = convergence(index);
-    if (source_of(scenario_.services[index])) json["consumes"] = json["upstream"][0];
-    if (service.monitor() != nullptr) {
-      json.update(monitor_json(*service.monitor(), run_.recorder().reports()[index],
-                               run_.recorder().series()));
-    }
-    return json;
-  }
-
-  /// In the order in which they first had a leader; none if the service stays within one region.
-  Json leader_regions(std::size_t index) const {
-    const Topology& topology = scenario_.topology;
-    const std::vector<HostId>& hosts = scenario_.services[index].hosts;
-    const auto region_of = [&](HostId host) { return topology.hosts[index_of(host)].region; };
-    Json regions = Json::array();
-    const auto with_first = [&](HostId host) { return region_of(host) == region_of(hosts[0]); };
-    if (std::ranges::all_of(hosts, with_first)) return regions;
-    for (const NodeEvent& event : run_.recorder().events()) {
-      const bool leads =
-          event.kind == EventKind::leader_elected || event.kind == EventKind::leader_appointed;
-      if (!leads || run_.recorder().service_of(event.node) != index) continue;
-      const Json name = topology.regions[region_of(run_.world().endpoint(event.node).host())];
-      if (std::find(regions.begin(), regions.end(), name) == regions.end()) regions.push_back(name);
-    }
-    return regions;
-  }
-
-  Json service_phase(std::size_t index, const ServiceTally& tally, std::size_t phase) const {
-    std::uint64_t operations = 0;
-    for (std::size_t workload = 0; workload < history_.scenario_workloads(); ++workload) {
-      const std::uint32_t target = target_of(scenario_, workload);
-      // Those who are told of what others write ask nothing of whoever stands behind.
-      if (is_passive(scenario_.workloads[workload]) && target != index) continue;
-      if (reaches(scenario_.services, target, static_cast<std::uint32_t>(index))) {
-        operations += tallies_[workload][phase].all.operations;
-      }
-    }
-    const auto per_operation = [&](std::uint64_t amount) {
-      return operations == 0 ? Json(nullptr)
-                             : Json(static_cast<double>(amount) / static_cast<double>(operations));
-    };
-    Json figures = {{"messages", tally.messages},
-                    {"bytes", tally.bytes},
-                    {"messages_per_operation", per_operation(tally.messages)},
-                    {"bytes_per_operation", per_operation(tally.bytes)},
-                    {"requests", std::accumulate(tally.requests.begin(), tally.requests.end(),
-                                                 std::uint64_t{0})},
-                    {"imbalance", or_null(imbalance(tally.requests))}};
-    figures.update(load_.metrics(index, phase));
-    if (has_replicas(index)) {
-      figures.update(figures_of_replicas(index, tally));
-    }
-    const ServiceSettings& settings = scenario_.services[index];
-    if (has_connections(*settings.model, settings.parameters.get())) {
-      figures["connections"] =
-          figures_of_connections(run_.recorder().service_connections().tally(index, phase));
-    }
-    figures.update(figures_of_model(tally));
-    for (const auto& [region, of_region] : tally.regions) {
-      figures["regions"][scenario_.topology.regions[region]] = figures_of_model(of_region);
-    }
-    return figures;
-  }
-
-  /// How many times as many requests as the mean the busiest node, or copy, took.
-  static std::optional<double> imbalance(const std::vector<std::uint64_t>& requests) {
-    double all = 0;
-    double most = 0;
-    for (const std::uint64_t of_node : requests) {
-      all += static_cast<double>(of_node);
-      most = std::max(most, static_cast<double>(of_node));
-    }
-    if (all == 0) return std::nullopt;
-    return most * static_cast<double>(requests.size()) / all;
-  }
-
-  /// Those of the figures that not every service has which keeps data.
-  static Json own_figures(const Figures& figures) {
-    Json own = Json::array();
-    const Figures& shared = faultline::figures_of_replicas();
-    for (const EventKind* kind : figures.kinds()) {
-      const bool is_own = shared.position(*kind) == shared.kinds().size();
-      if (is_own && !kind->figure.empty()) own.push_back(std::string(kind->figure));
-    }
-    for (const Ratio& ratio : figures.ratios()) own.push_back(std::string(ratio.figure));
-    return own;
-  }
-
-  /// How to show the metrics that its model declares with a style.
-  static Json declared_metrics(const Figures& figures) {
-    Json all = Json::object();
-    const auto add = [&](const auto& metric, const char* type) {
-      if (!metric.style || metric.figure.empty()) return;
-      const std::string chart(metric.style->chart);
-      all[std::string(metric.figure)] = {{"type", type},
-                                         {"unit", std::string(name_of(metric.style->unit))},
-                                         {"chart", chart.empty() ? Json(nullptr) : Json(chart)}};
-      Json& declared = all[std::string(metric.figure)];
-      if (metric.style->headline) declared["headline"] = true;
-      if (metric.style->better != MetricStyle::Better::neither) {
-        declared["better"] = metric.style->better == MetricStyle::Better::less ? "less" : "more";
-      }
-    };
-    for (const EventKind* kind : figures.kinds()) add(*kind, kind->level ? "gauge" : "counter");
-    for (const Ratio& ratio : figures.ratios()) add(ratio, "ratio");
-    return all;
-  }
-
-  /// What its model counts.
-  static Json figures_of_model(const EventTally& tally) {
-    Json figures = Json::object();
-    for (const EventKind* kind : tally.figures->kinds()) {
-      if (kind->figure.empty()) continue;
-      const std::uint64_t amount = tally.count(*kind);
-      figures[std::string(kind->figure)] =
-          is_duration(*kind) ? Json(in_base_unit(*kind, amount)) : Json(amount);
-    }
-    for (const Ratio& ratio : tally.figures->ratios()) {
-      figures[std::string(ratio.figure)] = or_null(tally.ratio(ratio.figure));
-    }
-    return figures;
-  }
-
-  Json figures_of_replicas(std::size_t index, const ServiceTally& tally) const {
-    const bool led = run_.recorder().led(index);
-    const bool lags = tally.lag_samples > 0;
-    const auto mean = [](Duration total, std::uint64_t number) {
-      return number == 0 ? Json(nullptr) : Json(seconds(total) / static_cast<double>(number));
-    };
-    const ReplicaLedger::Divergence& divergence = tally.divergence;
-    const Detection& detection = tally.detection;
-    return {{"leader_changes", led ? Json(tally.count(EventKind::leader_elected)) : Json(nullptr)},
-            {"time_without_leader", led ? Json(seconds(tally.leaderless)) : Json(nullptr)},
-            {"replication_lag_mean",
-             lags ? Json(tally.lag_total / static_cast<double>(tally.lag_samples)) : Json(nullptr)},
-            {"replication_lag_max", lags ? Json(tally.lag_max) : Json(nullptr)},
-            {"divergence_mean", mean(divergence.total, divergence.spans)},
-            {"divergence_max", divergence.spans == 0 && divergence.longest == Duration::zero()
-                                   ? Json(nullptr)
-                                   : Json(seconds(divergence.longest))},
-            {"false_suspicions", detection.false_suspicions},
-            {"false_deaths", detection.false_deaths},
-            {"detection_first", mean(detection.first_total, detection.crashes)},
-            {"detection_last",
-             detection.last == Duration::zero() ? Json(nullptr) : Json(seconds(detection.last))}};
-  }
-
-  Json convergence(std::size_t index) const {
-    Json after = Json::array();
-    if (!has_replicas(index)) {
-      return {{"diverged_keys_at_end", 0}, {"after", after}};
-    }
-    for (const Recorder::Healing& healing : run_.recorder().healings()) {
-      if (healing.service != index) continue;
-      const ReplicaLedger::Watch& watch = healing.watch;
-      after.push_back(
-          {{"fault", scenario_.faults[healing.fault].label},
-           {"healed_at", seconds(watch.from)},
-           {"diverged_keys", watch.keys},
-           {"converged_after",
-            watch.remaining == 0 ? Json(seconds(watch.last - watch.from)) : Json(nullptr)}});
-    }
-    const auto ended = std::ranges::count_if(run_.spans(), [&](const FaultSpan& span) {
-      return span.to < run_.end() || (run_.stopped_early() && span.to == run_.end());
-    });
-    return {{"diverged_keys_at_end", diverged_keys(run_.replica_states(index)).size()},
-            {"after", after},
-            {"not_measured", static_cast<std::size_t>(ended) - after.size()}};
   }
 
   // ---- checks -----------------------------------------------------------------------------------

@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 
 Json current_value(const ServiceSettings& service, const std::string& key) {
-  return to_json(service.model->parameters().read(service.parameters.get(), key));
+  return to_json(service.parameter(key));
 }
 
 bool conditions_hold(const PresetDefault& entry, const ServiceSettings& service) {

@@ -6,7 +6,6 @@
 #include "sim/core/text.hpp"
 #include "sim/scenario/reader/aliases.hpp"
 #include "sim/scenario/reader/draft.hpp"
-#include "sim/scenario/reader/metric_names.hpp"
 #include "sim/scenario/reader/pricing.hpp"
 #include "sim/scenario/reader/read_preset.hpp"
 #include "sim/scenario/reader/reading.hpp"
@@ -490,117 +489,6 @@ ServiceView preview(const Reading& reading, const ServiceSettings& service) {
     view.upstreams.back().reads_lag = claims.otherwise == Claims::Else::latency;
   }
   return view;
-}
-
-std::string ServiceSettings::node_name(std::size_t number) const {
-  const auto copy = static_cast<std::uint32_t>(number / nodes_each());
-  return fmt::format("{}/{}", name_of_copy(name, copies, copy), number % nodes_each());
-}
-
-std::optional<std::size_t> ServiceSettings::copy_named(std::string_view deployment) const {
-  if (copies == 1) return deployment == name ? std::optional<std::size_t>(0) : std::nullopt;
-  if (deployment == name) return copies;
-  if (!deployment.starts_with(name + ".")) return std::nullopt;
-  return list_position(deployment.substr(name.size() + 1));
-}
-
-std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
-                                       std::uint32_t position) {
-  while (!services[position].model->keeps_data()) {
-    if (services[position].upstreams.empty()) return std::nullopt;
-    if (services[position].model->has_endpoints()) return std::nullopt;
-    position = services[position].upstreams.front();
-  }
-  return position;
-}
-
-const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
-                                   const ServiceSettings& target, OperationKind kind) {
-  const ServiceSettings* at = &target;
-  for (std::size_t way = 0; !at->model->keeps_data() && way < at->upstreams.size();) {
-    if (at->model->passes_on(at->parameters.get(), way, kind)) {
-      at = &services[at->upstreams[way]];
-      way = 0;
-    } else {
-      ++way;
-    }
-  }
-  return *at;
-}
-
-std::uint32_t target_of(const Scenario& scenario, std::size_t workload) {
-  std::uint32_t target = 0;
-  while (scenario.services[target].name != scenario.workloads[workload].target) ++target;
-  return target;
-}
-
-namespace {
-
-/// The position of the service of this name, or of the target of such a workload.
-std::optional<std::uint32_t> service_meant(const Scenario& scenario, const std::string& subject) {
-  std::string service = subject;
-  for (const WorkloadSettings& workload : scenario.workloads) {
-    if (workload.name == subject) service = workload.target;
-  }
-  for (std::uint32_t i = 0; i < scenario.services.size(); ++i) {
-    if (scenario.services[i].name == service) return i;
-  }
-  return std::nullopt;
-}
-
-/// The stores that endpoints use for requests to `from`: those that have this check, if any does.
-std::vector<std::uint32_t> stores_behind_endpoints(std::span<const ServiceSettings> services,
-                                                   std::uint32_t from, std::string_view check) {
-  std::set<std::uint32_t> stores;
-  for (std::uint32_t i = 0; i < services.size(); ++i) {
-    const Model* model = services[i].model;
-    if (model == nullptr || !model->has_endpoints() || !reaches(services, from, i)) continue;
-    for (const std::uint32_t upstream : services[i].upstreams) {
-      if (const auto keeper = keeper_of(services, upstream)) stores.insert(*keeper);
-    }
-  }
-  std::vector<std::uint32_t> found;
-  std::ranges::copy_if(stores, std::back_inserter(found), [&](std::uint32_t store) {
-    return std::ranges::count(checks_of(services[store]), check) > 0;
-  });
-  return found.empty() ? std::vector(stores.begin(), stores.end()) : found;
-}
-
-}  // namespace
-
-std::optional<std::uint32_t> keeper_seen_by(const Scenario& scenario, const std::string& subject) {
-  const auto service = service_meant(scenario, subject);
-  return service ? keeper_of(scenario.services, *service) : std::nullopt;
-}
-
-std::vector<std::uint32_t> checked_services(const Scenario& scenario, const std::string& subject,
-                                            std::string_view check) {
-  const auto from = service_meant(scenario, subject);
-  std::vector<std::uint32_t> found;
-  for (std::uint32_t i = 0; from && i < scenario.services.size(); ++i) {
-    if (std::ranges::count(scenario.services[i].checkers, check, &Checker::name) == 0) continue;
-    if (scenario.services[i].name == subject) return {i};
-    if (reaches(scenario.services, *from, i)) found.push_back(i);
-  }
-  const auto keeper = keeper_seen_by(scenario, subject);
-  if (found.empty() && keeper) found.push_back(*keeper);
-  return found.empty() && from ? stores_behind_endpoints(scenario.services, *from, check) : found;
-}
-
-bool reaches(std::span<const ServiceSettings> services, std::uint32_t from, std::uint32_t to) {
-  std::vector<bool> reached(services.size(), false);
-  std::vector<std::uint32_t> unvisited{from};
-  while (!unvisited.empty()) {
-    const std::uint32_t at = unvisited.back();
-    unvisited.pop_back();
-    if (reached[at]) continue;
-    reached[at] = true;
-    unvisited.insert(unvisited.end(), services[at].upstreams.begin(), services[at].upstreams.end());
-    for (std::uint32_t other = 0; other < services.size(); ++other) {
-      if (source_of(services[other]) == at) unvisited.push_back(other);
-    }
-  }
-  return reached[to];
 }
 
 void read_services(Reading& reading, ObjectReader& root) {

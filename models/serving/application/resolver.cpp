@@ -1,0 +1,442 @@
+#include "models/serving/application/resolver.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "models/messaging/records/publish.hpp"
+#include "models/messaging/records/topics.hpp"
+#include "models/replication/leader_follower/previous_value.hpp"
+#include "sim/core/text.hpp"
+
+namespace faultline::application {
+namespace {
+
+constexpr Duration cache_timeout = std::chrono::milliseconds(100);
+
+/// Whether a get puts into its own service what its miss has found.
+bool fills_on_miss(const Step& step) {
+  bool fills = false;
+  bool looks_elsewhere = false;
+  for_each_step(step.on_miss, [&](const Step& nested) {
+    fills |= step.get && nested.put == step.get;
+    looks_elsewhere |= nested.scan || nested.query || (nested.get && nested.get != step.get);
+  });
+  return fills && looks_elsewhere;
+}
+
+bool is_cache_aside(const ServiceSettings& service) {
+  return service.model != nullptr && service.model->name() == "cache" && service.upstreams.empty();
+}
+
+/// What is wrong with a step, and at which of its keys.
+struct StepProblem {
+  std::string key;
+  std::string message;
+};
+
+/// Throws StepProblem for a key that does nothing in this step.
+void check_modifiers(const Step& step, bool sends) {
+  const auto need = [](bool given, const char* key, bool fits, const char* what) {
+    if (given && !fits) throw StepProblem{key, fmt::format("has no effect {} (remove it)", what)};
+  };
+  const Action action = step.action;
+  const bool finds =
+      action == Action::get || action == Action::put || action == Action::transaction;
+  const bool nests = action == Action::sequence || action == Action::parallel;
+  const bool ends = action == Action::respond || action == Action::fail;
+  const bool keyed = sends || nests;
+  need(!step.on_hit.empty(), "on_hit", finds, "except on a get, put or transaction");
+  need(!step.on_miss.empty(), "on_miss", finds, "except on a get, put or transaction");
+  need(!step.on_failure.empty(), "on_failure", keyed, "on a step that calls no service");
+  need(step.optional, "optional", keyed, "on a step that calls no service");
+  need(step.key.has_value(), "key", keyed, "on a step that calls no service");
+  need(step.keys.has_value(), "keys", keyed, "on a step that calls no service");
+  need(step.size.has_value(), "size", keyed, "on a step that calls no service");
+  need(step.keys.has_value(), "keys", step.key != KeySource::fresh, "on a new key");
+  need(step.table.has_value(), "table",
+       keyed && action != Action::call && action != Action::publish, "on a step that names no row");
+  need(step.timeout.has_value(), "timeout", step.route.has_value(), "without another service");
+  need(step.attempts.has_value(), "attempts", step.route.has_value(), "without another service");
+  need(step.rows.has_value(), "rows", action == Action::scan || action == Action::transaction,
+       "except on a scan or transaction");
+  need(!step.otherwise.empty(), "otherwise", step.probability.has_value(), "without probability");
+  need(step.concurrency.has_value(), "concurrency", step.for_each.has_value(), "without for_each");
+  need(step.for_each.has_value(), "for_each", !ends, "on a step that ends the request");
+  need(step.wait.has_value(), "wait", !ends, "on a step that ends the request");
+  need(step.effect.has_value(), "effect", step.work || step.delay || step.put || step.transaction,
+       "except on a work, delay, put or transaction");
+  if (step.transaction && step.rows > Statements::most_keys) {
+    throw StepProblem{"rows",
+                      fmt::format("a transaction has at most {} rows", Statements::most_keys)};
+  }
+}
+
+class StepResolver {
+ public:
+  StepResolver(ScenarioDraft& draft, ServiceSettings& service)
+      : draft_(draft),
+        services_(draft.services()),
+        service_(service),
+        parameters_(*static_cast<Parameters*>(service.parameters.get())) {
+    for_all_steps(services_, [&](const Step& step) {
+      if (step.table && std::ranges::count(tables_, *step.table) == 0)
+        tables_.push_back(*step.table);
+      if (step.get && fills_on_miss(step)) caches_.insert(*step.get);
+      if (step.effect) effects_.insert(*step.effect);
+    });
+  }
+
+  void resolve() {
+    const bool read_well = !draft_.has_problem(service_);
+    for (NamedList<Step>& endpoint : parameters_.endpoints) {
+      for_each_step(endpoint.items, [&](Step& step) {
+        // A key that could not be read has been reported, and may have been the action.
+        if (read_well || actions_of(step).size() == 1) resolve(step);
+      });
+    }
+    if (draft_.has_problem(service_)) return;
+    for (NamedList<Step>& endpoint : parameters_.endpoints) {
+      for_each_step(endpoint.items, [&](Step& step) { link_cache(step); });
+    }
+    refuse_endless_flows();
+    mark_safe_endpoints();
+    add_checkers();
+    add_notes();
+  }
+
+ private:
+  void resolve(Step& step) {
+    try {
+      const std::vector<GivenAction> given = actions_of(step);
+      if (given.empty()) {
+        throw StepProblem{"",
+                          "the step needs an action (one of work, delay, get, put, delete, add, "
+                          "scan, query, transaction, call, publish, steps, parallel, respond, "
+                          "fail)"};
+      }
+      if (given.size() > 1) {
+        throw StepProblem{given[1].key,
+                          fmt::format(R"(a step has one action, and this has "{}" already (write )"
+                                      "two steps)",
+                                      given[0].key)};
+      }
+      step.action = given[0].action;
+      if (step.table) {
+        const auto position = std::ranges::find(tables_, *step.table) - tables_.begin();
+        step.table_number = static_cast<std::uint32_t>(position + 1);
+      }
+      if (given[0].target != nullptr && !resolve_target(step, given[0])) return;
+      check_modifiers(step, given[0].target != nullptr);
+      for_each_step(std::span(&step, 1), [&](const Step& nested) {
+        if (!step.for_each || !nested.effect) return;
+        throw StepProblem{"for_each", "would repeat an effect (move the effect out of the loop)"};
+      });
+    } catch (const StepProblem& problem) {
+      draft_.refuse(service_, step.place + (problem.key.empty() ? "" : "/" + problem.key),
+                    problem.message);
+    }
+  }
+
+  /// False if the service is unknown or unfit, which has been reported.
+  bool resolve_target(Step& step, const GivenAction& given) {
+    try {
+      if (given.service() == service_.name) {
+        if (step.action != Action::call) {
+          throw BadValue(
+              fmt::format(R"(an application stores nothing (name a store, or use "call": )"
+                          R"("{}/ENDPOINT"))",
+                          service_.name));
+        }
+        step.endpoint = find_endpoint(service_, given);
+        step.kind = custom_kind("call");
+        return true;
+      }
+      const auto upstream = std::ranges::find_if(service_.upstreams, [&](std::uint32_t position) {
+        return services_[position].name == given.service();
+      });
+      if (upstream == service_.upstreams.end() || draft_.has_problem(services_[*upstream])) {
+        return false;
+      }
+      const ServiceSettings& target = services_[*upstream];
+      step.caches = is_cache_aside(target) || caches_.contains(target.name);
+      resolve_kind(step, given, target);
+      add_route(step, static_cast<std::size_t>(upstream - service_.upstreams.begin()));
+      return true;
+    } catch (const BadValue& error) {
+      throw StepProblem{given.key, error.what()};
+    }
+  }
+
+  static std::uint32_t find_endpoint(const ServiceSettings& application, const GivenAction& given) {
+    const std::vector<std::string> names = endpoint_names(application);
+    const auto part = given.part();
+    if (!part && names.size() == 1) return 0;
+    if (!part) {
+      throw BadValue(
+          fmt::format(R"("{0}" has several endpoints (write "{0}/NAME" with one of {1}))",
+                      given.service(), fmt::join(names, ", ")));
+    }
+    const auto found = std::ranges::find(names, *part);
+    if (found != names.end()) return static_cast<std::uint32_t>(found - names.begin());
+    throw BadValue(fmt::format(R"("{}" has no endpoint "{}" ({}))", given.service(), *part,
+                               suggestion(*part, names)));
+  }
+
+  /// Throws BadValue.
+  void resolve_kind(Step& step, const GivenAction& given, const ServiceSettings& target) const {
+    using enum OperationKind;
+    const bool is_broker = messaging::is_broker(*target.model);
+    if (is_broker != (step.action == Action::publish)) {
+      throw BadValue(fmt::format(is_broker
+                                     ? fmt::runtime(R"("{}" is a broker (use "publish"))")
+                                     : fmt::runtime(R"("{}" is no broker (name a log or a queue))"),
+                                 target.name));
+    }
+    if (is_broker) {
+      messaging::find_topic(messaging::topics_of(*target.model, target.parameters.get()),
+                            given.part());
+      step.kind = messaging::publish_kind();
+      step.body = Body::of(messaging::Publish{.topic = given.part()});
+      return;
+    }
+    if (step.action == Action::call) return resolve_call(step, given, target);
+    if (given.part()) {
+      throw BadValue(fmt::format(R"(only call and publish name a part of a service (write "{}", )"
+                                 R"(and "table" for a key space))",
+                                 target.name));
+    }
+    const auto can = [&](OperationKind kind) { return is_served(target, kind); };
+    step.kind = step.action == Action::remove ? remove : custom_kind(given.key);
+    if (step.kind == put && !can(put) && can(transaction)) step.kind = transaction;
+    if (step.kind == remove && !can(remove) && step.caches) step.kind = put;  // of a tombstone
+    if (!can(step.kind)) {
+      throw BadValue(fmt::format(R"("{}" does not support {} ({}))", target.name, given.key,
+                                 what_it_serves(target)));
+    }
+    if (target.model->tells_news() && step.kind != get) {
+      throw BadValue(fmt::format(R"("{}" notifies of its clients' writes only (put it in front of )"
+                                 R"(this service, with an endpoint named "put"))",
+                                 target.name));
+    }
+    const bool branches = !step.on_hit.empty() || !step.on_miss.empty();
+    if (!branches || step.kind != put) return;
+    if (step.caches || who_answers(services_, target, put).model->name() != "leader_follower") {
+      throw BadValue(
+          fmt::format(R"("{}" does not say whether a put has replaced a row (for on_hit )"
+                      "and on_miss use a leader_follower store, such as postgres, or "
+                      "one with transactions)",
+                      target.name));
+    }
+    step.body = Body::of(leader_follower::ReturnPrevious{});
+  }
+
+  void resolve_call(Step& step, const GivenAction& given, const ServiceSettings& target) const {
+    const auto part = given.part();
+    const bool is_known =
+        part && std::ranges::any_of(services_, [&](const ServiceSettings& each) {
+          return is_application(each) && std::ranges::count(parameters_of(each).endpoints, *part,
+                                                            &NamedList<Step>::name) > 0;
+        });
+    const ServiceSettings& answering =
+        who_answers(services_, target, is_known ? custom_kind(*part) : OperationKind::get);
+    if (is_application(answering)) {
+      const std::uint32_t position = find_endpoint(answering, given);
+      if (draft_.has_problem(answering)) return;
+      const NamedEndpoint& endpoint = parameters_of(answering).info[position].named;
+      step.kind = endpoint.kind;
+      step.safe = endpoint.safe && is_custom(endpoint.kind);
+    } else if (part) {
+      throw BadValue(fmt::format(R"("{0}" has no endpoints (write "{0}"))", target.name));
+    }
+    if (!is_served(target, step.kind)) {
+      throw BadValue(
+          fmt::format(R"("{}" does not take this call ({}))", target.name, what_it_serves(target)));
+    }
+  }
+
+  /// Services in between pass on what concerns one key, and other kinds only if they say so.
+  bool is_served(const ServiceSettings& target, OperationKind kind) const {
+    const bool of_one_key = accesses_one_object(kind) && !target.upstreams.empty();
+    return (of_one_key || serves(target, kind)) &&
+           serves(who_answers(services_, target, kind), kind);
+  }
+
+  std::string what_it_serves(const ServiceSettings& target) const {
+    using enum OperationKind;
+    std::vector<std::string> steps;
+    for (const OperationKind kind : {get, put, remove, add, scan, query, transaction}) {
+      if (is_served(target, kind)) steps.emplace_back(kind == remove ? "delete" : name_of(kind));
+    }
+    if (!steps.empty()) return fmt::format("it supports {}", fmt::join(steps, ", "));
+    return target.model->consumes() ? "publish to its broker instead"
+                                    : fmt::format(R"(use "call": "{}/ENDPOINT")", target.name);
+  }
+
+  void add_route(Step& step, std::size_t upstream) {
+    CallSettings call = parameters_.call;
+    if (step.caches) call.timeout = std::min(call.timeout, cache_timeout);
+    call.timeout = step.timeout.value_or(call.timeout);
+    if (step.attempts) {
+      call.retry.attempts = static_cast<decltype(call.retry.attempts)>(*step.attempts);
+      call.retry_writes = true;
+    }
+    std::vector<Route>& routes = parameters_.routes;
+    const auto same = std::ranges::find_if(routes, [&](const Route& route) {
+      return route.upstream == upstream && route.call.timeout == call.timeout &&
+             route.call.retry.attempts == call.retry.attempts &&
+             route.call.retry_writes == call.retry_writes;
+    });
+    step.route = static_cast<std::uint32_t>(same - routes.begin());
+    if (same == routes.end()) routes.push_back({upstream, call});
+    const bool checked =
+        step.action != Action::call && !step.caches &&
+        (accesses_one_object(step.kind) || step.kind == OperationKind::transaction);
+    if (checked) step.recorded_at = step.route;
+  }
+
+  /// A hit is a read of the store behind the miss, if that is asked for the same key. A fill does
+  /// not hold up the response.
+  static void link_cache(Step& step) {
+    if (!step.caches || step.action != Action::get) return;
+    const Step* source = source_behind(step);
+    if (source != nullptr) step.recorded_at = source->route;
+    for_each_step(step.on_miss, [&](Step& nested) {
+      if (nested.put == step.get && !nested.wait) nested.wait = false;
+    });
+  }
+
+  static const Step* source_behind(const Step& cached) {
+    for (const Step& step : cached.on_miss) {
+      if (!step.get || step.key || step.keys || step.table || step.for_each) continue;
+      return step.caches ? source_behind(step) : &step;
+    }
+    return nullptr;
+  }
+
+  static bool is_local_call(const Step& step) { return step.action == Action::call && !step.route; }
+
+  /// Counts the steps of each endpoint, following its calls one level deeper in each round. Calls
+  /// end if each level has fewer of them than the one before.
+  void refuse_endless_flows() {
+    constexpr double negligible = 1e-6;
+    constexpr double max_steps = 2 * max_items;
+    const auto& endpoints = parameters_.endpoints;
+    std::vector<double> deepest(endpoints.size(), 1);  // calls at that level
+    std::vector<double> steps(endpoints.size(), 0);
+    std::vector<const Step*> main_call(endpoints.size());
+    for (std::uint32_t level = 0; level < max_call_depth && std::ranges::max(deepest) > 0;
+         ++level) {
+      std::vector<double> deeper(endpoints.size());
+      std::vector<double> more_steps(endpoints.size());
+      for (std::size_t i = 0; i < endpoints.size(); ++i) {
+        double most = 0;
+        for_each_weighted(endpoints[i].items, 1, [&](const Step& step, double times) {
+          more_steps[i] += times;
+          if (!is_local_call(step)) return;
+          more_steps[i] += std::min(times * steps[step.endpoint], 1e30);
+          const double calls = std::min(times * deepest[step.endpoint], 1e30);
+          deeper[i] += calls;
+          if (calls > most) main_call[i] = &step;
+          most = std::max(most, calls);
+        });
+      }
+      deepest = std::move(deeper);
+      steps = std::move(more_steps);
+    }
+    auto at = static_cast<std::size_t>(std::ranges::max_element(deepest) - deepest.begin());
+    if (deepest[at] > negligible) {
+      for (std::size_t i = 0; i < endpoints.size(); ++i)
+        at = main_call[at]->endpoint;  // into the cycle
+      return draft_.refuse(
+          service_, main_call[at]->place + "/call",
+          fmt::format(R"(the endpoint "{}" calls itself for ever (remove the call, )"
+                      R"(or give it a "probability" of at most 0.97))",
+                      endpoints[at].name));
+    }
+    at = static_cast<std::size_t>(std::ranges::max_element(steps) - steps.begin());
+    if (steps[at] <= max_steps) return;
+    draft_.refuse(
+        service_, endpoints[at].place,
+        R"(a request would run more than 20 million steps (lower its "for_each" or its calls))");
+  }
+
+  /// An endpoint is safe if no response of it waits for a write.
+  void mark_safe_endpoints() {
+    std::vector<EndpointInfo>& info = parameters_.info;
+    for (EndpointInfo& each : info) each.named.safe = true;
+    for (std::size_t round = 0; round < info.size(); ++round) {
+      for (std::size_t i = 0; i < info.size(); ++i) {
+        info[i].named.safe = only_reads(parameters_.endpoints[i].items);
+      }
+    }
+    for (NamedList<Step>& endpoint : parameters_.endpoints) {
+      for_each_step(endpoint.items, [&](Step& step) {
+        if (is_local_call(step)) step.safe = info[step.endpoint].named.safe;
+      });
+    }
+  }
+
+  bool only_reads(const std::vector<Step>& steps) const {
+    return std::ranges::all_of(steps, [&](const Step& step) {
+      if (!only_reads(step.otherwise)) return false;
+      if (step.wait == false && !step.effect) return true;
+      Request sent;
+      sent.kind = step.kind;
+      sent.safe = is_local_call(step) ? parameters_.info[step.endpoint].named.safe : step.safe;
+      return sent.reads() && !step.effect && only_reads(step.steps) && only_reads(step.parallel) &&
+             only_reads(step.on_hit) && only_reads(step.on_miss) && only_reads(step.on_failure);
+    });
+  }
+
+  void add_notes() {
+    std::set<std::string> without_work;
+    for (const std::uint32_t position : service_.upstreams) {
+      const ServiceSettings& upstream = services_[position];
+      if (upstream.model->key_map(upstream.parameters.get()) != nullptr) {
+        service_.notes.push_back(fmt::format(
+            "its steps have no shard map, and go through the nodes of {}", upstream.name));
+      }
+      const ServiceSettings& store = services_[keeper_of(services_, position).value_or(position)];
+      if (has_replicas(*store.model, store.parameters.get()) &&
+          store.model->parameters().find("work") != nullptr &&
+          store.parameter("work") == ParameterValue(std::string("0s"))) {
+        without_work.insert(store.name);
+      }
+    }
+    if (without_work.empty()) return;
+    service_.notes.push_back(fmt::format(
+        R"(requests to {} cost no CPU time, so capacity is overstated (set "work" there))",
+        fmt::join(without_work, ", ")));
+  }
+
+  void add_checkers() {
+    const std::vector<std::string> own = effects_of(parameters_.endpoints);
+    if (!own.empty()) service_.checkers.push_back(&at_most_once);
+    const auto has_partner = [&](const std::string& effect) {
+      return !group_of(effect).empty() && std::ranges::any_of(effects_, [&](const auto& other) {
+        return other != effect && group_of(other) == group_of(effect);
+      });
+    };
+    if (std::ranges::any_of(own, has_partner)) service_.checkers.push_back(&all_or_nothing);
+  }
+
+  ScenarioDraft& draft_;
+  Services services_;
+  ServiceSettings& service_;
+  Parameters& parameters_;
+  std::vector<std::string> tables_;
+  std::set<std::string> caches_;  ///< services that some step fills on a miss
+  std::set<std::string> effects_;
+};
+
+}  // namespace
+
+void resolve_steps(ScenarioDraft& draft, ServiceSettings& service) {
+  StepResolver(draft, service).resolve();
+}
+
+}  // namespace faultline::application

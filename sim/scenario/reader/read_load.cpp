@@ -1,0 +1,174 @@
+#include "sim/scenario/reader/read_load.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/scenario/reader/read_trace.hpp"
+#include "sim/scenario/reader/tables.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr double lowest_rate = 1e-9;  // per second; at most one arrival in a run
+constexpr double highest_rate = 1e9;
+
+class LoadReader {
+ public:
+  LoadReader(Reading& reading, WorkloadSettings& settings)
+      : reading_(reading), settings_(settings) {}
+
+  const std::string& trace_pointer() const { return trace_pointer_; }
+
+  /// "arrivals": {"poisson": "2000/s"} and its kin.
+  void read_arrivals(ObjectReader& workload) {
+    const auto at = workload.take("arrivals");
+    if (!at) {
+      const double rate = std::get<PoissonArrivals>(settings_.arrivals).rate;
+      reading_.fill(workload.at("arrivals"), {{"poisson", print_quantity(rate, Unit::rate)}});
+      return;
+    }
+    if (!reading_.is_object(*at, "an object (such as {\"poisson\": \"2000/s\"})")) return;
+    ObjectReader object(reading_, *at);
+    std::size_t kinds = 0;
+    const auto kind = [&](const char* name, auto read_kind) {
+      if (const auto value = object.take(name)) {
+        ++kinds;
+        (this->*read_kind)(*value);
+      }
+    };
+    kind("poisson", &LoadReader::read_poisson);
+    kind("constant", &LoadReader::read_constant);
+    kind("bursts", &LoadReader::read_bursts);
+    kind("diurnal", &LoadReader::read_diurnal);
+    kind("trace", &LoadReader::read_trace);
+    kind("closed", &LoadReader::read_closed);
+    if (kinds != 1) {
+      reading_.problem(
+          at->pointer,
+          fmt::format("{} (choose one of poisson, constant, bursts, diurnal, trace, closed)",
+                      kinds == 0 ? "no arrival process" : "several arrival processes"));
+    }
+  }
+
+  double rate(const Located& at) {
+    return reading_.number(at, Unit::rate, lowest_rate, highest_rate).value_or(1);
+  }
+  void read_poisson(const Located& at) { settings_.arrivals = PoissonArrivals{rate(at)}; }
+  void read_constant(const Located& at) { settings_.arrivals = ConstantArrivals{rate(at)}; }
+
+  void read_bursts(const Located& at) {
+    BurstArrivals bursts;
+    if (reading_.is_object(at, "an object (such as {\"rate\": \"100/s\"})")) {
+      ObjectReader(reading_, at).table(tables::bursts(), &bursts);
+    }
+    if (bursts.burst_length > bursts.period) {
+      reading_.problem(at.pointer, "\"burst_length\" is longer than \"period\"");
+    }
+    settings_.arrivals = bursts;
+  }
+
+  void read_diurnal(const Located& at) {
+    DiurnalArrivals diurnal;
+    if (reading_.is_object(at, "an object (such as {\"low\": \"100/s\"})")) {
+      ObjectReader(reading_, at).table(tables::diurnal(), &diurnal);
+    }
+    if (diurnal.low > diurnal.high) reading_.problem(at.pointer, "\"low\" is above \"high\"");
+    settings_.arrivals = diurnal;
+  }
+
+  void read_closed(const Located& at) {
+    ClosedLoop loop;
+    if (reading_.is_object(at, "an object (such as {\"think\": \"10ms\"})")) {
+      ObjectReader(reading_, at).table(tables::closed_loop(), &loop);
+    }
+    settings_.arrivals = loop;
+  }
+
+  void read_trace(const Located& at) {
+    settings_.arrivals = read_trace_arrivals(reading_, at);
+    trace_pointer_ = at.pointer;
+  }
+
+  /// "keys": {"zipfian": 0.99, "count": 100000}, {"uniform": true}, {"hotspot": {...}}
+  void read_keys(ObjectReader& workload) {
+    const auto at = workload.take("keys");
+    KeySettings& keys = settings_.keys;
+    if (!at) {
+      Json all = written(tables::key_count(), &keys);
+      all.update(kind_of_keys());
+      reading_.fill(workload.at("keys"), std::move(all));
+      return;
+    }
+    if (!reading_.is_object(*at, "an object (such as {\"zipfian\": 0.99, \"count\": 100000})")) {
+      return;
+    }
+    ObjectReader object(reading_, *at);
+    object.table(tables::key_count(), &keys);
+    std::size_t kinds = 0;
+    const auto given = [&](const char* name, KeySettings::Kind kind) {
+      const auto value = object.take(name);
+      if (!value) return;
+      ++kinds;
+      keys.kind = kind;
+      read_key_kind(*value);
+    };
+    given("uniform", KeySettings::Kind::uniform);
+    given("zipfian", KeySettings::Kind::zipfian);
+    given("latest", KeySettings::Kind::latest);
+    given("hotspot", KeySettings::Kind::hotspot);
+    if (kinds > 1) {
+      reading_.problem(
+          at->pointer,
+          "several key distributions (choose one of uniform, zipfian, latest, hotspot)");
+    } else if (kinds == 0) {
+      const Json kind = kind_of_keys();
+      reading_.fill(object.at(kind.begin().key()), kind.front());
+    }
+  }
+
+  void read_key_kind(const Located& at) {
+    KeySettings& keys = settings_.keys;
+    if (keys.kind == KeySettings::Kind::hotspot) {
+      if (reading_.is_object(at, "an object (such as {\"keys\": 0.2, \"operations\": 0.8})")) {
+        ObjectReader(reading_, at).table(tables::hotspot(), &keys);
+      }
+    } else if (keys.kind == KeySettings::Kind::uniform) {
+      if (*at.value != true) reading_.problem(at.pointer, "write \"uniform\": true");
+    } else if (*at.value != true) {  // true: with the usual exponent
+      keys.exponent = reading_.number(at, Unit::none, 0, 10).value_or(keys.exponent);
+    }
+  }
+
+  Json kind_of_keys() const {
+    const KeySettings& keys = settings_.keys;
+    switch (keys.kind) {
+      case KeySettings::Kind::zipfian:
+        return {{"zipfian", keys.exponent}};
+      case KeySettings::Kind::latest:
+        return {{"latest", keys.exponent}};
+      case KeySettings::Kind::hotspot:
+        return {{"hotspot", written(tables::hotspot(), &keys)}};
+      case KeySettings::Kind::uniform:
+        break;
+    }
+    return {{"uniform", true}};
+  }
+
+ private:
+  Reading& reading_;
+  WorkloadSettings& settings_;
+  std::string trace_pointer_;
+};
+
+}  // namespace
+
+std::string read_arrivals(Reading& reading, ObjectReader& workload, WorkloadSettings& settings) {
+  LoadReader reader(reading, settings);
+  reader.read_arrivals(workload);
+  return reader.trace_pointer();
+}
+
+void read_keys(Reading& reading, ObjectReader& workload, WorkloadSettings& settings) {
+  LoadReader(reading, settings).read_keys(workload);
+}
+
+}  // namespace faultline
