@@ -57,7 +57,11 @@ for name in "${presets[@]}" "${designs[@]}" "${models[@]}"; do
   says "next: faultline run starters/$name.json"
   expect 0 validate "starters/$name.json"
   fits
-  expect 0 run "starters/$name.json"
+  if [[ $name == million-rps ]]; then  # its lesson runs it at full size
+    expect 0 run "starters/$name.json" --scale 0.01
+  else
+    expect 0 run "starters/$name.json"
+  fi
 done
 for name in "${presets[@]}"; do
   grep -qF "\"preset\": \"$name\"" "starters/$name.json" || complain "init $name lacks its preset"
@@ -216,7 +220,7 @@ offers() {
     complain "bash completes \"${*:2}\" with: $(bash_offers "${@:2}" | xargs)"
 }
 offers "schema sweep" s
-offers "cache calvin cassandra causal" init ca
+offers "cache calvin cameras cassandra causal" init ca
 offers "slurm" sweep store.json --executor s
 offers "local mpi slurm" sweep store.json --executor =
 offers "porcupine" export history.jsonl --as = p

@@ -57,7 +57,7 @@ refuses "there is models/replication/raft already" raft
 refuses "there is sim/engine already" engine
 for part in models sim tests; do refuses "there is $part already" "$part"; done
 refuses "is a part of the project" scenarios
-refuses "is a word of the simulator: sim/model/request.hpp" request
+refuses "is a word of the simulator: sim/model/" request
 refuses "is a word of the simulator: sim/model/request.hpp" succeeded
 diff -r tree before || complain "a name that is refused changes the tree"
 

@@ -78,9 +78,6 @@ inline const std::vector<Design>& designs() {
   };
   static const std::vector<Design> all{
       in_front("api_gateway", store),
-      {.model = "application",
-       .parameters = R"("endpoints": {"get": [{"get": "db"}], "put": [{"put": "db"}]})",
-       .behind = store},
       unreplicated("atomic_commit", 1),
       scaler,
       // With the default period, no run would fall into the time that is measured.
@@ -95,8 +92,6 @@ inline const std::vector<Design>& designs() {
       name("dns"),
       {.model = "epaxos"},
       {.model = "gossip"},
-      // Short answers, which come within the default timeout.
-      {.model = "inference", .parameters = R"("input_tokens": 16, "output_tokens": 8)"},
       {.model = "leader_follower", .trips_to_leader = 1},
       in_front("load_balancer", servers),
       log,
@@ -104,7 +99,6 @@ inline const std::vector<Design>& designs() {
       {.model = "multi_leader"},
       {.model = "multi_paxos", .trips_to_leader = 1},
       in_front("notifier", store),
-      {.model = "object_store"},
       relay,
       unreplicated("percolator", 1),
       {.model = "primary_backup", .trips_to_leader = 1},
@@ -117,6 +111,18 @@ inline const std::vector<Design>& designs() {
        .parameters = R"("upstream": "db", "limit": 1000)",
        .behind = store},
       unreplicated("saga", 1),
+      in_front("secondary_index", shards),
+      name("service_discovery"),
+      in_front("sharded", shards),
+      {.model = "spanner", .trips_to_leader = 2, .mix = transactions},
+      worker,
+      {.model = "application",
+       .parameters = R"("endpoints": {"get": [{"get": "db"}], "put": [{"put": "db"}]})",
+       .behind = store},
+      // Short answers, so that a silent node shows within the usual timeout.
+      {.model = "inference",
+       .parameters = R"("input_tokens": 16, "output_tokens": 8, "caller_timeout": "500ms")"},
+      {.model = "object_store"},
       // A get visits one copy and a put two. Elasticsearch takes 30 s to give up a silent node.
       {.model = "search_index",
        .visits = 1.5,
@@ -125,11 +131,6 @@ inline const std::vector<Design>& designs() {
       {.model = "time_series",
        .visits = 2,
        .parameters = R"("series": 1000, "query_series": 1, "ingest_work": "0s")"},
-      in_front("secondary_index", shards),
-      name("service_discovery"),
-      in_front("sharded", shards),
-      {.model = "spanner", .trips_to_leader = 2, .mix = transactions},
-      worker,
   };
   return all;
 }

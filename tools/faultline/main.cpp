@@ -357,7 +357,8 @@ int parse_and_run(int argc, char** argv) {
 
   InitOptions starting;
   CLI::App* init = add(writing, "init", "Write a scenario to start from, or list the choices");
-  complete_with(init->add_option("NAME", starting.name, "a preset, a design or a model"), starter_names());
+  complete_with(init->add_option("NAME", starting.name, "a preset, a design or a model"),
+                starter_names());
   init->add_option("--out", starting.out, "the file to create (default NAME.json)")
       ->type_name("FILE");
   init->footer("example: faultline init postgres\nexample: faultline init cache --out mine.json");

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "models/caching/cache/cache.hpp"
-#include "models/stores/object_store/parameters.hpp"
+#include "sim/core/text.hpp"
 
 namespace faultline::cache {
 namespace {
@@ -23,6 +23,23 @@ struct EarlierRequest {
   bool writes;
 };
 using EarlierRequests = std::vector<EarlierRequest>;
+
+/// The mean size of the objects that an origin has from before the run, if it is such a store.
+std::optional<Bytes> object_size_at(const Upstream& origin, const Demand& demand) {
+  constexpr const char* name = "object_size";
+  if (origin.model == nullptr || origin.model->parameters().find(name) == nullptr) {
+    return std::nullopt;
+  }
+  const ParameterValue given = origin.model->parameters().read(origin.parameters, name);
+  const auto* text = std::get_if<std::string>(&given);
+  try {
+    const Distribution size =
+        text != nullptr ? Distribution::parse(*text, Unit::size) : demand.value_size;
+    return static_cast<Bytes>(std::min(size.mean(), 1e12));
+  } catch (const BadValue&) {
+    return std::nullopt;  // it names a file, whose folder is not known here
+  }
+}
 
 }  // namespace
 
@@ -66,9 +83,7 @@ void Cache::warm_up() {
   if (write_rate > 0) answer.size = static_cast<Bytes>(std::min(bytes / write_rate, 1e12));
   for (const Demand& demand : workloads) answer.size = std::max(answer.size, demand.row_size);
   for (const Upstream& origin : context_.service().upstreams) {
-    if (origin.model == nullptr || origin.model->name() != "object_store") continue;
-    const auto& objects = *static_cast<const object_store::Parameters*>(origin.parameters);
-    answer.size = static_cast<Bytes>(std::min(objects.existing_size().mean(), 1e12));
+    answer.size = object_size_at(origin, workloads.back()).value_or(answer.size);
   }
   if (parameters_.reads == Reads::aside) answer.values.add(nil);
   double room = parameters_.memory

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/plain_text.hpp"
 #include "sim/scenario/reader/reading.hpp"
 
 namespace faultline {
@@ -216,6 +217,8 @@ double min_monthly_cost(const Scenario& scenario) {
   }
   return per_hour * hours_per_month;
 }
+
+bool is_cost_metric(std::string_view metric) { return in_lower_case(metric).starts_with("cost."); }
 
 void read_prices(Reading& reading, ObjectReader& root) {
   reading.pricing = std::make_shared<Pricing>();

@@ -39,7 +39,7 @@ struct Pricing {
 
 /// Those of a workload are the whole design's, and those of a service its share.
 const std::vector<std::string>& cost_metrics();
-inline bool is_cost_metric(std::string_view metric) { return metric.starts_with("cost."); }
+bool is_cost_metric(std::string_view metric);
 
 /// The pricing of a smaller run (scale_down.hpp) that gives the bill of the full size.
 std::shared_ptr<const Pricing> extrapolated_pricing(const Pricing& small, const Pricing& full);

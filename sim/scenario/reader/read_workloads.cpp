@@ -306,6 +306,9 @@ class WorkloadReader {
     if (!in_doubt && endpoints.empty()) return total;
     for (const auto& [name, weight] : at.value->items()) {
       if (std::ranges::count(names, name) > 0 || tables::mix().find(name) != nullptr) continue;
+      std::vector<std::string> known = tables::mix().names();
+      known.insert(known.end(), names.begin(), names.end());
+      reading_.note_key_spelling(at.pointer, name, known);
       weights.take(name);
       if (in_doubt) continue;
       reading_.problem_at_key(

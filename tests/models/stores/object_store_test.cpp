@@ -212,6 +212,17 @@ TEST_CASE("a multipart upload takes one round for each parallel_chunks of its pa
   }
 }
 
+TEST_CASE("pieces that a slow link holds up are waited for, and not repaired") {
+  // A replica of 1 MB takes 0.4 s to another zone, far above the time for a straggler.
+  const StoreRun run(store_scenario(R"({"settle": "5s",
+      "topology": {"regions": {"dc": {"zones": {"a": 2, "b": 1, "c": null}}},
+                   "between_zones": {"bandwidth": "20Mbps"}},
+      "workloads": {"w": {"mix": {"get": null, "put": 1}, "value_size": "1MB", "timeout": "5s",
+                          "arrivals": {"constant": "1/s"}}}})"));
+  CHECK(run["repaired_bytes"] == 0);
+  CHECK(run["written_bytes"] == 3 * run["uploaded_bytes"]);
+}
+
 TEST_CASE("duplicates take no space, and expired objects free theirs") {
   const char* const uploads = R"({"workloads": {"w": {"mix": {"get": null, "put": 1}}}})";
   Json scenario = store_scenario(uploads);

@@ -56,8 +56,9 @@ void check_global_index(const std::string& rows) {
 
 TEST_CASE("all stores that find rows by themselves are in the table") {
   for (const Model* model : catalog()) {
-    const bool finds =
-        model->keeps_data() && model->serves(model->make_parameters().get(), OperationKind::query);
+    const auto parameters = model->make_parameters();
+    const bool finds = has_replicas(*model, parameters.get()) &&
+                       model->serves(parameters.get(), OperationKind::query);
     const bool listed = std::any_of(finders.begin(), finders.end(), [model](const Finder& finder) {
       return finder.model == model->name();
     });

@@ -229,7 +229,8 @@ TEST_CASE("a request keeps its identity through an outbox and a worker") {
 
 TEST_CASE("each record of a fan-out is a request of its own") {
   const Json result = run(scenario(api(R"("post": [{"publish": "mq", "for_each": 2.5}],
-             "deliver": [{"put": "db", "key": "new", "on_miss": [{"work": "0s", "effect": "mail"}]}])") +
+             "deliver": [{"put": "db", "key": "new",
+                          "on_miss": [{"work": "0s", "effect": "mail"}]}])") +
                                        postgres + R"(, "mq": {"model": "queue"},
           "jobs": {"model": "worker", "upstream": ["mq", "api"], "endpoint": "deliver"})",
                                    R"("mix": {"post": 1}, "arrivals": {"constant": "100/s"})"));

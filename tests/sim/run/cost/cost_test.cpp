@@ -167,6 +167,35 @@ TEST_CASE("managed services pay for calls and stored data, not for hosts or thei
   CHECK(cents(bucket, "storage") == 5'63);      // 244.75 GB x 0.023
 }
 
+TEST_CASE("S3 bills each PUT, and the data without its replicas") {
+  // 262.8 million PUTs at 5.00. A year of 10 MB/s is 293,702 GiB at 0.023.
+  const Json result = priced_result(R"({"duration": "21s", "services": {"app": {"preset": "s3"}},
+      "workloads": {"users": {"mix": {"insert": 1}, "value_size": "100kB"}}})");
+  const Json& cost = result["services"]["app"]["phases"]["all"]["cost"];
+  CHECK(cost["compute"] == 0);
+  CHECK(cost["requests"].get<double>() == close_to(1314.00));
+  CHECK(cost["storage"].get<double>() == close_to(6755.15, 0.005));
+}
+
+TEST_CASE("a warm CDN serves objects of its origin's size") {
+  // 10 MB/s are 24,475 GiB a month: 10,240 at 0.09, and the rest at 0.085.
+  const Json result = priced_result(R"({"services": {
+      "app": {"model": "cdn", "warm": true, "upstream": "photos"},
+      "photos": {"preset": "s3", "object_size": "100kB"}},
+      "workloads": {"users": {"mix": {"get": 1}, "keys": {"count": 10}}}})");
+  const Json& cost = result["services"]["app"]["phases"]["all"]["cost"];
+  CHECK(cost["internet"].get<double>() == close_to(2131.6, 0.005));
+}
+
+TEST_CASE("an inference server has the GPU of its instance type") {
+  const Json result = priced_result(R"({
+      "services": {"app": {"model": "inference", "instance_type": "g6.xlarge", "nodes": 2}},
+      "workloads": {"users": {"arrivals": {"constant": "1/s"}}}})");
+  const Json& app = result["services"]["app"];
+  CHECK(app["notes"].dump().find("1 x l4") != std::string::npos);
+  CHECK(app["phases"]["all"]["cost"]["compute"].get<double>() == close_to(2 * 0.805 * 730));
+}
+
 TEST_CASE("hosts without a type are priced as the cheapest that fits, and idle ones are free") {
   const Json result = priced_result(R"({"prices": "aws", "topology": {"regions": {"dc": 5}},
     "services": {"app": {"model": "microservice", "nodes": 2, "upstream": "db"},

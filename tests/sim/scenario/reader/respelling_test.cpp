@@ -26,8 +26,9 @@ class Respeller {
   std::string text_of(const Json& value, const std::string& key = "") {
     if (value.is_string()) return Json(string_of(value.get<std::string>(), key)).dump();
     if (!value.is_structured()) return value.dump();
-    static const std::set<std::string> of_names{"services", "workloads", "regions", "zones",
-                                                "topics"};
+    static const std::set<std::string> of_names{"services",       "workloads", "regions",
+                                                "zones",          "topics",    "endpoints",
+                                                "instance_types", "managed"};
     std::string text = value.is_object() ? "{" : "[";
     const char* comma = "";
     for (const auto& [name, member] : value.items()) {
