@@ -220,7 +220,7 @@ TEST_CASE("pieces that a slow link holds up are waited for, and not repaired") {
       "workloads": {"w": {"mix": {"get": null, "put": 1}, "value_size": "1MB", "timeout": "5s",
                           "arrivals": {"constant": "1/s"}}}})"));
   CHECK(run["repaired_bytes"] == 0);
-  CHECK(run["written_bytes"] == 3 * run["uploaded_bytes"]);
+  CHECK(run["storage_overhead"] == 3);
 }
 
 TEST_CASE("duplicates take no space, and expired objects free theirs") {

@@ -169,7 +169,8 @@ TEST_CASE("managed services pay for calls and stored data, not for hosts or thei
 
 TEST_CASE("S3 bills each PUT, and the data without its replicas") {
   // 262.8 million PUTs at 5.00. A year of 10 MB/s is 293,702 GiB at 0.023.
-  const Json result = priced_result(R"({"duration": "21s", "services": {"app": {"preset": "s3"}},
+  const Json result = priced_result(R"({"prices": "aws", "duration": "21s",
+      "services": {"app": {"preset": "s3"}},
       "workloads": {"users": {"mix": {"insert": 1}, "value_size": "100kB"}}})");
   const Json& cost = result["services"]["app"]["phases"]["all"]["cost"];
   CHECK(cost["compute"] == 0);
@@ -179,7 +180,7 @@ TEST_CASE("S3 bills each PUT, and the data without its replicas") {
 
 TEST_CASE("a warm CDN serves objects of its origin's size") {
   // 10 MB/s are 24,475 GiB a month: 10,240 at 0.09, and the rest at 0.085.
-  const Json result = priced_result(R"({"services": {
+  const Json result = priced_result(R"({"prices": "aws", "services": {
       "app": {"model": "cdn", "warm": true, "upstream": "photos"},
       "photos": {"preset": "s3", "object_size": "100kB"}},
       "workloads": {"users": {"mix": {"get": 1}, "keys": {"count": 10}}}})");
