@@ -40,7 +40,8 @@ bool is_hit(const Step& step, const Request& request, const Response& response) 
 
 /// The answer of a cache as a read of the store behind it; it has failed if it is none.
 Response as_read_of_store(Response response, bool hit) {
-  const Value content = hit ? Copy::content(response.values[0]) : Copy::unchecked;
+  const Value content =
+      hit && !response.values.empty() ? Copy::content(response.values[0]) : Copy::unchecked;
   if (content >= Copy::unchecked) return refused(Error::unavailable);
   response.values = {};
   if (content != nil) response.values.add(content);

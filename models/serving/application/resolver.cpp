@@ -217,6 +217,16 @@ class StepResolver {
       throw BadValue(fmt::format(R"("{}" does not support {} ({}))", target.name, given.key,
                                  what_it_serves(target)));
     }
+    // The history numbers the writes of a transaction, so it must be that of the service behind.
+    const auto keeper =
+        keeper_of(services_, static_cast<std::uint32_t>(&target - services_.data()));
+    if (step.kind == transaction &&
+        (step.caches || !keeper || !serves(services_[*keeper], transaction))) {
+      throw BadValue(
+          fmt::format(R"(a transaction cannot go to a cache or by a route of "{}" (name )"
+                      "its store directly, and use another service as a cache)",
+                      target.name));
+    }
     if (target.model->tells_news() && step.kind != get) {
       throw BadValue(fmt::format(R"("{}" notifies of its clients' writes only (put it in front of )"
                                  R"(this service, with an endpoint named "put"))",

@@ -278,6 +278,13 @@ TEST_CASE("transactions of a flow are checked for isolation") {
   CHECK(result["checks"]["serializable"]["checked"].get<int>() > 900);
 }
 
+TEST_CASE("a store with transactions only is refused as a cache") {
+  const Json json =
+      scenario(api(read_through_cache) + postgres + R"(, "redis": {"model": "percolator"})",
+               R"("sessions": 1)");
+  CHECK_THROWS_WITH(run(json), doctest::Contains("a transaction cannot go to a cache"));
+}
+
 TEST_CASE("a flow that cannot run is refused once, at its step") {
   struct Case {
     const char* endpoints;
