@@ -83,7 +83,7 @@ class RunFindings {
     if (bill) {  // of a whole design, these come before the details of its parts
       std::ranges::stable_partition(found, [](const Finding& finding) {
         return finding.tone == Tone::bad || finding.chart == "availability" ||
-               finding.chart == "load" || finding.chart == "latency";
+               finding.chart == "load" || finding.chart.starts_with("latency");
       });
     }
     found.resize(std::min(found.size(), max_findings - (bill ? 1 : 0)));
@@ -421,6 +421,17 @@ class RunFindings {
     if (first.at("saturated").get<bool>()) {
       return Finding{fmt::format("The bottleneck{} is {}: {}.", in_phase(phase), subject, use),
                      Tone::bad, "load", link ? "" : name};
+    }
+    for (const auto& [limiter, service] : services_.items()) {
+      const double share = number_at(service, {"phases", phase, "latency_share"});
+      // Asking a central counter takes less.
+      const bool queues = number_at(service, {"phases", phase, "service_time"}) > 0.5;
+      if (service.value("model", "") != "rate_limiter" || !queues || !(share > 0.5)) continue;
+      return Finding{
+          fmt::format("The bottleneck{} is the rate limit of {}: requests wait there for "
+                      "{} of their time. The busiest resource is {} ({}).",
+                      in_phase(phase), limiter, wording::whole_percent(share), subject, use),
+          Tone::plain, "load", limiter};
     }
     // A projection from a nearly idle system says little.
     if (!member_at(first, {"saturates_at"}).is_number() || first.at("utilisation") < 0.05)

@@ -45,6 +45,21 @@ TEST_CASE("findings: an overloaded server is the bottleneck, and requests wait i
   CHECK(text.find("in the queue of app.") != std::string::npos);
 }
 
+TEST_CASE("findings: a waiting room is the bottleneck, and the bill names its largest item") {
+  // Twice the limit arrives. The hosts cost 0.096 and 0.384 an hour, and traffic nothing.
+  const std::string text = lines_of(findings_of_run(WholeRun(R"({"duration": "10s",
+      "prices": {"internet": 0, "between_zones_per_gb": 0},
+      "services": {
+        "room": {"model": "rate_limiter", "instance_type": "m6i.large", "nodes": 1, "each": "all",
+                 "algorithm": "leaky_bucket_queue", "limit": 100, "burst": 2000, "upstream": "app"},
+        "app": {"model": "microservice", "instance_type": "m6i.2xlarge", "nodes": 1}},
+      "workloads": {"users": {"target": "room", "timeout": "30s",
+                              "arrivals": {"constant": "200/s"}}}})")
+                                                        .result()));
+  CHECK(text.find("load: The bottleneck is the rate limit of room") != std::string::npos);
+  CHECK(text.ends_with("cost: It costs 350 USD a month, 80 % of it for the hosts of app.\n"));
+}
+
 TEST_CASE("findings: an outage is as long as the crash that caused it") {
   CHECK(
       findings_of_server("100/s", R"({"at": "5s", "for": "12s", "crash": "app/0"})")
