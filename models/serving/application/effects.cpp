@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "models/messaging/records/record.hpp"
+#include "models/messaging/records/checks.hpp"
 #include "sim/model/service.hpp"
 
 namespace faultline::application {
@@ -37,21 +37,15 @@ std::map<OperationId, EffectsOfRequest> by_request(const RunState& run, StoreLog
   return requests;
 }
 
-void add_witness(CheckResult& check, OperationId request, std::string explanation) {
-  constexpr std::size_t max_witnesses = 8;
-  check.verdict = Verdict::invalid;
-  if (++check.violations > max_witnesses) return;
-  check.witnesses.push_back({std::move(explanation), request, {}});
-}
-
 void check_once(OperationId request, std::string_view effect, const Occurrences& seen,
                 MonitorReport& report, CheckResult& check) {
   ++check.checked;
   if (seen.certain.size() < 2) return;
   report.events.push_back({seen.certain[1], &repeated_effect});
-  add_witness(check, request,
-              fmt::format(R"(Request {} had the effect "{}" at {:.3f} s, and again at {:.3f} s.)",
-                          request, effect, seconds(seen.certain[0]), seconds(seen.certain[1])));
+  messaging::add_violation(check, {.key = request}, [&] {
+    return fmt::format(R"(Request {} had the effect "{}" at {:.3f} s, and again at {:.3f} s.)",
+                       request, effect, seconds(seen.certain[0]), seconds(seen.certain[1]));
+  });
 }
 
 void check_group(OperationId request, const EffectsOfRequest& effects,
@@ -71,17 +65,12 @@ void check_group(OperationId request, const EffectsOfRequest& effects,
   if (missing == group.end()) return;
   const Time at = occurrences(*done).certain.front();
   report.events.push_back({at, &partial_request});
-  add_witness(check, request,
-              fmt::format(R"(Request {} had the effect "{}" at {:.3f} s, but "{}" {}.)", request,
-                          *done, seconds(at), *missing,
-                          occurrences(*missing).lost ? "was acknowledged and then lost by its store"
-                                                     : "had not happened when the run ended"));
-}
-
-CheckResult result_of(const Checker& checker) {
-  CheckResult result;
-  result.check = checker.name;
-  return result;
+  messaging::add_violation(check, {.key = request}, [&] {
+    return fmt::format(R"(Request {} had the effect "{}" at {:.3f} s, but "{}" {}.)", request,
+                       *done, seconds(at), *missing,
+                       occurrences(*missing).lost ? "was acknowledged and then lost by its store"
+                                                  : "had not happened when the run ended");
+  });
 }
 
 }  // namespace
@@ -137,8 +126,8 @@ MonitorReport EffectMonitor::finish() {
     if (groups.contains(group_of(effect))) groups[group_of(effect)].emplace_back(effect);
   }
   MonitorReport report;
-  CheckResult once = result_of(at_most_once);
-  CheckResult whole = result_of(all_or_nothing);
+  CheckResult once = messaging::check_named(at_most_once.name);
+  CheckResult whole = messaging::check_named(all_or_nothing.name);
   if (world.store_log == nullptr || !world.store_log->complete()) {
     groups.clear();  // requests were cut off
   }
