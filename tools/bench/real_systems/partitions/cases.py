@@ -66,6 +66,7 @@ SYSTEMS = {system.name: system for system in (
     System("redis-cluster", "redis-cluster", 40, 25, failover_runs=5, sharded=True),
     System("redis-masters", "redis-masters", 40, 25, sharded=True, replicated=False),
     System("patroni", "patroni", 60, 35, failover_runs=5),
+    System("patroni-zookeeper", "patroni-zookeeper", 60, 35, failover_runs=5),
     System("zookeeper", "zookeeper", 40, 25, failover_runs=5),
 )}
 

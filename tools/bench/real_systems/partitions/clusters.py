@@ -185,6 +185,7 @@ class Patroni(Cluster):
 
     milestones = (rf"{Etcd.milestones}|promoted self to leader|demot\w+ self[\w ]*"
                   r"|received \w+ shutdown request|ready to accept connections|running pg_rewind")
+    store, store_port = "etcd3", 2379
 
     def server(self, node: int) -> Command:
         address, folder = self.addresses[node], self.folder(node)
@@ -192,7 +193,7 @@ class Patroni(Cluster):
         config = self.write(node, "patroni.yml", json.dumps({
             "scope": "bench", "name": f"node{node}", "watchdog": {"mode": "off"},
             "restapi": dict.fromkeys(("listen", "connect_address"), f"{address}:8008"),
-            "etcd3": {"hosts": [f"{each}:2379" for each in self.addresses]},
+            self.store: {"hosts": [f"{each}:{self.store_port}" for each in self.addresses]},
             "bootstrap": {"dcs": {"postgresql": {"use_pg_rewind": True}}},
             "postgresql": {
                 **dict.fromkeys(("listen", "connect_address"), f"{address}:5432"),
@@ -221,7 +222,10 @@ class Patroni(Cluster):
     def server_version(self) -> str:
         return (f"PostgreSQL {version_of(find_program('postgres', PROGRAM_PATH))}, "
                 f"Patroni {version_of(find_program('patroni'))}, "
-                f"etcd {version_of(find_program('etcd'))}")
+                f"{self.store_version()}")
+
+    def store_version(self) -> str:
+        return Etcd(self.network, 0).server_version()
 
 
 class ZooKeeper(Cluster):
@@ -246,7 +250,26 @@ class ZooKeeper(Cluster):
         return f"ZooKeeper {package.partition('-')[0]}"
 
 
+class PatroniOnZooKeeper(Patroni):
+    """A ZooKeeper server runs beside each server. Their leader is beside the first standby."""
+
+    milestones = f"{Patroni.milestones}|{ZooKeeper.milestones}"
+    store, store_port = "zookeeper", 2181
+
+    def start(self, system: str) -> int:
+        nodes = len(self.addresses)
+        primary = (ZooKeeper(self.network, nodes).start("zookeeper") - 1) % nodes
+        self.start_server(primary)
+        self.ask(system, "leader")
+        for offset in range(1, nodes):
+            self.start_server((primary + offset) % nodes)
+        return self.addresses.index(self.ask(system, "ready"))
+
+    def store_version(self) -> str:
+        return ZooKeeper(self.network, 0).server_version()
+
+
 CLUSTERS: dict[str, type[Cluster]] = {
     "etcd": Etcd, "mongo": Mongo, "sentinel": Sentinel, "cluster": RedisCluster,
     "redis-cluster": RedisCluster, "redis-masters": RedisCluster, "patroni": Patroni,
-    "zookeeper": ZooKeeper}
+    "zookeeper": ZooKeeper, "patroni-zookeeper": PatroniOnZooKeeper}

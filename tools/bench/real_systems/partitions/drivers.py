@@ -316,4 +316,4 @@ class ZooKeeper(Driver):
 DRIVERS: dict[str, type[Driver]] = {
     "etcd": Etcd, "mongo": Mongo, "mongo-w1": MongoW1, "sentinel": Sentinel,
     "cluster": RedisCluster, "redis-cluster": RedisShards, "redis-masters": RedisMasters,
-    "patroni": Patroni, "zookeeper": ZooKeeper}
+    "patroni": Patroni, "zookeeper": ZooKeeper, "patroni-zookeeper": Patroni}

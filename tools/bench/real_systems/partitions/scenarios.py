@@ -16,6 +16,8 @@ SERVICES: dict[str, Json] = {
     "redis-cluster": {"db": REDIS_CLUSTER | {"nodes": 2}},
     "redis-masters": {"db": REDIS_CLUSTER | {"nodes": 1}},
     "patroni": {"db": {"preset": "postgres", "upstream": "etcd"}, "etcd": {"preset": "etcd"}},
+    "patroni-zookeeper": {"db": {"preset": "postgres", "upstream": "locks"},
+                          "locks": {"preset": "zookeeper", "on": ["F/db", "O/db", "L/db"]}},
     "zookeeper": {"db": {"preset": "zookeeper"}},
 }
 
