@@ -179,6 +179,36 @@ class Etcd(DiskCase):
         self.between(24, self.users["staleness"]["time_max"], 25.1)
         self.assertIn("clients kept sending requests to db/2, which was stalled", self.said)
 
+    def play_slow(self, nodes, factor):
+        """From 10 s on. Writes wait for as long as etcd's servers do."""
+        disks = {"target": [f"db/{node}" for node in nodes], "factor": factor}
+        self.play(cluster("etcd", {"at": "10s", "disk": disks},
+                          client={"timeout": "7s", "start": "10s"}))
+
+    def test_timers_stand_still_during_a_sync(self):
+        """With syncs of 1.5 or 2.5 s at the leader and one or both followers, etcd 3.4 held no
+        election, and took about 5 s for the writes that succeeded."""
+        for nodes, factor in product(((0, 1), (0, 1, 2)), (0.0002, 0.00033)):
+            self.play_slow(nodes, factor)
+            self.assertEqual(self.leaders, ["db/0"])
+            self.between(2, self.users["latency"]["p50"], 7)
+            self.assertGreater(self.users["availability"], 0.1)
+
+    def test_stalled_followers_answer_no_heartbeats(self):
+        """With syncs of 2.5 s at both, the leader stepped down, and 3 of 240 writes succeeded."""
+        self.play_slow((1, 2), 0.0002)
+        self.between(10, next(each["at"] for each in self.events
+                              if each["event"] == "leader stepped down"), 12)
+        self.assertLess(self.users["availability"], 0.05)
+        self.assertIn("slow fsync", self.said)
+
+    def test_syncs_below_the_election_timeout_only_delay_writes(self):
+        """A write waits for the sync under way and for its own, and may wait to be sent."""
+        for nodes in (1, 2), (0, 1, 2):
+            self.play_slow(nodes, 0.000625)
+            self.assertEqual((self.leaders, self.users["availability"]), (["db/0"], 1))
+            self.between(0.8, self.users["latency"]["p50"], 4 * 0.8)
+
 
 if __name__ == "__main__":
     unittest.main()

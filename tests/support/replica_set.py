@@ -24,7 +24,8 @@ class Case(ProgramCase):
         self.users = result["workloads"]["users"]["phases"]["all"]
         self.db = result["services"]["db"]["phases"]["all"]
         self.outage = self.users["outage"]["longest"]
-        self.leaders = [each["node"] for each in result["events"]
+        self.events = result["events"]
+        self.leaders = [each["node"] for each in self.events
                         if each["event"] == "leader elected" and each["service"] == "db"]
 
     def between(self, low, value, high):

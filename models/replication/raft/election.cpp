@@ -17,14 +17,14 @@ void Raft::start_election_timer() {
 }
 
 Task<> Raft::wait_for_leader(std::uint64_t timer, Duration patience) {
-  const Time begun = now();
+  const Time begun = loop_time();
   while (timer == timer_) {
-    const Duration left = std::max(begun, last_heard_) + patience - now();
+    const Duration left = std::max(begun, last_heard_) + patience - loop_time();
     if (left <= Duration::zero()) {
       co_await stand_for_election(false);
       co_return;
     }
-    co_await sleep(left);
+    co_await sleep(stuck_on_disk() ? std::max(left, parameters_.heartbeat) : left);
   }
 }
 
@@ -129,7 +129,9 @@ Task<Vote> Raft::on(EndpointId from, RequestVote request) {
 
 /// A vote that a crash could undo would be worth nothing.
 Task<> Raft::persist_promises() {
-  return write_through(durable_, parameters_.durability, sizeof(Term) + sizeof(std::uint32_t));
+  const Time began = context_.elapsed();
+  co_await write_through(durable_, parameters_.durability, sizeof(Term) + sizeof(std::uint32_t));
+  last_sync_ = context_.elapsed() - began;
 }
 
 // ---- reigning ----------------------------------------------------------------------------------
@@ -159,6 +161,7 @@ void Raft::become_leader() {
   lease_given_up_ = false;
   round_ = read_round_ = 0;
   reign_began_ = now();
+  quorum_due_ = loop_time() + parameters_.election_timeout_min;
   elected_at_ = context_.elapsed();
   emit(EventKind::leader_elected, current_term());
   // All that was committed before is in this log, but a leader does not know how much of its log
@@ -171,7 +174,7 @@ void Raft::become_leader() {
 
 Task<> Raft::reign(Term term) {
   while (leads(term)) {
-    if (parameters_.check_quorum && lost_quorum() && !stuck_on_disk()) {
+    if (parameters_.check_quorum && lost_quorum()) {
       emit(quorum_lost);
       step_down();
       co_return;
@@ -196,7 +199,10 @@ void Raft::step_down() {
 
 /// A leader that no majority answers any more leads nobody (dissertation, section 6.2).
 bool Raft::lost_quorum() const {
-  return now() >= std::max(majority_contact(), reign_began_) + parameters_.election_timeout_min;
+  const Time time = loop_time();
+  const Time active = counting().reached(
+      [&](std::uint32_t server) { return server == my_number() ? time : peers_[server].active; });
+  return time >= std::max(active + parameters_.election_timeout_min, quorum_due_);
 }
 
 }  // namespace faultline::raft

@@ -53,15 +53,22 @@ Obstacle Raft::without_quorum(const Inquiry& inquiry) const {
   for (const Members members : {configuration().members, configuration().next}) {
     std::size_t reached = 0;
     std::size_t empty = 0;
+    std::vector<EndpointId> slow;
     for (std::uint32_t number = 0; number < members.end(); ++number) {
       if (!members.has(number) || !inquiry.reaches(self(), nodes()[number])) continue;
       // A member that has lost its disk does not vote.
       const auto& other = static_cast<const Raft&>(*inquiry.world.endpoint(nodes()[number]).node());
       ++(leading() || other.disk().complete.get() ? reached : empty);
+      // An election fails only if a vote takes longer than the candidate waits.
+      const Duration sync = std::max(other.last_sync_, other.current_stall());
+      if (leading() ? other.stuck_on_disk() : sync > parameters_.election_timeout_min)
+        slow.push_back(nodes()[number]);
     }
     Obstacle found = unless_majority(reached, members.size());
     if (found && reached + empty >= found.need) found.kind = &disks_lost;
     if (found && !members.empty()) return found;
+    if (!slow.empty() && unless_majority(reached - std::min(reached, slow.size()), members.size()))
+      return {.kind = &obstacles::disk_stall, .node = slow.front()};
   }
   return {};
 }

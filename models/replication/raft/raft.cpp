@@ -66,7 +66,7 @@ void Raft::start() {
   }
 
   // It may have heard a leader just before, and promised by that not to elect another for a while.
-  if (!first_boot) last_heard_ = now();
+  if (!first_boot) last_heard_ = loop_time();
   std::int64_t candidate = parameters_.first_candidate;
   if (candidate >= 0 && is_learner(static_cast<std::uint32_t>(candidate))) {
     candidate = configuration().members.lowest();

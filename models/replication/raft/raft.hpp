@@ -253,6 +253,7 @@ class Raft : public LedNode<Raft>,
     Time installed_at = Time::min();  ///< when it last said that it has a snapshot
     std::uint64_t round = 0;          ///< the latest round of heartbeats that it has answered
     Time contact = Time::min();       ///< when we sent the latest message that it has answered
+    Time active = Time::min();        ///< the same in loop_time()
   };
 
   // Clients and life (raft.cpp).
@@ -266,7 +267,7 @@ class Raft : public LedNode<Raft>,
   Task<> stand_for_election(bool by_transfer);
   Task<bool> win_votes(RequestVote request);
   bool up_to_date(const Position& candidates_end) const;
-  bool hears_leader() const { return now() < last_heard_ + parameters_.election_timeout_min; }
+  bool hears_leader() const { return loop_time() < last_heard_ + parameters_.election_timeout_min; }
   bool content() const;
   void become_follower(Term term);
   void become_leader();
@@ -287,7 +288,10 @@ class Raft : public LedNode<Raft>,
   void commit_until(Index index);
   void truncate(Index kept);
   Task<> write_back();
-  bool stuck_on_disk() const;
+  Duration current_stall() const;
+  bool stuck_on_disk() const { return current_stall() > Duration::zero(); }
+  /// The clock of its timeouts, which count the ticks of a loop that stands still in a sync.
+  Time loop_time() const { return now() - past_stalls_ - current_stall(); }
   /// Whether this server cannot act on the entry before its own disk has it.
   bool awaits_disk(Index index) const {
     return parameters_.blocking_sync && writing_back_ && durable_until_ < index;
@@ -362,12 +366,14 @@ class Raft : public LedNode<Raft>,
   /// The members, and from which entry on: a server goes by the latest in its log.
   std::vector<std::pair<Index, Configuration>> configurations_;
 
-  std::uint64_t timer_ = 0;  ///< of the elections; an older one that runs out does nothing
-  Time last_heard_ = Time::min();
-  Index durable_until_ = 0;  ///< the log is as durable as the parameters ask up to here
+  std::uint64_t timer_ = 0;        ///< of the elections; an older one that runs out does nothing
+  Time last_heard_ = Time::min();  ///< in loop_time()
+  Index durable_until_ = 0;        ///< the log is as durable as the parameters ask up to here
   std::uint64_t truncations_ = 0;
   bool writing_back_ = false;
-  Time write_began_{};     ///< in simulated time
+  Time write_began_{};  ///< in simulated time
+  Duration past_stalls_{};
+  Duration last_sync_{};   ///< for obstacles
   bool unseated_ = false;  ///< by a higher term, and it has known no leader since
   bool saving_snapshot_ = false;
   WaitingLine<Index> durable_line_;
@@ -381,6 +387,7 @@ class Raft : public LedNode<Raft>,
   std::vector<Peer> peers_;  ///< by node number, this one included
   Index term_start_ = 0;     ///< the first entry of this term
   Time reign_began_{};
+  Time quorum_due_{};             ///< in loop_time(); until then it needs no answers
   Time elected_at_{};             ///< the same in simulated time
   std::uint64_t round_ = 0;       ///< of heartbeats
   std::uint64_t read_round_ = 0;  ///< the latest that was started for reads

@@ -86,7 +86,13 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
   request.sent = now();
   request.safe = promise_safe();
   Replies<Appended> replies = ask(nodes().subspan(number, 1), request);
-  const bool answered = co_await replies.until(1, patience);
+  const Time sent = loop_time();
+  const Duration stalls_before = past_stalls_;
+  bool answered = co_await replies.until(1, patience);
+  while (!answered && past_stalls_ + current_stall() > stalls_before &&
+         loop_time() < sent + patience) {
+    answered = co_await replies.until(1, patience);
+  }
   if (!leads(term)) co_return;
   if (bulky) peer.installing = false;
   if (!answered) {
@@ -104,6 +110,7 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
     co_return;
   }
   peer.contact = std::max(peer.contact, request.sent);
+  peer.active = std::max(peer.active, sent);
   peer.round = std::max(peer.round, round);
   if (!confirmations_.empty()) confirmations_.reached(majority_round());
   if (reply->needs_snapshot) {
@@ -164,7 +171,7 @@ void Raft::follow(EndpointId leader, Term term) {
   if (!leader_) start_election_timer();
   role_ = Role::follower;
   leader_ = leader;
-  last_heard_ = now();
+  last_heard_ = loop_time();
   release_held();
 }
 
@@ -200,14 +207,18 @@ Task<Appended> Raft::on(EndpointId from, AppendEntries request) {
   }
   const Index match = take(request);  // 3., 4.
   arrivals_.reached(log().last());
-  bool durable = !request.entries || durable_until_ >= match;
+  // A server that is stuck does not even answer a heartbeat before its sync has ended.
+  const Index needed =
+      std::max(request.entries ? match : 0, stuck_on_disk() ? durable_until_ + 1 : 0);
+  bool durable = durable_until_ >= needed;
   if (!durable) {
     const std::uint64_t truncations = truncations_;
     if (!writing_back_) spawn(write_back());
-    if (durable_until_ < match) {
-      co_await durable_line_.until(context_.endpoint(), match, parameters_.election_timeout_max);
+    if (durable_until_ < needed) {
+      co_await durable_line_.until(context_.endpoint(), needed,
+                                   std::max(parameters_.election_timeout_max, parameters_.timeout));
     }
-    durable = durable_until_ >= match && truncations == truncations_;
+    durable = durable_until_ >= needed && truncations == truncations_;
   }
   no.term = current_term();
   if (!durable || request.term != current_term()) co_return no;
@@ -217,7 +228,9 @@ Task<Appended> Raft::on(EndpointId from, AppendEntries request) {
   Appended yes;
   yes.term = request.term;
   yes.success = true;
-  yes.match = std::min(match, durable_until_);
+  // The answer to a heartbeat covers the leader's own entries, whose answer may have come too late.
+  const bool repeats = !request.entries && log().term_at(durable_until_) == request.term;
+  yes.match = repeats ? durable_until_ : std::min(match, durable_until_);
   co_return yes;
 }
 
@@ -300,6 +313,8 @@ Task<> Raft::write_back() {
     write_began_ = context_.elapsed();
     if (parameters_.durability != Durability::memory) co_await disk_write(size);
     if (parameters_.durability == Durability::fsync) co_await sync(durable_);
+    past_stalls_ += current_stall();
+    last_sync_ = context_.elapsed() - write_began_;
     write_began_ = context_.elapsed();
     if (last_applied_ < commit_index_) commit_until(commit_index_);
     if (truncations != truncations_) continue;  // other entries stand there now
@@ -312,9 +327,9 @@ Task<> Raft::write_back() {
 
 /// The loop that waits for the disk also sends the messages and applies the commits. Short waits
 /// are left out, since what they hold back is batched.
-bool Raft::stuck_on_disk() const {
-  return parameters_.blocking_sync && writing_back_ &&
-         context_.elapsed() - write_began_ > parameters_.heartbeat;
+Duration Raft::current_stall() const {
+  if (!parameters_.blocking_sync || !writing_back_) return Duration::zero();
+  return std::max(context_.elapsed() - write_began_ - parameters_.heartbeat, Duration::zero());
 }
 
 }  // namespace faultline::raft
