@@ -589,6 +589,12 @@ class Failover(Case):
         self.play(cluster("redis", {"at": "10s", "pause": "db/0"}, client={"client": "driver"}))
         self.between(30, self.outage, 34)
 
+    def test_every_request_to_a_frozen_master_waits_for_its_timeout(self):
+        self.play(cluster("redis", {"at": "10s", "for": "20s", "pause": "db/0"},
+                          client={"client": "driver"}))
+        self.assertEqual(self.users["failed"], 0)
+        self.between(189, self.users["unknown"], 200)
+
     def test_sentinels_without_a_majority_leave_the_next_attempt_to_one_that_returns(self):
         away = {"at": "10s", "for": "36s", "crash": {"target": "db/3", "host": True}}
         self.play({**cluster("redis", HOST_DIES, away, zones="abcd", sentinel_quorum=2),

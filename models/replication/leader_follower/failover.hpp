@@ -25,6 +25,8 @@ class FailoverProtocol {
   FailoverProtocol& operator=(const FailoverProtocol&) = delete;
   virtual ~FailoverProtocol() = default;
 
+  /// The node's process has started, for the first time or not.
+  virtual void started() {}
   /// The node has restarted, and has forgotten what it promised.
   virtual void restarted() {}
   /// The node has started, and knows its term.

@@ -132,6 +132,7 @@ void LeaderFollower::start() {
     disk().has_first_rows = true;
   }
   catching_up_ = !first_boot && own_member().has_data;
+  failover_->started();
   if (!first_boot) failover_->restarted();
   if (!disk().member.get()) {
     spawn(recover());

@@ -3,6 +3,7 @@
 //
 // The leader renews the lock every loop_wait, and it expires ttl after that. Then the followers
 // that reach the store compare the logs on their disks, and the one with the newest takes the lock.
+// In a store with sessions, every ping renews it too.
 // A leader whose renewals fail demotes itself when its lease ends, since it cannot tell a store
 // that is down from a network partition. In failsafe_mode it goes on while every other node
 // confirms it, and each of those promises not to take the lock for ttl. With on_partition:
@@ -100,6 +101,11 @@ class Lock final : public FailoverProtocol {
 
   void restarted() override {
     if (*parameters_.failsafe_mode && lock_.holder != node_.self()) promise_not_to_compete();
+    if (is_own() && !node_.restarts_empty()) node_.spawn(hold_while_starting());
+  }
+
+  void started() override {
+    if (store_ && store_->session() != nullptr) node_.spawn(keep_session());
   }
 
   void join(bool) override {
@@ -191,7 +197,9 @@ class Lock final : public FailoverProtocol {
     write.kind = OperationKind::put;
     Obstacle found = Inquiry{inquiry.world, write, node_.self()}.obstacle_among(
         context_.service().upstreams.front().nodes);
-    if (!found) return {};
+    // A slow commit keeps no lease from being renewed.
+    const bool is_slow = found && found.kind->name == obstacles::disk_stall.name;
+    if (!found || (is_slow && has_leases() && !is_free())) return {};
     for (const EndpointId each : node_.peers_) {
       if (!*parameters_.failsafe_mode || inquiry.reaches(node_.self(), each)) continue;
       const ObstacleKind* kind = found.need > 0 ? &failsafe_without_majority : &failsafe_failed;
@@ -232,7 +240,9 @@ class Lock final : public FailoverProtocol {
 
  private:
   using Follower = LeaderFollower::Follower;
+  using Leases = LibrarySettings::Leases;
   static constexpr Duration wal_sender_timeout = std::chrono::seconds(60);
+  static constexpr Duration primary_start_timeout = std::chrono::seconds(300);
 
   // ---- the store --------------------------------------------------------------------------------
 
@@ -245,8 +255,15 @@ class Lock final : public FailoverProtocol {
            std::clamp<std::int64_t>(std::ssize(stores.front().nodes), 3, 5);
   }
 
-  /// Whether this node may act on the lock now.
+  bool has_leases() const { return store_ && store_->leases() != Leases::none; }
+
+  /// Whether this node could keep the lock now.
   Task<bool> reaches_store(Duration timeout) {
+    return has_leases() ? store_->keeps_alive(timeout) : writes_lock(timeout);
+  }
+
+  /// Whether it may change the lock now.
+  Task<bool> writes_lock(Duration timeout) {
     if (!store_) return reaches_coordinator(context_, node_.voters_, timeout);
     return store_->commits(++lock_.writes, timeout);
   }
@@ -262,11 +279,12 @@ class Lock final : public FailoverProtocol {
 
   // ---- taking the lock --------------------------------------------------------------------------
 
-  /// Followers watch the key, and learn at once that it has expired. A leader that has restarted
+  /// Followers watch the key, and learn at once that it is gone. A leader that has restarted
   /// finds the lock still its own, and need not wait.
   Task<> watch(std::uint64_t watch) {
     for (Duration pause{0};;) {
-      if (!is_own()) pause = std::max(pause, expiry() - context_.elapsed());
+      const Duration left = std::min(expiry() - context_.elapsed(), node_.poll_timeout());
+      if (!is_own()) pause = std::max(pause, left);
       co_await node_.sleep(pause);
       if (watch != watch_) co_return;
       pause = Duration::zero();
@@ -306,7 +324,9 @@ class Lock final : public FailoverProtocol {
       if (vote.term > 0) compared.push_back(peer);
     }
     if (store_) {
-      const bool written = co_await reaches_store(store_timeout());
+      // Patroni also finds the lock its own if the write commits after its timeout.
+      const bool written =
+          co_await writes_lock(has_leases() ? *parameters_.retry_timeout : store_timeout());
       if (!written) co_return;
     }
     if (may_compete() && lock_.term == term && lock_.expires == expires &&
@@ -432,17 +452,59 @@ class Lock final : public FailoverProtocol {
     const Term term = node_.term();
     if (node_.is_blocked()) co_await node_.unblocked();
     const Time asked = node_.now();
-    const bool reaches = co_await reaches_store(store_timeout());
-    if (!reaches || !node_.leads(term)) co_return;
-    if (lock_.term != term) {
-      node_.adopt(lock_.term);
-      co_return;
+    bool reaches = co_await reaches_store(store_timeout());
+    if (reaches && has_leases()) {
+      if (store_->leases() == Leases::keep_alive && !extend_lease(term, asked)) co_return;
+      reaches = co_await writes_lock(std::max(loop_wait_, store_timeout()));
     }
-    lock_.expires = context_.elapsed() + *parameters_.ttl;
-    read_settings();
-    renewed_ = std::max(renewed_, asked);
+    if (!reaches || !node_.leads(term)) co_return;
+    if (lock_.term == term) read_settings();
+    if (!extend_lease(term, asked)) co_return;
     lock_.min_log = shortest_promotable_log();
     if (parameters_.min_acks) record_standbys();
+  }
+
+  /// The store has heard from this node, at `asked` or later. False if it no longer leads.
+  bool extend_lease(Term term, Time asked, Duration age = {}) {
+    if (!node_.leads(term)) return false;
+    if (lock_.term != term) {
+      node_.adopt(lock_.term);
+      return false;
+    }
+    lock_.expires = context_.elapsed() - age + *parameters_.ttl;
+    renewed_ = std::max(renewed_, asked);
+    return true;
+  }
+
+  /// A leader that is disconnected retries for retry_timeout, from wherever its loop is.
+  Task<> keep_session() {
+    for (;;) {
+      const std::optional<Duration> age = co_await store_->session()->ping(*parameters_.loop_wait);
+      if (!node_.leading() || node_.is_blocked()) continue;
+      if (age) {
+        if (node_.now() - *age > renewed_) extend_lease(node_.term(), node_.now() - *age, *age);
+        continue;
+      }
+      renewed_ = std::min(renewed_, node_.now() + *parameters_.retry_timeout - lease_);
+      if (failsafe_) node_.spawn(renew_somehow(node_.term()));
+    }
+  }
+
+  /// Patroni keeps the lock for a primary that recovers, and releases it if the data is gone.
+  Task<> hold_while_starting() {
+    const bool has_data = node_.disk().member.get();
+    const Time deadline = context_.elapsed() + (has_data ? primary_start_timeout : Duration{});
+    const Term term = lock_.term;
+    const auto holds = [&] { return lock_.term == term && context_.elapsed() < expiry(); };
+    for (;;) {
+      co_await node_.sleep(parameters_.heartbeat);
+      if (!holds() || (has_data && node_.has_its_log())) co_return;
+      const bool reaches = co_await reaches_store(store_timeout());
+      if (!reaches || !holds()) continue;
+      lock_.expires = std::min(context_.elapsed() + *parameters_.ttl, deadline);
+      if (lock_.expires == deadline) co_return;
+      co_await node_.sleep(*parameters_.loop_wait);
+    }
   }
 
   // ---- synchronous standbys ---------------------------------------------------------------------

@@ -1,6 +1,8 @@
 #include "models/replication/leader_follower/lock_store.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <span>
 
 #include "sim/components/replication/store_interfaces.hpp"
 #include "sim/model/node.hpp"
@@ -13,6 +15,7 @@ constexpr Key first_lock_key = Key{1} << 53U;
 constexpr Value first_lock_value = Value{1} << 53U;
 constexpr std::uint32_t first_lock_session = std::uint32_t{1} << 30U;
 constexpr Bytes lock_size = 64;
+constexpr Duration leader_poll = std::chrono::milliseconds(100);
 
 CallSettings with_timeout(Duration timeout) {
   CallSettings settings;
@@ -22,6 +25,16 @@ CallSettings with_timeout(Duration timeout) {
 
 Key key_of_lock(const Context& context) {
   return first_lock_key + index_of(context.nodes().front());
+}
+
+LibrarySettings::Leases leases_of(const Upstream& store) {
+  return store.library != nullptr ? store.library->leases : LibrarySettings::Leases::none;
+}
+
+/// None unless that node of the store leads.
+std::optional<Time> leading_since(const Endpoint& member) {
+  const auto* keeper = dynamic_cast<const LeaseKeeper*>(member.node());
+  return keeper != nullptr ? keeper->leading_since() : std::nullopt;
 }
 
 /// The nearest first, unless the key decides.
@@ -48,8 +61,7 @@ class LockStore::Attempt final : public Candidates {
   }
   std::optional<EndpointId> rival() override { return std::nullopt; }
   void ended(EndpointId node, Ending ending, Duration) override {
-    if (ending != Ending::well && node == store_.members_[store_.current_])
-      store_.current_ = (store_.current_ + 1) % store_.members_.size();
+    if (ending != Ending::well) store_.leave(node);
   }
   bool can_fail_over() const override { return asked_ < store_.members_.size(); }
 
@@ -60,12 +72,52 @@ class LockStore::Attempt final : public Candidates {
 
 LockStore::LockStore(Context& context, Duration timeout)
     : context_(context),
+      leases_(leases_of(context.service().upstreams.front())),
       members_(members_of_store(context)),
       settings_(with_timeout(timeout)),
       caller_(context.endpoint(), context.random(), context.service().upstreams.front(),
-              settings_) {}
+              settings_) {
+  if (leases_ == LibrarySettings::Leases::session) session_.emplace(context);
+}
+
+void LockStore::leave(EndpointId member) {
+  if (member == members_[current_]) current_ = (current_ + 1) % members_.size();
+}
+
+/// A member without a leader holds the request until it has one.
+Task<bool> LockStore::keeps_alive(Duration timeout) {
+  if (session_) co_return session_->server().has_value();
+  const Time deadline = context_.elapsed() + timeout;
+  EndpointId member = members_[current_];
+  for (std::size_t refused = 0; refused < members_.size() && context_.elapsed() < deadline;) {
+    member = members_[current_];
+    auto replies = ask<Discoverable>(context_.endpoint(), std::span(&member, 1), Hello{});
+    const bool answered = co_await replies.until(1, deadline - context_.elapsed());
+    if (!answered) break;
+    const ServerRole& role = replies.begin()->reply;
+    if (role.takes_writes && forwards_to_leader(member, role.leader)) co_return true;
+    if (role.takes_writes) {
+      co_await context_.sleep(leader_poll);
+    } else {
+      ++refused;
+      leave(member);
+    }
+  }
+  leave(member);
+  co_return false;
+}
+
+bool LockStore::forwards_to_leader(EndpointId member, EndpointId leader) const {
+  const World& world = context_.endpoint().world();
+  return leader != no_endpoint && leading_since(world.endpoint(leader)) &&
+         !world.endpoint(leader).paused() && world.connected(member, leader);
+}
 
 Task<bool> LockStore::commits(std::uint32_t number, Duration timeout) {
+  if (session_) {
+    if (!session_->server()) co_return false;
+    members_ = {*session_->server()};
+  }
   const std::uint64_t group = index_of(context_.nodes().front());
   Request request;
   request.kind = OperationKind::put;
@@ -82,10 +134,8 @@ Task<bool> LockStore::commits(std::uint32_t number, Duration timeout) {
 Time LockStore::leases_restarted() const {
   Time latest{};
   for (const EndpointId id : context_.service().upstreams.front().nodes) {
-    const Node* const node = context_.endpoint().world().endpoint(id).node();
-    if (const auto* keeper = dynamic_cast<const LeaseKeeper*>(node)) {
-      latest = std::max(latest, keeper->leading_since().value_or(Time{}));
-    }
+    const Endpoint& member = context_.endpoint().world().endpoint(id);
+    latest = std::max(latest, leading_since(member).value_or(Time{}));
   }
   return latest;
 }

@@ -1,12 +1,14 @@
 // A node's client of the deployed store that holds the leader lock: the service's upstream.
 //
-// Every step on the lock costs a write that the store has to commit, and takes effect when that is
-// acknowledged. The lock's content stays in LeaderLock (coordinator.hpp), so any store of registers
-// will do, with or without leases of its own.
+// Taking the lock or changing it costs a write that the store has to commit, and takes effect when
+// that is acknowledged. So does keeping it, unless the store has leases or sessions. The lock's
+// content stays in LeaderLock (coordinator.hpp), so any store of registers will do.
 #pragma once
 
+#include <optional>
 #include <vector>
 
+#include "models/replication/leader_follower/store_session.hpp"
 #include "sim/components/rpc/caller.hpp"
 
 namespace faultline::leader_follower {
@@ -19,6 +21,11 @@ class LockStore {
   /// Whether the store has committed a write in time. `number`: no other write of this replica
   /// group has it.
   Task<bool> commits(std::uint32_t number, Duration timeout);
+  LibrarySettings::Leases leases() const { return leases_; }
+  /// Whether the store would renew a lease or session now. Precondition: it has one or the other.
+  Task<bool> keeps_alive(Duration timeout);
+  /// Null unless the store has sessions. Its owner has to ping.
+  StoreSession* session() { return session_ ? &*session_ : nullptr; }
   /// When the store's leader was elected, which restarts all leases; the start of the run if it has
   /// none.
   Time leases_restarted() const;
@@ -26,7 +33,12 @@ class LockStore {
  private:
   class Attempt;
 
+  bool forwards_to_leader(EndpointId member, EndpointId leader) const;
+  void leave(EndpointId member);
+
   Context& context_;
+  LibrarySettings::Leases leases_;
+  std::optional<StoreSession> session_;
   /// As Patroni does, it stays with one member until a request fails there, and then takes the
   /// next.
   std::vector<EndpointId> members_;

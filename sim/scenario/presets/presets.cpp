@@ -14,6 +14,9 @@ LibrarySettings parse_driver(const Json& json) {
                                                      {"monitor", Discovery::monitor},
                                                      {"host_list", Discovery::host_list},
                                                      {"sentinel", Discovery::sentinel}};
+  using Leases = LibrarySettings::Leases;
+  const std::map<std::string, Leases> leases{
+      {"none", Leases::none}, {"keep_alive", Leases::keep_alive}, {"session", Leases::session}};
   const auto duration = [&](const char* key) -> std::optional<Duration> {
     if (!json.contains(key)) return std::nullopt;
     return parse_duration(json.at(key).get<std::string>());
@@ -23,7 +26,8 @@ LibrarySettings parse_driver(const Json& json) {
           .connect_timeout = duration("connect_timeout"),
           .silence_timeout = duration("silence_timeout"),
           .reconnect_delay = duration("reconnect_delay"),
-          .ordered = json.value("ordered", false)};
+          .ordered = json.value("ordered", false),
+          .leases = leases.at(json.value("leases", "none"))};
 }
 
 std::vector<PresetDefault> parse_defaults(const Json& list) {

@@ -47,14 +47,18 @@ ClientLibrary::ClientLibrary(const LibrarySettings& settings, Endpoint& client,
 }
 
 Task<std::optional<EndpointId>> ClientLibrary::node_for(bool reads, Duration timeout) {
-  const Time deadline = now() + timeout;
+  const Time began = now();
+  Time deadline = began + timeout;
   for (Connection* chosen = nullptr;;) {
     if (chosen == nullptr || !chosen->takes(reads)) chosen = choose(reads, timeout);
     if (chosen != nullptr && !chosen->stalled) co_return chosen->node;
     if (now() >= deadline) co_return std::nullopt;
     const std::uint64_t next = changes_ + 1;
     const bool changed = co_await waiting_.until(client_, next, deadline - now());
-    if (!changed || failed_at_[reads ? 1 : 0] >= next) co_return std::nullopt;
+    const Failure& failure = failures_[reads ? 1 : 0];
+    const bool has_failed = failure.change >= next;
+    if (has_failed) deadline = std::min(deadline, began + failure.search_time);
+    if (!changed || (has_failed && now() >= deadline)) co_return std::nullopt;
   }
 }
 
@@ -125,8 +129,8 @@ ClientLibrary::Connection* ClientLibrary::connection_to(EndpointId node) {
   return found == connections_.end() ? nullptr : &*found;
 }
 
-void ClientLibrary::fail_requests(bool reads) {
-  failed_at_[reads ? 1 : 0] = changes_ + 1;
+void ClientLibrary::fail_requests(bool reads, Duration search_time) {
+  failures_[reads ? 1 : 0] = {changes_ + 1, search_time};
   wake_requests();
 }
 

@@ -69,7 +69,9 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   /// Runs until the client's process ends, as part of no request.
   void run_in_background(Task<> task);
   void wake_requests() { waiting_.reached(++changes_); }
-  void fail_requests(bool reads);
+  /// No host would do, in a search that took `search_time`. A request that came during the search
+  /// would have made its own, and so waits as long.
+  void fail_requests(bool reads, Duration search_time);
   Time now() const { return client_.queue().now(); }
 
   const LibrarySettings& settings_;
@@ -82,7 +84,11 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
 
   WaitingLine<std::uint64_t> waiting_;  ///< for the next change
   std::uint64_t changes_ = 0;
-  std::array<std::uint64_t, 2> failed_at_{};  ///< the change that failed the writes, and the reads
+  struct Failure {
+    std::uint64_t change = 0;
+    Duration search_time{};
+  };
+  std::array<Failure, 2> failures_{};  ///< the latest of writes, and of reads
 };
 
 /// For the discoveries round_robin and monitor (every_node.cpp).

@@ -31,6 +31,7 @@ class OneNode final : public ClientLibrary {
   }
 
   Task<> search(Pool& pool, bool reads, Duration timeout) {
+    const Time began = now();
     pool.current = co_await first_that_takes(reads, timeout);
     while (pool.current == nullptr && settings_.reconnect_delay) {
       co_await Sleep(client_, *settings_.reconnect_delay);
@@ -38,7 +39,7 @@ class OneNode final : public ClientLibrary {
     }
     pool.searching = false;
     if (pool.current == nullptr) {
-      fail_requests(reads);
+      fail_requests(reads, now() - began);
     } else {
       wake_requests();
     }

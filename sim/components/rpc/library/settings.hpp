@@ -17,6 +17,12 @@ struct LibrarySettings {
     host_list,    ///< it connects to one host after the other, until the role fits
     sentinel      ///< likewise, but a host may name the leader
   };
+  /// How it keeps an ephemeral key, such as a leader lock.
+  enum class Leases : std::uint8_t {
+    none,        ///< by writing it again
+    keep_alive,  ///< by a request that the leader answers without a commit
+    session      ///< by the pings of its connection
+  };
 
   std::string name;
   Discovery discovery = Discovery::host_list;
@@ -29,6 +35,7 @@ struct LibrarySettings {
   std::optional<Duration> reconnect_delay;
   /// A connection answers in order, so a write that is stuck blocks the reads behind it.
   bool ordered = false;
+  Leases leases = Leases::none;
 };
 
 }  // namespace faultline
