@@ -40,6 +40,30 @@ class SlowStore(Case):
         self.between(26 + 2.5, self.outage, 31 + 2 * 2.5)
         self.assertIn("the leader lock of db/0 had not expired yet", self.said)
 
+    def test_a_write_counts_if_it_commits_after_its_timeout(self):
+        """The next loop replaces the standby, with a commit of 8 s; etcd gives up after 7 s."""
+        for store in STORES:
+            scenario = patroni(store, slow("locks", 4), {"at": "20s", "crash": "db/1"}, acks=1)
+            scenario["topology"]["host"] = {"disk": {"fsync": "1ms"}}
+            self.play(scenario)
+            self.assertEqual(self.leaders, ["db/0"])
+            self.between(8, self.outage, 10 + 8 + 1)
+
+    def test_a_standby_that_cannot_be_replaced_names_the_store(self):
+        scenario = patroni("etcd", slow("locks", 5), {"at": "20s", "crash": "db/1"}, acks=1)
+        scenario["topology"]["host"] = {"disk": {"fsync": "5ms"}}
+        self.play(scenario)
+        self.assertIn("since locks had not committed the change", self.said)
+
+    def test_a_replaced_etcd_leader_renews_nothing(self):
+        """It is stalled, and so does not notice that it is cut off with the primary."""
+        scenario = patroni("etcd", slow("locks/0", 5, at="9.5s"), cut("a"))
+        scenario["topology"]["host"] = {"disk": {"fsync": "10ms"}}
+        scenario["services"]["locks"]["on"] = scenario["services"]["db"]["on"]
+        scenario["workloads"]["others"] = {**scenario["workloads"]["users"], "target": "locks"}
+        self.play(scenario)
+        self.between(30, self.outage, 34)
+
     def test_the_newest_log_still_wins(self):
         behind = {"at": "8s", "for": "3s", "partition": [["db/0"], ["db/1"]]}
         for store, seed in product(STORES, SEEDS):
@@ -80,6 +104,13 @@ class Session(Case):
                 self.play(patroni("zookeeper", {"at": "10s", **fault}, seed=seed))
                 self.assertEqual((self.leaders, self.users["availability"]), (["db/0"], 1))
 
+    def test_short_timers_do_not_demote_a_primary_that_is_connected(self):
+        """ZooKeeper's followers keep their clients for the 10 s in which its leader is silent."""
+        for seed in SEEDS:
+            self.play(patroni("zookeeper", {"at": "10s", "pause": "locks/0"}, seed=seed,
+                              ttl="20s", loop_wait="2s", retry_timeout="5s"))
+            self.assertEqual((self.leaders, self.users["availability"]), (["db/0"], 1))
+
     def test_failsafe_mode_outlasts_it(self):
         for seed, fault in product(SEEDS, (cut("locks"), {"at": "10s", "crash": "locks"})):
             self.play(patroni("zookeeper", fault, seed=seed, failsafe_mode=True))
@@ -104,6 +135,28 @@ class RestartedPrimary(Case):
                                        "crash": {"target": "db/0", "disk": "lost"}}))
         self.between(2, self.outage, 4.5)
         self.assertNotEqual(self.leaders[-1], "db/0")
+
+    def reboot(self, store, seconds, **how):
+        """Of the host that has the primary and the store's leader."""
+        scenario = patroni(store, {"at": "10s", "for": f"{seconds}s",
+                                   "crash": {"target": "db/leader", "host": True, **how}})
+        scenario["services"]["locks"]["on"] = scenario["services"]["db"]["on"]
+        self.play(scenario)
+
+    def test_a_new_etcd_leader_does_not_bring_that_lock_back(self):
+        self.reboot("etcd", 3, disk="lost")
+        self.between(3, self.outage, 5.5)
+
+    def test_an_election_in_the_store_is_not_blamed_while_the_lock_lasts(self):
+        self.reboot("zookeeper", 15)
+        self.between(15, self.outage, 16)
+        self.assertNotIn("could not write", self.said)
+        self.assertIn("there was no failover, and db/0 resumed", self.said)
+
+    def test_a_lock_that_outlasts_its_ttl_names_the_new_leader_of_the_store(self):
+        self.reboot("zookeeper", 60)
+        self.between(39, self.outage, 43.5)
+        self.assertIn("a new leader of locks had renewed the lock of db/0", self.said)
 
 
 if __name__ == "__main__":

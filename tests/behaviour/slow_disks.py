@@ -202,6 +202,15 @@ class Etcd(DiskCase):
         self.assertLess(self.users["availability"], 0.05)
         self.assertIn("slow fsync", self.said)
 
+    def test_a_disk_that_has_recovered_is_not_blamed(self):
+        slow = {"at": "10s", "for": "6s", "disk": {"target": "db", "factor": 0.00025}}
+        scenario = cluster("etcd", slow, {"at": "60s", "crash": "db/0"},
+                           client={"mix": {"get": 1}, "start": "30s"})
+        scenario["workloads"]["writer"] = {"mix": {"put": 1}, "arrivals": {"constant": "1/s"},
+                                           "stop": "11.5s"}
+        self.play(scenario)
+        self.assertIn("had not yet detected the loss of its leader", self.said)
+
     def test_syncs_below_the_election_timeout_only_delay_writes(self):
         """A write waits for the sync under way and for its own, and may wait to be sent."""
         for nodes in (1, 2), (0, 1, 2):

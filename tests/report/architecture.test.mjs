@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import {faultsOf} from '../../tools/report/architecture/faults.mjs';
 import {architectureSection, drawArchitecture} from '../../tools/report/architecture/index.mjs';
 import {availabilityText, rateText} from '../../tools/report/architecture/text.mjs';
 import {BadInput} from '../../tools/report/json.mjs';
@@ -61,6 +62,19 @@ test('of crashes one after the other only the first is marked', () => {
   const svg = svgOf(run);
   assert.equal(count(boxOf(svg, 'db'), 'class="mark"'), 1);
   assert.match(textsOf(svg).join(' '), /3 times from 2 s\. The first of a kind is marked/);
+});
+
+test('the crash of a role with its host marks the other nodes there', () => {
+  const run = failover();
+  const nodes = [
+    {name: 'db/0', host: 'a'},
+    {name: 'locks/0', host: 'a'},
+    {name: 'locks/1', host: 'b'},
+  ];
+  const marked = () => new Set(faultsOf(run.result, nodes)[0].nodes);
+  assert.deepEqual(marked(), new Set(['db/0']));
+  run.result.strikes[0].host = true;
+  assert.deepEqual(marked(), new Set(['db/0', 'locks/0']));
 });
 
 test('a partition of roles cuts off the nodes that were struck', () => {

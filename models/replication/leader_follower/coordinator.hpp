@@ -25,6 +25,7 @@ struct LeaderLock {
   std::size_t acks = 0;      ///< every acknowledged write is on at least so many of the standbys
   std::uint32_t writes = 0;  ///< to a deployed store, so far
   Index min_log = 0;         ///< a follower with a shorter log is too far behind to be promoted
+  bool deleted = false;      ///< by its holder, so no new leader of the store restarts its lease
   // How the holder lost it: for diagnoses, not for the protocol.
   bool released = false;
   bool demoted = false;

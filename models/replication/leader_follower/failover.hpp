@@ -1,7 +1,7 @@
 // How a node comes to lead, and when it has to stop: its part in one of the ways of failing over.
 //
 //   election.cpp   failover: election   the nodes vote (MongoDB, ZooKeeper)
-//   lock.cpp       failover: external   the leader holds a lock in a store (Patroni)
+//   lock.hpp       failover: external   the leader holds a lock in a store (Patroni)
 //   sentinel.cpp   failover: sentinel   monitors promote a replica (Redis Sentinel, Orchestrator)
 //   cluster.cpp    failover: cluster    the leaders of all shards vote (Redis Cluster)
 //
@@ -67,6 +67,8 @@ class FailoverProtocol {
   // For obstacles (obstacles.cpp); see GroupMember.
   virtual Obstacle without_quorum(const Inquiry& inquiry) const;
   virtual Obstacle as_candidate(const Inquiry& inquiry) const;
+  /// What keeps it from doing without a follower that does not acknowledge.
+  virtual Obstacle keeps_standby() const { return {}; }
   /// How many followers a write waits for.
   virtual std::size_t acks() const;
 

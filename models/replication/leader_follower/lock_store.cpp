@@ -31,10 +31,14 @@ LibrarySettings::Leases leases_of(const Upstream& store) {
   return store.library != nullptr ? store.library->leases : LibrarySettings::Leases::none;
 }
 
-/// None unless that node of the store leads.
-std::optional<Time> leading_since(const Endpoint& member) {
-  const auto* keeper = dynamic_cast<const LeaseKeeper*>(member.node());
-  return keeper != nullptr ? keeper->leading_since() : std::nullopt;
+/// Null if that node of the store is down, or keeps no leases.
+const LeaseKeeper* keeper_at(Context& context, EndpointId member) {
+  return dynamic_cast<const LeaseKeeper*>(context.endpoint().world().endpoint(member).node());
+}
+
+Value value_of_write(const Context& context, std::uint32_t number) {
+  const std::uint64_t group = index_of(context.nodes().front());
+  return first_lock_value + (group << 32U) + number;
 }
 
 /// The nearest first, unless the key decides.
@@ -109,33 +113,49 @@ Task<bool> LockStore::keeps_alive(Duration timeout) {
 
 bool LockStore::forwards_to_leader(EndpointId member, EndpointId leader) const {
   const World& world = context_.endpoint().world();
-  return leader != no_endpoint && leading_since(world.endpoint(leader)) &&
+  return leader != no_endpoint && leader == latest_leader().node &&
          !world.endpoint(leader).paused() && world.connected(member, leader);
 }
 
-Task<bool> LockStore::commits(std::uint32_t number, Duration timeout) {
+/// A write that has timed out stays in the log of its leader, and a watch shows when it commits.
+Task<bool> LockStore::commits_later(std::uint32_t number, Duration limit) {
+  const Time deadline = context_.elapsed() + limit;
+  const Reign reign = latest_leader();
+  while (reign.node != no_endpoint && latest_leader() == reign && context_.elapsed() < deadline) {
+    const Value applied = keeper_at(context_, reign.node)->applied_value(key_of_lock(context_));
+    if (applied >= value_of_write(context_, number))
+      co_return co_await keeps_alive(settings_.timeout);
+    co_await context_.sleep(leader_poll);
+  }
+  co_return false;
+}
+
+Task<bool> LockStore::commits(std::uint32_t number, Duration timeout, Duration limit) {
   if (session_) {
     if (!session_->server()) co_return false;
     members_ = {*session_->server()};
   }
-  const std::uint64_t group = index_of(context_.nodes().front());
   Request request;
   request.kind = OperationKind::put;
   request.key = key_of_lock(context_);
-  request.value = first_lock_value + (group << 32U) + number;
+  request.value = value_of_write(context_, number);
   request.size = lock_size;
   request.session = first_lock_session + static_cast<std::uint32_t>(index_of(context_.self()));
   const CallOptions options{timeout};
   Attempt attempt(*this);
   const Response response = co_await caller_.call(request, attempt, options);
-  co_return response.accepted();
+  if (response.accepted()) co_return true;
+  if (leases_ == LibrarySettings::Leases::none || response.outcome == Outcome::failed)
+    co_return false;
+  co_return co_await commits_later(number, limit);
 }
 
-Time LockStore::leases_restarted() const {
-  Time latest{};
-  for (const EndpointId id : context_.service().upstreams.front().nodes) {
-    const Endpoint& member = context_.endpoint().world().endpoint(id);
-    latest = std::max(latest, leading_since(member).value_or(Time{}));
+LockStore::Reign LockStore::latest_leader() const {
+  Reign latest;
+  for (const EndpointId member : context_.service().upstreams.front().nodes) {
+    const LeaseKeeper* const keeper = keeper_at(context_, member);
+    const std::optional<Time> since = keeper != nullptr ? keeper->leading_since() : std::nullopt;
+    if (since && *since >= latest.since) latest = {member, *since};
   }
   return latest;
 }

@@ -19,20 +19,28 @@ class LockStore {
   LockStore(Context& context, Duration timeout);
 
   /// Whether the store has committed a write in time. `number`: no other write of this replica
-  /// group has it.
-  Task<bool> commits(std::uint32_t number, Duration timeout);
+  /// group has it. A store with leases or sessions is watched for `limit` after the timeout.
+  Task<bool> commits(std::uint32_t number, Duration timeout, Duration limit);
   LibrarySettings::Leases leases() const { return leases_; }
   /// Whether the store would renew a lease or session now. Precondition: it has one or the other.
   Task<bool> keeps_alive(Duration timeout);
-  /// Null unless the store has sessions. Its owner has to ping.
-  StoreSession* session() { return session_ ? &*session_ : nullptr; }
+  /// Precondition: the store has sessions. The owner has to ping.
+  StoreSession& session() { return *session_; }
   /// When the store's leader was elected, which restarts all leases; the start of the run if it has
   /// none.
-  Time leases_restarted() const;
+  Time leases_restarted() const { return latest_leader().since; }
 
  private:
   class Attempt;
+  struct Reign {
+    EndpointId node = no_endpoint;
+    Time since{};
+    bool operator==(const Reign&) const = default;
+  };
 
+  /// A leader that has been replaced renews nothing, even before it knows that.
+  Reign latest_leader() const;
+  Task<bool> commits_later(std::uint32_t number, Duration limit);
   bool forwards_to_leader(EndpointId member, EndpointId leader) const;
   void leave(EndpointId member);
 
@@ -40,7 +48,7 @@ class LockStore {
   LibrarySettings::Leases leases_;
   std::optional<StoreSession> session_;
   /// As Patroni does, it stays with one member until a request fails there, and then takes the
-  /// next.
+  /// next. A session has only its server here.
   std::vector<EndpointId> members_;
   std::size_t current_ = 0;
   CallSettings settings_;

@@ -127,8 +127,12 @@ Obstacle LeaderFollower::as_leader(const Inquiry& inquiry) const {
     if (!syncs_in_background() || missing_acks(inquiry, failover_->acks() + 1)) return stall;
   }
   if (draining_) return {&obstacles::switchover};
-  if (has_enough_replicas())
-    return acks_timed_out_ ? Obstacle{} : missing_acks(inquiry, failover_->acks());
+  if (has_enough_replicas()) {
+    const Obstacle missing =
+        acks_timed_out_ ? Obstacle{} : missing_acks(inquiry, failover_->acks());
+    const Obstacle kept = missing ? failover_->keeps_standby() : Obstacle{};
+    return kept ? kept : missing;
+  }
   const auto need = static_cast<std::size_t>(parameters_.min_replicas_to_write);
   return {&writes_refused,
           "min_replicas_to_write",

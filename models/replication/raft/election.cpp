@@ -131,7 +131,7 @@ Task<Vote> Raft::on(EndpointId from, RequestVote request) {
 Task<> Raft::persist_promises() {
   const Time began = context_.elapsed();
   co_await write_through(durable_, parameters_.durability, sizeof(Term) + sizeof(std::uint32_t));
-  last_sync_ = context_.elapsed() - began;
+  note_sync(began);
 }
 
 // ---- reigning ----------------------------------------------------------------------------------

@@ -60,9 +60,9 @@ Obstacle Raft::without_quorum(const Inquiry& inquiry) const {
       const auto& other = static_cast<const Raft&>(*inquiry.world.endpoint(nodes()[number]).node());
       ++(leading() || other.disk().complete.get() ? reached : empty);
       // An election fails only if a vote takes longer than the candidate waits.
-      const Duration sync = std::max(other.last_sync_, other.current_stall());
-      if (leading() ? other.stuck_on_disk() : sync > parameters_.election_timeout_min)
-        slow.push_back(nodes()[number]);
+      const bool is_too_slow = context_.elapsed() < other.too_slow_until_ ||
+                               other.current_stall() > parameters_.election_timeout_min;
+      if (leading() ? other.stuck_on_disk() : is_too_slow) slow.push_back(nodes()[number]);
     }
     Obstacle found = unless_majority(reached, members.size());
     if (found && reached + empty >= found.need) found.kind = &disks_lost;

@@ -201,6 +201,7 @@ class Raft : public LedNode<Raft>,
   std::optional<Time> leading_since() const override {
     return leading() ? std::optional(elected_at_) : std::nullopt;
   }
+  Value applied_value(Key key) const override { return machine_.value_of(key); }
 
   using LedNode::on;
   Task<Vote> on(EndpointId from, RequestVote request);
@@ -288,6 +289,7 @@ class Raft : public LedNode<Raft>,
   void commit_until(Index index);
   void truncate(Index kept);
   Task<> write_back();
+  void note_sync(Time began);
   Duration current_stall() const;
   bool stuck_on_disk() const { return current_stall() > Duration::zero(); }
   /// The clock of its timeouts, which count the ticks of a loop that stands still in a sync.
@@ -373,7 +375,7 @@ class Raft : public LedNode<Raft>,
   bool writing_back_ = false;
   Time write_began_{};  ///< in simulated time
   Duration past_stalls_{};
-  Duration last_sync_{};   ///< for obstacles
+  Time too_slow_until_{};  ///< for obstacles: its syncs have lately outlasted an election
   bool unseated_ = false;  ///< by a higher term, and it has known no leader since
   bool saving_snapshot_ = false;
   WaitingLine<Index> durable_line_;
@@ -387,8 +389,8 @@ class Raft : public LedNode<Raft>,
   std::vector<Peer> peers_;  ///< by node number, this one included
   Index term_start_ = 0;     ///< the first entry of this term
   Time reign_began_{};
-  Time quorum_due_{};             ///< in loop_time(); until then it needs no answers
   Time elected_at_{};             ///< the same in simulated time
+  Time quorum_due_{};             ///< in loop_time(); until then it needs no answers
   std::uint64_t round_ = 0;       ///< of heartbeats
   std::uint64_t read_round_ = 0;  ///< the latest that was started for reads
   WaitingLine<Index> commits_;

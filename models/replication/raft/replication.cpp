@@ -229,7 +229,8 @@ Task<Appended> Raft::on(EndpointId from, AppendEntries request) {
   yes.term = request.term;
   yes.success = true;
   // The answer to a heartbeat covers the leader's own entries, whose answer may have come too late.
-  const bool repeats = !request.entries && log().term_at(durable_until_) == request.term;
+  const bool repeats = !request.entries && log().has(durable_until_) &&
+                       log().term_at(durable_until_) == request.term;
   yes.match = repeats ? durable_until_ : std::min(match, durable_until_);
   co_return yes;
 }
@@ -314,7 +315,7 @@ Task<> Raft::write_back() {
     if (parameters_.durability != Durability::memory) co_await disk_write(size);
     if (parameters_.durability == Durability::fsync) co_await sync(durable_);
     past_stalls_ += current_stall();
-    last_sync_ = context_.elapsed() - write_began_;
+    note_sync(write_began_);
     write_began_ = context_.elapsed();
     if (last_applied_ < commit_index_) commit_until(commit_index_);
     if (truncations != truncations_) continue;  // other entries stand there now
@@ -323,6 +324,12 @@ Task<> Raft::write_back() {
     advance_commit_index();
   }
   writing_back_ = false;
+}
+
+void Raft::note_sync(Time began) {
+  const Duration took = context_.elapsed() - began;
+  if (took > parameters_.election_timeout_min)
+    too_slow_until_ = context_.elapsed() + took + parameters_.election_timeout_max;
 }
 
 /// The loop that waits for the disk also sends the messages and applies the commits. Short waits

@@ -217,6 +217,8 @@ class Analyst {
                       {"what", fault.what},
                       {"at", seconds(strike.at)},
                       {"nodes", strike.nodes}});
+      const auto* crash = std::get_if<CrashFault>(&fault.fault);
+      if (crash != nullptr && crash->whole_host == true) list.back()["host"] = true;
     }
     return list;
   }

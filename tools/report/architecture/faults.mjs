@@ -5,7 +5,7 @@ import {groupBy} from './graph.mjs';
  * @typedef {{label: string, kind: string, what: string, from: number, to: number | null,
  *   hosts?: string[], nodes?: string[], sides?: string[][] | null}} Span
  *   An entry of result.json's `faults`.
- * @typedef {{label: string, at: number, nodes: string[]}} Strike
+ * @typedef {{label: string, at: number, nodes: string[], host?: boolean}} Strike
  * @typedef {{kind: string, sideOf: Map<string, number>, largest: number,
  *   common: WeakMap<string[], number | undefined>, bridged: WeakMap<object, boolean>}} Split
  *   The sides of a partition or the ends of a degraded link, by host. The weak maps are caches.
@@ -51,14 +51,11 @@ export function faultsOf(result, nodes) {
     const to = end ?? Infinity;
     const strike = strikes.get(label)?.find(({at}) => at >= from && at < to);
     const struck = strike?.nodes ?? [];
-    const residents = (hosts ?? []).flatMap((host) => onHost.get(host) ?? []).map(({name}) => name);
-    const sides =
-      span.sides &&
-      withRoles(
-        span.sides,
-        what,
-        struck.flatMap((name) => hostOf.get(name) ?? []),
-      );
+    const struckHosts = struck.flatMap((name) => hostOf.get(name) ?? []);
+    const residents = [...(hosts ?? []), ...(strike?.host ? struckHosts : [])]
+      .flatMap((host) => onHost.get(host) ?? [])
+      .map(({name}) => name);
+    const sides = span.sides && withRoles(span.sides, what, struckHosts);
     const sizes = (sides ?? []).map((side) => side.filter((host) => onHost.has(host)).length);
     const split = sides && {
       kind,

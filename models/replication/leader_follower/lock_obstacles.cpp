@@ -1,0 +1,114 @@
+// Why a group with a leader lock has no primary, or one that cannot commit.
+#include <algorithm>
+
+#include "models/replication/leader_follower/lock.hpp"
+
+namespace faultline::leader_follower {
+namespace {
+
+constexpr ObstacleKind lock_store_lost{
+    "lock_store",
+    "{service} had no primary, since it could not write its leader lock to {upstream}"};
+constexpr ObstacleKind lock_store_without_majority{
+    "lock_store",
+    "{service} had no primary, since its lock store {upstream} had no majority in reach: {have} of "
+    "{of} members, and it needs {need}"};
+constexpr ObstacleKind failsafe_failed{
+    "lock_store",
+    "{service} had no primary: its lock store {upstream} had no quorum in reach, and failsafe mode "
+    "needs every node, but {node} was {state}"};
+constexpr ObstacleKind failsafe_without_majority{
+    "lock_store",
+    "{service} had no primary: its lock store {upstream} had {have} of {of} members in reach, and "
+    "needs {need}; failsafe mode "
+    "needs every node, but {node} was {state}"};
+constexpr ObstacleKind failsafe_timed_out{
+    "lock_store",
+    "{service} had no primary: it could not write its leader lock to {upstream}, and the other "
+    "nodes had not all answered its failsafe check in time"};
+constexpr ObstacleKind lock_not_expired{
+    "detection", "the leader lock of {node} had not expired yet", ObstacleKind::Stage::detection};
+constexpr ObstacleKind lease_restarted{"detection",
+                                       "a new leader of {upstream} had renewed the lock of {node}",
+                                       ObstacleKind::Stage::detection};
+constexpr ObstacleKind standby_not_recorded{
+    "lock_store",
+    "{service} kept waiting for its synchronous standby, since {upstream} had not committed the "
+    "change to another"};
+constexpr ObstacleKind holder_demoted{"detection",
+                                      "{node} could not renew its lock and had demoted itself, and "
+                                      "the others waited for it to expire",
+                                      ObstacleKind::Stage::detection};
+constexpr ObstacleKind promised{"cooldown",
+                                "the old primary had failed its failsafe check, which needs every "
+                                "node, but {node} had promised in it not to take over for a ttl",
+                                ObstacleKind::Stage::catch_up};
+constexpr ObstacleKind lags_too_much{"no_candidate", "{node} was too far behind to be promoted",
+                                     ObstacleKind::Stage::refused};
+constexpr ObstacleKind standby_barred{
+    "no_candidate",
+    "only the synchronous standby {node} had every acknowledged write, and it may not be promoted",
+    ObstacleKind::Stage::refused};
+constexpr ObstacleKind may_lack_writes{
+    "no_candidate",
+    "{node} was not promoted, since it may lack writes: no synchronous standby was left",
+    ObstacleKind::Stage::refused};
+constexpr ObstacleKind promotion{"election", "{service} was promoting a standby",
+                                 ObstacleKind::Stage::election};
+
+}  // namespace
+
+Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
+  if (!store_) return without_coordinator(context_, node_.voters_);
+  Request write;
+  write.kind = OperationKind::put;
+  Obstacle found = Inquiry{inquiry.world, write, node_.self()}.obstacle_among(
+      context_.service().upstreams.front().nodes);
+  // While the lock of a lost leader lasts, nobody needs a store that is only slow or electing.
+  const bool only_waits = !is_free() && !inquiry.reaches(node_.self(), lock_.holder);
+  if (!found || (found.need == 0 && only_waits)) return {};
+  for (const EndpointId each : node_.peers_) {
+    if (!*parameters_.failsafe_mode || inquiry.reaches(node_.self(), each)) continue;
+    const ObstacleKind* kind = found.need > 0 ? &failsafe_without_majority : &failsafe_failed;
+    return {kind, "", "", each, found.have, found.of, found.need};
+  }
+  if (*parameters_.failsafe_mode && lock_.demoted) return {&failsafe_timed_out};
+  found.kind = found.need > 0 ? &lock_store_without_majority : &lock_store_lost;
+  found.setting = lock_.demoted_needlessly ? "failsafe_mode" : "";
+  found.remedy = "true";
+  return found;
+}
+
+Obstacle Lock::as_candidate(const Inquiry& inquiry) const {
+  if (lock_.released) return {&obstacles::switchover, "switchover_time", "x0.5"};
+  if (lock_.demoted && is_free() && node_.now() < promised_until_)
+    return {&promised, "failsafe_mode", "false", node_.self()};
+  if (!may_compete() || (is_own() && lock_.demoted)) {
+    const bool is_near = lock_.demoted && inquiry.reaches(node_.self(), lock_.holder);
+    const ObstacleKind* waits =
+        context_.elapsed() < lock_.expires ? &lock_not_expired : &lease_restarted;
+    return {is_near ? &holder_demoted : waits, "ttl", shorter_ttl(*parameters_.ttl), lock_.holder};
+  }
+  std::vector<EndpointId> reached = node_.peers_;
+  std::erase_if(reached, [&](EndpointId each) {
+    if (!node_.member(each).has_data || !inquiry.reaches(node_.self(), each)) return true;
+    const auto& other = static_cast<const LeaderFollower&>(*inquiry.world.endpoint(each).node());
+    return !other.has_its_log() || (each == lock_.holder && other.log().end().term != lock_.term);
+  });
+  if (!has_every_write(reached)) return {&may_lack_writes, "acks", "0", node_.self()};
+  for (const EndpointId each : reached) {
+    const auto& other = static_cast<const LeaderFollower&>(*inquiry.world.endpoint(each).node());
+    if (*parameters_.acks > 0 && !other.may_lead() && other.persisted_end() > node_.persisted_end())
+      return {&standby_barred, "promote_in", "", each};
+  }
+  if (lags_too_far()) return {&lags_too_much, "maximum_lag_on_failover", "\"1TB\"", node_.self()};
+  return {&promotion};
+}
+
+Obstacle Lock::keeps_standby() const {
+  const bool is_overdue = node_.now() > recorded_ + loop_wait_ + node_.poll_timeout();
+  return store_ && parameters_.min_acks && is_overdue ? Obstacle{&standby_not_recorded}
+                                                      : Obstacle{};
+}
+
+}  // namespace faultline::leader_follower

@@ -1,0 +1,129 @@
+// How the holder of the leader lock keeps it.
+#include <algorithm>
+
+#include "models/replication/leader_follower/lock.hpp"
+
+namespace faultline::leader_follower {
+
+/// Patroni keeps its settings in the store, so a change reaches the leader only with a renewal.
+void Lock::read_settings() {
+  loop_wait_ = *parameters_.loop_wait;
+  lease_ = parameters_.lease.value_or(
+      std::min(loop_wait_ + *parameters_.retry_timeout, *parameters_.ttl));
+  failsafe_ = *parameters_.failsafe_mode;
+}
+
+Task<> Lock::keep_lease(Term term, Duration pause) {
+  co_await node_.sleep(pause);
+  while (node_.leads(term)) {
+    const Time before = looped_;
+    if (store_) {
+      co_await run_loop(term);
+    } else {
+      node_.spawn(run_loop(term));  // its pings are not retransmitted, so attempts overlap
+    }
+    const Duration retry = std::min({parameters_.heartbeat, store_timeout(), loop_wait_});
+    if (looped_ == before) co_await node_.sleep(retry);
+    if (looped_ == before) continue;
+    co_await node_.sleep(std::max(looped_ + loop_wait_ - node_.now(), Duration::zero()));
+  }
+}
+
+/// One pass of Patroni's loop. In failsafe_mode, a majority would not do: the store may be on the
+/// side of the others.
+Task<> Lock::run_loop(Term term) {
+  const bool renewed = co_await renew();
+  if (renewed && has_leases()) node_.spawn(write_status_aside(term));
+  if (renewed || !failsafe_ || !node_.leads(term)) co_return;
+  const Time asked = node_.now();
+  auto answers = node_.ask(node_.peers_, FailsafeCheck{term});
+  const bool all = co_await answers.all(std::min(node_.poll_timeout(), store_timeout()));
+  if (!all || !node_.leads(term)) co_return;
+  renewed_ = std::max(renewed_, asked);
+  looped_ = std::max(looped_, asked);
+}
+
+/// A session only has to be connected, since its pings renew the lock.
+Task<bool> Lock::renew() {
+  const Term term = node_.term();
+  if (node_.is_blocked()) co_await node_.unblocked();
+  const Time asked = node_.now();
+  const bool reaches = co_await reaches_store(store_timeout());
+  if (!reaches || !still_holds(term)) co_return false;
+  read_settings();
+  looped_ = std::max(looped_, asked);
+  if (!has_session()) {
+    lock_.expires = context_.elapsed() + *parameters_.ttl;
+    renewed_ = std::max(renewed_, asked);
+  }
+  if (!has_leases()) record_status(asked);  // the renewal was a write
+  co_return true;
+}
+
+/// A leader that finds the lock taken steps down.
+bool Lock::still_holds(Term term) {
+  if (node_.leads(term) && lock_.term != term) node_.adopt(lock_.term);
+  return node_.leads(term);
+}
+
+/// Its position in the log and its standbys. No renewal waits for that.
+Task<bool> Lock::write_status(Term term) {
+  const Time asked = node_.now();
+  const bool written = co_await writes_lock(store_timeout());
+  if (!written || !still_holds(term)) co_return false;
+  if (has_session()) touch_session(asked);
+  record_status(asked);
+  co_return true;
+}
+
+void Lock::record_status(Time asked) {
+  recorded_ = node_.now();
+  lock_.min_log = shortest_promotable_log();
+  if (parameters_.min_acks) record_standbys(asked);
+}
+
+/// The store's leader has heard of the session at `heard`. While it is connected, a leader relies
+/// on the session for as long as that lasts.
+void Lock::touch_session(Time heard) {
+  lock_.expires =
+      std::max(lock_.expires, context_.elapsed() - (node_.now() - heard) + *parameters_.ttl);
+  renewed_ = std::max(renewed_, std::min(node_.now(), heard + *parameters_.ttl - lease_));
+}
+
+/// A leader that is disconnected retries for retry_timeout, from wherever its loop is.
+Task<> Lock::keep_session() {
+  for (;;) {
+    const std::optional<Duration> age = co_await store_->session().ping(*parameters_.loop_wait);
+    if (!node_.leading() || node_.is_blocked()) continue;
+    if (age) {
+      if (still_holds(node_.term())) touch_session(node_.now() - *age);
+      continue;
+    }
+    renewed_ = std::min(renewed_, node_.now() + *parameters_.retry_timeout - lease_);
+    if (failsafe_) node_.spawn(run_loop(node_.term()));
+  }
+}
+
+/// Patroni keeps the lock for a primary that recovers. It deletes it if that takes too long or
+/// the data is gone, except from the session of its former process.
+Task<> Lock::hold_while_starting() {
+  const bool has_data = node_.disk().member.get();
+  if (!has_data && has_session()) co_return;
+  const Time deadline = context_.elapsed() + primary_start_timeout;
+  const Term term = lock_.term;
+  const auto is_due = [&] {
+    return lock_.term == term && context_.elapsed() < expiry() &&
+           !(has_data && node_.has_its_log());
+  };
+  co_await node_.sleep(parameters_.heartbeat);
+  while (is_due()) {
+    const bool reaches = co_await reaches_store(store_timeout());
+    if (reaches && is_due()) {
+      lock_.deleted = !has_data || context_.elapsed() >= deadline;
+      lock_.expires = context_.elapsed() + (lock_.deleted ? Duration{} : *parameters_.ttl);
+    }
+    co_await node_.sleep(reaches ? *parameters_.loop_wait : parameters_.heartbeat);
+  }
+}
+
+}  // namespace faultline::leader_follower
