@@ -41,19 +41,27 @@ class SlowStore(Case):
         self.assertIn("the leader lock of db/0 had not expired yet", self.said)
 
     def test_a_write_counts_if_it_commits_after_its_timeout(self):
-        """The next loop replaces the standby, with a commit of 8 s; etcd gives up after 7 s."""
+        """A standby is missed after 1.2 s. The next loop replaces it, with a commit of 8 s, though
+        etcd gives up after 7 s. Writes are 0.1 s apart."""
         for store in STORES:
             scenario = patroni(store, slow("locks", 4), {"at": "20s", "crash": "db/1"}, acks=1)
             scenario["topology"]["host"] = {"disk": {"fsync": "1ms"}}
             self.play(scenario)
             self.assertEqual(self.leaders, ["db/0"])
-            self.between(8, self.outage, 10 + 8 + 1)
+            self.between(8, self.outage, 1.2 + 10 + 8 + 0.1)
 
     def test_a_standby_that_cannot_be_replaced_names_the_store(self):
         scenario = patroni("etcd", slow("locks", 5), {"at": "20s", "crash": "db/1"}, acks=1)
         scenario["topology"]["host"] = {"disk": {"fsync": "5ms"}}
         self.play(scenario)
-        self.assertIn("since locks had not committed the change", self.said)
+        self.assertIn("since locks had not committed its removal", self.said)
+
+    def test_the_store_is_not_blamed_if_no_standby_is_left(self):
+        scenario = patroni("etcd", slow("locks", 5), {"at": "20s", "crash": ["db/1", "db/2"]},
+                           acks=1, min_acks=1)
+        scenario["topology"]["host"] = {"disk": {"fsync": "5ms"}}
+        self.play(scenario)
+        self.assertIn("which was down (min_acks)", self.said)
 
     def test_a_replaced_etcd_leader_renews_nothing(self):
         """It is stalled, and so does not notice that it is cut off with the primary."""
@@ -115,6 +123,20 @@ class Session(Case):
         for seed, fault in product(SEEDS, (cut("locks"), {"at": "10s", "crash": "locks"})):
             self.play(patroni("zookeeper", fault, seed=seed, failsafe_mode=True))
             self.assertEqual((self.leaders, self.users["availability"]), (["db/0"], 1))
+
+
+class Takeover(Case):
+    def test_a_lost_write_of_the_lock_is_repeated(self):
+        """Only db/1 may take it. A silent server costs it at most 8 s, and 5 s to connect."""
+        for seed, server in product(SEEDS, (1, 2)):
+            self.play(patroni("zookeeper", {"at": "10s", "crash": "db/0"},
+                              {"at": "35.5s", "pause": f"locks/{server}"}, seed=seed, acks=1))
+            self.between(25, self.outage, 31.5 + 8 + 5)
+
+    def test_a_wait_for_a_failsafe_promise_is_named(self):
+        self.play(patroni("etcd", {"at": "5s", "partition": [["db/0"], ["locks"]]},
+                          {"at": "40s", "crash": "db/0"}, failsafe_mode=True))
+        self.assertRegex(self.said, "in failsafe mode, db/. had to wait a ttl")
 
 
 class RestartedPrimary(Case):

@@ -68,7 +68,7 @@ class FailoverProtocol {
   virtual Obstacle without_quorum(const Inquiry& inquiry) const;
   virtual Obstacle as_candidate(const Inquiry& inquiry) const;
   /// What keeps it from doing without a follower that does not acknowledge.
-  virtual Obstacle keeps_standby() const { return {}; }
+  virtual Obstacle keeps_standby(const Inquiry& /*inquiry*/) const { return {}; }
   /// How many followers a write waits for.
   virtual std::size_t acks() const;
 

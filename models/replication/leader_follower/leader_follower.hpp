@@ -277,10 +277,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   std::optional<Time> leading_since() const override {
     return leading() ? std::optional(elected_at_) : std::nullopt;
   }
-  Value applied_value(Key key) const override {
-    const Stored* stored = disk().table.find(key);
-    return stored != nullptr ? stored->value : nil;
-  }
+  std::vector<Value> pending_writes() const override { return durable_.unapplied_writes(); }
   bool has_taken_over() const override {
     // A permanent leader prevails also if no follower acknowledges its first entry.
     const bool is_final =

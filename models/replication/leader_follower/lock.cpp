@@ -144,7 +144,7 @@ Task<bool> Lock::reaches_store(Duration timeout) {
 /// Whether it may change the lock now.
 Task<bool> Lock::writes_lock(Duration timeout) {
   if (!store_) return reaches_coordinator(context_, node_.voters_, timeout);
-  return store_->commits(++lock_.writes, timeout, *parameters_.ttl);
+  return store_->commits(++lock_.writes, timeout);
 }
 
 Time Lock::expiry() const {

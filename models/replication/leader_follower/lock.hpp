@@ -43,7 +43,7 @@ class Lock final : public FailoverProtocol {
   void take_over(Term term) override;
   Obstacle without_quorum(const Inquiry& inquiry) const override;
   Obstacle as_candidate(const Inquiry& inquiry) const override;
-  Obstacle keeps_standby() const override;
+  Obstacle keeps_standby(const Inquiry& inquiry) const override;
   std::size_t acks() const override { return acks_; }
 
  private:

@@ -31,10 +31,9 @@ constexpr ObstacleKind lock_not_expired{
 constexpr ObstacleKind lease_restarted{"detection",
                                        "a new leader of {upstream} had renewed the lock of {node}",
                                        ObstacleKind::Stage::detection};
-constexpr ObstacleKind standby_not_recorded{
-    "lock_store",
-    "{service} kept waiting for its synchronous standby, since {upstream} had not committed the "
-    "change to another"};
+constexpr ObstacleKind standby_not_recorded{"lock_store",
+                                            "{service} kept waiting for its synchronous standby, "
+                                            "since {upstream} had not committed its removal"};
 constexpr ObstacleKind holder_demoted{"detection",
                                       "{node} could not renew its lock and had demoted itself, and "
                                       "the others waited for it to expire",
@@ -43,6 +42,10 @@ constexpr ObstacleKind promised{"cooldown",
                                 "the old primary had failed its failsafe check, which needs every "
                                 "node, but {node} had promised in it not to take over for a ttl",
                                 ObstacleKind::Stage::catch_up};
+constexpr ObstacleKind bound_by_failsafe{
+    "detection",
+    "in failsafe mode, {node} had to wait a ttl after its restart or the primary's last check",
+    ObstacleKind::Stage::detection};
 constexpr ObstacleKind lags_too_much{"no_candidate", "{node} was too far behind to be promoted",
                                      ObstacleKind::Stage::refused};
 constexpr ObstacleKind standby_barred{
@@ -56,6 +59,10 @@ constexpr ObstacleKind may_lack_writes{
 constexpr ObstacleKind promotion{"election", "{service} was promoting a standby",
                                  ObstacleKind::Stage::election};
 
+bool is_transient(const ObstacleKind& kind) {
+  return kind.stage >= ObstacleKind::Stage::detection || kind.name == obstacles::disk_stall.name;
+}
+
 }  // namespace
 
 Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
@@ -66,7 +73,7 @@ Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
       context_.service().upstreams.front().nodes);
   // While the lock of a lost leader lasts, nobody needs a store that is only slow or electing.
   const bool only_waits = !is_free() && !inquiry.reaches(node_.self(), lock_.holder);
-  if (!found || (found.need == 0 && only_waits)) return {};
+  if (!found || (only_waits && is_transient(*found.kind))) return {};
   for (const EndpointId each : node_.peers_) {
     if (!*parameters_.failsafe_mode || inquiry.reaches(node_.self(), each)) continue;
     const ObstacleKind* kind = found.need > 0 ? &failsafe_without_majority : &failsafe_failed;
@@ -81,12 +88,14 @@ Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
 
 Obstacle Lock::as_candidate(const Inquiry& inquiry) const {
   if (lock_.released) return {&obstacles::switchover, "switchover_time", "x0.5"};
-  if (lock_.demoted && is_free() && node_.now() < promised_until_)
-    return {&promised, "failsafe_mode", "false", node_.self()};
+  if (is_free() && node_.now() < promised_until_) {
+    if (lock_.demoted) return {&promised, "failsafe_mode", "false", node_.self()};
+    return {&bound_by_failsafe, "ttl", shorter_ttl(*parameters_.ttl), node_.self()};
+  }
   if (!may_compete() || (is_own() && lock_.demoted)) {
     const bool is_near = lock_.demoted && inquiry.reaches(node_.self(), lock_.holder);
     const ObstacleKind* waits =
-        context_.elapsed() < lock_.expires ? &lock_not_expired : &lease_restarted;
+        context_.elapsed() >= lock_.expires && !is_free() ? &lease_restarted : &lock_not_expired;
     return {is_near ? &holder_demoted : waits, "ttl", shorter_ttl(*parameters_.ttl), lock_.holder};
   }
   std::vector<EndpointId> reached = node_.peers_;
@@ -105,10 +114,13 @@ Obstacle Lock::as_candidate(const Inquiry& inquiry) const {
   return {&promotion};
 }
 
-Obstacle Lock::keeps_standby() const {
+Obstacle Lock::keeps_standby(const Inquiry& inquiry) const {
   const bool is_overdue = node_.now() > recorded_ + loop_wait_ + node_.poll_timeout();
-  return store_ && parameters_.min_acks && is_overdue ? Obstacle{&standby_not_recorded}
-                                                      : Obstacle{};
+  if (!store_ || !parameters_.min_acks || !is_overdue) return {};
+  const auto others = std::ranges::count_if(node_.followers_, [&](const Follower& each) {
+    return each.has_data && inquiry.reaches(node_.self(), each.node);
+  });
+  return others >= *parameters_.min_acks ? Obstacle{&standby_not_recorded} : Obstacle{};
 }
 
 }  // namespace faultline::leader_follower

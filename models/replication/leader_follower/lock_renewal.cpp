@@ -1,5 +1,6 @@
 // How the holder of the leader lock keeps it.
 #include <algorithm>
+#include <utility>
 
 #include "models/replication/leader_follower/lock.hpp"
 
@@ -117,9 +118,11 @@ Task<> Lock::hold_while_starting() {
   };
   co_await node_.sleep(parameters_.heartbeat);
   while (is_due()) {
-    const bool reaches = co_await reaches_store(store_timeout());
+    const bool deletes = !has_data || context_.elapsed() >= deadline;
+    Task<bool> request = deletes ? writes_lock(store_timeout()) : reaches_store(store_timeout());
+    const bool reaches = co_await std::move(request);
     if (reaches && is_due()) {
-      lock_.deleted = !has_data || context_.elapsed() >= deadline;
+      lock_.deleted = deletes;
       lock_.expires = context_.elapsed() + (lock_.deleted ? Duration{} : *parameters_.ttl);
     }
     co_await node_.sleep(reaches ? *parameters_.loop_wait : parameters_.heartbeat);

@@ -36,11 +36,6 @@ const LeaseKeeper* keeper_at(Context& context, EndpointId member) {
   return dynamic_cast<const LeaseKeeper*>(context.endpoint().world().endpoint(member).node());
 }
 
-Value value_of_write(const Context& context, std::uint32_t number) {
-  const std::uint64_t group = index_of(context.nodes().front());
-  return first_lock_value + (group << 32U) + number;
-}
-
 /// The nearest first, unless the key decides.
 std::vector<EndpointId> members_of_store(const Context& context) {
   const Upstream& store = context.service().upstreams.front();
@@ -117,28 +112,30 @@ bool LockStore::forwards_to_leader(EndpointId member, EndpointId leader) const {
          !world.endpoint(leader).paused() && world.connected(member, leader);
 }
 
-/// A write that has timed out stays in the log of its leader, and a watch shows when it commits.
-Task<bool> LockStore::commits_later(std::uint32_t number, Duration limit) {
-  const Time deadline = context_.elapsed() + limit;
+/// A write that has timed out may be in the leader's log, and a watch then shows when it commits.
+Task<bool> LockStore::commits_later(Value value) {
   const Reign reign = latest_leader();
-  while (reign.node != no_endpoint && latest_leader() == reign && context_.elapsed() < deadline) {
-    const Value applied = keeper_at(context_, reign.node)->applied_value(key_of_lock(context_));
-    if (applied >= value_of_write(context_, number))
-      co_return co_await keeps_alive(settings_.timeout);
+  const auto is_pending = [&] {
+    return std::ranges::count(keeper_at(context_, reign.node)->pending_writes(), value) > 0;
+  };
+  if (reign.node == no_endpoint || !is_pending()) co_return false;
+  do {
     co_await context_.sleep(leader_poll);
-  }
-  co_return false;
+    if (latest_leader() != reign) co_return false;
+  } while (is_pending());
+  co_return co_await keeps_alive(settings_.timeout);
 }
 
-Task<bool> LockStore::commits(std::uint32_t number, Duration timeout, Duration limit) {
+Task<bool> LockStore::commits(std::uint32_t number, Duration timeout) {
   if (session_) {
     if (!session_->server()) co_return false;
     members_ = {*session_->server()};
   }
+  const std::uint64_t group = index_of(context_.nodes().front());
   Request request;
   request.kind = OperationKind::put;
   request.key = key_of_lock(context_);
-  request.value = value_of_write(context_, number);
+  request.value = first_lock_value + (group << 32U) + number;
   request.size = lock_size;
   request.session = first_lock_session + static_cast<std::uint32_t>(index_of(context_.self()));
   const CallOptions options{timeout};
@@ -147,7 +144,7 @@ Task<bool> LockStore::commits(std::uint32_t number, Duration timeout, Duration l
   if (response.accepted()) co_return true;
   if (leases_ == LibrarySettings::Leases::none || response.outcome == Outcome::failed)
     co_return false;
-  co_return co_await commits_later(number, limit);
+  co_return co_await commits_later(request.value);
 }
 
 LockStore::Reign LockStore::latest_leader() const {

@@ -19,8 +19,8 @@ class LockStore {
   LockStore(Context& context, Duration timeout);
 
   /// Whether the store has committed a write in time. `number`: no other write of this replica
-  /// group has it. A store with leases or sessions is watched for `limit` after the timeout.
-  Task<bool> commits(std::uint32_t number, Duration timeout, Duration limit);
+  /// group has it. In a store with leases or sessions, one that commits later counts too.
+  Task<bool> commits(std::uint32_t number, Duration timeout);
   LibrarySettings::Leases leases() const { return leases_; }
   /// Whether the store would renew a lease or session now. Precondition: it has one or the other.
   Task<bool> keeps_alive(Duration timeout);
@@ -40,7 +40,7 @@ class LockStore {
 
   /// A leader that has been replaced renews nothing, even before it knows that.
   Reign latest_leader() const;
-  Task<bool> commits_later(std::uint32_t number, Duration limit);
+  Task<bool> commits_later(Value value);
   bool forwards_to_leader(EndpointId member, EndpointId leader) const;
   void leave(EndpointId member);
 

@@ -130,7 +130,7 @@ Obstacle LeaderFollower::as_leader(const Inquiry& inquiry) const {
   if (has_enough_replicas()) {
     const Obstacle missing =
         acks_timed_out_ ? Obstacle{} : missing_acks(inquiry, failover_->acks());
-    const Obstacle kept = missing ? failover_->keeps_standby() : Obstacle{};
+    const Obstacle kept = missing ? failover_->keeps_standby(inquiry) : Obstacle{};
     return kept ? kept : missing;
   }
   const auto need = static_cast<std::size_t>(parameters_.min_replicas_to_write);

@@ -201,7 +201,7 @@ class Raft : public LedNode<Raft>,
   std::optional<Time> leading_since() const override {
     return leading() ? std::optional(elected_at_) : std::nullopt;
   }
-  Value applied_value(Key key) const override { return machine_.value_of(key); }
+  std::vector<Value> pending_writes() const override { return durable_.unapplied_writes(); }
 
   using LedNode::on;
   Task<Vote> on(EndpointId from, RequestVote request);

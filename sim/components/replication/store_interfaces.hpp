@@ -40,8 +40,8 @@ struct LeaseKeeper {
   virtual ~LeaseKeeper() = default;
   /// In simulated time; none unless this node leads.
   virtual std::optional<Time> leading_since() const = 0;
-  /// What a watch of the key at this node has last shown.
-  virtual Value applied_value(Key /*key*/) const { return nil; }
+  /// As in LogsWrites.
+  virtual std::vector<Value> pending_writes() const { return {}; }
 };
 
 }  // namespace faultline
