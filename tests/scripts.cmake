@@ -1,4 +1,4 @@
-# Tests that are scripts. Those with the label "full" run only in `tools/test --full`: they need its
+# Tests that are scripts. Those with the label "full" run only in `tools/test --ci`: they need its
 # tools, or they are slow. Exit status 77 means that a test's reference data is not there.
 
 # faultline_script(NAME SCRIPT ARGUMENT...)
@@ -38,6 +38,7 @@ endforeach()
 
 faultline_script(style project/style.sh)
 faultline_script(tools project/tools.sh)
+faultline_script(miscompiled project/miscompiled/check.py ${CMAKE_BINARY_DIR})
 faultline_script(package project/package.sh ${CMAKE_BINARY_DIR})
 faultline_script(plugin plugin/plugin.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 faultline_script(release_plugin release/plugin.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})

@@ -13,6 +13,8 @@
 // expression is destroyed twice. `survives_await` names what is safe, which includes what does
 // nothing when it is destroyed; every function of the simulator that is meant to stand in a
 // co_await asserts it of what it is given.
+//
+// g++ 12 also miscompiles a co_await in a condition: see frame_check.hpp.
 #pragma once
 
 #include <coroutine>
@@ -23,6 +25,7 @@
 #include <utility>
 
 #include "sim/core/cache_lines.hpp"
+#include "sim/core/frame_check.hpp"
 #include "sim/core/pool.hpp"
 
 namespace faultline {
@@ -79,7 +82,7 @@ struct PromiseBase {
   [[gnu::always_inline]] static void* operator new(std::size_t size) {
     void* const frame = Pool::allocate(size);
     newest_frame = {frame, size};
-    return frame;
+    return FrameCheck::allocated(frame);
   }
   [[gnu::always_inline]] static void operator delete(void* memory, std::size_t size) noexcept {
     Pool::release(memory, size);
@@ -167,8 +170,11 @@ template <class T = void>
 class [[nodiscard]] Task {
  public:
   struct promise_type : detail::Promise<T> {
-    Task get_return_object() {
-      return Task(std::coroutine_handle<promise_type>::from_promise(*this));
+    [[gnu::always_inline]] Task get_return_object(const char* coroutine = __builtin_FUNCTION(),
+                                                  const char* file = __builtin_FILE()) {
+      const auto handle = std::coroutine_handle<promise_type>::from_promise(*this);
+      detail::FrameCheck::verify(handle.address(), coroutine, file);
+      return Task(handle);
     }
   };
 
