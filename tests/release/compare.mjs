@@ -49,6 +49,7 @@ function namesIn(path) {
   if (path.endsWith('.vl.json')) return []; // how a chart is drawn may change
   if (path.endsWith('.json')) return keyPaths(JSON.parse(read(path)));
   if (path.endsWith('.stream')) return streamKeys(read(path));
+  if (path.endsWith('slides.txt')) return read(path).split('\n');
   if (!/\.(jsonl|csv)$/.test(path)) return [];
   const lines = read(path).trim().split('\n');
   if (path.endsWith('.jsonl')) return lines.flatMap((line) => keyPaths(JSON.parse(line)));

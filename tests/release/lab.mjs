@@ -80,6 +80,11 @@ async function askEveryRoute(home) {
   for (const command of ['run', 'report', 'explain', 'capacity', 'resilience', 'hunt', 'nothing']) {
     await ask(`api/jobs/${command}`, {body: {id, text}});
   }
+  const store = readFileSync(new URL('store.json', import.meta.url), 'utf8');
+  for (const command of ['mechanisms', 'cap']) {
+    await ask(`api/jobs/${command}`, {body: {id, text: store}});
+  }
+  for (const module of ['errors', 'metrics']) await ask(`course/${module}.mjs`);
   await ask('api/jobs/trace', {body: {id, text, from: 1, to: 1.2}});
   await ask('api/jobs/trace', {body: {id, text}, note: 'no window'});
   await ask('api/jobs/run', {body: {id, text: '{"duration": "soon"}'}, note: 'bad scenario'});

@@ -16,11 +16,11 @@ source "$here/../support/asking.sh"
 source "$here/results.sh"
 
 # By the commit of each release: how many scenarios it has, and how its sweeps name their program.
-declare -A scenario_count=([5dcfb85]=158 [59d1e52]=233 [7cc195e3]=255)
+declare -A scenario_count=([5dcfb85]=158 [59d1e52]=233 [7cc195e3]=255 [46eafd3d]=276)
 declare -A sweep_version=([5dcfb85]="0.1.0" [59d1e52]="0.1.0, revision 4"
-                          [7cc195e3]="0.3.0, revision 8")
+                          [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22")
 # The stored results whose metrics a later correction has changed.
-corrected='^5dcfb85/|/(run|printed.json|trials|large|comparison|design|sweep)$'
+corrected='^5dcfb85/|^(59d1e52|7cc195e3)/(run|printed.json|trials|large|comparison|design|sweep)$'
 
 # kept WHAT OLD NEW...: all that each OLD has, its NEW has too.
 kept() { node "$here/compare.mjs" "$@" > missing 2>&1 || complain "$2: $(< missing)"; }
@@ -47,7 +47,7 @@ check_keys_and_columns() {
   local name services age pairs=()
   for name in run web printed.json verdict.json trials comparison sweep frontier design capacity \
               large explanation resilience nines.json web.stream window changed progress.jsonl \
-              lab.json; do
+              lab.json cap cluster driver slides.txt; do
     [[ ! -e $1/$name ]] || pairs+=("$1/$name" "new/$name")
   done
   while read -r services; do  # the metrics of each model
@@ -83,7 +83,7 @@ reproduces() {
 
 check_reproduce() {
   local name
-  for name in run web printed.json trials comparison design large partial changed; do
+  for name in run web printed.json trials comparison design large partial changed cluster driver; do
     [[ ! -e $1/$name ]] || reproduces "$1/$name"
   done
   reproduces "$1/sweep" --run 3
@@ -130,6 +130,16 @@ check_reports() {
   done
 }
 
+# The folder of `cap` gets its page again, and its scenarios still run.
+check_cap() {
+  [[ -d $1/cap ]] || return
+  rm "$1/cap/cap.html"
+  expect 0 report "$1/cap"
+  [[ -s $1/cap/cap.html ]] || complain "no $1/cap/cap.html"
+  expect 0 validate "$1"/cap/etcd-*.json
+  expect 0 run "$1/cap/etcd-no-majority.json"
+}
+
 # runs_with_overlay SCENARIO WORDS...: its overlay decides the threads.
 runs_with_overlay() {
   expect 0 run "$@" --set /duration=5s --set /warmup=0s --json
@@ -159,6 +169,7 @@ for release in "${!scenario_count[@]}"; do
   check_reproduce "$release"
   check_sweeps "$release"
   check_reports "$release"
+  check_cap "$release"
   check_import "$release"
 done
 
@@ -178,6 +189,8 @@ expect 0 explain server.json  # healthy
 expect 2 explain nowhere.json
 expect 1 resilience single.json --set /expect/0/above=11
 expect 2 import shop.yaml --out nothing.json  # no traces
+expect 2 cap nothing
+expect 2 report 46eafd3d/run --format gif
 expect 2 lab nowhere.json --no-open
 FAULTLINE_SANDBOX=5dcfb85 expect 2 validate 7cc195e3/imported/shop.json
 FAULTLINE_SANDBOX=7cc195e3/imported expect 0 validate 7cc195e3/imported/shop.json

@@ -18,8 +18,8 @@ answer_guess() {
 
 # write_results FOLDER SWEPT: SWEPT is the path of a copy of store.json, for the sweeps.
 write_results() {
-  local to=$1 swept=$2 task
-  cp "${here:?}"/{store,web,shop,server,pool,single}.json "$here/shop.yaml" .
+  local to=$1 swept=$2 task format
+  cp "${here:?}"/{store,web,shop,server,pool,single,cluster,driver}.json "$here/shop.yaml" .
   sed 's/"name": "store"/"name": "strict"/; s/"read_quorum": 1/"read_quorum": 3/' store.json \
     > strict.json
   expect 0 schema
@@ -66,4 +66,12 @@ write_results() {
   import_traces "$to" --no-report
   answer_guess "$to/imported/shop.overlay.json" /services/api/threads 37
   import_traces "$to"
+
+  # New in 46eafd3d.
+  expect 0 cap etcd --seeds 1 --for 5s --out "$to/cap"
+  expect 0 run cluster.json --mechanisms --out "$to/cluster" --no-report
+  expect 0 run driver.json --out "$to/driver" --no-report
+  cp -r "$to/run" slides
+  for format in png pdf; do expect 0 report slides --format "$format"; done
+  find slides -name '*.png' -o -name '*.pdf' | sort > "$to/slides.txt"
 }
