@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(faultline VERSION 0.4.0 LANGUAGES CXX
+project(faultline VERSION 0.5.0 LANGUAGES CXX
         DESCRIPTION "Discrete-event simulator of distributed systems on SimGrid")
 
 set(CMAKE_CXX_STANDARD 20)
@@ -27,13 +27,9 @@ if(FAULTLINE_UNITY)
   add_compile_options(-Wno-shadow)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options(-Wno-subobject-linkage -Wshadow=local)
-    # With memory to spare, g++ first collects its garbage at 2 GB, and not at 256 MB.
-    cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
-    cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
-    math(EXPR megabytes_per_job "${megabytes} / (${cores} + 2)")  # as many as Ninja starts
-    if(megabytes_per_job GREATER 3000)
-      add_compile_options(--param=ggc-min-heapsize=1048576)
-    endif()
+    # g++ first collects its garbage at 1.3 GB, and not at 256 MB: faster, and still within the 2 GB
+    # that tools/jobs allows a compiler.
+    add_compile_options(--param=ggc-min-heapsize=1048576 --param=ggc-min-expand=30)
   endif()
 endif()
 if(FAULTLINE_SANITIZE)

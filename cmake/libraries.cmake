@@ -56,6 +56,15 @@ function(faultline_library name)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_LIBRARIES faultline_${name})
 endfunction()
 
+# For a target whose one unit would take over 2 GB: the sources that match REGEX are a second unit.
+function(faultline_split_unit target regex)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP first)
+  list(FILTER sources INCLUDE REGEX "${regex}")
+  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP second)
+endfunction()
+
 # The family of models in the current folder.
 #   faultline_family([LIBRARY...] [COLD GLOB...])
 # LIBRARY: what it needs beside sim/model and sim/components.

@@ -26,7 +26,9 @@ set(cold cost/bill result/architecture result/caveats result/diagnosis_json resu
 list(TRANSFORM cold REPLACE "(.+)" "${CMAKE_CURRENT_SOURCE_DIR}/run/\\1.cpp")
 faultline_library(run SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
+faultline_split_unit(faultline_run "sim/run/(result|tracing)/")
 faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)
 
 faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp
                   LINKS faultline_run SQLite::SQLite3)
+faultline_split_unit(faultline_experiment "sim/experiment/(cap|explain|findings|resilience)/")

@@ -1,7 +1,7 @@
 #!/bin/bash
-# Tests the checks of the build itself, on small trees made for the purpose: which versions of
-# SimGrid CMake refuses, which includes tests/project/style.sh refuses, and which files
-# tools/lint reads.
+# Tests the scripts of the build itself, on small trees and mocks made for the purpose: how many
+# compilers start, which systems and versions of SimGrid are refused, which includes
+# tests/project/style.sh refuses, and which files tools/lint reads.
 set -uo pipefail
 tree=$(dirname "$(readlink -f "$0")")/../..
 work=$(mktemp -d)
@@ -20,6 +20,36 @@ expect() {
 }
 
 expect 2 'no tests named "nothing".* core .* replication ' "$tree/tools/test" nothing
+
+# Sixteen cores, with 7 GB free, then 70 GB, then in containers of 4 GB and 1 GB.
+mkdir -p machine/{proc,sys/fs/cgroup}
+jobs_with() {
+  echo "MemAvailable: $(($1 << 20)) kB" > machine/proc/meminfo
+  echo "$2" > machine/sys/fs/cgroup/memory.max
+  OMP_NUM_THREADS=16 CMAKE_BUILD_PARALLEL_LEVEL=${3:-} "$tree/tools/jobs" machine
+}
+expect 0 '^3 $' jobs_with 7 max
+expect 0 '^16 $' jobs_with 70 max
+expect 0 '^2 $' jobs_with 70 $((4 << 30))
+expect 0 '^1 $' jobs_with 70 $((1 << 30))
+expect 0 '^5 $' jobs_with 7 max 5
+expect 2 'CMAKE_BUILD_PARALLEL_LEVEL is "many"' jobs_with 7 max many
+
+# setup_on KERNEL ID VERSION: on a mock of that system, which has no package and installs none.
+mkdir mocks
+setup_on() {
+  printf '#!/bin/sh\necho %s\n' "$1" > mocks/uname
+  printf '#!/bin/sh\nexit 1\n' | tee mocks/{apt-get,sudo} > mocks/dpkg-query
+  chmod +x mocks/*
+  printf 'ID=%s\nVERSION_ID=%s\n' "$2" "$3" > os-release
+  PATH=$work/mocks:$PATH FAULTLINE_OS_RELEASE=$work/os-release "$tree/tools/setup"
+}
+expect 2 '^setup: cannot set up macOS' setup_on Darwin "" ""
+expect 2 '^setup: cannot set up ubuntu 22.04' setup_on Linux ubuntu 22.04
+expect 2 '^setup: cannot set up debian 11' setup_on Linux debian 11
+expect 1 '^setup: installing g' setup_on Linux ubuntu 24.04
+
+expect 0 'Build files have been written' cmake -S "$tree" --preset dev -B "$work/preset"
 
 # A newer clang on the PATH is not the one that is configured.
 mkdir bin

@@ -8,7 +8,7 @@ export const chromium = process.env.CHROMIUM ?? 'chromium';
 
 /** Why tests that need a browser are skipped, or false. */
 export const noBrowser = spawnSync(chromium, ['--version']).error
-  ? 'needs Chromium, as in tools/test --full'
+  ? 'needs Chromium, as in tools/test --ci'
   : false;
 
 /** @param {string} profile a folder for the browser's own files */
