@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/experiment/findings/result_view.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 
 namespace faultline {
 namespace {
@@ -40,7 +41,7 @@ const Json* limited_episode(const Json& result, const std::string& phase) {
 
 const Json& steady_bottleneck(const Json& result, const std::string& phase) {
   static const Json none;
-  const bool faulty = phase.starts_with("during ") || phase.starts_with("after ");
+  const bool faulty = is_during_or_after_fault(phase);
   return faulty ? none : member_at(result, {"diagnosis", "bottleneck"});
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/run/result/verdicts.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 
 namespace faultline {
 namespace {
@@ -47,7 +48,7 @@ std::pair<std::string, double> longest_by_fault(const Json& workload, const Json
   if (outage_in_phase(member_at(workload, {"phases", "before"}), group) > 0) found.first = "before";
   for (const auto& [phase, metrics] : workload.at("phases").items()) {
     const double length = outage_in_phase(metrics, group);
-    const bool of_fault = phase.starts_with("during ") || phase.starts_with("after ");
+    const bool of_fault = is_during_or_after_fault(phase);
     if (of_fault && length > found.second) found = {phase, length};
   }
   return found;

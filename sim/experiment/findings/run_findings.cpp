@@ -17,6 +17,7 @@
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
 #include "sim/experiment/findings/wording.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 
 namespace faultline {
 namespace {
@@ -265,7 +266,7 @@ class RunFindings {
     const double usual = number_at(phases, {"before", "latency", "p50"});
     double highest = 0;
     for (const auto& [phase, unused] : phases.items()) {
-      if (phase.starts_with("during ")) highest = std::max(highest, risen_median(phases, phase));
+      if (is_during_fault(phase)) highest = std::max(highest, risen_median(phases, phase));
     }
     return usual > 0 && highest >= 2 * usual;
   }
@@ -281,10 +282,9 @@ class RunFindings {
       return number_at(metrics, {"latency", doubles ? "p50" : "p99"});
     });
     const auto during = std::ranges::find_if(slowest, [&](const Ranked& phase) {
-      return phase.name.starts_with("during ") &&
-             (!doubles || risen_median(phases, phase.name) > 0) &&
+      return is_during_fault(phase.name) && (!doubles || risen_median(phases, phase.name) > 0) &&
              std::ranges::none_of(member_at(result_, {"idle_faults"}), [&](const Json& idle) {
-               return phase.name == "during " + string_at(idle, {"label"});
+               return phase.name == during_prefix + string_at(idle, {"label"});
              });
     });
     if (during == slowest.end()) return std::nullopt;
@@ -305,7 +305,7 @@ class RunFindings {
     if (doubles) add_rise("median", "p50");
     if (rose_for_a_kind(phases, during->name, "p99")) add_rise("p99", "p99");
     text = wording::sentence(rises.empty() ? text : text + ", but " + wording::listed(rises));
-    const std::string fault = during->name.substr(during->name.find(' ') + 1);
+    const std::string fault = label_in_phase(during->name);
     if (std::ranges::none_of(episodes_, [&](const Json* each) {
           return string_at(*each, {"trigger", "fault"}) == fault;
         })) {
@@ -331,9 +331,7 @@ class RunFindings {
     if (failing.empty() || std::ranges::any_of(episodes_, covers)) return std::nullopt;
     const auto outages = ranking(workloads_, [](const Json& workload) {
       const WorstOutage outage = worst_outage(workload).value_or(WorstOutage{});
-      return outage.phase.starts_with("during ") || outage.phase.starts_with("after ")
-                 ? outage.length
-                 : 0;
+      return is_during_or_after_fault(outage.phase) ? outage.length : 0;
     });
     if (const auto outage = worst_outage(workloads_.at(outages.front().name));
         outage && outages.front().value > 0) {

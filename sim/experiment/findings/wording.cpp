@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/scenario/fault/phase_names.hpp"
+
 namespace faultline::wording {
 
 std::string duration(double seconds) {
@@ -138,7 +140,7 @@ std::string in_phase(const std::string& phase) {
 
 std::string phase_clause(const std::string& phase) {
   if (phase == "before") return "before the first fault";
-  for (const std::string word : {"during ", "after "}) {
+  for (const std::string word : {during_prefix, after_prefix}) {
     if (phase.starts_with(word)) return word + fault_name(phase.substr(word.size()));
   }
   return "";

@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/resilience/cause.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
@@ -230,7 +231,7 @@ bool backlog_grows(const SentRequests& sent, const Schedule& schedule) {
 Json consumers_in(const Json& result, const SentRequests& sent, const Schedule& schedule) {
   std::string phase = "all";
   for (const Json& each : result["phases"]) {
-    if (string_at(each, {"name"}).starts_with("during ")) phase = string_at(each, {"name"});
+    if (is_during_fault(string_at(each, {"name"}))) phase = string_at(each, {"name"});
   }
   const double from = phase == "all" ? schedule.lead / 2 : schedule.lead;
   const double to = phase == "all" ? schedule.end() : schedule.repair();

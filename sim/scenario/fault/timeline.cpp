@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/fault/random_crashes.hpp"
 
 namespace faultline {
@@ -132,7 +133,7 @@ std::string name_of_calm(std::span<const FaultSettings> faults, std::span<const 
   for (const FaultSpan& span : spans) {
     if (span.to <= latest && latest - span.to <= closest) ended.insert(span.fault);
   }
-  return "after " + ended.joined(faults);
+  return after_prefix + ended.joined(faults);
 }
 
 /// The crashes of a fault with "each" make one phase together, which is the same for every seed.
@@ -192,8 +193,8 @@ std::vector<Phase> phases(std::span<const FaultSettings> faults,
       result.back().to = to;  // a fault that ended and struck again at once
       continue;
     }
-    std::string name =
-        active.list().empty() ? name_of_calm(faults, spans, to) : "during " + active.joined(faults);
+    std::string name = active.list().empty() ? name_of_calm(faults, spans, to)
+                                             : during_prefix + active.joined(faults);
     if (change != spans.end() && !active.list().empty())
       name += ", after " + faults[change->fault].label;
     const int count = ++seen[name];

@@ -13,6 +13,7 @@
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 
 #include "tools/faultline/summaries/cost_summary.hpp"
 #include "tools/faultline/summaries/service_summary.hpp"
@@ -119,8 +120,8 @@ class SideBySide {
   void add_phase(const std::string& workload, const std::string& phase) {
     const bool has_faults = first_["phases"].size() > 1;
     // The short table has the baseline and the faults.
-    const bool is_fault = phase.starts_with("during ");
-    const bool recovered = phase.starts_with("after ") && all_available(workload, phase);
+    const bool is_fault = is_during_fault(phase);
+    const bool recovered = is_after_fault(phase) && all_available(workload, phase);
     if (!verbose_ && has_faults && (phase == "all" || recovered)) return;
     const std::string name = phase == "before" ? "before the first fault" : phase;
     heading_ = first_["workloads"].size() > 1 ? workload + ", " + name : name;

@@ -13,6 +13,7 @@
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 
 #include "tools/faultline/summaries/cost_summary.hpp"
 #include "tools/faultline/summaries/extrapolation_summary.hpp"
@@ -76,7 +77,7 @@ std::string limits_reached(const Json& trials, const std::string& prefix) {
 
 bool has_fault_phase(const Json& phases) {
   for (const auto& [name, figures] : phases.items()) {
-    if (name.starts_with("during ")) return true;
+    if (is_during_fault(name)) return true;
   }
   return false;
 }
