@@ -34,7 +34,7 @@ class PartitionPlan {
       add({"leader in minority",
            true,
            between(alone, {"rest"}),
-           {{"minority", {first}}, {"majority", all_but(first)}}});
+           {{minority_clients, {first}}, {majority_clients, all_but(first)}}});
     }
     isolate(first);
     isolate(second);
@@ -80,7 +80,7 @@ class PartitionPlan {
   }
 
   void add(NetworkPartition partition) {
-    if (!store_.clients_at_sites) partition.sides = {{"all", {0}}};
+    if (!store_.clients_at_sites) partition.sides = {{all_clients, {0}}};
     if (std::ranges::count(partitions_, partition.name, &NetworkPartition::name) == 0)
       partitions_.push_back(std::move(partition));
   }
@@ -98,7 +98,7 @@ class PartitionPlan {
                   fault,
                   {{leader_ && site == order_[0] ? "at leader" : "one half", {site}},
                    {"other half", all_but(site)}}});
-    std::vector<ClientSide> sides{{"minority", {site}}, {"majority", all_but(site)}};
+    std::vector<ClientSide> sides{{minority_clients, {site}}, {majority_clients, all_but(site)}};
     if (margin(site) > 0) std::swap(sides[0].sites, sides[1].sites);
     const bool has_leader = sides[0].sites.front() == order_[0];
     add({!leader_     ? "minority cut off"
@@ -114,7 +114,7 @@ class PartitionPlan {
       groups.push_back(Names{place(site)});
     }
     if (store_.clients_at_sites) groups.back() = Names{"rest"};  // so that no host is a bridge
-    std::vector<ClientSide> sides{{"all", order_}};
+    std::vector<ClientSide> sides{{all_clients, order_}};
     if (leader_) sides = {{"at leader", {order_[0]}}, {"others", all_but(order_[0])}};
     add({"no majority", true, {{"partition", groups}}, sides});
   }

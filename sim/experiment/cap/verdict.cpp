@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/wording.hpp"
@@ -55,14 +56,15 @@ class StoreVerdict {
       for (const Json& side : row.at("sides")) {
         if (row.at("full") == false || !refusal_.empty() || denied_to(side).empty()) continue;
         const std::string name = string_at(side, {"name"});
+        const bool is_by_size = name == minority_clients || name == majority_clients;
         const bool on_all_sides = row.at("availability") == 0 ||
                                   (row.at("sides").size() > 1 &&
                                    std::ranges::count(row.at("sides"), denied_to(side),
                                                       denied_to) == std::ssize(row.at("sides")));
         refusal_ = fmt::format("{} could not {} ({})",
-                               on_all_sides              ? "clients on any side"
-                               : name.ends_with("ority") ? "clients in the " + name
-                                                         : "some clients",
+                               on_all_sides ? "clients on any side"
+                               : is_by_size ? "clients in the " + name
+                                            : "some clients",
                                denied_to(side), string_at(row, {"name"}));
       }
     }
@@ -165,9 +167,9 @@ class StoreVerdict {
                          string_at(row, {"name"}));
     }
     const Json& side = rows_.front().at("sides").back();
-    const std::string who = side.at("name") == "majority" ? "the majority's writes"
-                            : side.at("name") == "all"    ? "writes"
-                                                          : "the other side's writes";
+    const std::string who = side.at("name") == majority_clients ? "the majority's writes"
+                            : side.at("name") == all_clients    ? "writes"
+                                                                : "the other side's writes";
     const std::string cause = string_at(side, {"cause"});
     const double after = number_at(side, {"writes", "after"});
     const std::string kept = "No partition lost an acknowledged write";
