@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <utility>
@@ -147,32 +148,40 @@ Json follow_series(const Run& run, const Series& series, Json& symptom) {
   return weight > 0 ? Json(sum / weight) : Json();
 }
 
+enum class MetricGroup : std::uint8_t { other, median, anomaly };
+
 Json other_metrics(const Json& result) {
   Json all = Json::object();
   const auto add = [&](const std::string& name, const std::string& of, const char* unit,
-                       double value) {
-    if (!std::isnan(value)) all[name + " of " + of] = {{"unit", unit}, {"value", value}};
+                       double value, MetricGroup group = MetricGroup::other) {
+    if (std::isnan(value)) return;
+    all[name + " of " + of] = {{"unit", unit}, {"value", value}, {"of", of}, {"group", group}};
   };
   for (const auto& [name, workload] : result["workloads"].items()) {
     const Json& whole = member_at(workload, {"phases", "all"});
     const double failed = 1 - number_at(whole, {"availability"});
     add("failed requests", name, "fraction", failed);
     add("degraded responses", name, "fraction", number_at(whole, {"degraded_fraction"}));
-    add("stale reads", name, "fraction", number_at(whole, {"stale_fraction"}));
-    add("median latency", name, "duration", number_at(whole, {"latency", "p50"}));
+    add("stale reads", name, "fraction", number_at(whole, {"stale_fraction"}),
+        MetricGroup::anomaly);
+    add("median latency", name, "duration", number_at(whole, {"latency", "p50"}),
+        MetricGroup::median);
     add("median write latency", name, "duration",
-        number_at(whole, {"kinds", "put", "latency", "p50"}));
+        number_at(whole, {"kinds", "put", "latency", "p50"}), MetricGroup::median);
     if (failed < 0.01) add("p99", name, "duration", number_at(whole, {"latency", "p99"}));
-    add("lost updates", name, "none", number_at(whole, {"lost_updates"}));
+    add("lost updates", name, "none", number_at(whole, {"lost_updates"}), MetricGroup::anomaly);
   }
   for (const auto& [name, service] : result["services"].items()) {
     const Json& whole = member_at(service, {"phases", "all"});
-    add("lost writes", name, "none", number_at(whole, {"lost_writes"}));
+    add("lost writes", name, "none", number_at(whole, {"lost_writes"}), MetricGroup::anomaly);
     for (const auto& [metric, about] : member_at(service, {"metrics"}).items()) {
       const bool counts_harm = member_at(about, {"headline"}) == true &&
                                member_at(about, {"better"}) == "less" &&
                                about["type"] == "counter" && about["unit"] == "none";
-      if (counts_harm) add(wording::in_words(metric), name, "none", number_at(whole, {metric}));
+      if (!counts_harm) continue;
+      add(wording::in_words(metric), name, "none", number_at(whole, {metric}),
+          metric.starts_with("lost_") || metric.starts_with("stale_reads") ? MetricGroup::anomaly
+                                                                           : MetricGroup::other);
     }
   }
   return all;
@@ -329,11 +338,9 @@ std::vector<std::string> harms(const Json& before, const Json& after) {
                        : unit == "duration" ? is > 1.5 * was + 0.0001
                                             : is > std::min(2 * was, 1.25 * was + 10);
     if (!worse) continue;
-    if (name.starts_with("median")) {
-      const bool is_first = slower.insert(name.substr(name.find(" of "))).second;
-      if (!is_first) continue;
-    }
-    shows_anomalies |= name.starts_with("stale reads") || name.starts_with("lost ");
+    const auto group = metric["group"].get<MetricGroup>();
+    if (group == MetricGroup::median && !slower.insert(string_at(metric, {"of"})).second) continue;
+    shows_anomalies |= group == MetricGroup::anomaly;
     all.push_back(fmt::format("raises {} from {} to {}", name, quantity_text(was, unit),
                               quantity_text(is, unit)));
   }

@@ -285,7 +285,8 @@ Intervention without_fault(const std::string& label, const Scenario& scenario) {
   }
   if (others.size() == member_at(scenario.as_run, {"faults"}).size()) others.clear();
   return {.subject = others.empty() ? "no fault" : "without " + wording::fault_name(label),
-          .assignments = {Assignment{"/faults", others}}};
+          .assignments = {Assignment{"/faults", others}},
+          .one_fault = !others.empty()};
 }
 
 /// Calls `change` with the pointer and the JSON of each workload that sends requests.

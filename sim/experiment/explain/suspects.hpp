@@ -27,6 +27,7 @@ struct Intervention {
   bool amplifier = false;          ///< switches off one source of the episode's amplifier
   bool minor = false;              ///< another one goes further in the same direction
   bool competitor = false;         ///< removes another workload
+  bool one_fault = false;          ///< removes one of several faults
   std::vector<std::string> via{};  ///< the values that earlier steps gave the subject
   std::string risk{};              ///< what it gives up that no rerun can show
   /// A smaller step, in case the reader refuses this one.

@@ -172,9 +172,9 @@ class Explanation {
 
   /// "with db nodes 2 → 4, availability goes from 10.9 % to 100 %"
   std::string outcome_text(const Rerun& rerun) const {
-    const std::string change = rerun.text();
-    return fmt::format("{}{}, {} goes from {} to {}", change.starts_with("without ") ? "" : "with ",
-                       change, symptom_["label"].get<std::string>(),
+    const bool removes = rerun.steps.front().competitor || rerun.steps.front().one_fault;
+    return fmt::format("{}{}, {} goes from {} to {}", removes ? "" : "with ", rerun.text(),
+                       symptom_["label"].get<std::string>(),
                        quantity_text(symptom_["value"], symptom_["unit"]),
                        quantity_text(rerun.observed["symptom"]["value"], symptom_["unit"]));
   }
