@@ -15,11 +15,12 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
   const bool only_reads = of_all >= served && of_writes < writable;
   const double worst = only_reads ? of_writes : of_all;
   const char* const what = only_reads ? "writes" : "operations";
+  const char* const scope = evidence.sampled ? " in a sample" : "";
   if (worst >= served && evidence.linearizable) {
     result.why.push_back(
         fmt::format("the partition forced no choice: availability was {:.1f} % in the worst "
-                    "region, and the history stayed linearizable",
-                    100 * worst));
+                    "region, and the history stayed linearizable{}",
+                    100 * worst, scope));
   } else if (worst >= served) {
     result.partition = "A";
     result.why.push_back(
@@ -29,8 +30,8 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
     result.partition = "C";
     result.why.push_back(
         fmt::format("during the partition only {:.1f} % of one region's {} succeeded, and the "
-                    "history stayed linearizable",
-                    100 * worst, what));
+                    "history stayed linearizable{}",
+                    100 * worst, what, scope));
   } else {
     result.partition = "-";
     result.why.push_back(

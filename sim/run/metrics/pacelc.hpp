@@ -20,6 +20,7 @@ struct PacelcEvidence {
   /// The same of writes alone: where nearly all are reads, these hide that nobody can write.
   std::optional<double> worst_region_write_availability;
   bool linearizable = false;  ///< the history of the service, as judged
+  bool sampled = false;       ///< only a sample of it was checked
   double stale_fraction_during = 0;
   double stale_fraction_otherwise = 0;
   /// Median latency without partitions, in seconds, and the typical round trip to the nearest node

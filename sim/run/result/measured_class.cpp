@@ -76,9 +76,11 @@ double nearest_region_round_trip(const Run& run) {
 
 Json measured_class(const Run& run, std::size_t service,
                     const std::vector<std::uint16_t>& workloads,
-                    const std::vector<std::vector<PhaseTally>>& by_workload, bool linearizable) {
+                    const std::vector<std::vector<PhaseTally>>& by_workload, bool linearizable,
+                    bool sampled) {
   PacelcEvidence evidence;
   evidence.linearizable = linearizable;
+  evidence.sampled = sampled;
   StalenessTally during;
   StalenessTally otherwise;
   Latencies latencies;
@@ -127,22 +129,16 @@ Json measured_class(const Run& run, std::size_t service,
   } else {
     measured.why.emplace_back("clients only wrote, so nothing shows whether reads are consistent");
   }
-  return {{"partition", or_null(measured.partition)},
-          {"else", or_null(measured.otherwise)},
-          {"worst_region_availability", or_null(evidence.worst_region_availability)},
-          {"stale_fraction_during", evidence.stale_fraction_during},
-          {"stale_fraction_otherwise", evidence.stale_fraction_otherwise},
-          {"median_latency_otherwise", evidence.median_latency_otherwise},
-          {"linearizable", evidence.linearizable},
-          {"why", measured.why}};
-}
-
-void mark_class_as_sampled(Json& measured) {
-  measured["sampled"] = true;
-  for (Json& why : measured["why"]) {
-    auto& text = why.get_ref<std::string&>();
-    if (text.ends_with("stayed linearizable")) text += " in a sample";
-  }
+  Json json = {{"partition", or_null(measured.partition)},
+               {"else", or_null(measured.otherwise)},
+               {"worst_region_availability", or_null(evidence.worst_region_availability)},
+               {"stale_fraction_during", evidence.stale_fraction_during},
+               {"stale_fraction_otherwise", evidence.stale_fraction_otherwise},
+               {"median_latency_otherwise", evidence.median_latency_otherwise},
+               {"linearizable", evidence.linearizable},
+               {"why", measured.why}};
+  if (linearizable && sampled) json["sampled"] = true;
+  return json;
 }
 
 std::string pacelc_word(const Json& partition, const Json& otherwise) {

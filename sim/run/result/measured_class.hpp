@@ -13,12 +13,11 @@ namespace faultline {
 
 /// Of `service`, whose data `workloads` see. `by_workload`: the tallies of every workload by
 /// phase, the last of all phases together. `linearizable`: whether the data was.
+/// `sampled`: only a sample of the history was checked.
 Json measured_class(const Run& run, std::size_t service,
                     const std::vector<std::uint16_t>& workloads,
-                    const std::vector<std::vector<PhaseTally>>& by_workload, bool linearizable);
-
-/// Says of a measured class that only a sample was found to be linearizable.
-void mark_class_as_sampled(Json& measured);
+                    const std::vector<std::vector<PhaseTally>>& by_workload, bool linearizable,
+                    bool sampled);
 
 /// "PA/EL", with a question mark for what nothing told (null).
 std::string pacelc_word(const Json& partition, const Json& otherwise);

@@ -455,11 +455,10 @@ class Analyst {
       for (auto& [check, json] : report->checks.items()) checks_[check + suffix] = std::move(json);
       consistency_[name] = std::move(report->hierarchy);
       if (report->stale_reads) add_staleness(workloads, *report->stale_reads);
-      measured_[name] = measured_class(run_, service, workloads, tallies_, report->linearizable);
-      if (!report->sampling.is_null()) {
-        sampled_checks_[name] = std::move(report->sampling);
-        if (report->linearizable) mark_class_as_sampled(measured_[name]);
-      }
+      const bool sampled = !report->sampling.is_null();
+      measured_[name] =
+          measured_class(run_, service, workloads, tallies_, report->linearizable, sampled);
+      if (sampled) sampled_checks_[name] = std::move(report->sampling);
       ++report;
     }
   }
