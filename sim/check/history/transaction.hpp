@@ -97,6 +97,8 @@ TransactionsOfRun transactions_of(const History& history,
 /// begins, a process that begins a transaction before its last one ended, a step or list out of
 /// range. Empty if all is well.
 std::vector<std::string> problems_of(const TransactionHistory& history);
+/// Ends the problem of a value that is written twice.
+inline constexpr const char* repeated_write_tag = "written values must be unique";
 
 /// "T7", or what the file calls it.
 std::string name_of(const TransactionHistory& history, TransactionId id);

@@ -111,9 +111,9 @@ class ProblemFinder {
       const Write& one = writes[next - 1];
       const Write& other = writes[next];
       if (one.key != other.key || one.value != other.value || one.value == nil) continue;
-      complain(fmt::format("{} and {} both write {} to {}: written values must be unique",
-                           name(one.writer), name(other.writer),
-                           value_in_words(history_, one.value), key(one.key)));
+      complain(fmt::format("{} and {} both write {} to {}: {}", name(one.writer),
+                           name(other.writer), value_in_words(history_, one.value), key(one.key),
+                           repeated_write_tag));
     }
   }
 

@@ -9,6 +9,7 @@
 #include "sim/experiment/findings/diagnosis_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/wording.hpp"
+#include "sim/scenario/presets/note_tags.hpp"
 
 namespace faultline {
 namespace {
@@ -19,7 +20,7 @@ bool has_no_cost(const Json& service) {
     return number_at(service, {"phases", "all", metric}) > 0;
   };
   const bool preset = std::ranges::any_of(member_at(service, {"notes"}), [](const Json& note) {
-    return note.get<std::string>().starts_with("preset ");
+    return note.get<std::string>().starts_with(preset_note_tag);
   });
   return used("request_rate") && !used("cpu_utilisation") && !used("thread_utilisation") && !preset;
 }
@@ -34,7 +35,7 @@ std::string caveat_on(const std::vector<std::string>& services) {
 std::string assumption(const Json& result, const std::string& service, const std::string& ending) {
   for (const Json& note : member_at(result, {"services", service, "notes"})) {
     const auto& text = note.get_ref<const std::string&>();
-    if (text.starts_with("assuming that ") && text.ends_with(ending)) return ", " + text;
+    if (text.starts_with(assumption_note_tag) && text.ends_with(ending)) return ", " + text;
   }
   return "";
 }

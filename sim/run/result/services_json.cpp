@@ -12,6 +12,7 @@
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/presets/note_tags.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 
 namespace faultline {
@@ -22,7 +23,8 @@ std::vector<std::string> verbose_notes(const ServiceSettings& service) {
   std::vector<std::string> notes = service.notes;
   std::erase_if(notes, [&](const std::string& note) {
     const std::string subject = note.substr(0, note.find(": "));
-    return !subject.starts_with("preset ") && service.model->parameters().find(subject) == nullptr;
+    return !subject.starts_with(preset_note_tag) &&
+           service.model->parameters().find(subject) == nullptr;
   });
   return notes;
 }

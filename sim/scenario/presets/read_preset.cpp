@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/json/spelling.hpp"
+#include "sim/scenario/presets/note_tags.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 
 namespace faultline {
@@ -92,7 +93,7 @@ void note_assumptions(const Preset& preset, ServiceSettings& service) {
       service.silence_assumption = entry.silence_assumes;
     }
     if (entry.assumes.empty()) continue;
-    service.notes.push_back(fmt::format("assuming that {} ({})",
+    service.notes.push_back(fmt::format("{}{} ({})", assumption_note_tag,
                                         fmt::format(fmt::runtime(entry.assumes), service.name),
                                         entry.parameter));
   }
@@ -172,8 +173,8 @@ const Preset& preset_as_placed(const Reading& reading, const Preset& preset,
 void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& service,
                   const Located& at) {
   const ParameterList& list = service.model->parameters();
-  service.notes.push_back(
-      fmt::format("preset {0}: `faultline models {0}` lists what is not modelled", preset.name));
+  service.notes.push_back(fmt::format("{0}{1}: `faultline models {1}` lists what is not modelled",
+                                      preset_note_tag, preset.name));
   for (const PresetDefault& entry : preset.defaults) {
     if (has_key(*at.value, entry.parameter) || !conditions_hold(entry, service)) continue;
     const auto is_set = [&](const std::string& key) { return has_key(*at.value, key); };

@@ -32,7 +32,8 @@ const Model* find_model(Reading& reading, const Located& at) {
   std::string hint = find_preset(*name) != nullptr
                          ? fmt::format(R"(it is a preset: "preset": "{}")", *name)
                          : reading.hint(*name, names);
-  if (hint.starts_with("known")) hint = "for a plug-in's model, pass --plugin; " + hint;
+  if (find_preset(*name) == nullptr && !names.empty() && !nearest(*name, names))
+    hint = "for a plug-in's model, pass --plugin; " + hint;
   reading.problem(at.pointer, fmt::format("unknown model \"{}\" ({})", *name, hint));
   return nullptr;
 }

@@ -84,7 +84,7 @@ std::optional<std::string> unknown_key(const Reading& reading, const Axis& axis,
     read_scenario(point, reading.registry, reading.folder);
   } catch (const BadInput& error) {
     for (const Problem& problem : error.problems()) {
-      if (problem.pointer == axis.pointer() && problem.message.starts_with("unknown key")) {
+      if (problem.pointer == axis.pointer() && problem.message.starts_with(unknown_key_tag)) {
         return problem.message;
       }
     }

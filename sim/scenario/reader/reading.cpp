@@ -530,7 +530,7 @@ ObjectReader::~ObjectReader() {
         at_.pointer, key,
         meant && object_.contains(*meant)
             ? fmt::format(R"({} means "{}", which is also set (remove one))", describe(key), *meant)
-            : fmt::format("unknown key {} ({})", describe(key), reading_.hint(key, names)));
+            : fmt::format("{} {} ({})", unknown_key_tag, describe(key), reading_.hint(key, names)));
   }
 }
 

@@ -183,6 +183,9 @@ class Reading {
   std::vector<std::vector<HostId>> hosts_of_zone_;
 };
 
+/// Begins the message about a key that nobody asked for.
+inline constexpr std::string_view unknown_key_tag = "unknown key";
+
 /// Reads an object key by key; what nobody asked for is an unknown key.
 class ObjectReader {
  public:

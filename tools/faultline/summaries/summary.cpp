@@ -14,6 +14,7 @@
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/wording.hpp"
+#include "sim/model/event_kind.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
@@ -267,7 +268,8 @@ std::string leader_location(const Json& service, std::vector<std::string> region
 std::string leaders_text(const Json& result, const std::string& name) {
   std::vector<std::string> leaders;
   for (const Json& event : result["events"]) {
-    if (event["service"] != name || event["event"] != "leader elected") continue;
+    if (event["service"] != name || string_at(event, {"event"}) != EventKind::leader_elected.name)
+      continue;
     leaders.push_back(string_at(event, {"node"}) +
                       (leaders.empty() ? "" : " (" + wording::duration(event["at"]) + ")"));
   }

@@ -40,6 +40,8 @@ function lanesInOrder({lanes, operations, messages}) {
   return [...lanes].sort((a, b) => rankOf(a) - rankOf(b));
 }
 
+const fromOldLeader = 'is ignored: old leader';
+
 /** @type {(example: Json, message: Json) => string} what went wrong with it, if anything */
 export function fateOf(example, {role, received, from: sender, to}) {
   if (received === null) return 'does not arrive';
@@ -66,7 +68,7 @@ export function fateOf(example, {role, received, from: sender, to}) {
   const applied = versions.find(({version}) => version === write.version);
   if (applied) return applied.at > needed ? 'is applied too late' : '';
   if (versions.length === 0) return '';
-  return successorOf(lanes, sender, received) ? 'is ignored: old leader' : 'is not applied yet';
+  return successorOf(lanes, sender, received) ? fromOldLeader : 'is not applied yet';
 }
 
 /** @type {(example: Json) => string} */
@@ -99,7 +101,7 @@ function causeOf(example) {
     return `${to} was unreachable from ${from}, so the write ${isSentLater ? 'reached it late' : fate}; `;
   }
   const fate = fateOf(example, culprit);
-  const successor = fate.startsWith('is ignored') && successorOf(lanes, from, received);
+  const successor = fate === fromOldLeader && successorOf(lanes, from, received);
   if (successor) return `${from} still took writes after ${successor.name} had replaced it as leader; `;
   return `"${messageName(name)}" from ${from} to ${to} ${fate}; `;
 }

@@ -18,6 +18,7 @@
 #include "sim/check/history/events.hpp"
 #include "sim/check/history/export.hpp"
 #include "sim/check/history/jsonl.hpp"
+#include "sim/check/history/transaction.hpp"
 #include "sim/check/isolation/isolation.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
@@ -489,7 +490,7 @@ int check_transactions(const std::string& text, CheckRequest& options) {
     std::vector<Problem> problems;
     for (const std::string& what : result.refused) {
       const char* remedy =
-          what.ends_with("unique") ? " (--model multi-register allows repeats)" : "";
+          what.ends_with(repeated_write_tag) ? " (--model multi-register allows repeats)" : "";
       problems.push_back(Problem{options.history, 0, 0, "", what + remedy});
     }
     throw BadInput(std::move(problems));
