@@ -197,6 +197,10 @@ std::string bottleneck_phase(const Json& result) {
   return chosen;
 }
 
+std::string for_workload(const Json& result, const std::string& name) {
+  return member_at(result, {"workloads"}).size() > 1 ? " for " + name : "";
+}
+
 bool has_reads_and_writes(const Json& result) {
   bool reads = false;
   bool writes = false;

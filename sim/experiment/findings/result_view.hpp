@@ -65,6 +65,9 @@ std::vector<Ranked> ranking(const Json& group, ValueOf value_of) {
   return all;
 }
 
+/// " for shoppers", if the result has more than one workload.
+std::string for_workload(const Json& result, const std::string& name);
+
 /// Without both, a check of consistency has nothing to find.
 bool has_reads_and_writes(const Json& result);
 

@@ -6,23 +6,23 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/experiment/findings/availability_findings.hpp"
+#include "sim/experiment/findings/bottleneck_findings.hpp"
 #include "sim/experiment/findings/consistency_findings.hpp"
 #include "sim/experiment/findings/diagnosis_findings.hpp"
 #include "sim/experiment/findings/diagnosis_view.hpp"
 #include "sim/experiment/findings/findings.hpp"
 #include "sim/experiment/findings/guess_caveats.hpp"
+#include "sim/experiment/findings/latency_findings.hpp"
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/no_cost.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
 #include "sim/experiment/findings/wording.hpp"
-#include "sim/scenario/fault/phase_names.hpp"
 
 namespace faultline {
 namespace {
-
-using wording::in_phase;
 
 std::string first_reason(const Json& episode) {
   const Json& reasons = member_at(episode, {"reasons"});
@@ -34,8 +34,7 @@ class RunFindings {
   explicit RunFindings(const Json& result)
       : result_(result),
         workloads_(member_at(result, {"workloads"})),
-        services_(member_at(result, {"services"})),
-        steady_limit_(member_at(result, {"diagnosis", "bottleneck"})) {
+        services_(member_at(result, {"services"})) {
     for (const Json& episode : member_at(result, {"diagnosis", "episodes"})) {
       (episode.at("symptom").at("kind") == "staleness" ? stale_ : episodes_).push_back(&episode);
     }
@@ -59,7 +58,7 @@ class RunFindings {
     const double failures = is_outage || member_at(worst, {"symptom", "kind"}) == "errors"
                                 ? number_at(worst, {"symptom", "affected"})
                                 : 0;
-    const auto served = availability();
+    const auto served = finding_of_availability(result_, episodes_);
     const auto rank_of_data = [&](double operations) {
       return !is_limited && operations >= failures && !(served && served->tone == Tone::bad)
                  ? Rank::data
@@ -106,9 +105,10 @@ class RunFindings {
       add_episode(i, Rank::harm, found);
     }
     add(ratio(), Rank::detail, is_blocked ? Rank::detail : of_parts);
-    add(latency(), Rank::overview, Rank::overview);
-    add(bottleneck(), is_always_overloaded ? Rank::overload : Rank::side_effect, Rank::overview);
-    if (!harmed) add(slowest_hop(), Rank::overview, Rank::overview);
+    add(finding_of_latency(result_), Rank::overview, Rank::overview);
+    add(finding_of_bottleneck(result_, episodes_),
+        is_always_overloaded ? Rank::overload : Rank::side_effect, Rank::overview);
+    if (!harmed) add(finding_of_slowest_hop(result_), Rank::overview, Rank::overview);
     if (!is_news) add(guarantees, Rank::detail, Rank::detail);
     // That a store kept its writes is no comfort beside what a monitor found.
     std::erase_if(found, [&](const Finding& each) {
@@ -181,11 +181,6 @@ class RunFindings {
     return names.empty() ? "" : " None failed for " + wording::listed(names) + ".";
   }
 
-  /// " for shoppers", if there is more than one workload.
-  std::string for_workload(const std::string& name) const {
-    return workloads_.size() > 1 ? " for " + name : "";
-  }
-
   std::optional<Finding> cut_short() const {
     if (const double at = number_at(result_, {"partial", "stopped_at"}); !std::isnan(at)) {
       const double planned = number_at(result_, {"partial", "planned_duration"});
@@ -231,230 +226,6 @@ class RunFindings {
                        " within the run (lengthen \"duration\", shorten \"mtbf\", or give a time "
                        "with \"at\").",
                    Tone::plain, "availability"};
-  }
-
-  // ---- availability -----------------------------------------------------------------------------
-
-  std::string outage_text(const std::string& name, const WorstOutage& outage) const {
-    std::string what = "an outage";
-    if (!outage.kind.empty()) what += " of " + wording::operations_of_kind(outage.kind);
-    if (!outage.regions.empty()) what += " in " + wording::listed(outage.regions);
-    return fmt::format("there was {}{}{} that lasted {}", what, for_workload(name),
-                       in_phase(outage.phase), wording::duration(outage.length));
-  }
-
-  /// Whether a metric of latency rose for some kind of operation. A percentile of all of them may
-  /// only have jumped from a fast kind to a slow one.
-  static bool rose_for_a_kind(const Json& phases, const std::string& phase, const char* metric) {
-    const Json& kinds = member_at(phases, {phase, "kinds"});
-    for (const auto& [kind, metrics] : kinds.items()) {
-      const double usual = number_at(phases, {"before", "kinds", kind, "latency", metric});
-      if (number_at(metrics, {"latency", metric}) > 1.25 * usual) return true;
-    }
-    return kinds.empty();
-  }
-
-  /// The median of a phase; 0 unless requests took longer than before. That goes by the mean, since
-  /// the median of one kind can jump between regions in the same way.
-  static double risen_median(const Json& phases, const std::string& phase) {
-    return rose_for_a_kind(phases, phase, "mean") ? number_at(phases, {phase, "latency", "p50"})
-                                                  : 0;
-  }
-
-  static bool median_doubles(const Json& workload) {
-    const Json& phases = workload.at("phases");
-    const double usual = number_at(phases, {"before", "latency", "p50"});
-    double highest = 0;
-    for (const auto& [phase, unused] : phases.items()) {
-      if (is_during_fault(phase)) highest = std::max(highest, risen_median(phases, phase));
-    }
-    return usual > 0 && highest >= 2 * usual;
-  }
-
-  /// Where faults left availability alone, what they did to latency. `failing`: the workloads.
-  std::optional<Finding> unharmed(const std::vector<Ranked>& failing) const {
-    const auto slowed = std::ranges::find_if(
-        failing, [&](const Ranked& each) { return median_doubles(workloads_.at(each.name)); });
-    const bool doubles = slowed != failing.end();
-    const Ranked& worst = doubles ? *slowed : failing.front();
-    const Json& phases = workloads_.at(worst.name).at("phases");
-    const auto slowest = ranking(phases, [&](const Json& metrics) {
-      return number_at(metrics, {"latency", doubles ? "p50" : "p99"});
-    });
-    const auto during = std::ranges::find_if(slowest, [&](const Ranked& phase) {
-      return is_during_fault(phase.name) && (!doubles || risen_median(phases, phase.name) > 0) &&
-             std::ranges::none_of(member_at(result_, {"idle_faults"}), [&](const Json& idle) {
-               return phase.name == during_prefix + string_at(idle, {"label"});
-             });
-    });
-    if (during == slowest.end()) return std::nullopt;
-    std::string text =
-        fmt::format("availability stayed at {}{}",
-                    wording::percent(number_at(phases, {during->name, "availability"})),
-                    in_phase(during->name));
-    std::vector<std::string> rises;
-    const auto add_rise = [&](const char* name, const char* percentile) {
-      const double usual = number_at(phases, {"before", "latency", percentile});
-      const double value = number_at(phases, {during->name, "latency", percentile});
-      if (!(value > 1.5 * usual)) return;
-      rises.push_back(
-          fmt::format("{}{} from {} to {}", name,
-                      rises.empty() ? " latency" + for_workload(worst.name) + " rose" : "",
-                      wording::duration(usual), wording::duration(value)));
-    };
-    if (doubles) add_rise("median", "p50");
-    if (rose_for_a_kind(phases, during->name, "p99")) add_rise("p99", "p99");
-    text = wording::sentence(rises.empty() ? text : text + ", but " + wording::listed(rises));
-    const std::string fault = label_in_phase(during->name);
-    if (std::ranges::none_of(episodes_, [&](const Json* each) {
-          return string_at(*each, {"trigger", "fault"}) == fault;
-        })) {
-      text += fault_assumptions(result_, fault, false);
-    }
-    if (rises.empty()) return Finding{text, Tone::good, "availability", worst.name};
-    return Finding{text, Tone::plain, "latency", worst.name};
-  }
-
-  /// Of a run without an episode of errors: a healthy one, one with very few requests, or one of a
-  /// release that made no diagnosis.
-  std::optional<Finding> availability() const {
-    const auto covers = [](const Json* episode) {
-      const Json& symptom = episode->at("symptom");
-      const bool of_fault = member_at(*episode, {"trigger", "fault"}).is_string();
-      return symptom.at("kind") == "errors" ? member_at(*episode, {"trigger", "kind"}) != "start"
-                                            : of_fault && symptom.at("kind") == "latency";
-    };
-    const auto failing = ranking(workloads_, [](const Json& workload) {
-      return 1 -
-             number_at(workload, {"phases", phase_with_most_failures(workload), "availability"});
-    });
-    if (failing.empty() || std::ranges::any_of(episodes_, covers)) return std::nullopt;
-    const auto outages = ranking(workloads_, [](const Json& workload) {
-      const WorstOutage outage = worst_outage(workload).value_or(WorstOutage{});
-      return is_during_or_after_fault(outage.phase) ? outage.length : 0;
-    });
-    if (const auto outage = worst_outage(workloads_.at(outages.front().name));
-        outage && outages.front().value > 0) {
-      return Finding{wording::sentence(outage_text(outages.front().name, *outage)), Tone::bad,
-                     "availability", outages.front().name};
-    }
-    const Ranked& worst = failing.front();
-    const std::string phase = phase_with_most_failures(workloads_.at(worst.name));
-    const bool at_start = !episodes_.empty() && (phase == "all" || phase == "before");
-    if (worst.value < 0.001 || at_start) return unharmed(failing);
-    return Finding{fmt::format("Availability{} was {}{}.{}", for_workload(worst.name),
-                               wording::percent(1 - worst.value), in_phase(phase),
-                               conflicts_text(member_at(result_, {"diagnosis"}), worst.name)),
-                   Tone::bad, "availability", worst.name};
-  }
-
-  // ---- load and latency -------------------------------------------------------------------------
-
-  /// The diagnosed one, unless an episode names it. Else by the utilisation law: what would
-  /// saturate first, or what a scaled run would saturate at full size.
-  std::optional<Finding> bottleneck() const {
-    const auto has_limit = [](const Json* episode) {
-      return !episode->at("limit").is_null() || !member_at(*episode, {"filled"}).is_null();
-    };
-    if (member_at(result_, {"extrapolation", "overloaded"}).empty()) {
-      const auto names_it = [&](const Json* episode) {
-        return is_same_resource(episode->at("limit"), steady_limit_);
-      };
-      if (!steady_limit_.is_null() && std::ranges::none_of(episodes_, names_it)) {
-        return Finding{
-            fmt::format("{} bottleneck is {}.{}",
-                        member_at(result_, {"faults"}).empty() ? "The" : "Even without faults, the",
-                        qualified_limit_text(result_, steady_limit_),
-                        hot_shard_text(result_, string_at(steady_limit_, {"of"})) +
-                            heavy_user_text(steady_limit_)) +
-                load_caveat(result_, steady_limit_),
-            Tone::bad, "load",
-            steady_limit_.at("resource") == "link" ? ""
-                                                   : steady_limit_.at("of").get<std::string>()};
-      }
-      if (std::ranges::any_of(episodes_, has_limit)) return std::nullopt;
-    }
-    const std::string phase = bottleneck_phase(result_);
-    const Json& entries = member_at(result_, {"bottlenecks", phase});
-    if (entries.empty()) return std::nullopt;
-    const Json& peak = member_at(result_, {"bottlenecks", "peak"});
-    const bool at_peak =
-        !peak.empty() && entries[0].at("saturated") == false &&
-        (peak[0].at("saturated") == true || member_at(result_, {"faults"}).empty());
-    const Json& first = at_peak ? peak[0] : entries[0];
-    const std::string when = at_peak
-                                 ? fmt::format(" from {:.5g} s to {:.5g} s",
-                                               number_at(first, {"from"}), number_at(first, {"to"}))
-                                 : in_phase(phase);
-    const std::string load = wording::rounded(first.at("load").get<double>()) + " requests/s";
-    const bool link = first.at("resource") == "link";
-    const auto name = first.at("of").get<std::string>();
-    const std::string subject = link ? "the link " + name : name;
-    const std::string use = wording::resource_in_use(first);
-    if (!member_at(result_, {"extrapolation", "overloaded", at_peak ? "peak" : phase}).is_null()) {
-      return Finding{
-          fmt::format("At full size the bottleneck{} is {}: {}. It saturates at about {} "
-                      "requests/s{}, so the throughput, availability and latency below "
-                      "would not be reached.",
-                      when, subject, use,
-                      wording::rounded(first.at("saturates_at").get<double>(), 2),
-                      no_cost_caveat(result_)) +
-              load_caveat(result_, first),
-          Tone::bad, "load", link ? "" : name};
-    }
-    if (first.at("saturated").get<bool>()) {
-      return Finding{fmt::format("The bottleneck{} is {}: {}{}{}.", when, subject, use,
-                                 at_peak ? ", at " + load + " on average" : "",
-                                 no_cost_caveat(result_, first)) +
-                         load_caveat(result_, first),
-                     Tone::bad, "load", link ? "" : name};
-    }
-    // A resharding has two capacities, which its own finding gives.
-    if (!member_at(result_, {"diagnosis", "sharding", name, "reshardings"}).empty())
-      return std::nullopt;
-    // A system that already fails has another limit, and no room to project.
-    for (const Json& workload : workloads_) {
-      if (number_at(workload, {"phases", phase, "availability"}) < 0.9) return std::nullopt;
-    }
-    const Json& busiest = member_at(result_, {"diagnosis", "busiest"});
-    if (number_at(busiest, {"utilisation"}) >
-        std::max(0.05, 1.1 * number_at(first, {"utilisation"}))) {
-      Finding finding = busiest_time(busiest);
-      finding.caveats = load_caveat(result_, busiest);
-      return finding;
-    }
-    // A projection from a nearly idle system says little.
-    if (!member_at(first, {"saturates_at"}).is_number() || first.at("utilisation") < 0.05) {
-      const std::string caveat = load_caveat(result_, Json());
-      if (caveat.empty()) return std::nullopt;
-      return Finding{fmt::format("Nothing is saturated at {}.{}", load, caveat), Tone::plain,
-                     "load"};
-    }
-    return Finding{fmt::format("Nothing is saturated at {}{}; {} ({}) would become the "
-                               "bottleneck at about {}/s{}.",
-                               at_peak ? "the peak of " : "", load, subject, use,
-                               wording::rounded(first.at("saturates_at").get<double>(), 2),
-                               no_cost_caveat(result_)) +
-                       load_caveat(result_, first),
-                   Tone::plain, "load", link ? "" : name};
-  }
-
-  Finding busiest_time(const Json& busiest) const {
-    const std::string when = fmt::format("from {:.5g} s to {:.5g} s", number_at(busiest, {"from"}),
-                                         number_at(busiest, {"until"}));
-    const std::string of =
-        busiest.at("resource") == "link" ? "" : busiest.at("of").get<std::string>();
-    if (busiest.at("saturated") == true) {
-      return {fmt::format("The bottleneck {} is {}.", when, qualified_limit_text(result_, busiest)),
-              Tone::bad, "load", of};
-    }
-    const double load = number_at(busiest, {"load"});
-    return {fmt::format("Nothing is saturated. The busiest, at {} requests/s {}, is {}; with that "
-                        "mix it would become the bottleneck at about {}/s{}.",
-                        wording::rounded(load), when, limit_text(busiest),
-                        wording::rounded(load / number_at(busiest, {"utilisation"}), 2),
-                        no_cost_caveat(result_)),
-            Tone::plain, "load", of};
   }
 
   std::optional<Finding> cost() const {
@@ -516,116 +287,9 @@ class RunFindings {
     return std::nullopt;
   }
 
-  static std::string percentiles(const Json& metrics) {
-    return fmt::format("{} at the median and {} at p99",
-                       wording::duration(number_at(metrics, {"latency", "p50"})),
-                       wording::duration(number_at(metrics, {"latency", "p99"})));
-  }
-
-  /// By p99 before any fault, the slowest first.
-  std::vector<Ranked> slowest_workloads() const {
-    auto all = ranking(workloads_, [](const Json& workload) {
-      return number_at(workload,
-                       {"phases", baseline_phase(workload.at("phases")), "latency", "p99"});
-    });
-    // A handful of requests has no percentiles.
-    const auto is_tiny = [&](const Ranked& workload) {
-      return number_at(workloads_, {workload.name, "phases", "all", "operations"}) < 10;
-    };
-    if (!std::ranges::all_of(all, is_tiny)) std::erase_if(all, is_tiny);
-    return all;
-  }
-
-  std::optional<Finding> latency() const {
-    const auto all = slowest_workloads();
-    if (all.empty()) return std::nullopt;
-    const auto metrics_of = [&](const Ranked& workload) -> const Json& {
-      const Json& phases = workloads_.at(workload.name).at("phases");
-      return phases.at(baseline_phase(phases));
-    };
-    const Json& metrics = metrics_of(all.front());
-    const Json& kinds = member_at(metrics, {"kinds"});
-    const auto medians = ranking(kinds, [](const Json& kind) {
-      return number_at(kind, {"latency", "p50"});
-    });
-    const auto regions = ranking(member_at(metrics, {"regions"}), [](const Json& region) {
-      return number_at(region, {"latency", "p50"});
-    });
-    std::string text = "latency is " + percentiles(metrics);
-    if (all.size() > 1 && all.front().value > 1.1 * all.back().value) {
-      text += fmt::format(" for {}; for {} it is {}", all.front().name, all.back().name,
-                          percentiles(metrics_of(all.back())));
-    } else if (regions.size() > 1 && regions.front().value > 2 * regions.back().value) {
-      const Json& by_region = metrics.at("regions");
-      text = fmt::format("latency is {} from {}, and {} from {}",
-                         percentiles(by_region.at(regions.front().name)), regions.front().name,
-                         percentiles(by_region.at(regions.back().name)), regions.back().name);
-    } else if (medians.size() > 1 && medians.front().value > 1.25 * medians.back().value) {
-      const std::string& slow = medians.front().name;
-      const std::string commonest =
-          ranking(kinds, [](const Json& kind) { return number_at(kind, {"operations"}); })
-              .front()
-              .name;
-      const bool is_majority =
-          2 * number_at(kinds, {commonest, "operations"}) > number_at(metrics, {"operations"});
-      const std::string& fast = is_majority && commonest != slow ? commonest : medians.back().name;
-      text = fmt::format("{} take {}, {} {}", wording::operations_of_kind(fast),
-                         percentiles(kinds.at(fast)), wording::operations_of_kind(slow),
-                         percentiles(kinds.at(slow)));
-    }
-    const std::string phase = baseline_phase(workloads_.at(all.front().name).at("phases"));
-    if (phase == "before") text = "without faults, " + text;
-    if (number_at(metrics, {"availability"}) < 0.99) text += " (of successful requests only)";
-    return Finding{wording::sentence(text) + wait_for_fsync(all.front().name, kinds), Tone::plain,
-                   "latency", all.front().name};
-  }
-
-  /// A sentence, if a slow sync at the workload's target is a good part of its writes' latency.
-  std::string wait_for_fsync(const std::string& workload, const Json& kinds) const {
-    const std::string target = string_at(workloads_, {workload, "target"});
-    const Json& slow = member_at(services_, {target, "slow_fsync"});
-    if (slow.is_null()) return "";
-    const double sync = number_at(slow, {"mean"});
-    const Json& writes = member_at(kinds, {"put", "latency"});
-    if (!(sync >= 0.1 * number_at(writes, {"p50"}) && number_at(writes, {"p99"}) >= sync))
-      return "";
-    const bool reads_too =
-        slow.at("blocks_reads") == true && number_at(kinds, {"get", "latency", "p99"}) >= sync;
-    return fmt::format(" {} for the fsyncs of {}, which take {} on average (disk.fsync).",
-                       reads_too ? "Both reads and writes wait" : "Writes wait", target,
-                       wording::duration(sync));
-  }
-
-  /// The largest part of the p99, where there is more than one service on the way or a queue.
-  std::optional<Finding> slowest_hop() const {
-    const auto all = slowest_workloads();
-    if (all.empty()) return std::nullopt;
-    const Json& workload = workloads_.at(all.front().name);
-    const Json& path = member_at(workload, {"latency_by_hop", "all", "p99"});
-    if (path.is_null() || path.at("hops").empty()) return std::nullopt;
-    std::vector<Ranked> parts{{"in the client's timeouts and backoff", path.at("client")}};
-    for (const Json& hop : path.at("hops")) {
-      const auto service = hop.at("service").get<std::string>();
-      parts.push_back({"queueing for " + service, hop.at("queue")});
-      if (path.at("hops").size() == 1) break;
-      parts.push_back({"on the network to " + service, hop.at("network")});
-      const std::string untraced = wording::listed(untraced_upstreams(result_, service));
-      parts.push_back({"in " + service + (untraced.empty() ? "" : " or waiting for " + untraced),
-                       hop.at("work")});
-    }
-    const Ranked largest = std::ranges::max(parts, {}, &Ranked::value);
-    const double share = largest.value / path.at("total").get<double>();
-    if (!(share >= 0.4)) return std::nullopt;
-    return Finding{fmt::format("A request at p99{} spends {} of its time ({}) {}.",
-                               for_workload(all.front().name), wording::whole_percent(share),
-                               wording::duration(largest.value), largest.name),
-                   Tone::plain, "latency-by-hop", all.front().name};
-  }
-
   const Json& result_;
   const Json& workloads_;
   const Json& services_;
-  const Json& steady_limit_;
   std::vector<const Json*> episodes_;  ///< but for those of staleness
   std::vector<const Json*> stale_;
 };
