@@ -9,6 +9,7 @@
 #include "sim/experiment/cap/verdict.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/batch.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline::cap {
 namespace {
@@ -20,10 +21,8 @@ struct PlannedRun {
 };
 
 bool orders_by_clock(const ServiceSettings& service) {
-  return service.model->parameters().find("write_versions") != nullptr &&
-         service.parameter("write_versions") == ParameterValue("clock") &&
-         service.model->parameters().find("versions") != nullptr &&
-         service.parameter("versions") == ParameterValue("last_writer_wins");
+  return is_set_to(service, "write_versions", "clock") &&
+         is_set_to(service, "versions", "last_writer_wins");
 }
 
 std::string setup_text(const TestedStore& store, const PartitionTiming& timing) {

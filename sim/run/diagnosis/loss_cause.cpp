@@ -6,6 +6,7 @@
 
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 namespace {
@@ -19,8 +20,7 @@ bool strikes(const Scenario& scenario, OwnerId service, const FaultSettings& fau
 /// Why a node of the service loses data in a crash; empty if none does.
 std::string why_it_forgets(const Scenario& scenario, OwnerId service) {
   const ServiceSettings& store = scenario.services[service];
-  const bool in_memory = store.model->parameters().find("durability") != nullptr &&
-                         store.parameter("durability") == ParameterValue(std::string("memory"));
+  const bool in_memory = is_set_to(store, "durability", "memory");
   std::string why = in_memory ? "nothing is kept on disk, not even a snapshot (durability)" : "";
   for (const FaultSettings& fault : scenario.faults) {
     const auto* crash = std::get_if<CrashFault>(&fault.fault);

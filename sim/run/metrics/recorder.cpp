@@ -12,6 +12,7 @@
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/sampling/anomalies.hpp"
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 namespace {
@@ -423,10 +424,7 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
   const std::unique_ptr<WriteLedger> ledger = std::move(write_ledgers_[service]);
   if (ledger == nullptr) return;
   const Service& of = *services_[service];
-  const ParameterList& list = of.settings().model->parameters();
-  const bool in_memory =
-      list.find("durability") != nullptr &&
-      list.read(of.settings().parameters.get(), "durability") == ParameterValue("memory");
+  const bool in_memory = is_set_to(of.settings(), "durability", "memory");
   bool has_crashed = false;
   for (std::size_t node = 0; node < of.size(); ++node) {
     has_crashed |= of.endpoint(node).since() > Time{};

@@ -14,6 +14,7 @@
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 namespace {
@@ -122,17 +123,13 @@ class ServiceAnalyst {
   Json slow_fsync(std::size_t index) const {
     constexpr double min_seconds = 0.002;
     const ServiceSettings& service = scenario_.services[index];
-    const auto is_set_to = [&](std::string_view name, const char* value) {
-      return service.model->parameters().find(name) != nullptr &&
-             service.parameter(name) == ParameterValue(std::string(value));
-    };
-    if (!is_set_to("durability", "fsync") || service.hosts.empty()) return nullptr;
+    if (!is_set_to(service, "durability", "fsync") || service.hosts.empty()) return nullptr;
     double mean = std::numeric_limits<double>::infinity();
     for (const HostId host : service.hosts) {
       mean = std::min(mean, scenario_.topology.hosts[index_of(host)].settings.disk.fsync.mean());
     }
     if (mean < min_seconds || std::isinf(mean)) return nullptr;
-    return {{"mean", mean}, {"blocks_reads", is_set_to("log_sync", "blocking")}};
+    return {{"mean", mean}, {"blocks_reads", is_set_to(service, "log_sync", "blocking")}};
   }
 
   /// In the order in which they first had a leader; none if the service stays within one region.

@@ -1,6 +1,9 @@
 // Finds a model's parameter by what the simulator does with it.
 #pragma once
 
+#include <string>
+#include <string_view>
+
 #include "sim/core/parameters.hpp"
 
 namespace faultline {
@@ -11,6 +14,14 @@ inline const ParameterInfo* find_role(const ParameterList& list, ParameterInfo::
     if (info.role == role) return &info;
   }
   return nullptr;
+}
+
+/// Whether the model of a service has the choice `name`, and its value is `choice`.
+template <class Settings>
+bool is_set_to(const Settings& service, std::string_view name, const char* choice) {
+  const ParameterList& list = service.model->parameters();
+  return list.find(name) != nullptr &&
+         list.read(service.parameters.get(), name) == ParameterValue(std::string(choice));
 }
 
 }  // namespace faultline
