@@ -3,18 +3,17 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/run/metrics/leader_changes.hpp"
+
 namespace faultline {
 
 Reigns::Reigns(const Run& run, OwnerId service) : run_(run), service_(service) {
   const Recorder& recorder = run.recorder();
   std::map<EndpointId, std::size_t> open;
   for (const NodeEvent& event : recorder.events()) {
-    const bool begins =
-        event.kind == EventKind::leader_elected || event.kind == EventKind::leader_appointed;
-    if (recorder.service_of(event.node) != service) continue;
-    if (!begins && event.kind != EventKind::leader_stepped_down) continue;
+    if (recorder.service_of(event.node) != service || !about_leaders(event.kind)) continue;
     if (const auto ended = open.extract(event.node)) reigns_[ended.mapped()].to = event.at;
-    if (!begins) continue;
+    if (!begins_to_lead(event.kind)) continue;
     open[event.node] = reigns_.size();
     reigns_.push_back({event.node, recorder.leaders(service).group_of(event.node), event.at});
   }

@@ -9,6 +9,7 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/model/key_layout.hpp"
 #include "sim/model/leader_events.hpp"
+#include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/sampling/anomalies.hpp"
 #include "sim/scenario/fault/timeline.hpp"
@@ -16,14 +17,6 @@
 
 namespace faultline {
 namespace {
-
-bool begins_to_lead(const EventKind& kind) {
-  return kind == EventKind::leader_elected || kind == EventKind::leader_appointed;
-}
-
-bool about_leaders(const EventKind& kind) {
-  return begins_to_lead(kind) || kind == EventKind::leader_stepped_down;
-}
 
 /// The start of the fault that has caused the loss, or else the time of the loss.
 Time time_of_cause(const LostWrite& lost, const std::vector<FaultSpan>& faults) {

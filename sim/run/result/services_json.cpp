@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "sim/check/consistency/convergence.hpp"
+#include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/result/monitor_json.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/usage_figures.hpp"
@@ -141,8 +142,7 @@ class ServiceAnalyst {
     const auto with_first = [&](HostId host) { return region_of(host) == region_of(hosts[0]); };
     if (std::ranges::all_of(hosts, with_first)) return regions;
     for (const NodeEvent& event : run_.recorder().events()) {
-      const bool leads =
-          event.kind == EventKind::leader_elected || event.kind == EventKind::leader_appointed;
+      const bool leads = begins_to_lead(event.kind);
       if (!leads || run_.recorder().service_of(event.node) != index) continue;
       const Json name = topology.regions[region_of(run_.world().endpoint(event.node).host())];
       if (std::find(regions.begin(), regions.end(), name) == regions.end()) regions.push_back(name);

@@ -6,6 +6,7 @@
 #include "sim/components/replication/entrusted.hpp"
 #include "sim/model/inspectable.hpp"
 #include "sim/model/key_layout.hpp"
+#include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/result/replica_views.hpp"
 
 namespace faultline {
@@ -115,7 +116,7 @@ void ReplayTracer::sample_owners() {
 void ReplayTracer::event(Time at, EndpointId node, const EventKind& kind, std::uint64_t number) {
   recorder_.event(at, node, kind, number);
   // A diagram shows the order of events, which the next sample would get wrong.
-  if (kind == EventKind::leader_elected || kind == EventKind::leader_appointed) {
+  if (begins_to_lead(kind)) {
     auto& conditions = conditions_[index_of(node)];
     if (conditions.empty()) return;
     const NodeCondition& last = conditions.back();
