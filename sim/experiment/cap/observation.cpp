@@ -12,18 +12,14 @@
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/result/result.hpp"
-#include "sim/run/sampling/anomalies.hpp"
 
 namespace faultline::cap {
 namespace {
 
 /// A client with a long timeout may sit out a failover.
 constexpr Duration max_wait = std::chrono::seconds(5);
-
-bool changes_data(OperationKind kind) {
-  return kind != OperationKind::get && kind != OperationKind::scan && kind != OperationKind::query;
-}
 
 /// The endpoints of applications that use the store, and whether they write to it.
 std::map<OperationKind, bool> endpoints_using(const RunHistory& history, std::uint32_t store) {
@@ -160,12 +156,7 @@ class StoreObservation {
   const Json& result() const { return analysis_.result; }
 
   bool is_of_store(const Operation& each) const {
-    const RunHistory& history = run_.history();
-    if (each.workload >= history.scenario_workloads())
-      return history.derived[each.workload - history.scenario_workloads()].store ==
-             store_.position();
-    return keeper_of(run_.scenario().services, target_of(run_.scenario(), each.workload)) ==
-           store_.position();
+    return keeper_of(run_.scenario(), run_.history(), each) == store_.position();
   }
 
   void add_anomaly(OperationId id, bool writes) {

@@ -10,7 +10,7 @@
 #include "sim/run/diagnosis/loss_cause.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/symptoms.hpp"
-#include "sim/run/sampling/anomalies.hpp"
+#include "sim/run/history_queries.hpp"
 
 namespace faultline {
 namespace {
@@ -76,10 +76,7 @@ std::map<OwnerId, std::vector<Operation>> stale_reads_by_keeper(const Evidence& 
   std::uint64_t seen = 0;
   for_each_read(evidence, workload, windows, [&](const Operation& read, bool stale) {
     if (!stale || seen++ % stride != 0) return;
-    const auto keeper =
-        read.workload == workload
-            ? keeper_of(scenario.services, target_of(scenario, workload))
-            : std::optional(history.derived[read.workload - history.scenario_workloads()].store);
+    const auto keeper = keeper_of(scenario, history, read);
     if (keeper) by_keeper[*keeper].push_back(read);
   });
   return by_keeper;

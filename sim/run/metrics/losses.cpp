@@ -8,8 +8,8 @@
 
 #include "sim/check/history/real_time.hpp"
 #include "sim/core/cold_sort.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/metrics/arrival_log.hpp"
-#include "sim/run/sampling/anomalies.hpp"
 
 namespace faultline {
 namespace {

@@ -9,9 +9,9 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/model/key_layout.hpp"
 #include "sim/model/leader_events.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/metrics/tally.hpp"
-#include "sim/run/sampling/anomalies.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 

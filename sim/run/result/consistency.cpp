@@ -9,6 +9,7 @@
 #include "sim/check/consistency/hierarchy.hpp"
 #include "sim/check/consistency/strong_eventual.hpp"
 #include "sim/check/isolation/isolation_checks.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/run/sampling/sample.hpp"

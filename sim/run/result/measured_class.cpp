@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/run/history_queries.hpp"
 #include "sim/run/metrics/pacelc.hpp"
 #include "sim/run/result/result.hpp"
 
@@ -24,10 +25,6 @@ bool during_partition(const Run& run, std::size_t phase) {
   });
 }
 
-bool writes(OperationKind kind) {
-  return kind != OperationKind::get && kind != OperationKind::scan && kind != OperationKind::query;
-}
-
 /// The least share of a region's operations during partitions that the service has done. A default
 /// that somebody in front of it made do with is no sign that data could be had.
 std::optional<double> worst_region_availability(const Run& run,
@@ -39,7 +36,7 @@ std::optional<double> worst_region_availability(const Run& run,
   std::map<std::uint32_t, std::pair<std::uint64_t, std::uint64_t>> regions;  // done, asked for
   for (const Operation& operation : run.history().operations) {
     if (operation.part || !contains(workloads, operation.workload)) continue;
-    if (of_writes && !writes(operation.kind)) continue;
+    if (of_writes && !changes_data(operation.kind)) continue;
     const auto phase = phase_at(run.phases(), operation.intended);
     if (!phase || !cut[*phase]) continue;
     auto& [done, all] = regions[operation.region];
@@ -98,7 +95,7 @@ Json measured_class(const Run& run, std::size_t service,
       if (!cut) {
         latencies.add(tallies[i].all.latencies);
         for (const auto& [kind, tally] : tallies[i].kinds) {
-          if (!writes(kind)) continue;
+          if (!changes_data(kind)) continue;
           of_writes.add(tally.latencies);
         }
         continue;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/core/flat_map.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/sampling/version_counter.hpp"
 
 namespace faultline {
@@ -247,13 +248,6 @@ Anomalies find_anomalies(const RunHistory& history, std::span<const std::uint16_
                          std::size_t max_suspects,
                          const std::function<void(const ReadStaleness&)>& on_stale) {
   return AnomalyFinder(history, workloads, max_suspects, on_stale).find();
-}
-
-std::vector<bool> workload_mask(const RunHistory& history,
-                                std::span<const std::uint16_t> workloads) {
-  std::vector<bool> member(history.workloads.size());
-  for (const std::uint16_t workload : workloads) member[workload] = true;
-  return member;
 }
 
 void append_to(History& copy, const RunHistory& history, const Operation& operation) {

@@ -30,24 +30,6 @@ Anomalies find_anomalies(const RunHistory& history, std::span<const std::uint16_
                          std::size_t max_suspects,
                          const std::function<void(const ReadStaleness&)>& on_stale);
 
-/// By index into the history's workloads: whether it is one of `workloads`.
-std::vector<bool> workload_mask(const RunHistory& history,
-                                std::span<const std::uint16_t> workloads);
-
-/// The only operation that can have written `value`; `nobody` for nil and for what is no id + 1.
-inline OperationId writer_of(const RunHistory& history, Value value) {
-  return value == nil || value > history.operations.size() ? nobody
-                                                           : static_cast<OperationId>(value - 1);
-}
-
-/// Calls `visit(value)` for every value that a read returned.
-template <typename Visitor>
-void for_each_returned(const RunHistory& history, const Operation& read, Visitor visit) {
-  visit(read.observed);
-  if (read.more_count == 0) return;
-  for (const Value value : history.siblings(read)) visit(value);
-}
-
 /// Copies an operation of `history`, with the values that it returned.
 void append_to(History& copy, const RunHistory& history, const Operation& operation);
 

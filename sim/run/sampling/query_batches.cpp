@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/core/flat_map.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/sampling/anomalies.hpp"
 
 namespace faultline {

@@ -12,6 +12,7 @@
 
 #include "sim/core/flat_map.hpp"
 #include "sim/core/random.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/scenario/settings/exact_operations.hpp"
 
 namespace faultline {

@@ -1,0 +1,50 @@
+// Look-ups in the history of a run.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "sim/check/consistency/versions.hpp"
+#include "sim/check/history/run_history.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace faultline {
+
+/// By index into the history's workloads: whether it is one of `workloads`.
+inline std::vector<bool> workload_mask(const RunHistory& history,
+                                       std::span<const std::uint16_t> workloads) {
+  std::vector<bool> member(history.workloads.size());
+  for (const std::uint16_t workload : workloads) member[workload] = true;
+  return member;
+}
+
+/// The only operation that can have written `value`; `nobody` for nil and for what is no id + 1.
+inline OperationId writer_of(const RunHistory& history, Value value) {
+  return value == nil || value > history.operations.size() ? nobody
+                                                           : static_cast<OperationId>(value - 1);
+}
+
+/// Calls `visit(value)` for every value that a read returned.
+template <typename Visitor>
+void for_each_returned(const RunHistory& history, const Operation& read, Visitor visit) {
+  visit(read.observed);
+  if (read.more_count == 0) return;
+  for (const Value value : history.siblings(read)) visit(value);
+}
+
+/// Whether an operation of this kind may change what is stored.
+inline bool changes_data(OperationKind kind) {
+  return kind != OperationKind::get && kind != OperationKind::scan && kind != OperationKind::query;
+}
+
+/// The service whose data an operation reads or writes, if any.
+inline std::optional<std::uint32_t> keeper_of(const Scenario& scenario, const RunHistory& history,
+                                              const Operation& operation) {
+  if (operation.workload >= history.scenario_workloads())
+    return history.derived[operation.workload - history.scenario_workloads()].store;
+  return keeper_of(scenario.services, target_of(scenario, operation.workload));
+}
+
+}  // namespace faultline
