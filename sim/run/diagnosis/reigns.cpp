@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/model/leader_events.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
 
 namespace faultline {
@@ -66,6 +67,15 @@ bool Reigns::overlap(TimeWindow time) const {
     }
   }
   return false;
+}
+
+bool failed_over(const Run& run, OwnerId service, TimeWindow time) {
+  return std::ranges::any_of(run.recorder().events(), [&](const NodeEvent& event) {
+    return event.kind == EventKind::leader_elected && event.kind.reason != &reasons::resumption &&
+           event.number > 1 && event.at >= time.from &&
+           event.at <= time.to + run.scenario().interval &&
+           run.recorder().service_of(event.node) == service;
+  });
 }
 
 }  // namespace faultline

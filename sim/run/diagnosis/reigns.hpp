@@ -33,4 +33,7 @@ class Reigns {
   std::vector<Reign> reigns_;  ///< ascending by start
 };
 
+/// Whether the service elected a leader, other than its first, in `time` or the interval after it.
+bool failed_over(const Run& run, OwnerId service, TimeWindow time);
+
 }  // namespace faultline

@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/model/leader_events.hpp"
+#include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/sharding_json.hpp"
@@ -100,8 +101,8 @@ class DiagnosisWriter {
           std::ranges::any_of(of.blockages, [&](const Blockage& each) {
             return each.service == service && each.example.obstacle.kind == &obstacles::dead_node;
           });
-      if (!is_dead_router &&
-          (std::ranges::none_of(of.changes, is_its) || !failed_over(service, of)))
+      if (!is_dead_router && (std::ranges::none_of(of.changes, is_its) ||
+                              !failed_over(run_, service, {of.from(), of.to()})))
         continue;
       const bool has_driver =
           !is_service(of.of) &&
@@ -155,16 +156,6 @@ class DiagnosisWriter {
            });
   }
 
-  /// Whether the service elected a leader in the episode, other than its first.
-  bool failed_over(OwnerId service, const Episode& of) const {
-    return std::ranges::any_of(run_.recorder().events(), [&](const NodeEvent& event) {
-      return event.kind == EventKind::leader_elected && event.kind.reason != &reasons::resumption &&
-             event.number > 1 && event.at >= of.from() &&
-             event.at <= of.to() + scenario_.interval &&
-             run_.recorder().service_of(event.node) == service;
-    });
-  }
-
   Json conflicts(const Conflicts& of) const {
     return {{"of", name(of.of)},
             {"affected", of.affected},
@@ -176,9 +167,9 @@ class DiagnosisWriter {
     if (!source.blames_replicas()) return "";
     const auto slows_disks = [&](const FaultSpan& each) {
       const auto* disk = std::get_if<DiskFault>(&scenario_.faults[each.fault].fault);
+      if (disk == nullptr || disk->factor >= 1) return false;
       const Json hit = services_hit(scenario_.faults[each.fault]);
-      return disk != nullptr && disk->factor < 1 &&
-             std::find(hit.begin(), hit.end(), store.name) != hit.end();
+      return std::find(hit.begin(), hit.end(), store.name) != hit.end();
     };
     if (!store.stale_because.empty() && !trigger.faults.empty() &&
         std::ranges::all_of(trigger.faults, slows_disks))
