@@ -77,6 +77,6 @@ function(faultline_family)
     file(GLOB cold CONFIGURE_DEPENDS ${arg_COLD})
   endif()
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_COLD_MODEL_SOURCES ${cold})
-  faultline_library(${family} MODELS SOURCES *.cpp */*.cpp EXCEPT ${cold}
+  faultline_library(${family} MODELS SOURCES *.cpp */*.cpp */*/*.cpp */*/*/*.cpp EXCEPT ${cold}
                     LINKS faultline_components faultline_model_setup ${arg_UNPARSED_ARGUMENTS})
 endfunction()

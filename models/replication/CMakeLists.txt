@@ -1,3 +1,3 @@
-faultline_family(COLD *rules.cpp */*rules.cpp chain_replication/parameters.cpp
+faultline_family(COLD *rules.cpp */*rules.cpp */systems/*rules.cpp chain_replication/parameters.cpp
                  epaxos/parameters.cpp gossip/parameters.cpp leader_follower/parameters.cpp
                  multi_paxos/parameters.cpp)

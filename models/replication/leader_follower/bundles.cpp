@@ -15,7 +15,7 @@ constexpr Duration longest_transfer = std::chrono::seconds(5);
 Task<Bundle> LeaderFollower::hand_out(FetchRows wanted) {
   co_await compute(parameters_.work);
   if (!leading()) co_return Bundle();
-  if (fenced() && !may_answer_at_once() && !co_await sure_to_lead()) co_return Bundle();
+  if (parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead()) co_return Bundle();
   const Bundle bundle = bundle_of(wanted, [this](Key key) { return disk().table.find(key); });
   if (const Index shown = disk().table.applied(); parameters_.read_uncommitted && commit_ < shown) {
     const bool stays = co_await commits_.until(context_.endpoint(), shown, call_timeout());
@@ -30,7 +30,8 @@ Task<Bundle> LeaderFollower::hand_out(FetchRows wanted) {
 Task<Outcome> LeaderFollower::take_in(Bundle bundle, Duration patience) {
   const Time over = context_.elapsed() + patience;
   co_await compute(parameters_.work);
-  if (fenced() && !may_answer_at_once() && !co_await sure_to_lead()) co_return Outcome::failed;
+  if (parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead())
+    co_return Outcome::failed;
   if (!leading() || context_.elapsed() >= over) co_return Outcome::failed;
   const Index index = append(*bundle.rows);
   if (commit_ >= index) co_return Outcome::ok;
@@ -51,7 +52,7 @@ Index LeaderFollower::append(const Rows& rows) {
     entry.key = row.key;
     entry.value = row.value;
     entry.size = row.size;
-    entry.stamp = next_stamp();
+    entry.stamp = replay_.next_stamp();
     disk().log.append(entry);
   }
   if (rows.unwritten > 0) {
@@ -69,7 +70,7 @@ Index LeaderFollower::append(const Rows& rows) {
     follower.bundle = last;
   }
   ship(last);
-  persist();
+  writer_->persist();
   trim_log();
   return last;
 }

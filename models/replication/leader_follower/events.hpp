@@ -9,14 +9,17 @@ inline constexpr Reason switchover{Reason::Role::change,
                                    "{node} took over as leader in a switchover"};
 inline constexpr EventKind elected_in_switchover = EventKind::leader_elected.with(switchover);
 
-inline constexpr EventKind standby_replaced{"synchronous standby lost", "", true};
-
-inline constexpr EventKind failover_blocked{"failover blocked", "", true};
-
-inline constexpr EventKind sync_source_timed_out{"sync source timed out", "", true};
-
 inline constexpr EventKind leader_resumed = EventKind::leader_elected.with(reasons::resumption);
 
-inline constexpr EventKind promotion_refused{"promotion refused", "", true};
+inline constexpr Reason empty_leader{
+    Reason::Role::change, "{node} wiped its replicas, since it restarted empty before a failover",
+    "durability", "\"write\""};
+inline constexpr EventKind resumed_empty =
+    EventKind{"leader resumed empty", "", true}.with(empty_leader);
+inline constexpr Reason no_acks{
+    Reason::Role::change, "{node} stopped waiting for its replicas, and went on asynchronously",
+    "ack_timeout"};
+inline constexpr EventKind acks_timed_out =
+    EventKind{"acknowledgements timed out", "", true}.with(no_acks);
 
 }  // namespace faultline::leader_follower

@@ -1,50 +1,37 @@
 // How a node comes to lead, and when it has to stop: its part in one of the ways of failing over.
 //
-//   election.cpp   failover: election   the nodes vote (MongoDB, ZooKeeper)
-//   lock.hpp       failover: external   the leader holds a lock in a store (Patroni)
-//   sentinel.cpp   failover: sentinel   monitors promote a replica (Redis Sentinel, Orchestrator)
-//   cluster.cpp    failover: cluster    the leaders of all shards vote (Redis Cluster)
-//
-// The base class is `failover: none`.
+// The base class is `failover: none`, and election.hpp has the textbook's election. A real system's
+// protocol is one more subclass, in a file of its own under systems/, which systems.cpp chooses.
+// That file declares its own messages too: one with `using Handler = Mine` goes to Mine::on().
 #pragma once
 
-#include <chrono>
-#include <memory>
-
-#include "models/replication/leader_follower/messages.hpp"
-#include "sim/model/obstacle.hpp"
+#include "models/replication/leader_follower/events.hpp"
+#include "models/replication/leader_follower/failover_context.hpp"
 
 namespace faultline::leader_follower {
 
-class LeaderFollower;
+inline constexpr ObstacleKind silent_standby{
+    "silent_replica", "commits waited for the synchronous standby {node}, which was {state}"};
 
-class FailoverProtocol {
+class FailoverProtocol : public FailoverContext {
  public:
-  explicit FailoverProtocol(LeaderFollower& node) : node_(node) {}
+  explicit FailoverProtocol(const FailoverContext& context) : FailoverContext(context) {}
   FailoverProtocol(const FailoverProtocol&) = delete;
   FailoverProtocol& operator=(const FailoverProtocol&) = delete;
   virtual ~FailoverProtocol() = default;
 
-  /// The node's process has started, for the first time or not.
-  virtual void started() {}
-  /// The node has restarted, and has forgotten what it promised.
-  virtual void restarted() {}
+  /// The node's process has started. After a restart it has forgotten what it promised.
+  virtual void started(bool /*first_boot*/) {}
   /// The node has started, and knows its term.
   virtual void join(bool first_boot);
   /// The node has a new leader, or none.
   virtual void watch_leader() {}
-  /// The leader's connection has closed.
-  virtual void disconnected() {}
   /// False while the node is still configured as a leader, though it is none, or while it is shut
   /// out for its stalled disk.
   virtual bool may_follow() const { return true; }
-
-  // Messages from the same protocol at other nodes.
   virtual Task<Vote> vote(EndpointId candidate, VoteRequest request);
-  virtual Vote confirm_leader(const FailsafeCheck& /*check*/) { return {}; }
-  virtual SentinelView view_of(Term /*term*/) const { return {}; }
-  virtual void answered(Term /*term*/) {}
-  virtual void gossip(EndpointId /*from*/, const ClusterGossip& /*message*/) {}
+  /// Why the node answers no request at all, if so.
+  const Obstacle& refusal() const { return refusal_; }
 
   // As leader.
   /// Null while it may go on.
@@ -63,16 +50,28 @@ class FailoverProtocol {
   virtual bool has_linked_replicas() const { return true; }
   /// A follower has announced its clean stop.
   virtual void follower_leaves() {}
+  virtual void stepped_down() {}
 
   // For obstacles (obstacles.cpp); see GroupMember.
   virtual Obstacle without_quorum(const Inquiry& inquiry) const;
   virtual Obstacle as_candidate(const Inquiry& inquiry) const;
+  /// The group's obstacle in this protocol's words.
+  virtual Obstacle reword(Obstacle found) const;
+  /// Why writes wait for `silent` in particular, while `reached` other followers answer.
+  virtual Obstacle missing_standby(const Inquiry& /*inquiry*/, EndpointId /*silent*/,
+                                   std::size_t /*reached*/) const {
+    return {};
+  }
   /// What keeps it from doing without a follower that does not acknowledge.
-  virtual Obstacle keeps_standby(const Inquiry& /*inquiry*/) const { return {}; }
+  virtual Obstacle delay_of_standby_change(const Inquiry& /*inquiry*/) const { return {}; }
   /// How many followers a write waits for.
   virtual std::size_t acks() const;
 
-  // A switchover (switchover.cpp).
+  // A switchover (switchover.hpp).
+  /// Whether it learns of a clean stop that no operator has announced.
+  virtual bool notices_shutdown() const { return true; }
+  /// Whether a leader that stops chooses its successor.
+  virtual bool has_switchover() const { return true; }
   virtual Task<bool> can_hand_over();
   /// Whether a leader that keeps running learns of it in time.
   virtual bool pauses_writes() const { return true; }
@@ -82,18 +81,11 @@ class FailoverProtocol {
   virtual void take_over(Term /*term*/) {}
 
  protected:
-  LeaderFollower& node_;
+  /// The protocol at another node; null if that is down. Only obstacles may look at it.
+  static const FailoverProtocol* peer(const Inquiry& inquiry, EndpointId node);
+  void report_empty_leader();
+
+  Obstacle refusal_;
 };
-
-/// The remedy of an Obstacle that waits for a lock. Patroni takes no ttl below 20 s.
-inline std::string_view shorter_ttl(Duration ttl) {
-  using std::chrono::seconds;
-  return ttl >= seconds(20) && ttl < seconds(40) ? "\"20s\"" : "x0.5";
-}
-
-std::unique_ptr<FailoverProtocol> make_election(LeaderFollower& node);
-std::unique_ptr<FailoverProtocol> make_lock(LeaderFollower& node);
-std::unique_ptr<FailoverProtocol> make_sentinel(LeaderFollower& node);
-std::unique_ptr<FailoverProtocol> make_cluster(LeaderFollower& node);
 
 }  // namespace faultline::leader_follower

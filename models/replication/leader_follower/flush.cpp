@@ -10,10 +10,10 @@ void LeaderFollower::flush_all() {
     if (!leading()) return;
     for (const Key key : disk().table.keys()) {
       disk().log.append(
-          {.term = term(), .key = key, .stamp = next_stamp(), .session = Entry::deletion});
+          {.term = term(), .key = key, .stamp = replay_.next_stamp(), .session = Entry::deletion});
     }
     ship(log().last());
-    persist();
+    writer_->persist();
     trim_log();
   });
 }

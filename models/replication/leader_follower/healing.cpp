@@ -26,11 +26,11 @@ Task<> LeaderFollower::send_snapshot(EndpointId to) {
     image->size += first_rows().unwritten_beside(image->table);
   }
   const Duration patience = call_timeout() + patience_to_send(image->size);
-  const Snapshot snapshot(reign_for(follower(to)), std::move(image));
+  const Snapshot snapshot(reign_for(followers_.at(to)), std::move(image));
   const auto installed = co_await call_while_alive<LeaderFollower>(
       context_.endpoint(), to, snapshot, patience, call_timeout());
   if (!leading() || this->term() != term) co_return;
-  Follower& receiver = follower(to);
+  Follower& receiver = followers_.at(to);
   receiver.in_snapshot = false;
   receiver.probing = true;
   if (!installed || installed->match == 0) co_return;  // the next refusal tries again
@@ -38,58 +38,61 @@ Task<> LeaderFollower::send_snapshot(EndpointId to) {
   receiver.match = std::max(receiver.match, installed->match);
   receiver.next = receiver.match + 1;
   advance_commit();
-  if (receiver.next <= shippable_) stream(receiver);
+  if (receiver.next <= followers_.shippable()) stream(receiver);
 }
 
 Task<Installed> LeaderFollower::on(EndpointId from, Snapshot snapshot) {
   if (!follow(from, snapshot.reign)) co_return Installed{term(), 0};
   const Image& image = *snapshot.image;
   const Index end = image.end.index;
-  if (end > verified_ || (end == verified_ && parted_) || lacks_first_rows()) {
+  if (end > link_.verified || (end == link_.verified && link_.parted) || lacks_first_rows()) {
     const Index common = log().common_with(image.epochs, end);
     if (stop_if_ahead(log().common_with(image.epochs, snapshot.reign.last))) {
       co_return Installed{term(), 0};
     }
     discard_beyond(common);
     if (common < end || log().last() > end) {
-      caught_up_ += end - common;
+      recovery_.count_entries(end - common);
       Table& table = disk().table;
-      for (const Change& change : available() ? table.merge(image) : table.replace(image)) {
-        announce(change);
+      for (const Change& change :
+           parameters_.available() ? table.merge(image) : table.replace(image)) {
+        replay_.announce(change);
       }
       for (const auto& [key, stored] : image.table) {
-        latest_stamp_ = std::max(latest_stamp_, stored.stamp.time);
+        replay_.observe(stored.stamp);
       }
       disk().log.restart(end, image.epochs);
-      ++truncations_;
-      persisted_ = std::min(persisted_, end);
+      writer_->truncate(end);
     }
-    early_.clear();
-    parted_ = false;
-    verified_ = end;
-    commit_ = leader_commit_ = end;
-    if (parameters_.apply_delay) apply_until(end);
+    link_.early.clear();
+    link_.parted = false;
+    link_.verified = end;
+    commit_ = end;
+    replay_.set_leader_commit(end);
+    if (parameters_.apply_delay) replay_.apply_until(end);
     session_reads_.reached(committed_end());
     const Term term = this->term();
-    const std::uint64_t truncations = truncations_;
+    const std::uint64_t truncations = writer_->truncations();
     co_await write_through(durable_, parameters_.durability, image.size);
-    if (term != this->term() || truncations != truncations_) co_return Installed{this->term(), 0};
+    if (term != this->term() || truncations != writer_->truncations())
+      co_return Installed{this->term(), 0};
     disk().has_first_rows = true;
-    persisted_ = std::max(persisted_, end);
-    apply_until(end);
-    note_caught_up();
+    writer_->mark_persisted(end);
+    replay_.apply_until(end);
+    recovery_.note_caught_up(link_.verified);
   }
-  co_return Installed{term(), std::min(persisted_, verified_)};
+  co_return Installed{term(), std::min(writer_->persisted(), link_.verified)};
 }
 
 /// Stops replicating, as `resync` says, from a leader that has lost its own committed entries.
 /// Their logs agree up to `common`. Returns whether it has stopped.
 bool LeaderFollower::stop_if_ahead(Index common) {
   ReplicationSource& source = disk().source;
-  if (leader_ != source.node || common >= std::min(source.commit, log().last())) return false;
+  if (leadership_.leader() != source.node || common >= std::min(source.commit, log().last()))
+    return false;
   if (parameters_.resync == Resync::unless_empty && common > 0) return false;
   source.stopped = true;
-  early_.clear();
+  link_.early.clear();
   emit(replication_stopped);
   return true;
 }
@@ -97,21 +100,11 @@ bool LeaderFollower::stop_if_ahead(Index common) {
 /// Ends the log where it parted from the leader's, even where it is already forgotten.
 void LeaderFollower::discard_beyond(Index common) {
   const Index kept = std::max(common, log().first() - 1);
-  if (available()) adopt_orphans(common);
+  if (parameters_.available()) adopt_orphans(common);
   if (log().last() > kept) truncate(kept);
 }
 
-/// A restarted node has all that its leader had when they met again.
-void LeaderFollower::note_caught_up() {
-  if (!catch_up_to_ || verified_ < *catch_up_to_) return;
-  emit(EventKind::caught_up, caught_up_);
-  catching_up_ = false;
-  catch_up_to_.reset();
-  learning_ = false;
-  disk().member.set(true);
-}
-
-// ---- catching up from a peer, without a leader (election.cpp) ----------------------------------
+// ---- catching up from a peer, without a leader (election.hpp) ----------------------------------
 
 Tail LeaderFollower::on(EndpointId, const FetchTail& fetch) {
   Tail tail;
@@ -129,7 +122,7 @@ void LeaderFollower::take_tail(const Tail& tail) {
   adopt(tail.end.term);
   if (log().last() > tail.common) truncate(tail.common);
   for (const Entry& entry : tail.entries) disk().log.append(entry);
-  persist();
+  writer_->persist();
 }
 
 // ---- two histories become one (on_partition: availability) --------------------------------------
@@ -156,10 +149,10 @@ Task<> LeaderFollower::hand_over_orphans() {
     if (leading()) {
       merge(disk().fork.get(), *values);
       taken = true;
-    } else if (leader_) {
+    } else if (leadership_.leader()) {
       const HandOver message(disk().fork.get(), values);
       const Duration patience = parameters_.timeout + time_to_send(message.bytes());
-      const auto answer = co_await call(*leader_, message, patience);
+      const auto answer = co_await call(*leadership_.leader(), message, patience);
       taken = answer && answer->taken;
     }
     if (taken) {
@@ -215,30 +208,37 @@ void LeaderFollower::merge(Index common, const std::vector<Orphan>& orphans) {
 /// form shares a node with those who answer here, so the term it learns is no older than its
 /// promises.
 Task<> LeaderFollower::recover() {
-  recovering_ = learning_ = true;
-  const std::size_t needed = voters_.size() - voters_.size() / 2;
+  recovery_.begin();
+  const std::size_t needed = group_.voters().size() - group_.voters().size() / 2;
   for (;;) {
-    auto answers = ask(peers_, Recall{});
-    const bool all = co_await answers.all(poll_timeout());
+    auto answers = ask(group_.peers(), Recall{});
+    const bool all = co_await answers.all(poll_timeout(context_, parameters_));
     Term newest = term();
     std::size_t knowing = 0;
     for (const auto& [node, recalled] : answers) {
       newest = std::max(newest, recalled.term);
-      if (recalled.knows && member(node).votes) ++knowing;
+      if (recalled.knows && group_.member(node).votes) ++knowing;
     }
-    disk().term.set(newest);
-    disk().voted_for.set(context_.number() + 1);  // not twice in a term, whoever had the vote
+    leadership_.recall_term(newest);
     // An only leader must not use a term again that it has forgotten: it waits for all its
     // followers.
-    if (!self_governed() || (fenced() ? knowing >= needed : all || elects())) break;
+    if (!parameters_.self_governed() ||
+        (parameters_.fenced() ? knowing >= needed : all || parameters_.elects()))
+      break;
     co_await sleep(parameters_.heartbeat);
   }
-  recovering_ = false;
-  if (!fenced() || !own_member().has_data) learning_ = false;
-  if (!own_member().has_data) disk().member.set(true);
+  recovery_.end(parameters_.fenced() && group_.own().has_data);
+  if (!group_.own().has_data) disk().member.set(true);
   failover_->join(false);
 }
 
-Recalled LeaderFollower::on(EndpointId, const Recall&) { return {term(), !recovering_}; }
+Task<> LeaderFollower::sync_and_join() {
+  recovery_.begin();
+  co_await writer_->sync_after_crash();
+  recovery_.end(false);
+  failover_->join(false);
+}
+
+Recalled LeaderFollower::on(EndpointId, const Recall&) { return {term(), !recovery_.recovering()}; }
 
 }  // namespace faultline::leader_follower

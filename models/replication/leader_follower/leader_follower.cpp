@@ -25,17 +25,7 @@ Token token_of(const Position& position) {
   return token;
 }
 
-constexpr Reason empty_leader{
-    Reason::Role::change, "{node} wiped its replicas, since it restarted empty before a failover",
-    "durability", "\"write\""};
-constexpr EventKind resumed_empty = EventKind{"leader resumed empty", "", true}.with(empty_leader);
-constexpr Reason no_acks{Reason::Role::change,
-                         "{node} stopped waiting for its replicas, and went on asynchronously",
-                         "ack_timeout"};
-constexpr EventKind acks_timed_out =
-    EventKind{"acknowledgements timed out", "", true}.with(no_acks);
-
-Task<Response> cluster_down() { co_return refused(Error::unavailable); }
+Task<Response> unavailable() { co_return refused(Error::unavailable); }
 Task<Response> no_data() { co_return refused(Error::not_leader); }
 
 /// Turns a read away to a node that the read preference puts first.
@@ -45,28 +35,7 @@ Task<Response> prefer(EndpointId node) {
   co_return refusal;
 }
 
-std::unique_ptr<FailoverProtocol> make_failover(Failover failover, LeaderFollower& node) {
-  switch (failover) {
-    case Failover::election:
-      return make_election(node);
-    case Failover::external:
-      return make_lock(node);
-    case Failover::sentinel:
-      return make_sentinel(node);
-    case Failover::cluster:
-      return make_cluster(node);
-    case Failover::none:
-      break;
-  }
-  return std::make_unique<FailoverProtocol>(node);
-}
 }  // namespace
-
-Figures LeaderFollower::figures(const Parameters& parameters) {
-  return figures_of_storage(parameters.storage) +
-         Figures({&resumed_empty, &acks_timed_out, &standby_replaced, &failover_blocked,
-                  &promotion_refused, &sync_source_timed_out, &replication_stopped});
-}
 
 std::vector<EndpointId> LeaderFollower::replica_nodes(const Parameters& parameters,
                                                       const ServiceView& service, Key) {
@@ -92,12 +61,7 @@ LeaderFollower::LeaderFollower(Context& context, const Parameters& parameters, D
     : LedNode(context),
       parameters_(parameters),
       durable_(durable),
-      storage_(make_storage(context, parameters.storage, durable.files)),
-      peers_(context.peers()) {
-  for (std::size_t number = 0; number < nodes().size(); ++number) {
-    if (members_[number].votes) voters_.push_back(nodes()[number]);
-  }
-  failover_ = make_failover(parameters.failover, *this);
+      storage_(make_storage(context, parameters.storage, durable.files)) {
   // Nothing to take back after a power loss where nothing outlives even a crash.
   if (parameters_.durability == Durability::memory) durable_.set_journaled(false);
 }
@@ -112,51 +76,44 @@ void LeaderFollower::start() {
   }
   for (const Key key : disk().table.keys()) {
     const Stored& stored = *disk().table.find(key);
-    latest_stamp_ = std::max(latest_stamp_, stored.stamp.time);
+    replay_.observe(stored.stamp);
     holds(key, stored.value);
   }
-  persisted_ = log().last();
-  progress_.start_at(disk().table.applied(), context_.elapsed());
+  writer_->mark_persisted(log().last());
+  replay_.progress().start_at(disk().table.applied(), context_.elapsed());
 
-  if (parameters_.durability == Durability::write) {
-    if (blocks_on_disk()) {
-      spawn(flush_every_second());
-    } else if (durable_.journaled()) {
-      spawn(flush_now_and_then(durable_));
-    }
+  if (parameters_.durability == Durability::write && !writer_->start_periodic_sync() &&
+      durable_.journaled()) {
+    spawn(flush_now_and_then(durable_));
   }
 
-  if (!elects()) leader_ = first_leader();
+  if (!parameters_.elects()) leadership_.set_leader(group_.first_leader());
   if (first_boot) {
     disk().member.set(true);
     disk().has_first_rows = true;
   }
-  catching_up_ = !first_boot && own_member().has_data;
-  failover_->started();
-  if (!first_boot) failover_->restarted();
+  if (!first_boot && group_.own().has_data) recovery_.begin_catch_up();
+  failover_->started(first_boot);
   if (!disk().member.get()) {
     spawn(recover());
   } else if (!first_boot && parameters_.durability == Durability::fsync &&
-             parameters_.log_sync == LogSync::before_shipping && own_member().has_data) {
+             writer_->waits().restart && group_.own().has_data) {
     spawn(sync_and_join());
   } else {
     failover_->join(first_boot);
   }
 }
 
-void LeaderFollower::report_empty_leader() {
-  if (!peers_.empty() && parameters_.resync == Resync::always) emit(resumed_empty);
-}
-
 ServerRole LeaderFollower::on(EndpointId, Hello) {
   ServerRole role{.term = term(), .quorum_silence = parameters_.election_timeout_min};
-  if (is_unresponsive()) return role;
+  if (writer_->is_unresponsive()) return role;
   if (leading()) {
     role.leader = self();
-    role.quorum_silence = now() - std::max(majority_contact(), reign_began_);
-  } else if (leader_ && hears_leader()) {
-    role.leader = *leader_;
-    role.quorum_silence = now() - last_heard_;
+    role.quorum_silence =
+        now() - std::max(followers_.majority_contact(), leadership_.reign_began());
+  } else if (leadership_.leader() && leadership_.hears_leader()) {
+    role.leader = *leadership_.leader();
+    role.quorum_silence = now() - leadership_.last_heard();
   }
   role.takes_writes = leading() || (parameters_.forward && role.leader != no_endpoint);
   if (*parameters_.read_from == ReadFrom::leader) {
@@ -165,9 +122,9 @@ ServerRole LeaderFollower::on(EndpointId, Hello) {
     role.takes_reads = *parameters_.read_from != ReadFrom::followers;
     role.last_resort = *parameters_.read_from == ReadFrom::prefer_followers;
   } else {
-    role.takes_reads = own_member().has_data && !learning_ &&
-                       (parameters_.serve_stale || (leader_ && is_synced()));
-    role.last_resort = !own_member().has_data || *parameters_.read_from == ReadFrom::prefer_leader;
+    role.takes_reads = group_.own().has_data && !recovery_.learning() &&
+                       (parameters_.serve_stale || (leadership_.leader() && is_synced()));
+    role.last_resort = !group_.own().has_data || *parameters_.read_from == ReadFrom::prefer_leader;
   }
   return role;
 }
@@ -175,18 +132,20 @@ ServerRole LeaderFollower::on(EndpointId, Hello) {
 // ---- requests -----------------------------------------------------------------------------------
 
 Task<Response> LeaderFollower::serve(Request request) {
-  if (refusal_) return cluster_down();
+  if (failover_->refusal()) return unavailable();
   if (request.reads() && *parameters_.read_from != ReadFrom::leader) {
-    if (!own_member().has_data && !parameters_.forward && !needs_leader(request)) {
+    if (!group_.own().has_data && !parameters_.forward && !needs_leader(request)) {
       // Clients learn to read elsewhere, and that a witness is not even a last resort.
-      return leader_ && !request.particulars().last_resort ? prefer(*leader_) : no_data();
+      return leadership_.leader() && !request.particulars().last_resort
+                 ? prefer(*leadership_.leader())
+                 : no_data();
     }
-    if (needs_leader(request) || !own_member().has_data) {
+    if (needs_leader(request) || !group_.own().has_data) {
       return leading() ? lead(request) : read_at_leader(request);
     }
-    if (*parameters_.read_from == ReadFrom::prefer_leader && !leading() && leader_ &&
-        hears_leader() && !request.particulars().last_resort) {
-      return parameters_.forward ? read_at_leader(request) : prefer(*leader_);
+    if (*parameters_.read_from == ReadFrom::prefer_leader && !leading() && leadership_.leader() &&
+        leadership_.hears_leader() && !request.particulars().last_resort) {
+      return parameters_.forward ? read_at_leader(request) : prefer(*leadership_.leader());
     }
     const bool forwards = leading() && passes_on(request);
     return forwards ? ask_follower(request)
@@ -210,13 +169,13 @@ Task<Response> LeaderFollower::read_at_leader(Request request) {
 }
 
 Task<Response> LeaderFollower::read_here(Request request) {
-  if (is_blocked()) co_await unblocked();
+  if (writer_->is_blocked()) co_await writer_->unblocked();
   if (storage_) co_await find_rows(request);
-  if (learning_) co_return refused(Error::unavailable);
+  if (recovery_.learning()) co_return refused(Error::unavailable);
   if (!parameters_.serve_stale && !leading() && !is_synced()) {
     co_return refused(Error::not_leader);
   }
-  if (keeps_sessions()) co_return co_await read_in_session(request);
+  if (parameters_.keeps_sessions()) co_return co_await read_in_session(request);
   Response response = read_table(request);
   if (sticky()) response.token = request.token;
   co_return response;
@@ -253,7 +212,7 @@ Task<bool> LeaderFollower::commits(Position position) {
 /// The session has seen this, and what it knew before. A sticky one keeps the time of its last
 /// write in place of an index, as a cookie does.
 void LeaderFollower::give_token(const Request& request, Position seen, Response& response) const {
-  if (keeps_sessions()) {
+  if (parameters_.keeps_sessions()) {
     response.token = token_of(std::max(position_in(request.token), seen));
   } else if (sticky()) {
     const auto time = static_cast<Index>(context_.elapsed().time_since_epoch().count());
@@ -263,7 +222,7 @@ void LeaderFollower::give_token(const Request& request, Position seen, Response&
 
 /// Clients that were redirected, or found this node by chance, then come here directly.
 void LeaderFollower::name_leader(const Request& request, Response& response) const {
-  if (parameters_.forward || peers_.empty()) return;
+  if (parameters_.forward || group_.peers().empty()) return;
   if (!request.reads() || *parameters_.read_from == ReadFrom::leader) response.leader = self();
 }
 
@@ -293,15 +252,15 @@ Task<Response> LeaderFollower::lead(Request request) {
 }
 
 Task<Response> LeaderFollower::process(Request request) {
-  if (request.reads() && is_blocked()) co_await unblocked();
+  if (request.reads() && writer_->is_blocked()) co_await writer_->unblocked();
   if (storage_ && request.reads()) co_await find_rows(request);
-  if (request.reads() && is_being_promoted()) co_await sleep(replay_due_ - context_.elapsed());
+  if (request.reads() && is_being_promoted()) co_await sleep(replay_.time_to_apply());
   if (!leading()) co_return refuse(request, Error::not_leader);
 
   // A leader that was deposed does not know it. Before it says anything on its own authority, it
   // has to make sure; a write that waits for a majority makes sure by that.
   const bool alone = request.reads() || *parameters_.replication == Replication::asynchronous;
-  if (alone && fenced() && !may_answer_at_once() && !co_await sure_to_lead()) {
+  if (alone && parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead()) {
     co_return refuse(request, Error::unavailable);
   }
   if (request.reads()) {
@@ -312,7 +271,8 @@ Task<Response> LeaderFollower::process(Request request) {
   }
 
   if (!leading()) co_return refuse(request, Error::not_leader);
-  if (draining_ || !has_enough_replicas()) co_return refuse(request, Error::unavailable);
+  if (switchover_.draining() || !has_enough_replicas())
+    co_return refuse(request, Error::unavailable);
   if (log().last() - commit_ >= most_pending) {
     Resource(context_.endpoint(), replication::uncommitted_log).refuse();
     co_return refuse(request, Error::overloaded);
@@ -321,7 +281,7 @@ Task<Response> LeaderFollower::process(Request request) {
   entry.key = request.key;
   entry.value = request.value;
   entry.size = request.size;
-  entry.stamp = next_stamp();
+  entry.stamp = replay_.next_stamp();
   entry.session = request.session;
   const auto held = [&] {
     const Stored* stored = disk().table.find(request.key);
@@ -342,7 +302,7 @@ Task<Response> LeaderFollower::process(Request request) {
     bool sure = true;
     if (commit_ < deciding) {
       sure = co_await commits_.until(context_.endpoint(), deciding, parameters_.timeout);
-    } else if (!alone && fenced() && !may_answer_at_once()) {
+    } else if (!alone && parameters_.fenced() && !may_answer_at_once()) {
       sure = co_await sure_to_lead();
     }
     co_return sure ? not_written(before) : refuse(request, Error::unavailable);
@@ -350,9 +310,9 @@ Task<Response> LeaderFollower::process(Request request) {
   entrusted_.take(request.value);
   const Index index = append(entry);
   const Position written{term(), index};
-  if (is_blocked()) {  // `timeout` is only for other nodes
-    co_await unblocked();
-    if (!leads(written.term)) co_return undecided(Error::indeterminate);
+  if (writer_->is_blocked()) {  // `timeout` is only for other nodes
+    co_await writer_->unblocked();
+    if (!leadership_.leads(written.term)) co_return undecided(Error::indeterminate);
   }
   bool committed = commit_ >= index;
   if (!committed && parameters_.ack_timeout) {
@@ -377,21 +337,12 @@ bool LeaderFollower::has_enough_replicas() const {
 }
 
 bool LeaderFollower::is_behind_session(const Request& read) const {
-  return keeps_sessions() && committed_end() < position_in(read.token);
+  return parameters_.keeps_sessions() && committed_end() < position_in(read.token);
 }
 
 std::size_t LeaderFollower::good_replicas() const {
   if (!failover_->has_linked_replicas()) return 0;
-  const Time since = now() - parameters_.min_replicas_max_lag;
-  const World& world = context_.endpoint().world();
-  const bool is_first = elected_at_ == Time{};  // its replicas were connected before the run
-  return static_cast<std::size_t>(std::ranges::count_if(followers_, [&](const Follower& each) {
-    const bool has_disconnected =
-        each.follows_another ||
-        (world.endpoint(each.node).refuses_connections() && world.connected(self(), each.node));
-    return each.has_data && !has_disconnected &&
-           std::max(each.contact, is_first ? Time{} : Time::min()) >= since;
-  }));
+  return followers_.good_replicas();
 }
 
 /// Waits for the commit, and after ack_timeout no longer for any follower.
@@ -399,8 +350,8 @@ Task<bool> LeaderFollower::is_acknowledged(Index index) {
   const Term written_in = term();
   const bool in_time =
       co_await commits_.until(context_.endpoint(), index, *parameters_.ack_timeout);
-  if (in_time || !leads(written_in)) co_return in_time;
-  if (persisted_ >= index && !std::exchange(acks_timed_out_, true)) emit(acks_timed_out);
+  if (in_time || !leadership_.leads(written_in)) co_return in_time;
+  if (writer_->persisted() >= index) followers_.stop_waiting();
   advance_commit();
   if (commit_ >= index) co_return true;
   co_return co_await commits_.until(context_.endpoint(), index, parameters_.timeout);
@@ -409,22 +360,24 @@ Task<bool> LeaderFollower::is_acknowledged(Index index) {
 Task<Response> LeaderFollower::ask_leader(Request request) {
   if (!parameters_.forward) {
     Response refusal = refuse(request, Error::not_leader);
-    if (refusal.error == Error::not_leader && leader_ && (hears_leader() || !elects())) {
-      refusal.body = Body::of(Redirect{*leader_});
+    if (refusal.error == Error::not_leader && leadership_.leader() &&
+        (leadership_.hears_leader() || !parameters_.elects())) {
+      refusal.body = Body::of(Redirect{*leadership_.leader()});
     }
     co_return refusal;
   }
   // Without elections the leader is known even when it cannot be reached; silence tells.
-  const bool silent = parameters_.failover != Failover::election && !hears_leader();
-  if (!leader_ || silent) {
-    co_return refuse(request, leader_ ? Error::unavailable : Error::not_leader);
+  const bool silent = parameters_.failover != Failover::election && !leadership_.hears_leader();
+  if (!leadership_.leader() || silent) {
+    co_return refuse(request, leadership_.leader() ? Error::unavailable : Error::not_leader);
   }
-  co_return co_await pass_on(request, *leader_, call_timeout());
+  co_return co_await pass_on(request, *leadership_.leader(), call_timeout());
 }
 
 bool LeaderFollower::serves_reads(const Follower& follower) const {
   const Duration silence = 2 * parameters_.heartbeat + 4 * context_.distance(follower.node);
-  return follower.has_data && now() <= std::max(follower.contact, reign_began_) + silence;
+  return follower.has_data &&
+         now() <= std::max(follower.contact, leadership_.reign_began()) + silence;
 }
 
 bool LeaderFollower::passes_on(const Request& read) const {
@@ -468,16 +421,9 @@ Task<> LeaderFollower::find_scattered(Response answer) {
   for (const FoundRow& row : *answer.rows) co_await storage_->read(row.key);
 }
 
-const AttributeIndex& LeaderFollower::attribute_index() const {
-  return attribute_index_.get([this](AttributeIndex& index) {
-    const Table& table = disk().table;
-    for (const Key key : table.keys()) index.holds(key, table.find(key)->value);
-  });
-}
-
 Response LeaderFollower::read_table(const Request& request) const {
   if (request.kind == OperationKind::query) {
-    return found(attribute_index().find(request),
+    return found(replay_.attribute_index().find(request),
                  [this](Key key) { return disk().table.find(key)->size; });
   }
   const Stored* stored = disk().table.find(request.key);
@@ -494,7 +440,8 @@ Response LeaderFollower::read_table(const Request& request) const {
 // ---- reads that see the latest write ------------------------------------------------------------
 
 bool LeaderFollower::shows_own_term() const {
-  return (parameters_.read_uncommitted ? disk().table.applied() : commit_) >= reign_start_;
+  return (parameters_.read_uncommitted ? disk().table.applied() : commit_) >=
+         leadership_.reign_start();
 }
 
 /// All that was acknowledged in earlier terms is here, and nobody else can lead yet.
@@ -509,13 +456,11 @@ Task<bool> LeaderFollower::sure_to_lead() {
   const Time asked = now();
   WaitingLine<Index>& shown = parameters_.read_uncommitted ? applications_ : commits_;
   if (!shows_own_term() &&
-      !co_await shown.until(context_.endpoint(), reign_start_, parameters_.timeout)) {
+      !co_await shown.until(context_.endpoint(), leadership_.reign_start(), parameters_.timeout)) {
     co_return false;
   }
   if (!leading()) co_return false;
-  // Where followers pull, the leader cannot ask them. MongoDB commits an empty entry instead.
-  if (parameters_.pull_replication && parameters_.lease == Duration::zero() &&
-      required_acks() >= members_.majority_acks()) {
+  if (feedback_->confirms_by_commit()) {
     const Index index = append(Entry{});
     if (commit_ >= index) co_return true;
     co_return co_await commits_.until(context_.endpoint(), index, parameters_.timeout);
@@ -523,26 +468,21 @@ Task<bool> LeaderFollower::sure_to_lead() {
   co_return co_await failover_->confirm(asked);
 }
 
-/// The leader's clock, but later than every stamp it has seen: a write that knew of another wins.
-Stamp LeaderFollower::next_stamp() {
-  latest_stamp_ = std::max(latest_stamp_ + 1, now().time_since_epoch().count());
-  return {latest_stamp_, context_.number()};
-}
-
 Gauges LeaderFollower::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
   if (const LeaderFollower* ahead =
-          leading() || !own_member().has_data ? nullptr : actual_leader(leader_)) {
+          leading() || !group_.own().has_data ? nullptr : actual_leader(leadership_.leader())) {
     const Index matching = log().common_with(ahead->log().epochs(), ahead->log().last());
-    gauges.replication_lag = progress_.lag_behind(ahead->progress_, matching, context_.elapsed());
+    gauges.replication_lag =
+        replay_.progress().lag_behind(ahead->replay_.progress(), matching, context_.elapsed());
   }
   if (storage_) storage_->show(gauges);
   return gauges;
 }
 
 InspectedReplica LeaderFollower::inspect() const {
-  return {.candidate = role_ == Role::candidate,
+  return {.candidate = leadership_.is_candidate(),
           .term = term(),
           .voted_for = disk().voted_for.get(),
           .commit = committed(),

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "models/replication/leader_follower/leader_follower.hpp"
+#include "models/replication/leader_follower/parameters.hpp"
+#include "sim/components/replication/majority.hpp"
 
 namespace faultline::leader_follower {
 
@@ -47,6 +48,20 @@ Members::Members(const Parameters& parameters, const ServiceView& service)
 
 std::size_t Members::count(bool Member::*property) const {
   return static_cast<std::size_t>(std::ranges::count(members_, true, property));
+}
+
+Group::Group(const Context& context, const Parameters& parameters)
+    : context_(context), members_(parameters, context.service()), peers_(context.peers()) {
+  for (std::size_t number = 0; number < context.nodes().size(); ++number) {
+    if (members_[number].votes) voters_.push_back(context.nodes()[number]);
+  }
+}
+
+Duration farthest_node(const Context& context) {
+  Duration farthest{0};
+  for (const EndpointId node : context.nodes())
+    farthest = std::max(farthest, context.distance(node));
+  return farthest;
 }
 
 }  // namespace faultline::leader_follower

@@ -43,4 +43,30 @@ class Members {
   std::size_t first_leader_ = 0;
 };
 
+/// The replica group as one of its nodes sees it.
+class Group {
+ public:
+  Group(const Context& context, const Parameters& parameters);
+  /// Who may lead can change during a run; who votes cannot.
+  void reconfigure(const Parameters& parameters) {
+    members_ = Members(parameters, context_.service());
+  }
+
+  const Members& members() const { return members_; }
+  const Member& member(EndpointId node) const { return members_[context_.number_of(node)]; }
+  const Member& own() const { return members_[context_.number()]; }
+  const std::vector<EndpointId>& peers() const { return peers_; }
+  const std::vector<EndpointId>& voters() const { return voters_; }
+  EndpointId first_leader() const { return context_.nodes()[members_.first_leader()]; }
+
+ private:
+  const Context& context_;
+  Members members_;
+  std::vector<EndpointId> peers_;
+  std::vector<EndpointId> voters_;
+};
+
+/// The longest one-way latency within the node's replica group.
+Duration farthest_node(const Context& context);
+
 }  // namespace faultline::leader_follower

@@ -51,7 +51,7 @@ struct Append {
   std::shared_ptr<const Batch> batch;  ///< when following up; else just `single`
 };
 
-/// Zab's COMMIT, or MongoDB's commit point: the log of this term's leader is committed up to here.
+/// The log of this term's leader is committed up to here.
 struct Commit {
   static constexpr std::string_view name = "commit";
   using Reply = void;
@@ -128,68 +128,7 @@ struct KeepAlive {
   static ConnectionState reset(bool /*received*/) { return {true}; }
 };
 
-/// The leader of `term` closes its connections, as it steps down.
-struct Disconnect {
-  static constexpr std::string_view name = "disconnect";
-  using Reply = void;
-  Term term = 0;
-};
-
-struct SentinelPing {
-  static constexpr std::string_view name = "sentinel ping";
-  using Reply = void;
-  Term term = 0;
-};
-struct SentinelPong {
-  static constexpr std::string_view name = "sentinel pong";
-  using Reply = void;
-  Term term = 0;
-};
-
-/// What a node and its sentinel say of the leader of a term, and of themselves.
-struct SentinelView {
-  static constexpr std::string_view name = "sentinel view";
-  Position end{};  ///< of its log
-  bool down = false;
-  bool vetoes = false;  ///< it is that leader, or with replicas_confirm still hears it
-  bool promotable = false;
-  Duration link_down{0};  ///< to the leader
-  bool process_dead = false;
-};
-struct SentinelPoll {
-  static constexpr std::string_view name = "sentinel poll";
-  using Reply = SentinelView;
-  static constexpr bool sees_resets = true;
-  /// A sentinel outlives the server beside it, and is taken to see what the asker sees.
-  static SentinelView reset(bool /*received*/) { return {.down = true, .process_dead = true}; }
-  Term term = 0;
-};
-
-/// Of a shard whose leader has changed, or is suspected.
-struct ShardReport {
-  EndpointId leader;
-  Term term;
-  bool suspected;
-};
-struct ClusterGossip {
-  static constexpr std::string_view name = "cluster gossip";
-  using Reply = void;
-  enum class Kind : std::uint8_t { ping, pong };
-  ClusterGossip(Kind what, EndpointId declared, Shared<std::vector<ShardReport>> known)
-      : kind(what), failed(declared), news(std::move(known)) {}
-  Kind kind;
-  EndpointId failed;  ///< a leader that the sender has just declared failed
-  Shared<std::vector<ShardReport>> news;
-};
-
-/// failsafe_mode: a leader that cannot reach the lock store asks for a promise not to replace it.
-struct FailsafeCheck {
-  static constexpr std::string_view name = "failsafe check";
-  using Reply = Vote;
-  Term term = 0;
-};
-
-/// The leader of `term` has stepped down for the receiver, or the sentinels have found it down.
+/// The leader of `term` has stepped down for the receiver, or monitors have found it down.
 struct TakeOver {
   static constexpr std::string_view name = "take over";
   using Reply = void;

@@ -20,15 +20,58 @@ Index LeaderFollower::append(Entry entry) {
   disk().log.append(entry);
   const Index index = log().last();
   ship(index);
-  persist();
+  writer_->persist();
   trim_log();
   return index;
+}
+
+/// The leader has written its log up to `index`.
+void LeaderFollower::ship(Index index) {
+  if (!writer_->may_ship(index)) {
+    awaiting_sync_.push_back(index);
+    return;
+  }
+  // Followers that wait for the commit lag only from then on.
+  if (!parameters_.keeps_sessions()) replay_.progress().advance(index, context_.elapsed());
+  if (parameters_.ship_delay) {
+    spawn(ship_later(index, ship_delays_.draw(context_, *parameters_.ship_delay)));
+  } else {
+    ship_now(index);
+  }
+}
+
+Task<> LeaderFollower::ship_later(Index index, Duration delay) {
+  const Term written_in = term();
+  co_await sleep(delay);
+  if (leading() && term() == written_in && index > followers_.shippable()) ship_now(index);
+}
+
+/// Sends the new entries to the followers that have been sent all before them.
+void LeaderFollower::ship_now(Index index) {
+  const Index before = followers_.shippable();
+  followers_.allow_shipping(index);
+  for (Follower& follower : followers_) {
+    if (follower.next > before && follower.next <= index) stream(follower);
+  }
+}
+
+void LeaderFollower::log_written() {
+  if (leading()) {
+    while (!awaiting_sync_.empty() && writer_->may_ship(awaiting_sync_.front())) {
+      ship(awaiting_sync_.front());
+      awaiting_sync_.pop_front();
+    }
+    advance_commit();
+  } else if (leadership_.leader()) {
+    replay_.replay(std::min(writer_->applicable(), link_.verified));
+    acknowledge(*leadership_.leader());
+  }
 }
 
 /// Sends the next entries: one while the follower keeps up, a batch when it is behind.
 void LeaderFollower::stream(Follower& follower) {
   if (follower.in_snapshot || !follower.has_data) return;
-  const Index last = shippable_;
+  const Index last = followers_.shippable();
   // A snapshot holds what was applied. What is not yet committed can only be sent as entries.
   const auto threshold = static_cast<Index>(parameters_.snapshot_threshold);
   if (!log().has(follower.next) || disk().table.applied() >= follower.next + threshold) {
@@ -61,7 +104,7 @@ Reign LeaderFollower::reign_for(const Follower& follower) const {
   reign.commit = commit_;
   reign.last = log().last();
   reign.sent = now();
-  if (available()) reign.standing = standing();
+  if (parameters_.available()) reign.standing = standing();
   return reign;
 }
 
@@ -69,19 +112,14 @@ void LeaderFollower::broadcast_heartbeat() {
   for (const Follower& follower : followers_) tell(follower.node, Heartbeat{reign_for(follower)});
 }
 
-LeaderFollower::Follower& LeaderFollower::follower(EndpointId node) {
-  const std::uint32_t number = context_.number_of(node);
-  return followers_[number < context_.number() ? number : number - 1];
-}
-
 void LeaderFollower::on(EndpointId from, const Followed& answer) {
   if (answer.term > term()) {
-    if (!elects()) {
+    if (!parameters_.elects()) {
       if (leading()) outbid(answer.term);  // our disk was lost; the followers remember our past
     } else if (leading() && !failover_->yields()) {
-      follower(from).follows_another = true;
+      followers_.at(from).follows_another = true;
       failover_->contradicted();
-    } else if (!available()) {
+    } else if (!parameters_.available()) {
       adopt(answer.term);
     } else if (leading() && answer.standing < standing()) {
       outbid(answer.term);
@@ -89,15 +127,8 @@ void LeaderFollower::on(EndpointId from, const Followed& answer) {
     return;
   }
   if (!leading() || answer.term < term() || answer.kind == Followed::Kind::follows_another) return;
-  Follower& sender = follower(from);
-  if (answer.sent > sender.contact + 5 * parameters_.heartbeat) {
-    // It was away: what was on its way to it is lost.
-    sender.patient_until = now();
-    sender.advanced = sender.match;
-    sender.missed = sender.next - 1;
-  }
-  sender.contact = std::max(sender.contact, answer.sent);
-  if (!confirmations_.empty()) confirmations_.reached(majority_contact());
+  Follower& sender = followers_.at(from);
+  followers_.hear(sender, answer.sent);
   if (!std::exchange(sender.leaving, answer.leaving) && answer.leaving) {
     failover_->follower_leaves();
   }
@@ -113,12 +144,10 @@ void LeaderFollower::on(EndpointId from, const Followed& answer) {
   }
   const bool progress = answer.match > sender.match;
   if (progress) {
-    sender.match = answer.match;
-    sender.next = std::max(sender.next, sender.match + 1);
-    if (acks_timed_out_) acks_timed_out_ = followers_in_step() < required_acks();
+    followers_.advance(sender, answer.match);
     advance_commit();
   }
-  const bool waits = sender.next <= shippable_ && sender.match + 1 == sender.next;
+  const bool waits = sender.next <= followers_.shippable() && sender.match + 1 == sender.next;
   const bool silent = answer.sent > sender.entries_sent && !lacks_bundle(sender);
   if (waits && (progress || silent)) stream(sender);
 }
@@ -142,72 +171,35 @@ void LeaderFollower::step_back(Follower& follower, const Followed& refusal) {
   follower.match = std::min(follower.match, agreed);
   follower.next = agreed + 1;
   follower.probing = true;
-  if (follower.next <= shippable_) stream(follower);
-}
-
-std::size_t LeaderFollower::required_acks() const {
-  std::size_t acks = 0;
-  switch (*parameters_.replication) {
-    case Replication::asynchronous:
-      return 0;
-    case Replication::semi_synchronous:
-      acks = static_cast<std::size_t>(*parameters_.acks);
-      if (flawed(Flaw::acknowledges_early)) --acks;  // the flaw: almost as many
-      break;
-    case Replication::synchronous:
-      acks = static_cast<std::size_t>(*parameters_.acks);
-      break;
-  }
-  // Availability: whoever cannot be reached is not waited for.
-  return available() ? std::min<std::size_t>(acks, standing().following - 1) : acks;
-}
-
-/// Those that answer, have what they had missed, and have been sent the whole log.
-std::size_t LeaderFollower::followers_in_step() const {
-  const Time since = recently();
-  return static_cast<std::size_t>(std::ranges::count_if(followers_, [&](const Follower& each) {
-    return each.waited_for && each.contact >= since && each.match >= each.missed &&
-           each.next > shippable_;
-  }));
-}
-
-/// Up to where so many of the followers that count have the log.
-Index LeaderFollower::acknowledged_by(std::size_t acks) const {
-  if (acks == 0 || acks_timed_out_) return log().last();
-  indexes_.clear();
-  for (const Follower& follower : followers_) {
-    if (follower.waited_for)
-      indexes_.push_back(std::min(follower.match, follower.counted.value_or(follower.match)));
-  }
-  return reached_by(acks, indexes_);
+  if (follower.next <= followers_.shippable()) stream(follower);
 }
 
 /// Up to where this node and enough followers have the log. With a sync in the background, one more
 /// follower can stand in for this node's disk.
 Index LeaderFollower::committable() const {
-  const Index with_leader = std::min(persisted_, failover_->acknowledged());
-  if (!syncs_in_background() || acks_timed_out_) return with_leader;
-  const std::size_t acks = required_acks() + 1;
+  const Index with_leader = std::min(writer_->persisted(), failover_->acknowledged());
+  if (writer_->waits().applying || followers_.acks_timed_out()) return with_leader;
+  const std::size_t acks = followers_.required_acks() + 1;
   const auto followers = std::ranges::count_if(followers_, &Follower::waited_for);
   return std::cmp_less(followers, acks) ? with_leader
-                                        : std::max(with_leader, acknowledged_by(acks));
+                                        : std::max(with_leader, followers_.acknowledged_by(acks));
 }
 
 /// An entry is committed, and its client told so, when enough nodes have it.
 void LeaderFollower::advance_commit() {
   // A new leader first applies what it had received as a follower.
-  if (!leading() || context_.elapsed() < replay_due_) return;
+  if (!leading() || replay_.has_backlog()) return;
   if (parameters_.read_uncommitted) {
-    apply_until(applicable());
-    applications_.reached(applicable());
+    replay_.apply_until(writer_->applicable());
+    applications_.reached(writer_->applicable());
   }
   const Index reached = committable();
-  if (reached <= commit_ || reached < reign_start_) return;
+  if (reached <= commit_ || reached < leadership_.reign_start()) return;
   commit_ = reached;
-  apply_until(commit_);
+  replay_.apply_until(commit_);
   commits_.reached(commit_);
   session_reads_.reached(committed_end());
-  if (!keeps_sessions()) return;  // only then do followers wait for it
+  if (!parameters_.keeps_sessions()) return;  // only then do followers wait for it
   for (const Follower& each : followers_) {
     if (each.has_data) tell(each.node, Commit{term(), commit_});
   }
@@ -217,44 +209,35 @@ void LeaderFollower::advance_commit() {
 
 /// Whether to follow the sender; if so, it is the leader now.
 bool LeaderFollower::follow(EndpointId from, const Reign& reign) {
-  if (recovering_ || disk().source.refuses(from) || !failover_->may_follow()) return false;
-  if (available() && leader_ != from && (leading() || hears_leader()) && !outranked_by(reign)) {
+  if (recovery_.recovering() || disk().source.refuses(from) || !failover_->may_follow())
+    return false;
+  if (parameters_.available() && leadership_.leader() != from &&
+      (leading() || leadership_.hears_leader()) && !outranked_by(reign)) {
     if (leading() && reign.term > term()) outbid(reign.term);
     refuse_to_follow(from);
     return false;
   }
   const bool past = reign.term < term() && !flawed(Flaw::unfenced);  // the flaw: follows it again
   if (past || (leading() && reign.term <= term())) {
-    if (leader_ != from) refuse_to_follow(from);
+    if (leadership_.leader() != from) refuse_to_follow(from);
     return false;
   }
   if (leading() && !failover_->yields()) return false;
   adopt(reign.term);
-  role_ = Role::follower;
-  durable_.was_leader = false;
-  if (leader_ != from || !hears_leader()) commit_at_join_ = reign.commit;
-  const Time heard = std::exchange(last_heard_, now());
-  if (leader_ != from) {
-    const EndpointId source = std::exchange(sync_source_, from);
-    if (parameters_.pull_replication && source != no_endpoint && source != from &&
-        reporting_ == Reporting::at_once && own_member().has_data) {
-      spawn(leave_sync_source(source, heard));
-    }
-    leader_ = from;
-    verified_ = 0;
-    leader_last_ = 0;
-    announced_commit_ = 0;
-    leader_sent_ = Time::min();
-    gap_after_.reset();
-    early_.clear();
-    parted_ = false;
+  if (!leadership_.hears_leader()) link_.commit_at_join = reign.commit;
+  const Time heard = leadership_.last_heard();
+  leadership_.hear_leader();
+  if (leadership_.leader() != from) {
+    feedback_->change_leader(from, heard);
+    leadership_.set_leader(from);
+    link_ = {.commit_at_join = reign.commit, .sent = Time::min()};
     failover_->watch_leader();
-    if (available() && !handing_over_ && disk().orphans.size() > 0) spawn(hand_over_orphans());
+    if (parameters_.available() && !handing_over_ && disk().orphans.size() > 0)
+      spawn(hand_over_orphans());
   }
-  leader_standing_ = reign.standing;
-  leader_last_ = std::max(leader_last_, reign.last);
-  leader_sent_ = std::max(leader_sent_, reign.sent);
-  if (catching_up_ && !catch_up_to_) catch_up_to_ = reign.last;
+  link_.standing = reign.standing;
+  link_.sent = std::max(link_.sent, reign.sent);
+  recovery_.meet_leader(reign.last);
   return true;
 }
 
@@ -274,21 +257,21 @@ bool LeaderFollower::fits(const Position& previous) const {
 }
 
 void LeaderFollower::on(EndpointId from, const Heartbeat& heartbeat) {
-  if (blocks_on_disk() && has_waited_for_disk(parameters_.heartbeat)) return;
+  if (writer_->waits().server && writer_->has_waited_for_disk(parameters_.heartbeat)) return;
   const Reign& reign = heartbeat.reign;
   if (!follow(from, reign)) return;
-  if (!own_member().has_data) {
+  if (!group_.own().has_data) {
     acknowledge(from);
   } else if (lacks_first_rows()) {
     refuse_entries(from, reign, Followed::Kind::needs_snapshot);
   } else if (fits(reign.previous)) {
-    gap_after_.reset();
+    link_.gap_after.reset();
     advance(reign.commit, reign.previous.index);
-    acknowledge(from, Reporting::by_heartbeat);
-  } else if (reign.previous.index <= log().last() || gap_after_ == log().last()) {
+    acknowledge(from, /*by_heartbeat=*/true);
+  } else if (reign.previous.index <= log().last() || link_.gap_after == log().last()) {
     refuse_entries(from, reign, Followed::Kind::lacks_previous);
   } else {
-    gap_after_ = log().last();  // the heartbeat may have overtaken entries: wait for one more
+    link_.gap_after = log().last();  // the heartbeat may have overtaken entries: wait for one more
     acknowledge(from);
   }
 }
@@ -300,8 +283,8 @@ void LeaderFollower::on(EndpointId from, const Append& append) {
     refuse_entries(from, reign, Followed::Kind::needs_snapshot);
     return;
   }
-  if (reign.previous.index > log().last() && verified_ > 0) {
-    if (early_.size() < most_early) early_.emplace(reign.previous.index, append);
+  if (reign.previous.index > log().last() && link_.verified > 0) {
+    if (link_.early.size() < most_early) link_.early.emplace(reign.previous.index, append);
     return;
   }
   if (!fits(reign.previous)) {
@@ -310,22 +293,22 @@ void LeaderFollower::on(EndpointId from, const Append& append) {
   }
   if (!place(append)) {
     if (disk().source.refuses(from)) return;
-    parted_ = true;
+    link_.parted = true;
     refuse_entries(from, reign, Followed::Kind::needs_snapshot);
     return;
   }
   take_early();
   trim_log();
-  if (persisted_ >= verified_) {
+  if (writer_->persisted() >= link_.verified) {
     acknowledge(from);
   } else {
-    persist();
+    writer_->persist();
   }
 }
 
 void LeaderFollower::on(EndpointId from, const Commit& commit) {
-  if (leader_ != from || commit.term != term()) return;
-  advance(commit.index, verified_);
+  if (leadership_.leader() != from || commit.term != term()) return;
+  advance(commit.index, link_.verified);
 }
 
 /// Puts the entries where they belong; what is there and differs is from a deposed leader. False if
@@ -341,16 +324,16 @@ bool LeaderFollower::place(const Append& append) {
       truncate(index - 1);
     }
     disk().log.append(entry);
-    ++caught_up_;
+    recovery_.count_entries(1);
   }
-  if (parameters_.durability == Durability::memory) persisted_ = log().last();
+  if (parameters_.durability == Durability::memory) writer_->mark_persisted(log().last());
   advance(append.reign.commit, index);
   return true;
 }
 
 void LeaderFollower::take_early() {
-  while (!early_.empty() && early_.begin()->first <= log().last()) {
-    const auto next = early_.extract(early_.begin());
+  while (!link_.early.empty() && link_.early.begin()->first <= log().last()) {
+    const auto next = link_.early.extract(link_.early.begin());
     if (fits(next.mapped().reign.previous)) place(next.mapped());
   }
 }
@@ -361,68 +344,60 @@ void LeaderFollower::refuse_entries(EndpointId from, const Reign& reign, Followe
   refusal.kind = kind;
   refusal.refused = reign.previous.index;
   refusal.hint = log().agreement_below(reign.previous);
-  refusal.sent = leader_sent_;
+  refusal.sent = link_.sent;
   tell(from, refusal);
 }
 
 /// This log equals the leader's up to `verified`: shows what it says.
 void LeaderFollower::advance(Index commit, Index verified) {
-  verified_ = std::max(verified_, verified);
-  announced_commit_ = std::max(announced_commit_, commit);
-  leader_commit_ = std::max(leader_commit_, std::min(announced_commit_, verified_));
-  if (parameters_.resync != Resync::always && verified_ == log().last())
-    disk().source = {*leader_, leader_commit_};
-  replay(std::min(applicable(), verified_));
-  note_caught_up();
+  link_.verified = std::max(link_.verified, verified);
+  link_.announced_commit = std::max(link_.announced_commit, commit);
+  replay_.set_leader_commit(
+      std::max(replay_.leader_commit(), std::min(link_.announced_commit, link_.verified)));
+  if (parameters_.resync != Resync::always && link_.verified == log().last())
+    disk().source = {*leadership_.leader(), replay_.leader_commit()};
+  replay_.replay(std::min(writer_->applicable(), link_.verified));
+  recovery_.note_caught_up(link_.verified);
 }
 
-void LeaderFollower::acknowledge(EndpointId leader, Reporting needed) {
+void LeaderFollower::replayed(Index committed) {
+  commit_ = std::max(commit_, committed);
+  session_reads_.reached(committed_end());
+}
+
+void LeaderFollower::acknowledge(EndpointId leader, bool by_heartbeat) {
   Followed answer;
   answer.term = term();
-  answer.leaving = stopping_;
-  answer.counts = reporting_ >= needed;
-  answer.match = std::min(persisted_, verified_);
-  answer.sent = leader_sent_;
+  answer.leaving = switchover_.stopping();
+  answer.counts = feedback_->counts(by_heartbeat);
+  answer.match = std::min(writer_->persisted(), link_.verified);
+  answer.sent = link_.sent;
   tell(leader, answer);
 }
 
 // ---- both ---------------------------------------------------------------------------------------
 
-void LeaderFollower::apply_until(Index index) {
-  Table& table = disk().table;
-  while (table.applied() < index) {
-    const Entry& entry = log().at(table.applied() + 1);
-    latest_stamp_ = std::max(latest_stamp_, entry.stamp.time);
-    announce(table.apply(entry));
-  }
-  progress_.advance(table.applied(), context_.elapsed());
-}
-
-void LeaderFollower::announce(const std::optional<Change>& change) {
-  if (!change) return;
-  holds(change->key, change->value);
-  attribute_index_.holds(change->key, change->value);
-}
-
 /// Takes entries beyond `kept` out of the log: the leader's log does not have them.
 void LeaderFollower::truncate(Index kept) {
   Table& table = disk().table;
-  if (available()) {
+  if (parameters_.available()) {
     adopt_orphans(kept);
     if (table.applied() > kept) table.rewind(kept);
   }
   for (Index index = log().last(); index > kept; --index) {
-    if (index <= table.applied()) announce(table.take_back(log().at(index)));
+    if (index <= table.applied()) replay_.announce(table.take_back(log().at(index)));
   }
   disk().log.truncate(kept);
-  ++truncations_;
-  persisted_ = std::min(persisted_, kept);
-  verified_ = std::min(verified_, kept);
+  writer_->truncate(kept);
+  link_.verified = std::min(link_.verified, kept);
   commit_ = std::min(commit_, kept);
-  leader_commit_ = std::min(leader_commit_, kept);
-  replaying_ = std::min(replaying_, kept);
-  replayable_ = std::min(replayable_, kept);
-  progress_.rewind(kept);
+  replay_.truncate(kept);
+}
+
+void LeaderFollower::discard_backlog() {
+  if (!replay_.has_backlog()) return;
+  truncate(disk().table.applied());
+  replay_.forget_backlog();
 }
 
 /// Forgets what followers that keep up do not need; now and then, not at every entry.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "models/replication/leader_follower/coordinator.hpp"
+#include "models/replication/leader_follower/systems/coordinator.hpp"
 #include "models/stores/object_store/monitor.hpp"
 #include "sim/components/rpc/together.hpp"
 

@@ -20,20 +20,33 @@
 #include <vector>
 
 #include "models/replication/leader_follower/leader_follower.hpp"
-#include "models/replication/leader_follower/lock_store.hpp"
+#include "models/replication/leader_follower/systems/coordinator.hpp"
+#include "models/replication/leader_follower/systems/patroni/lock_store.hpp"
 
 namespace faultline::leader_follower {
 
+inline constexpr EventKind standby_replaced{"synchronous standby lost", "", true};
+inline constexpr EventKind promotion_refused{"promotion refused", "", true};
+
+class Lock;
+
+/// failsafe_mode: a leader that cannot reach the lock store asks for a promise not to replace it.
+struct FailsafeCheck {
+  static constexpr std::string_view name = "failsafe check";
+  using Reply = Vote;
+  using Handler = Lock;
+  Term term = 0;
+};
+
 class Lock final : public FailoverProtocol {
  public:
-  explicit Lock(LeaderFollower& node);
-  void restarted() override;
-  void started() override;
+  explicit Lock(const FailoverContext& context);
+  void started(bool first_boot) override;
   void join(bool) override;
-  void watch_leader() override { node_.spawn(watch(++watch_)); }
+  void watch_leader() override { spawn(watch(++watch_)); }
 
   Task<Vote> vote(EndpointId candidate, VoteRequest request) override;
-  Vote confirm_leader(const FailsafeCheck& check) override;
+  Vote on(EndpointId, const FailsafeCheck& check);
   const EventKind* reason_to_step_down() override;
   bool lease_holds() const override;
   Index acknowledged() const override;
@@ -43,11 +56,13 @@ class Lock final : public FailoverProtocol {
   void take_over(Term term) override;
   Obstacle without_quorum(const Inquiry& inquiry) const override;
   Obstacle as_candidate(const Inquiry& inquiry) const override;
-  Obstacle keeps_standby(const Inquiry& inquiry) const override;
+  Obstacle reword(Obstacle found) const override;
+  Obstacle missing_standby(const Inquiry& inquiry, EndpointId silent,
+                           std::size_t reached) const override;
+  Obstacle delay_of_standby_change(const Inquiry& inquiry) const override;
   std::size_t acks() const override { return acks_; }
 
  private:
-  using Follower = LeaderFollower::Follower;
   using Leases = LibrarySettings::Leases;
   static constexpr Duration wal_sender_timeout = std::chrono::seconds(60);
   static constexpr Duration primary_start_timeout = std::chrono::seconds(300);
@@ -63,14 +78,17 @@ class Lock final : public FailoverProtocol {
 
   // Taking the lock (lock.cpp).
   Task<> watch(std::uint64_t watch);
-  bool is_own() const { return lock_.holder == node_.self() && !lock_.released; }
+  bool is_own() const { return lock_.holder == self() && !lock_.released; }
   bool is_free() const { return is_own() || context_.elapsed() >= expiry(); }
-  void promise_not_to_compete() { promised_until_ = node_.now() + *parameters_.ttl; }
+  void promise_not_to_compete() { promised_until_ = now() + *parameters_.ttl; }
   bool may_compete() const;
   Task<> compete();
   bool lags_too_far() const;
   Index shortest_promotable_log() const;
-  bool holds_own_writes() const { return node_.log().end().term == lock_.term; }
+  /// Whether that node is the holder, and its log has nothing of its own term any more.
+  bool has_lost_own_writes(EndpointId node, const Log& its_log) const {
+    return node == lock_.holder && its_log.end().term != lock_.term;
+  }
 
   bool has_every_write(const std::vector<EndpointId>& compared) const;
   void take_lock(const std::vector<EndpointId>& present);
@@ -78,7 +96,7 @@ class Lock final : public FailoverProtocol {
 
   // Keeping it (lock_renewal.cpp).
   void read_settings();
-  bool lease_has_ended() const { return node_.now() >= renewed_ + lease_; }
+  bool lease_has_ended() const { return now() >= renewed_ + lease_; }
 
   Task<> keep_lease(Term term, Duration pause);
   Task<> run_loop(Term term);
@@ -95,12 +113,10 @@ class Lock final : public FailoverProtocol {
   // Synchronous standbys (lock_standbys.cpp).
   std::vector<EndpointId> choose_standbys(const std::vector<EndpointId>& present,
                                           const std::vector<EndpointId>& current) const;
-  bool keeps_silent(const Follower& standby) const;
+  bool is_still_member(const Follower& standby) const;
   void record_standbys(Time asked);
 
-  const Parameters& parameters_ = node_.parameters_;
-  Context& context_ = node_.context_;
-  LeaderLock& lock_ = leader_lock(context_, node_.first_leader(), *parameters_.ttl);
+  LeaderLock& lock_ = leader_lock(context_, group.first_leader(), *parameters_.ttl);
   std::optional<LockStore> store_;  ///< none without an upstream
   std::uint64_t watch_ = 0;
   Term lagged_in_ = 0;

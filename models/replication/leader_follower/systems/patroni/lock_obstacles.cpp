@@ -1,7 +1,7 @@
 // Why a group with a leader lock has no primary, or one that cannot commit.
 #include <algorithm>
 
-#include "models/replication/leader_follower/lock.hpp"
+#include "models/replication/leader_follower/systems/patroni/lock.hpp"
 
 namespace faultline::leader_follower {
 namespace {
@@ -58,6 +58,29 @@ constexpr ObstacleKind may_lack_writes{
     ObstacleKind::Stage::refused};
 constexpr ObstacleKind promotion{"election", "{service} was promoting a standby",
                                  ObstacleKind::Stage::election};
+constexpr ObstacleKind keeps_lock{"leader_unreachable",
+                                  "{clients} could not reach the leader {node}, which remained "
+                                  "leader, as it could still renew its lock"};
+constexpr ObstacleKind beyond_lock_store{
+    "minority_side",
+    "{clients} were on the minority side of the lock store of {service}, with {have} of its {of} "
+    "members, and a majority is {need}"};
+constexpr ObstacleKind beyond_witness{
+    "minority_side",
+    "{clients} were on the side of {service} without the leader lock: they had {have} of its {of} "
+    "nodes, and the assumed witness was on the other side"};
+constexpr ObstacleKind lock_store_split{"no_majority",
+                                        "{service} had no primary: its lock store had no majority, "
+                                        "as no side had more than {have} of its {of} nodes"};
+constexpr ObstacleKind unlinked_standby{
+    "silent_replica",
+    "commits waited for the synchronous standby {node}, which was cut off from the primary"};
+
+/// The remedy of an Obstacle that waits for a lock. Patroni takes no ttl below 20 s.
+std::string_view shorter_ttl(Duration ttl) {
+  using std::chrono::seconds;
+  return ttl >= seconds(20) && ttl < seconds(40) ? "\"20s\"" : "x0.5";
+}
 
 bool is_transient(const ObstacleKind& kind) {
   return kind.stage >= ObstacleKind::Stage::detection || kind.name == obstacles::disk_stall.name;
@@ -66,16 +89,16 @@ bool is_transient(const ObstacleKind& kind) {
 }  // namespace
 
 Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
-  if (!store_) return without_coordinator(context_, node_.voters_);
+  if (!store_) return without_coordinator(context_, group.voters());
   Request write;
   write.kind = OperationKind::put;
-  Obstacle found = Inquiry{inquiry.world, write, node_.self()}.obstacle_among(
+  Obstacle found = Inquiry{inquiry.world, write, self()}.obstacle_among(
       context_.service().upstreams.front().nodes);
   // While the lock of a lost leader lasts, nobody needs a store that is only slow or electing.
-  const bool only_waits = !is_free() && !inquiry.reaches(node_.self(), lock_.holder);
+  const bool only_waits = !is_free() && !inquiry.reaches(self(), lock_.holder);
   if (!found || (only_waits && is_transient(*found.kind))) return {};
-  for (const EndpointId each : node_.peers_) {
-    if (!*parameters_.failsafe_mode || inquiry.reaches(node_.self(), each)) continue;
+  for (const EndpointId each : group.peers()) {
+    if (!*parameters_.failsafe_mode || inquiry.reaches(self(), each)) continue;
     const ObstacleKind* kind = found.need > 0 ? &failsafe_without_majority : &failsafe_failed;
     return {kind, "", "", each, found.have, found.of, found.need};
   }
@@ -88,37 +111,58 @@ Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
 
 Obstacle Lock::as_candidate(const Inquiry& inquiry) const {
   if (lock_.released) return {&obstacles::switchover, "switchover_time", "x0.5"};
-  if (is_free() && node_.now() < promised_until_) {
-    if (lock_.demoted) return {&promised, "failsafe_mode", "false", node_.self()};
-    return {&bound_by_failsafe, "ttl", shorter_ttl(*parameters_.ttl), node_.self()};
+  if (is_free() && now() < promised_until_) {
+    if (lock_.demoted) return {&promised, "failsafe_mode", "false", self()};
+    return {&bound_by_failsafe, "ttl", shorter_ttl(*parameters_.ttl), self()};
   }
   if (!may_compete() || (is_own() && lock_.demoted)) {
-    const bool is_near = lock_.demoted && inquiry.reaches(node_.self(), lock_.holder);
+    const bool is_near = lock_.demoted && inquiry.reaches(self(), lock_.holder);
     const ObstacleKind* waits =
         context_.elapsed() >= lock_.expires && !is_free() ? &lease_restarted : &lock_not_expired;
     return {is_near ? &holder_demoted : waits, "ttl", shorter_ttl(*parameters_.ttl), lock_.holder};
   }
-  std::vector<EndpointId> reached = node_.peers_;
+  std::vector<EndpointId> reached = group.peers();
   std::erase_if(reached, [&](EndpointId each) {
-    if (!node_.member(each).has_data || !inquiry.reaches(node_.self(), each)) return true;
-    const auto& other = static_cast<const LeaderFollower&>(*inquiry.world.endpoint(each).node());
-    return !other.has_its_log() || (each == lock_.holder && other.log().end().term != lock_.term);
+    if (!group.member(each).has_data || !inquiry.reaches(self(), each)) return true;
+    const FailoverProtocol& other = *peer(inquiry, each);
+    return !other.recovery.has_its_log() || has_lost_own_writes(each, other.log());
   });
-  if (!has_every_write(reached)) return {&may_lack_writes, "acks", "0", node_.self()};
+  if (!has_every_write(reached)) return {&may_lack_writes, "acks", "0", self()};
   for (const EndpointId each : reached) {
-    const auto& other = static_cast<const LeaderFollower&>(*inquiry.world.endpoint(each).node());
-    if (*parameters_.acks > 0 && !other.may_lead() && other.persisted_end() > node_.persisted_end())
+    const FailoverProtocol& other = *peer(inquiry, each);
+    if (*parameters_.acks > 0 && !other.replica.may_lead() &&
+        other.writer.persisted_end() > writer.persisted_end())
       return {&standby_barred, "promote_in", "", each};
   }
-  if (lags_too_far()) return {&lags_too_much, "maximum_lag_on_failover", "\"1TB\"", node_.self()};
+  if (lags_too_far()) return {&lags_too_much, "maximum_lag_on_failover", "\"1TB\"", self()};
   return {&promotion};
 }
 
-Obstacle Lock::keeps_standby(const Inquiry& inquiry) const {
-  const bool is_overdue = node_.now() > recorded_ + loop_wait_ + node_.poll_timeout();
+Obstacle Lock::reword(Obstacle found) const {
+  if (found.kind == &obstacles::leader_unreachable) found.kind = &keeps_lock;
+  if (found.kind == &obstacles::no_majority) found.kind = &lock_store_split;
+  if (found.kind == &obstacles::minority_side) found.kind = &beyond_lock_store;
+  if (found.kind == &beyond_lock_store && 2 * found.have == found.of) found.kind = &beyond_witness;
+  return found;
+}
+
+Obstacle Lock::missing_standby(const Inquiry& inquiry, EndpointId silent,
+                               std::size_t reached) const {
+  if (!parameters_.min_acks) return {};
+  const bool is_strict = std::cmp_less(reached, *parameters_.min_acks);
+  if (is_strict) return {&silent_standby, "min_acks", "0", silent};
+  const Endpoint& standby = inquiry.world.endpoint(silent);
+  if (standby.refuses_connections()) return {&silent_standby, "loop_wait", "x0.5", silent};
+  const bool has_key = inquiry.runs(silent) && !peer(inquiry, silent)->without_quorum(inquiry);
+  return has_key ? Obstacle{.kind = &unlinked_standby, .node = silent}
+                 : Obstacle{&silent_standby, "ttl", shorter_ttl(*parameters_.ttl), silent};
+}
+
+Obstacle Lock::delay_of_standby_change(const Inquiry& inquiry) const {
+  const bool is_overdue = now() > recorded_ + loop_wait_ + poll_timeout();
   if (!store_ || !parameters_.min_acks || !is_overdue) return {};
-  const auto others = std::ranges::count_if(node_.followers_, [&](const Follower& each) {
-    return each.has_data && inquiry.reaches(node_.self(), each.node);
+  const auto others = std::ranges::count_if(followers, [&](const Follower& each) {
+    return each.has_data && inquiry.reaches(self(), each.node);
   });
   return others >= *parameters_.min_acks ? Obstacle{&standby_not_recorded} : Obstacle{};
 }

@@ -1,4 +1,4 @@
-#include "models/replication/leader_follower/lock_store.hpp"
+#include "models/replication/leader_follower/systems/patroni/lock_store.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -84,7 +84,7 @@ void LockStore::leave(EndpointId member) {
 }
 
 /// A member without a leader holds the request until it has one.
-Task<bool> LockStore::keeps_alive(Duration timeout) {
+Task<bool> LockStore::renews_lease(Duration timeout) {
   if (session_) co_return session_->server().has_value();
   const Time deadline = context_.elapsed() + timeout;
   EndpointId member = members_[current_];
@@ -123,7 +123,7 @@ Task<bool> LockStore::commits_later(Value value) {
     co_await context_.sleep(leader_poll);
     if (latest_leader() != reign) co_return false;
   } while (is_pending());
-  co_return co_await keeps_alive(settings_.timeout);
+  co_return co_await renews_lease(settings_.timeout);
 }
 
 Task<bool> LockStore::commits(std::uint32_t number, Duration timeout) {

@@ -32,9 +32,6 @@ struct LeaderLock {
   bool demoted_needlessly = false;
 };
 
-/// The longest one-way latency within the node's replica group.
-Duration farthest_node(const Context& context);
-
 /// That of the node's replica group. Until `first_leader` takes it, it is reserved for `ttl`.
 LeaderLock& leader_lock(const Context& context, EndpointId first_leader, Duration ttl);
 

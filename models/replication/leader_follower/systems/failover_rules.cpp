@@ -1,4 +1,4 @@
-#include "models/replication/leader_follower/failover_rules.hpp"
+#include "models/replication/leader_follower/systems/failover_rules.hpp"
 
 #include <algorithm>
 #include <map>

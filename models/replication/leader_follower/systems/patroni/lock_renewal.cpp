@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "models/replication/leader_follower/lock.hpp"
+#include "models/replication/leader_follower/systems/patroni/lock.hpp"
 
 namespace faultline::leader_follower {
 
@@ -15,18 +15,18 @@ void Lock::read_settings() {
 }
 
 Task<> Lock::keep_lease(Term term, Duration pause) {
-  co_await node_.sleep(pause);
-  while (node_.leads(term)) {
+  co_await sleep(pause);
+  while (leadership.leads(term)) {
     const Time before = looped_;
     if (store_) {
       co_await run_loop(term);
     } else {
-      node_.spawn(run_loop(term));  // its pings are not retransmitted, so attempts overlap
+      spawn(run_loop(term));  // its pings are not retransmitted, so attempts overlap
     }
     const Duration retry = std::min({parameters_.heartbeat, store_timeout(), loop_wait_});
-    if (looped_ == before) co_await node_.sleep(retry);
+    if (looped_ == before) co_await sleep(retry);
     if (looped_ == before) continue;
-    co_await node_.sleep(std::max(looped_ + loop_wait_ - node_.now(), Duration::zero()));
+    co_await sleep(std::max(looped_ + loop_wait_ - now(), Duration::zero()));
   }
 }
 
@@ -34,21 +34,21 @@ Task<> Lock::keep_lease(Term term, Duration pause) {
 /// side of the others.
 Task<> Lock::run_loop(Term term) {
   const bool renewed = co_await renew();
-  if (renewed && has_leases()) node_.spawn(write_status_aside(term));
-  if (renewed || !failsafe_ || !node_.leads(term)) co_return;
-  const Time asked = node_.now();
-  auto answers = node_.ask(node_.peers_, FailsafeCheck{term});
-  const bool all = co_await answers.all(std::min(node_.poll_timeout(), store_timeout()));
-  if (!all || !node_.leads(term)) co_return;
+  if (renewed && has_leases()) spawn(write_status_aside(term));
+  if (renewed || !failsafe_ || !leadership.leads(term)) co_return;
+  const Time asked = now();
+  auto answers = ask(group.peers(), FailsafeCheck{term});
+  const bool all = co_await answers.all(std::min(poll_timeout(), store_timeout()));
+  if (!all || !leadership.leads(term)) co_return;
   renewed_ = std::max(renewed_, asked);
   looped_ = std::max(looped_, asked);
 }
 
 /// A session only has to be connected, since its pings renew the lock.
 Task<bool> Lock::renew() {
-  const Term term = node_.term();
-  if (node_.is_blocked()) co_await node_.unblocked();
-  const Time asked = node_.now();
+  const Term term = leadership.term();
+  if (writer.is_blocked()) co_await writer.unblocked();
+  const Time asked = now();
   const bool reaches = co_await reaches_store(store_timeout());
   if (!reaches || !still_holds(term)) co_return false;
   read_settings();
@@ -63,13 +63,13 @@ Task<bool> Lock::renew() {
 
 /// A leader that finds the lock taken steps down.
 bool Lock::still_holds(Term term) {
-  if (node_.leads(term) && lock_.term != term) node_.adopt(lock_.term);
-  return node_.leads(term);
+  if (leadership.leads(term) && lock_.term != term) replica.adopt(lock_.term);
+  return leadership.leads(term);
 }
 
 /// Its position in the log and its standbys. No renewal waits for that.
 Task<bool> Lock::write_status(Term term) {
-  const Time asked = node_.now();
+  const Time asked = now();
   const bool written = co_await writes_lock(store_timeout());
   if (!written || !still_holds(term)) co_return false;
   if (has_session()) touch_session(asked);
@@ -78,7 +78,7 @@ Task<bool> Lock::write_status(Term term) {
 }
 
 void Lock::record_status(Time asked) {
-  recorded_ = node_.now();
+  recorded_ = now();
   lock_.min_log = shortest_promotable_log();
   if (parameters_.min_acks) record_standbys(asked);
 }
@@ -86,37 +86,36 @@ void Lock::record_status(Time asked) {
 /// The store's leader has heard of the session at `heard`. While it is connected, a leader relies
 /// on the session for as long as that lasts.
 void Lock::touch_session(Time heard) {
-  lock_.expires =
-      std::max(lock_.expires, context_.elapsed() - (node_.now() - heard) + *parameters_.ttl);
-  renewed_ = std::max(renewed_, std::min(node_.now(), heard + *parameters_.ttl - lease_));
+  lock_.expires = std::max(lock_.expires, context_.elapsed() - (now() - heard) + *parameters_.ttl);
+  renewed_ = std::max(renewed_, std::min(now(), heard + *parameters_.ttl - lease_));
 }
 
 /// A leader that is disconnected retries for retry_timeout, from wherever its loop is.
 Task<> Lock::keep_session() {
   for (;;) {
     const std::optional<Duration> age = co_await store_->session().ping(*parameters_.loop_wait);
-    if (!node_.leading() || node_.is_blocked()) continue;
+    if (!leadership.leading() || writer.is_blocked()) continue;
     if (age) {
-      if (still_holds(node_.term())) touch_session(node_.now() - *age);
+      if (still_holds(leadership.term())) touch_session(now() - *age);
       continue;
     }
-    renewed_ = std::min(renewed_, node_.now() + *parameters_.retry_timeout - lease_);
-    if (failsafe_) node_.spawn(run_loop(node_.term()));
+    renewed_ = std::min(renewed_, now() + *parameters_.retry_timeout - lease_);
+    if (failsafe_) spawn(run_loop(leadership.term()));
   }
 }
 
 /// Patroni keeps the lock for a primary that recovers. It deletes it if that takes too long or
 /// the data is gone, except from the session of its former process.
 Task<> Lock::hold_while_starting() {
-  const bool has_data = node_.disk().member.get();
+  const bool has_data = disk().member.get();
   if (!has_data && has_session()) co_return;
   const Time deadline = context_.elapsed() + primary_start_timeout;
   const Term term = lock_.term;
   const auto is_due = [&] {
     return lock_.term == term && context_.elapsed() < expiry() &&
-           !(has_data && node_.has_its_log());
+           !(has_data && recovery.has_its_log());
   };
-  co_await node_.sleep(parameters_.heartbeat);
+  co_await sleep(parameters_.heartbeat);
   while (is_due()) {
     const bool deletes = !has_data || context_.elapsed() >= deadline;
     Task<bool> request = deletes ? writes_lock(store_timeout()) : reaches_store(store_timeout());
@@ -125,7 +124,7 @@ Task<> Lock::hold_while_starting() {
       lock_.deleted = deletes;
       lock_.expires = context_.elapsed() + (lock_.deleted ? Duration{} : *parameters_.ttl);
     }
-    co_await node_.sleep(reaches ? *parameters_.loop_wait : parameters_.heartbeat);
+    co_await sleep(reaches ? *parameters_.loop_wait : parameters_.heartbeat);
   }
 }
 

@@ -6,103 +6,114 @@
 //
 // A node refuses all requests (CLUSTERDOWN) while it reaches no majority of the leaders, and with
 // full_coverage while any shard has a failed one. Until then a leader that is cut off takes writes.
+#pragma once
+
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <memory>
 #include <utility>
 
 #include "models/replication/leader_follower/leader_follower.hpp"
+#include "models/replication/leader_follower/systems/monitor.hpp"
 #include "sim/model/key_layout.hpp"
 
 namespace faultline::leader_follower {
-namespace {
 
 using namespace std::chrono_literals;
 
-constexpr ObstacleKind too_few_leaders{"cluster_down",
-                                       "{have} of the cluster's {of} masters could be reached, and "
-                                       "it needs {need} to serve or to promote a replica"};
-constexpr ObstacleKind uncovered{
+inline constexpr ObstacleKind too_few_leaders{
+    "cluster_down",
+    "{have} of the cluster's {of} masters could be reached, and "
+    "it needs {need} to serve or to promote a replica"};
+inline constexpr ObstacleKind uncovered{
     "cluster_down", "the whole cluster refused requests while the slots of {node} were not served"};
-constexpr ObstacleKind rejoining{
+inline constexpr ObstacleKind rejoining{
     "cluster_down", "{node} had just rejoined, and waited to learn whether it had been replaced"};
-constexpr ObstacleKind not_failed_yet{"detection",
-                                      "the other masters had not yet declared {node} failed",
-                                      ObstacleKind::Stage::detection};
-constexpr ObstacleKind outdated{"no_candidate",
-                                "{node} had been without its master for too long to be promoted "
-                                "(cluster-replica-validity-factor)",
-                                ObstacleKind::Stage::refused};
+inline constexpr ObstacleKind not_failed_yet{"detection",
+                                             "the other masters had not yet declared {node} failed",
+                                             ObstacleKind::Stage::detection};
+inline constexpr ObstacleKind outdated{
+    "no_candidate",
+    "{node} had been without its master for too long to be promoted "
+    "(cluster-replica-validity-factor)",
+    ObstacleKind::Stage::refused};
 
-}  // namespace
+class Cluster;
+
+/// Of a shard whose leader has changed, or is suspected.
+struct ShardReport {
+  EndpointId leader;
+  Term term;
+  bool suspected;
+};
+struct ClusterGossip {
+  static constexpr std::string_view name = "cluster gossip";
+  using Reply = void;
+  using Handler = Cluster;
+  enum class Kind : std::uint8_t { ping, pong };
+  ClusterGossip(Kind what, EndpointId declared, Shared<std::vector<ShardReport>> known)
+      : kind(what), failed(declared), news(std::move(known)) {}
+  Kind kind;
+  EndpointId failed;  ///< a leader that the sender has just declared failed
+  Shared<std::vector<ShardReport>> news;
+};
+
+/// Asks another replica for the end of its log.
+struct OffsetPoll : SentinelPoll {
+  using Handler = Cluster;
+};
 
 class Cluster final : public FailoverProtocol {
  public:
-  explicit Cluster(LeaderFollower& node) : FailoverProtocol(node) {
-    for (const ServiceView& group : groups_) {  // a restarted node has this from its disk
-      const auto* known = static_cast<const LeaderLock*>(group.external_state.get());
-      shards_.push_back({known != nullptr ? known->holder
-                                          : group.nodes[Members(parameters_, group).first_leader()],
+  explicit Cluster(const FailoverContext& context) : FailoverProtocol(context) {
+    for (const ServiceView& replicas : groups_) {  // a restarted node has this from its disk
+      const auto* known = static_cast<const LeaderLock*>(replicas.external_state.get());
+      shards_.push_back({known != nullptr
+                             ? known->holder
+                             : replicas.nodes[Members(parameters_, replicas).first_leader()],
                          std::max<Term>(known != nullptr ? known->term : 0, 1), first_ping()});
     }
   }
 
   /// A leader that is back before a failover goes on leading, whatever it has lost.
   void join(bool first_boot) override {
-    if (config_.holder == node_.self()) {
+    if (config_.holder == self()) {
       promote(first_boot ? EventKind::leader_elected : leader_resumed);
-      if (!first_boot) serves_from_ = node_.now() + start_delay;
-      if (!first_boot && node_.restarts_empty()) node_.report_empty_leader();
+      if (!first_boot) serves_from_ = now() + start_delay;
+      if (!first_boot && parameters_.restarts_empty()) report_empty_leader();
     }
-    node_.spawn(monitor());
+    spawn(monitor());
   }
 
   void take_over(Term term) override {
-    if (term == config_.term && node_.has_its_log()) promote(elected_in_switchover);
+    if (term == config_.term && recovery.has_its_log()) promote(elected_in_switchover);
   }
 
-  SentinelView view_of(Term) const override { return {.end = node_.persisted_end()}; }
+  bool notices_shutdown() const override { return false; }
 
-  void gossip(EndpointId from, const ClusterGossip& message) override {
-    const std::uint32_t sender = shard_of(from);
-    for (const ShardReport& news : *message.news) learn(news);
-    if (shards_[sender].leader == from) {
-      shards_[sender].last_heard = node_.now();
-      if (message.kind == ClusterGossip::Kind::pong) note_pong(shards_[sender]);
-      std::erase_if(reports_, [&](const auto& report) { return report.first.second == sender; });
-      for (const ShardReport& news : *message.news) {
-        const std::uint32_t shard = shard_of(news.leader);
-        if (news.suspected && shards_[shard].leader == news.leader && has_slots(sender))
-          reports_[{shard, sender}] = node_.now();
-      }
-    }
-    if (message.failed != no_endpoint && message.failed != node_.self()) {
-      Shard& shard = shards_[shard_of(message.failed)];
-      if (shard.leader == message.failed) shard.failed_at = std::min(shard.failed_at, node_.now());
-    }
-    if (message.kind == ClusterGossip::Kind::ping)
-      node_.tell(from, own_gossip(ClusterGossip::Kind::pong));
+  SentinelView on(EndpointId, const OffsetPoll&) const { return {.end = writer.persisted_end()}; }
+
+  void on(EndpointId from, const ClusterGossip& message) {
+    writer.when_unblocked([this, from, message] { gossip(from, message); });
   }
 
   Task<Vote> vote(EndpointId candidate, VoteRequest request) override {
-    if (node_.is_blocked()) co_await node_.unblocked();
+    if (writer.is_blocked()) co_await writer.unblocked();
     Shard& shard = shards_[shard_of(candidate)];
-    const bool grants = node_.leading() && shard.failed_at != never && request.term > shard.term &&
-                        node_.now() >= shard.next_vote;
-    if (grants) shard.next_vote = node_.now() + 2 * timeout();
+    const bool grants = leadership.leading() && shard.failed_at != never &&
+                        request.term > shard.term && now() >= shard.next_vote;
+    if (grants) shard.next_vote = now() + 2 * timeout();
     co_return Vote{shard.term, grants};
   }
 
   Obstacle without_quorum(const Inquiry& inquiry) const override {
-    Obstacle found =
-        unless_majority(inquiry.count_reached(node_.self(), leaders()), voters_.size());
+    Obstacle found = unless_majority(inquiry.count_reached(self(), leaders()), voters_.size());
     if (found) found.kind = &too_few_leaders;
     return found;
   }
 
   Obstacle as_candidate(const Inquiry&) const override {
-    if (is_outdated()) return {.kind = &outdated, .node = node_.self()};
+    if (is_outdated()) return {.kind = &outdated, .node = self()};
     if (shards_[own_].failed_at != never) return {&obstacles::election};
     return {&not_failed_yet, "election_timeout_min", "x0.5", shards_[own_].leader};
   }
@@ -131,7 +142,7 @@ class Cluster final : public FailoverProtocol {
 
   std::uint32_t shard_of(EndpointId node) const {
     return static_cast<std::uint32_t>((index_of(node) - index_of(groups_.front().nodes.front())) /
-                                      node_.nodes().size());
+                                      nodes().size());
   }
 
   std::vector<EndpointId> leaders() const {
@@ -143,16 +154,16 @@ class Cluster final : public FailoverProtocol {
 
   /// Redis pings one other node a second, and any that it has not heard for half the timeout.
   Duration ping_period() const {
-    const auto others = std::ssize(groups_) * std::ssize(node_.nodes()) - 1;
+    const auto others = std::ssize(groups_) * std::ssize(nodes()) - 1;
     return std::min<Duration>(others * 1s, timeout() / 2);
   }
   Time first_ping() const {
-    return node_.now() + from_seconds(node_.random().uniform(0, seconds(ping_period())));
+    return now() + from_seconds(random().uniform(0, seconds(ping_period())));
   }
 
   bool suspects(const Shard& shard) const {
     return shard.failed_at != never ||
-           std::max(shard.unanswered_since, shard.last_heard) < node_.now() - timeout();
+           std::max(shard.unanswered_since, shard.last_heard) < now() - timeout();
   }
 
   ClusterGossip own_gossip(ClusterGossip::Kind kind, EndpointId failed = no_endpoint) const {
@@ -165,11 +176,32 @@ class Cluster final : public FailoverProtocol {
 
   void broadcast(EndpointId failed) {
     const ClusterGossip message = own_gossip(ClusterGossip::Kind::pong, failed);
-    for (const ServiceView& group : groups_) {
-      for (const EndpointId each : group.nodes) {
-        if (each != node_.self()) node_.tell(each, message);
+    for (const ServiceView& replicas : groups_) {
+      for (const EndpointId each : replicas.nodes) {
+        if (each != self()) tell(each, message);
       }
     }
+  }
+
+  void gossip(EndpointId from, const ClusterGossip& message) {
+    const std::uint32_t sender = shard_of(from);
+    for (const ShardReport& news : *message.news) learn(news);
+    if (shards_[sender].leader == from) {
+      shards_[sender].last_heard = now();
+      if (message.kind == ClusterGossip::Kind::pong) note_pong(shards_[sender]);
+      std::erase_if(reports_, [&](const auto& report) { return report.first.second == sender; });
+      for (const ShardReport& news : *message.news) {
+        const std::uint32_t shard = shard_of(news.leader);
+        if (news.suspected && shards_[shard].leader == news.leader && has_slots(sender))
+          reports_[{shard, sender}] = now();
+      }
+    }
+    if (message.failed != no_endpoint && message.failed != self()) {
+      Shard& shard = shards_[shard_of(message.failed)];
+      if (shard.leader == message.failed) shard.failed_at = std::min(shard.failed_at, now());
+    }
+    if (message.kind == ClusterGossip::Kind::ping)
+      tell(from, own_gossip(ClusterGossip::Kind::pong));
   }
 
   void learn(const ShardReport& news) {
@@ -181,48 +213,48 @@ class Cluster final : public FailoverProtocol {
       std::erase_if(reports_, [&](const auto& report) { return report.first.first == number; });
     }
     shard.term = news.term;
-    if (number == own_) node_.adopt(news.term);
+    if (number == own_) replica.adopt(news.term);
   }
 
   /// A failed leader that answers again first leaves its replicas time to replace it.
   void note_pong(Shard& shard) const {
     shard.unanswered_since = never;
-    shard.next_ping = node_.now() + ping_period();
-    if (shard.failed_at < node_.now() - 2 * timeout()) shard.failed_at = never;
+    shard.next_ping = now() + ping_period();
+    if (shard.failed_at < now() - 2 * timeout()) shard.failed_at = never;
   }
 
   Task<> monitor() {
     for (;;) {
       for (const std::uint32_t shard : voters_) {
-        if (shards_[shard].leader != node_.self()) watch(shard);
+        if (shards_[shard].leader != self()) watch(shard);
       }
-      node_.refusal_ = cluster_state();
-      if (shards_[own_].failed_at != never && node_.now() >= next_election_ && node_.may_lead() &&
-          node_.has_its_log() && !is_outdated()) {
-        next_election_ = node_.now() + 4 * timeout();
-        node_.spawn(stand_for_election(shards_[own_].term));
+      refusal_ = cluster_state();
+      if (shards_[own_].failed_at != never && now() >= next_election_ && replica.may_lead() &&
+          recovery.has_its_log() && !is_outdated()) {
+        next_election_ = now() + 4 * timeout();
+        spawn(stand_for_election(shards_[own_].term));
       }
-      co_await node_.sleep(tick);
-      if (node_.is_blocked()) co_await node_.unblocked();
+      co_await sleep(tick);
+      if (writer.is_blocked()) co_await writer.unblocked();
     }
   }
 
   void watch(std::uint32_t number) {
     Shard& shard = shards_[number];
-    const Time now = node_.now();
-    const World& world = node_.context_.endpoint().world();
-    const bool was_reset = world.endpoint(shard.leader).refuses_connections() &&
-                           world.connected(node_.self(), shard.leader);
+    const Time now = context_.now();
+    const World& world = context_.endpoint().world();
+    const bool was_reset =
+        world.endpoint(shard.leader).refuses_connections() && world.connected(self(), shard.leader);
     if (was_reset || now >= shard.next_ping) {
       shard.unanswered_since = std::min(shard.unanswered_since, now);
       shard.next_ping = now + (was_reset ? tick : parameters_.heartbeat);
-      if (!was_reset) node_.tell(shard.leader, own_gossip(ClusterGossip::Kind::ping));
+      if (!was_reset) tell(shard.leader, own_gossip(ClusterGossip::Kind::ping));
     }
     if (shard.failed_at != never || !suspects(shard)) return;
     const auto agreeing =
         std::count_if(reports_.lower_bound({number, 0}), reports_.lower_bound({number + 1, 0}),
                       [&](const auto& report) { return report.second > now - 2 * timeout(); });
-    const bool votes = node_.leading() && has_slots(own_);
+    const bool votes = leadership.leading() && has_slots(own_);
     if (std::cmp_less(agreeing + (votes ? 1 : 0), majority(voters_.size()))) return;
     shard.failed_at = now;
     broadcast(shard.leader);
@@ -233,7 +265,7 @@ class Cluster final : public FailoverProtocol {
     const auto reached =
         std::ranges::count(voters_, false, [&](auto shard) { return suspects(shards_[shard]); });
     if (Obstacle lacking = unless_majority(static_cast<std::size_t>(reached), voters_.size())) {
-      serves_from_ = node_.now() + std::clamp<Duration>(timeout(), 500ms, 5s);
+      serves_from_ = now() + std::clamp<Duration>(timeout(), 500ms, 5s);
       lacking.kind = &too_few_leaders;
       return lacking;
     }
@@ -242,27 +274,27 @@ class Cluster final : public FailoverProtocol {
     if (first.failed_at != never && *parameters_.full_coverage) {
       return {&uncovered, "full_coverage", "false", first.leader};
     }
-    const bool waits = node_.leading() && node_.now() < serves_from_;
-    return {.kind = waits ? &rejoining : nullptr, .node = node_.self()};
+    const bool waits = leadership.leading() && now() < serves_from_;
+    return {.kind = waits ? &rejoining : nullptr, .node = self()};
   }
 
   /// cluster-replica-validity-factor, plus the timeout and the 10 s between a master's pings.
   bool is_outdated() const {
-    return node_.last_heard_ < node_.now() - (validity_factor + 1) * timeout() - 10s;
+    return leadership.last_heard() < now() - (validity_factor + 1) * timeout() - 10s;
   }
 
   /// It waits a second longer for each replica that has more of the log.
   Task<> stand_for_election(Term term) {
-    std::vector<EndpointId> replicas = node_.peers_;
+    std::vector<EndpointId> replicas = group.peers();
     std::erase(replicas, shards_[own_].leader);
-    const auto logs = node_.ask(replicas, SentinelPoll{term});
-    co_await node_.sleep(from_seconds(seconds(election_delay) * node_.random().uniform(1, 2)));
+    const auto logs = ask(replicas, OffsetPoll{{term}});
+    co_await sleep(from_seconds(seconds(election_delay) * random().uniform(1, 2)));
     const auto is_ahead = [this](const auto& other) {
-      return other.reply.end > node_.persisted_end();
+      return other.reply.end > writer.persisted_end();
     };
-    co_await node_.sleep(std::count_if(logs.begin(), logs.end(), is_ahead) * 1s);
+    co_await sleep(std::count_if(logs.begin(), logs.end(), is_ahead) * 1s);
     const std::vector<EndpointId> voters = leaders();
-    auto votes = node_.ask(voters, VoteRequest{term + 1, node_.persisted_end()});
+    auto votes = ask(voters, VoteRequest{term + 1, writer.persisted_end()});
     co_await votes.until(majority(voters.size()), 2 * timeout());
     if (votes.accepted() >= majority(voters.size()) && shards_[own_].failed_at != never) {
       promote(EventKind::leader_elected);
@@ -270,33 +302,24 @@ class Cluster final : public FailoverProtocol {
   }
 
   void promote(const EventKind& election) {
-    config_ = {.term = config_.term + 1, .holder = node_.self()};
-    shards_[own_] = {node_.self(), config_.term, never};
+    config_ = {.term = config_.term + 1, .holder = self()};
+    shards_[own_] = {self(), config_.term, never};
     next_election_ = Time::min();
-    node_.adopt(config_.term);
-    node_.begin_reign(election);
+    replica.adopt(config_.term);
+    replica.begin_reign(election, nullptr);
     if (config_.term > 1) broadcast(no_endpoint);
   }
 
-  const Parameters& parameters_ = node_.parameters_;
-  const std::vector<ServiceView>& groups_ = *node_.context_.service().groups;
+  const std::vector<ServiceView>& groups_ = *context_.service().groups;
   /// The shards that have slots.
-  const std::vector<std::uint32_t>& voters_ = node_.context_.service().layout->owners;
-  const std::uint32_t own_ = shard_of(node_.self());
-  LeaderLock& config_ = leader_lock(node_.context_, node_.first_leader(), Duration::zero());
+  const std::vector<std::uint32_t>& voters_ = context_.service().layout->owners;
+  const std::uint32_t own_ = shard_of(self());
+  LeaderLock& config_ = leader_lock(context_, group.first_leader(), Duration::zero());
   std::vector<Shard> shards_;
   /// When a leader last reported its suspicion, by the suspected shard and the reporter's.
   std::map<std::pair<std::uint32_t, std::uint32_t>, Time> reports_;
   Time next_election_ = Time::min();
   Time serves_from_ = Time::min();
 };
-
-void LeaderFollower::on(EndpointId from, const ClusterGossip& message) {
-  when_unblocked([this, from, message] { failover_->gossip(from, message); });
-}
-
-std::unique_ptr<FailoverProtocol> make_cluster(LeaderFollower& node) {
-  return std::make_unique<Cluster>(node);
-}
 
 }  // namespace faultline::leader_follower

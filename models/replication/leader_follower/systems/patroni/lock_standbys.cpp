@@ -3,7 +3,7 @@
 #include <tuple>
 #include <utility>
 
-#include "models/replication/leader_follower/lock.hpp"
+#include "models/replication/leader_follower/systems/patroni/lock.hpp"
 #include "sim/core/cold_sort.hpp"
 
 namespace faultline::leader_follower {
@@ -12,14 +12,14 @@ namespace faultline::leader_follower {
 /// ones, then the nearest.
 std::vector<EndpointId> Lock::choose_standbys(const std::vector<EndpointId>& present,
                                               const std::vector<EndpointId>& current) const {
-  std::vector<EndpointId> standbys = node_.peers_;
-  std::erase_if(standbys, [this](EndpointId each) { return !node_.member(each).has_data; });
+  std::vector<EndpointId> standbys = group.peers();
+  std::erase_if(standbys, [this](EndpointId each) { return !group.member(each).has_data; });
   if (!parameters_.min_acks) return standbys;
   const auto is_present = [&](EndpointId each) { return std::ranges::count(present, each) > 0; };
   const auto count = std::clamp<std::int64_t>(std::ranges::count_if(standbys, is_present),
                                               *parameters_.min_acks, *parameters_.acks);
   cold_sort(standbys, {}, [&](EndpointId each) {
-    return std::tuple(!is_present(each), !node_.member(each).may_lead,
+    return std::tuple(!is_present(each), !group.member(each).may_lead,
                       std::ranges::count(current, each) == 0, context_.distance(each), each);
   });
   standbys.resize(static_cast<std::size_t>(count));
@@ -28,28 +28,28 @@ std::vector<EndpointId> Lock::choose_standbys(const std::vector<EndpointId>& pre
 
 /// Patroni keeps a standby while it has a replication connection and a member key in the store.
 /// A dead process loses the first at once, and a silent one after wal_sender_timeout.
-bool Lock::keeps_silent(const Follower& standby) const {
+bool Lock::is_still_member(const Follower& standby) const {
   const World& world = context_.endpoint().world();
   const Endpoint& other = world.endpoint(standby.node);
   const bool was_reset =
       other.refuses_connections() || (other.up() && other.since() > standby.contact);
-  if (was_reset && world.connected(node_.self(), standby.node)) return false;
+  if (was_reset && world.connected(self(), standby.node)) return false;
   const Request none;
-  const bool renews_key = other.up() && !other.paused() &&
-                          !static_cast<const LeaderFollower&>(*other.node())
-                               .without_quorum({world, none, node_.self()});
-  return node_.now() <
+  const bool renews_key =
+      other.up() && !other.paused() &&
+      !static_cast<const LeaderFollower&>(*other.node()).without_quorum({world, none, self()});
+  return now() <
          standby.contact + (renews_key ? wal_sender_timeout : *parameters_.ttl - loop_wait_ / 2);
 }
 
 /// Waits only for followers that answered when it `asked` the store, and have what was committed by
 /// the last renewal.
 void Lock::record_standbys(Time asked) {
-  const Time recently = node_.recently() - (node_.now() - asked);
+  const Time recently = followers.recently() - (now() - asked);
   std::vector<EndpointId> present;
   std::vector<EndpointId> current;
-  for (const Follower& each : node_.followers_) {
-    const bool is_there = each.contact >= recently || (each.waited_for && keeps_silent(each));
+  for (const Follower& each : followers) {
+    const bool is_there = each.contact >= recently || (each.waited_for && is_still_member(each));
     if (is_there && each.match >= commit_at_renewal_ && !each.leaving) {
       present.push_back(each.node);
     }
@@ -57,22 +57,22 @@ void Lock::record_standbys(Time asked) {
   }
   const std::vector<EndpointId> standbys = choose_standbys(present, current);
   lock_.standbys.clear();
-  for (Follower& each : node_.followers_) {
+  for (Follower& each : followers) {
     const bool is_standby = std::ranges::count(standbys, each.node) > 0;
     if (std::exchange(each.waited_for, is_standby) && !is_standby && !each.leaving &&
         std::ranges::count(present, each.node) == 0) {
-      node_.emit(standby_replaced);
+      emit(standby_replaced);
     }
     // Strict mode waits for any standby while none is there, and records none.
     if (is_standby && std::ranges::count(present, each.node) > 0 &&
-        each.match >= std::max(node_.commit_, node_.reign_start_)) {
+        each.match >= std::max(replica.committed(), leadership.reign_start())) {
       lock_.standbys.push_back(each.node);
     }
   }
   acks_ = standbys.size();
   lock_.acks = lock_.standbys.size();
-  commit_at_renewal_ = node_.commit_;
-  node_.advance_commit();
+  commit_at_renewal_ = replica.committed();
+  replica.advance_commit();
 }
 
 }  // namespace faultline::leader_follower

@@ -1,4 +1,4 @@
-#include "models/replication/leader_follower/coordinator.hpp"
+#include "models/replication/leader_follower/systems/coordinator.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "models/replication/leader_follower/members.hpp"
 #include "sim/components/replication/leader_group.hpp"
 #include "sim/core/pool_containers.hpp"
 
@@ -89,13 +90,6 @@ Weights tie_breakers(const World& world, std::span<const EndpointId> nodes) {
 }
 
 }  // namespace
-
-Duration farthest_node(const Context& context) {
-  Duration farthest{0};
-  for (const EndpointId node : context.nodes())
-    farthest = std::max(farthest, context.distance(node));
-  return farthest;
-}
 
 LeaderLock& leader_lock(const Context& context, EndpointId first_leader, Duration ttl) {
   std::shared_ptr<void>& state = context.service().external_state;

@@ -1,4 +1,4 @@
-#include "models/replication/leader_follower/store_session.hpp"
+#include "models/replication/leader_follower/systems/patroni/store_session.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "models/replication/leader_follower/store_session.hpp"
+#include "models/replication/leader_follower/systems/patroni/store_session.hpp"
 #include "sim/components/rpc/caller.hpp"
 
 namespace faultline::leader_follower {
@@ -23,7 +23,7 @@ class LockStore {
   Task<bool> commits(std::uint32_t number, Duration timeout);
   LibrarySettings::Leases leases() const { return leases_; }
   /// Whether the store would renew a lease or session now. Precondition: it has one or the other.
-  Task<bool> keeps_alive(Duration timeout);
+  Task<bool> renews_lease(Duration timeout);
   /// Precondition: the store has sessions. The owner has to ping.
   StoreSession& session() { return *session_; }
   /// When the store's leader was elected, which restarts all leases; the start of the run if it has

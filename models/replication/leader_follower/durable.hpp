@@ -1,0 +1,51 @@
+// What outlives the process of a node.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "models/replication/leader_follower/messages.hpp"
+#include "sim/components/replication/store_interfaces.hpp"
+#include "sim/components/storage/host/storage.hpp"
+
+namespace faultline::leader_follower {
+
+/// The leader whose log a follower has copied last. Not kept with Resync::always.
+struct ReplicationSource {
+  EndpointId node = no_endpoint;
+  Index commit = 0;      ///< of the copied entries, that leader had committed these
+  bool stopped = false;  ///< it has lost some of them, and is not followed any more
+
+  bool refuses(EndpointId leader) const { return stopped && node == leader; }
+};
+
+struct Durable final : DurableState, LogsWrites {
+  std::vector<Value> unapplied_writes() const override;
+
+  /// What the disk holds; replaced as a whole when it is to be empty.
+  struct Disk {
+    explicit Disk(DurableState& owner)
+        : term(owner),
+          voted_for(owner),
+          member(owner),
+          log(owner),
+          table(owner),
+          orphans(owner),
+          fork(owner) {}
+    DurableCell<Term> term;
+    DurableCell<std::uint32_t> voted_for;  ///< node number + 1 in this term; 0 nobody
+    DurableCell<bool> member;              ///< false on an empty disk
+    bool has_first_rows = false;           ///< what was there before the run; in no log
+    ReplicationSource source;
+    Log log;
+    Table table;
+    DurableMap<Key, Orphan> orphans;  ///< values yet to be handed to the leader that stays
+    DurableCell<Index> fork;          ///< where their log parted from its
+  };
+  std::unique_ptr<Disk> disk = std::make_unique<Disk>(*this);
+  bool host_survived = false;        ///< the last crash, and so did any monitor on it
+  bool was_leader = false;           ///< and its configuration file still says so
+  std::unique_ptr<DataFiles> files;  ///< the table's
+};
+
+}  // namespace faultline::leader_follower

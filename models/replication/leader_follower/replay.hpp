@@ -1,0 +1,68 @@
+// Applies the log to the table: at the leader at once, at a follower after its apply_delay.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+
+#include "models/replication/leader_follower/part.hpp"
+#include "sim/components/replication/attribute_index.hpp"
+#include "sim/model/log_progress.hpp"
+
+namespace faultline::leader_follower {
+
+/// Random delays in which no entry overtakes the one before it.
+struct OrderedDelays {
+  Duration draw(Context& context, const Distribution& delay) {
+    due = std::max(due, context.elapsed() + delay.sample_duration(context.random()));
+    return due - context.elapsed();
+  }
+  Time due{};  ///< of the last entry, in simulated time
+};
+
+class Replay : Part {
+ public:
+  struct Listener {
+    virtual ~Listener() = default;
+    /// The table has the log up to this committed entry.
+    virtual void replayed(Index committed) = 0;
+    virtual void advance_commit() = 0;
+  };
+  Replay(const Part& part, Listener& listener) : Part(part), listener_(listener) {}
+
+  void apply_until(Index index);
+  void replay(Index index);
+  /// The entries beyond `kept` have left the log and the table.
+  void truncate(Index kept);
+  /// Reports a change of the table to the checkers and the index.
+  void announce(const std::optional<Change>& change);
+
+  /// Of this node's entries, the leader has committed these.
+  Index leader_commit() const { return leader_commit_; }
+  void set_leader_commit(Index index) { leader_commit_ = index; }
+
+  bool has_backlog() const { return context_.elapsed() < delays_.due; }
+  Duration time_to_apply() const { return delays_.due - context_.elapsed(); }
+  void forget_backlog() { delays_ = {}; }
+
+  void observe(const Stamp& stamp) { latest_stamp_ = std::max(latest_stamp_, stamp.time); }
+  Stamp next_stamp();
+  const AttributeIndex& attribute_index() const;
+  /// Of the log as leader, of the table as follower.
+  LogProgress& progress() { return progress_; }
+  const LogProgress& progress() const { return progress_; }
+
+ private:
+  Task<> replay_later(Position position, Duration delay);
+  void replay_now(Index index);
+
+  Listener& listener_;
+  Index leader_commit_ = 0;
+  Index replaying_ = 0;   ///< entries up to here are applied, or in their apply_delay
+  Index replayable_ = 0;  ///< past their apply_delay; they may still await their commit
+  OrderedDelays delays_;
+  std::int64_t latest_stamp_ = 0;
+  LogProgress progress_;
+  AttributeIndexOnDemand attribute_index_;
+};
+
+}  // namespace faultline::leader_follower

@@ -1,0 +1,302 @@
+// failover: sentinel. A monitor runs beside each voting node, as Redis Sentinel does; on a witness
+// it runs alone.
+//
+// Each sentinel pings the leader every heartbeat, and finds it down once a ping has gone unanswered
+// for election_timeout_min. It then polls the others. If sentinel_quorum of them agree and a
+// majority answers, it promotes the replica with the newest log among those that it reaches,
+// whatever acknowledgements writes have waited for. Nothing fences the old leader: it takes writes
+// until a sentinel has seen it for a while, and converts it.
+//
+// The sentinels' own election is left out. Its outcome, one promotion for each term, is kept in a
+// LeaderLock, which expires with the failover_cooldown.
+//
+// redis_sentinel.hpp and orchestrator.hpp have what these two tools add.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+#include <utility>
+
+#include "models/replication/leader_follower/leader_follower.hpp"
+#include "models/replication/leader_follower/systems/coordinator.hpp"
+#include "models/replication/leader_follower/systems/orchestrator.hpp"
+
+namespace faultline::leader_follower {
+
+inline constexpr ObstacleKind too_few_sentinels{
+    "no_majority",
+    "no replica was promoted: {have} of the {of} failover monitors of {service} could be reached, "
+    "and a failover needs a majority of {need} whatever their quorum"};
+inline constexpr ObstacleKind below_quorum{
+    "no_majority",
+    "no replica was promoted: {have} of the {of} failover monitors of "
+    "{service} could be reached, and {need} must agree"};
+inline constexpr ObstacleKind cooling_down{
+    "cooldown", "no replica was promoted, since {service} had failed over shortly before",
+    ObstacleKind::Stage::refused};
+inline constexpr ObstacleKind long_disconnected{
+    "no_candidate", "{node} had been without its master for too long to be promoted",
+    ObstacleKind::Stage::refused};
+inline constexpr ObstacleKind next_attempt{
+    "cooldown", "the failover monitors of {service} waited to repeat a failed failover",
+    ObstacleKind::Stage::refused};
+
+inline constexpr EventKind failover_blocked{"failover blocked", "", true};
+
+class Sentinel;
+
+struct SentinelPing {
+  static constexpr std::string_view name = "sentinel ping";
+  using Reply = void;
+  using Handler = Sentinel;
+  Term term = 0;
+};
+struct SentinelPong {
+  static constexpr std::string_view name = "sentinel pong";
+  using Reply = void;
+  using Handler = Sentinel;
+  Term term = 0;
+};
+
+/// What a node and its sentinel say of the leader of a term, and of themselves.
+struct SentinelView {
+  static constexpr std::string_view name = "sentinel view";
+  Position end{};  ///< of its log
+  bool down = false;
+  bool vetoes = false;  ///< it is that leader, or with replicas_confirm still hears it
+  bool promotable = false;
+  Duration link_down{0};  ///< to the leader
+  bool process_dead = false;
+};
+struct SentinelPoll {
+  static constexpr std::string_view name = "sentinel poll";
+  using Reply = SentinelView;
+  using Handler = Sentinel;
+  static constexpr bool sees_resets = true;
+  /// A sentinel outlives the server beside it, and is taken to see what the asker sees.
+  static SentinelView reset(bool /*received*/) { return {.down = true, .process_dead = true}; }
+  Term term = 0;
+};
+
+class Sentinel : public FailoverProtocol {
+ public:
+  using FailoverProtocol::FailoverProtocol;
+
+  /// Sentinels only check that the leader answers. One that is back before a failover goes on
+  /// leading, whatever it has lost.
+  void join(bool first_boot) override {
+    if (std::exchange(durable_.host_survived, false)) resume_timers();
+    if (group.own().votes) spawn(monitor());
+    if (config_.holder != self()) return;
+    promote(first_boot ? EventKind::leader_elected : leader_resumed);
+    if (!first_boot && parameters_.restarts_empty()) report_empty_leader();
+  }
+
+  bool yields() const override { return false; }
+  void contradicted() override {
+    if (!std::exchange(converting_, true)) spawn(convert());
+  }
+
+  bool notices_shutdown() const override { return false; }
+  void release() override { config_.released = config_.term == leadership.term(); }
+
+  void take_over(Term term) override {
+    if (term != config_.term || !recovery.has_its_log() || !replica.may_lead()) return;
+    if (!config_.released) {
+      orchestrator_.prepare_promotion();
+      config_.expires =
+          context_.elapsed() + parameters_.failover_cooldown.value_or(Duration::zero());
+    }
+    link_replicas();
+    promote(config_.released ? elected_in_switchover : EventKind::leader_elected);
+  }
+
+  void on(EndpointId from, const SentinelPing& ping) {
+    writer.when_unblocked([this, from, term = ping.term] {
+      if (leadership.leads(term)) tell(from, SentinelPong{term});
+    });
+  }
+  void on(EndpointId, const SentinelPong& pong) {
+    if (pong.term == watched_) unanswered_since_.reset();
+  }
+  SentinelView on(EndpointId, const SentinelPoll& poll) const { return view_of(poll.term); }
+
+  Obstacle without_quorum(const Inquiry&) const override {
+    const std::size_t all = group.voters().size();
+    const auto quorum = static_cast<std::size_t>(*parameters_.sentinel_quorum);
+    // A leader stays unless the sentinels that it does not reach are enough to replace it.
+    const std::size_t need = std::max(quorum, majority(all));
+    const std::size_t reached = sentinels_in_reach();
+    if (leadership.leading() ? all - reached < need : reached >= need) return {};
+    if (quorum > majority(all))
+      return {&below_quorum, "sentinel_quorum", "x0.75", no_endpoint, reached, all, need};
+    return {.kind = &too_few_sentinels, .have = reached, .of = all, .need = need};
+  }
+
+  Obstacle as_candidate(const Inquiry& inquiry) const override {
+    if (config_.released) return {&obstacles::switchover};
+    if (const Obstacle veto = orchestrator_.obstacle(inquiry)) return veto;
+    if (context_.elapsed() < config_.expires) {
+      return {&cooling_down, "failover_cooldown", "\"0s\""};
+    }
+    Obstacle furthest;
+    for (const EndpointId each : group.voters()) {
+      if (!inquiry.reaches(self(), each)) continue;
+      const auto* beside = dynamic_cast<const Sentinel*>(peer(inquiry, each));
+      if (beside == nullptr) continue;  // a deploy is changing the kind of failover
+      const Obstacle own = beside->before_promoting(*this);
+      if (!furthest || own.kind->stage > furthest.kind->stage) furthest = own;
+    }
+    return furthest;
+  }
+
+ protected:
+  /// A sentinel converts a leader that it has seen for four periods of its hello, 8 s, with the
+  /// next INFO. These are 10 s apart, and the first is sent when it reconnects.
+  static constexpr Duration info_period = std::chrono::seconds(10);
+
+  /// This node is being promoted.
+  virtual void link_replicas() {}
+  virtual Duration link_down_for() const { return Duration::zero(); }
+  /// Whether to pass over this replica. Precondition: this sentinel finds the leader down.
+  virtual bool is_outdated(const SentinelView& /*view*/) const { return false; }
+
+  SentinelView view_of(Term term) const {
+    const bool leads = leadership.leads(term);
+    return {.end = writer.persisted_end(),
+            .down = leads ? writer.is_unresponsive() : term == watched_ && finds_down(),
+            .vetoes = (leads && !writer.is_unresponsive()) || orchestrator_.vetoes(term),
+            .promotable = recovery.has_its_log() && replica.may_lead() && !leadership.leading() &&
+                          !writer.is_unresponsive(),
+            .link_down = link_down_for()};
+  }
+
+  Obstacle before_promoting(const Sentinel& candidate) const {
+    if (finds_down() && is_outdated(candidate.view_of(watched_))) {
+      return {.kind = &long_disconnected, .node = candidate.self()};
+    }
+    if (now() < next_attempt_) return {&next_attempt, "failover_timeout", "x0.1"};
+    if (!finds_down() && orchestrator_.down_after() < parameters_.election_timeout_min)
+      return {&obstacles::detection};
+    return stage_of_election(finds_down() && !outvoted_);
+  }
+
+  std::size_t sentinels_in_reach() const {
+    const World& world = context_.endpoint().world();
+    return static_cast<std::size_t>(std::ranges::count_if(group.voters(), [&](EndpointId each) {
+      const Endpoint& server = world.endpoint(each);
+      const bool outlives_it = server.refuses_connections() && group.member(each).has_data;
+      return (server.up() || outlives_it) && world.connected(self(), each);
+    }));
+  }
+
+  /// A sentinel goes on while its server's process is down, but is not simulated meanwhile. If the
+  /// leader is still dead and a quorum is in reach, each attempt that was due has failed.
+  void resume_timers() {
+    const Endpoint& leader = context_.endpoint().world().endpoint(config_.holder);
+    if (leader.up()) return;
+    const Duration dead_for = context_.elapsed() - leader.since();
+    watched_ = config_.term;
+    unanswered_since_ = now() - dead_for;
+    const Duration overdue = dead_for - parameters_.election_timeout_max;
+    if (overdue < Duration::zero() || !parameters_.failover_timeout) return;
+    if (std::cmp_less(sentinels_in_reach(), *parameters_.sentinel_quorum)) return;
+    const Duration pause = 2 * *parameters_.failover_timeout;
+    next_attempt_ = now() + pause - overdue % pause;
+  }
+
+  Task<> monitor() {
+    co_await sleep(from_seconds(random().uniform(0, seconds(parameters_.heartbeat))));
+    for (;;) {
+      if (std::exchange(watched_, config_.term) != config_.term) {
+        unanswered_since_.reset();
+        next_attempt_ = Time::min();
+      }
+      if (!leadership.leads(watched_)) {
+        if (!unanswered_since_) unanswered_since_ = now();
+        if (config_.holder != self()) tell(config_.holder, SentinelPing{watched_});
+        if (finds_down() && now() >= next_attempt_ && !std::exchange(failing_over_, true)) {
+          spawn(fail_over(watched_));
+        }
+      }
+      co_await sleep(parameters_.heartbeat);
+    }
+  }
+
+  bool finds_down() const {
+    return unanswered_since_ && now() >= *unanswered_since_ + orchestrator_.down_after();
+  }
+
+  Task<> fail_over(Term term) {
+    const Duration spread = parameters_.election_timeout_max - parameters_.election_timeout_min;
+    co_await sleep(from_seconds(random().uniform(0, seconds(spread))));
+    auto answers = ask(group.peers(), SentinelPoll{term});
+    co_await answers.all(poll_timeout());
+    failing_over_ = false;
+    std::vector<Answer<SentinelView>> views(answers.begin(), answers.end());
+    // The only process of a witness is its sentinel.
+    std::erase_if(views, [this](const auto& each) {
+      return each.reply.process_dead && !group.member(each.from).has_data;
+    });
+    views.push_back({self(), view_of(term)});
+    outvoted_ = !agree_on_failure(views);
+    if (!finds_down() || outvoted_) co_return;
+    if (context_.elapsed() < config_.expires) {
+      if (term == config_.term && std::exchange(blocked_, term) != term) emit(failover_blocked);
+      co_return;
+    }
+    for (auto& [from, view] : views) view.promotable &= !is_outdated(view);
+    const auto best = std::ranges::max(views, {}, [this](const auto& each) {
+      return std::tuple(each.reply.promotable, group.member(each.from).preferred, each.reply.end,
+                        ~index_of(each.from));
+    });
+    if (!best.reply.promotable || !are_majority(views)) {
+      next_attempt_ = now() + 2 * parameters_.failover_timeout.value_or(Duration::zero());
+    } else if (best.from == self()) {
+      take_over(term);
+    } else {
+      tell(best.from, TakeOver{term});
+    }
+  }
+
+  bool agree_on_failure(const std::vector<Answer<SentinelView>>& views) const {
+    std::int64_t agreeing = 0;
+    for (const auto& [from, view] : views) {
+      if (view.vetoes) return false;
+      if (view.down && group.member(from).votes) ++agreeing;
+    }
+    return agreeing >= *parameters_.sentinel_quorum;
+  }
+
+  bool are_majority(const std::vector<Answer<SentinelView>>& views) const {
+    const auto votes = [this](const auto& each) { return group.member(each.from).votes; };
+    return std::cmp_greater_equal(std::ranges::count_if(views, votes),
+                                  majority(group.voters().size()));
+  }
+
+  void promote(const EventKind& election) {
+    config_ = {.term = config_.term + 1, .holder = self(), .expires = config_.expires};
+    replica.adopt(config_.term);
+    replica.begin_reign(election, nullptr);
+  }
+
+  Task<> convert() {
+    const Term term = leadership.term();
+    co_await sleep(info_period);
+    converting_ = false;
+    if (leadership.leads(term)) replica.adopt(config_.term);
+  }
+
+  LeaderLock& config_ = leader_lock(context_, group.first_leader(), Duration::zero());
+  Orchestrator orchestrator_{*this, config_};
+  Term watched_ = 0;  ///< the term whose leader it pings
+  Term blocked_ = 0;  ///< the last whose failover it had to refuse
+  std::optional<Time> unanswered_since_;
+  Time next_attempt_ = Time::min();
+  bool outvoted_ = false;  ///< in its last poll
+  bool failing_over_ = false;
+  bool converting_ = false;
+};
+
+}  // namespace faultline::leader_follower

@@ -1,0 +1,60 @@
+// What Redis Sentinel adds to a plain monitor (monitor.hpp).
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+
+#include "models/replication/leader_follower/systems/monitor.hpp"
+
+namespace faultline::leader_follower {
+
+class RedisSentinel final : public Sentinel {
+ public:
+  using Sentinel::Sentinel;
+
+  /// A replaced Redis master starts as a master, and follows nobody until it is converted. The
+  /// sentinels list it as a replica meanwhile, so it gets reads but no writes.
+  void started(bool first_boot) override {
+    if (!first_boot && durable_.was_leader && config_.holder != self())
+      converted_at_ = now() + info_period;
+  }
+
+  bool may_follow() const override { return now() >= converted_at_; }
+  bool has_linked_replicas() const override { return now() >= replicas_linked_at_; }
+
+  /// SENTINEL FAILOVER promotes a replica as if the master were down.
+  bool pauses_writes() const override { return false; }
+
+ private:
+  /// Redis's repl-timeout: when a replica finds a silent link down.
+  static constexpr Duration link_timeout = std::chrono::seconds(60);
+  /// A sentinel announces a promoted replica at once, but points the other replicas at it only on
+  /// the next tick of its timer.
+  static constexpr Duration timer_period = std::chrono::milliseconds(100);
+
+  void link_replicas() override {
+    if (parameters_.min_replicas_to_write > 0) {
+      replicas_linked_at_ = now() + from_seconds(random().uniform(0, seconds(timer_period)));
+    }
+  }
+
+  /// A replica that has had no link since its start reports no such time.
+  Duration link_down_for() const override {
+    if (leadership.last_heard() == Time::min()) return Duration::zero();
+    const Duration timed_out = now() - leadership.last_heard() - link_timeout;
+    const Endpoint& leader = context_.endpoint().world().endpoint(config_.holder);
+    if (!leader.refuses_connections()) return timed_out;
+    return std::max(timed_out, context_.elapsed() - leader.since());
+  }
+
+  /// Redis passes over a replica whose link went down over ten times down-after before this
+  /// sentinel found the master down. Precondition: it does.
+  bool is_outdated(const SentinelView& view) const override {
+    return view.link_down > now() - *unanswered_since_ + 9 * parameters_.election_timeout_min;
+  }
+
+  Time converted_at_ = Time::min();
+  Time replicas_linked_at_ = Time::min();
+};
+
+}  // namespace faultline::leader_follower
