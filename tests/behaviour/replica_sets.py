@@ -449,6 +449,11 @@ class Members(Case):
                    "changes": [{"at": "20s", "set": {"/services/db/promote_in": "db/1"}}]})
         self.between(95, self.db["lost_writes"], 110)
 
+    def test_a_failover_timeout_does_not_turn_mysql_into_redis(self):
+        self.play({**cluster("mysql", promote_in=["db/0", "db/1"], failover_timeout="180s"),
+                   "changes": [{"at": "20s", "set": {"/services/db/promote_in": "db/1"}}]})
+        self.assertEqual((self.leaders, self.db["lost_writes"]), (["db/0", "db/1"], 0))
+
     def test_strict_mode_promotes_no_standby_that_it_had_lost(self):
         self.play(cluster("postgres", {"at": "5s", "for": "30s", "crash": ["db/1", "db/2"]},
                           {"at": "30s", "crash": "db/0"}, acks=1, min_acks=1))

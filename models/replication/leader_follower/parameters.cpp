@@ -127,6 +127,12 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
            "the regions, zones or nodes that hold data and do not vote (MongoDB: votes 0; "
            "ZooKeeper: observers; a server without a sentinel)")
           .or_list(),
+      choice("monitor", &Parameters::monitor,
+             "failover: sentinel: which tool the monitors are; plain by default",
+             {{"plain", MonitorKind::plain, "a planned switchover pauses writes (Orchestrator)"},
+              {"redis", MonitorKind::redis,
+               "a planned switchover loses writes, and a replica that has long been disconnected "
+               "is not promoted (Redis Sentinel)"}}),
       integer("sentinel_quorum", &Parameters::sentinel_quorum,
               "failover: sentinel: how many sentinels have to find the leader down; a majority by "
               "default, which a failover needs in any case")
@@ -302,6 +308,7 @@ void refuse_what_failover_lacks(const Parameters& parameters, bool has_upstream,
   needs(parameters.discard_backlog.has_value(), "discard_backlog", Failover::sentinel, "sentinel");
   needs(parameters.replicas_confirm.has_value(), "replicas_confirm", Failover::sentinel,
         "sentinel");
+  needs(parameters.monitor.has_value(), "monitor", Failover::sentinel, "sentinel");
   needs(parameters.sentinel_quorum.has_value(), "sentinel_quorum", Failover::sentinel, "sentinel");
   needs(parameters.log_sync == LogSync::background, "log_sync", Failover::election, "election");
   if ((parameters.elect_on_disconnect || parameters.catch_up_timeout > 0s) &&

@@ -25,6 +25,7 @@ enum class Sessions : std::uint8_t { ignore, wait, forward, sticky };
 enum class LogSync : std::uint8_t { parallel, before_shipping, blocking, background };
 enum class Resync : std::uint8_t { always, unless_empty, never };
 enum class Failover : std::uint8_t { none, election, external, sentinel, cluster };
+enum class MonitorKind : std::uint8_t { plain, redis };
 enum class OnPartition : std::uint8_t { consistency, availability };
 enum class Else : std::uint8_t { latency, consistency };
 
@@ -65,6 +66,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<std::string> preferred_leader;
   std::optional<std::string> witnesses;
   std::optional<std::string> non_voting;
+  std::optional<MonitorKind> monitor;
   std::optional<std::int64_t> sentinel_quorum;
   std::optional<Duration> failover_cooldown;
   std::optional<Duration> failover_timeout;

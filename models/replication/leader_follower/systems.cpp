@@ -40,7 +40,8 @@ std::unique_ptr<FailoverProtocol> LeaderFollower::make_failover() {
     case Failover::external:
       return std::make_unique<Lock>(context);
     case Failover::sentinel:
-      if (parameters_.failover_timeout) return std::make_unique<RedisSentinel>(context);
+      if (parameters_.monitor == MonitorKind::redis)
+        return std::make_unique<RedisSentinel>(context);
       return std::make_unique<Sentinel>(context);
     case Failover::cluster:
       return std::make_unique<Cluster>(context);
