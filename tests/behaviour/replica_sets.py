@@ -454,6 +454,19 @@ class Members(Case):
                    "changes": [{"at": "20s", "set": {"/services/db/promote_in": "db/1"}}]})
         self.assertEqual((self.leaders, self.db["lost_writes"]), (["db/0", "db/1"], 0))
 
+    def test_a_master_does_not_know_that_a_replica_died_if_no_packet_says_so(self):
+        """It takes writes until min_replicas_max_lag has passed at 20 s, and not only to 11 s."""
+        lossy = {"at": "10s", "link": {"between": ["db/0", "db/1"], "loss": 1}}
+        self.play(cluster("redis", lossy, {"at": "11s", "crash": "db/1"}, zones="ab",
+                          min_replicas_to_write=1))
+        self.between(59, self.outage, 61)
+
+    def test_orchestrator_finds_a_source_that_died_in_a_short_partition(self):
+        """Its next poll is refused after 5 s, and it acts within 5 s more: not after 60 s."""
+        self.play(cluster("mysql", {**cut("a"), "for": "2s"}, {"at": "11s", "crash": "db/0"},
+                          election_timeout_min="60s"))
+        self.between(5, self.outage, 12)
+
     def test_strict_mode_promotes_no_standby_that_it_had_lost(self):
         self.play(cluster("postgres", {"at": "5s", "for": "30s", "crash": ["db/1", "db/2"]},
                           {"at": "30s", "crash": "db/0"}, acks=1, min_acks=1))

@@ -1,8 +1,9 @@
 // How a node comes to lead, and when it has to stop: its part in one of the ways of failing over.
 //
 // The base class is `failover: none`, and election.hpp has the textbook's election. A real system's
-// protocol is one more subclass, in a file of its own under systems/, which systems.cpp chooses.
-// That file declares its own messages too: one with `using Handler = Mine` goes to Mine::on().
+// protocol is one more subclass, in a file of its own under systems/, which systems.cpp chooses by
+// a parameter. That file declares its own messages too: one with `using Handler = Mine` goes to
+// Mine::on().
 #pragma once
 
 #include "models/replication/leader_follower/events.hpp"

@@ -40,6 +40,7 @@ struct FailoverContext : Part {
   const Group& group;
   Leadership& leadership;
   Followers& followers;
+  Connections& connections;
   LogWriter& writer;
   const Recovery& recovery;
   ReplicaActions& replica;

@@ -110,15 +110,12 @@ Standing Followers::standing() const {
   return mine;
 }
 
-std::size_t Followers::good_replicas() const {
+std::size_t Followers::good_replicas(const Connections& connections) const {
   const Time since = now() - parameters_.min_replicas_max_lag;
-  const World& world = context_.endpoint().world();
-  const bool is_first =
-      leadership_.elected_at() == Time{};  // its replicas were connected before the run
+  // The first leader's replicas were connected before the run.
+  const bool is_first = leadership_.elected_at() == Time{};
   return static_cast<std::size_t>(std::ranges::count_if(all_, [&](const Follower& each) {
-    const bool has_disconnected =
-        each.follows_another ||
-        (world.endpoint(each.node).refuses_connections() && world.connected(self(), each.node));
+    const bool has_disconnected = each.follows_another || connections.is_refused(each.node);
     return each.has_data && !has_disconnected &&
            std::max(each.contact, is_first ? Time{} : Time::min()) >= since;
   }));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "models/replication/leader_follower/connections.hpp"
 #include "models/replication/leader_follower/leadership.hpp"
 #include "sim/components/replication/waiting.hpp"
 
@@ -72,7 +73,7 @@ class Followers : Part {
   Time majority_contact() const;
   Time recently() const;
   Standing standing() const;
-  std::size_t good_replicas() const;
+  std::size_t good_replicas(const Connections& connections) const;
   /// Waits until a majority has answered a message that was sent at `asked` or later.
   auto confirmation(Time asked) {
     return confirmations_.until(context_.endpoint(), asked, parameters_.timeout);

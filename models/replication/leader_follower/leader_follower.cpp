@@ -94,6 +94,8 @@ void LeaderFollower::start() {
   }
   if (!first_boot && group_.own().has_data) recovery_.begin_catch_up();
   failover_->started(first_boot);
+  if (parameters_.min_replicas_to_write > 0) connections_.keep(nodes());
+  if (!first_boot) connections_.open_after_restart();
   if (!disk().member.get()) {
     spawn(recover());
   } else if (!first_boot && parameters_.durability == Durability::fsync &&
@@ -342,7 +344,7 @@ bool LeaderFollower::is_behind_session(const Request& read) const {
 
 std::size_t LeaderFollower::good_replicas() const {
   if (!failover_->has_linked_replicas()) return 0;
-  return followers_.good_replicas();
+  return followers_.good_replicas(connections_);
 }
 
 /// Waits for the commit, and after ack_timeout no longer for any follower.

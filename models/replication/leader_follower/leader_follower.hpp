@@ -181,6 +181,8 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   void on(EndpointId from, const Followed& answer);
   Task<Vote> on(EndpointId from, VoteRequest request);
   Task<ConnectionState> on(EndpointId from, KeepAlive message);
+  void on(EndpointId from, ConnectionClosed closed) { connections_.on(from, closed); }
+  ConnectionState on(EndpointId from, Connect connect) { return connections_.on(from, connect); }
   Tail on(EndpointId from, const FetchTail& fetch);
   void on(EndpointId from, const TakeOver& message);
   ServerRole on(EndpointId from, Hello hello) override;
@@ -221,7 +223,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   // Its parts (systems.cpp).
   Part part() const { return {context_, parameters_, durable_}; }
   FailoverContext failover_context() {
-    return {part(), group_, leadership_, followers_, *writer_, recovery_, *this};
+    return {part(), group_, leadership_, followers_, connections_, *writer_, recovery_, *this};
   }
   std::unique_ptr<LogWriter> make_writer();
   std::unique_ptr<FailoverProtocol> make_failover();
@@ -330,6 +332,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   Group group_{context_, parameters_};
   Leadership leadership_{part()};
   Followers followers_{part(), group_, leadership_};
+  Connections connections_{part()};
   Replay replay_{part(), *this};
   Recovery recovery_{part()};
   const std::unique_ptr<LogWriter> writer_ = make_writer();

@@ -33,7 +33,7 @@ class Leadership : Part {
     role_ = Role::follower;
     leader_.reset();
   }
-  /// A leader moves to a later term without an election.
+  /// Takes a later term for its own reign, without an election.
   void claim_term(Term later) {
     assert(later > term());
     disk().term.set(later);

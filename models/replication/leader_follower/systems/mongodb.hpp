@@ -26,18 +26,15 @@ class MongoDbElection : public virtual Election {
  public:
   explicit MongoDbElection(const FailoverContext& context) : Election(context) {
     votes_after_restart_ |= parameters_.pull_replication;
+    if (parameters_.pull_replication) connections.keep(nodes());
   }
 
  private:
+  /// Its own next heartbeat to the primary is refused.
   bool knows_leader_dead() const override {
-    if (parameters_.pull_replication && leadership.leader()) {  // its own heartbeats are refused
-      const World& world = context_.endpoint().world();
-      const Endpoint& leader = world.endpoint(*leadership.leader());
-      const bool is_dead = leader.refuses_connections() &&
-                           context_.elapsed() > leader.since() + parameters_.heartbeat;
-      if (is_dead && world.connected(self(), leader.id())) return true;
-    }
-    return false;
+    const std::optional<EndpointId>& leader = leadership.leader();
+    return parameters_.pull_replication && leader && connections.is_refused(*leader) &&
+           now() > connections.closed_at(*leader) + parameters_.heartbeat;
   }
 
   /// A MongoDB member that shuts down casts no vote. An arbiter votes only for a higher priority

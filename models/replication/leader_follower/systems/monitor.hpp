@@ -10,7 +10,7 @@
 // The sentinels' own election is left out. Its outcome, one promotion for each term, is kept in a
 // LeaderLock, which expires with the failover_cooldown.
 //
-// redis_sentinel.hpp and orchestrator.hpp have what these two tools add.
+// redis_sentinel.hpp has Redis's subclass. orchestrator.hpp has two settings of any monitor.
 #pragma once
 
 #include <algorithm>
@@ -81,7 +81,9 @@ struct SentinelPoll {
 
 class Sentinel : public FailoverProtocol {
  public:
-  using FailoverProtocol::FailoverProtocol;
+  explicit Sentinel(const FailoverContext& context) : FailoverProtocol(context) {
+    connections.keep(nodes());
+  }
 
   /// Sentinels only check that the leader answers. One that is back before a failover goes on
   /// leading, whatever it has lost.
@@ -215,6 +217,7 @@ class Sentinel : public FailoverProtocol {
       }
       if (!leadership.leads(watched_)) {
         if (!unanswered_since_) unanswered_since_ = now();
+        if (now() > *unanswered_since_ + poll_timeout()) orchestrator_.poll_silent_leader();
         if (config_.holder != self()) tell(config_.holder, SentinelPing{watched_});
         if (finds_down() && now() >= next_attempt_ && !std::exchange(failing_over_, true)) {
           spawn(fail_over(watched_));

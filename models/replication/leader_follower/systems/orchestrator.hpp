@@ -25,11 +25,14 @@ class Orchestrator : FailoverContext {
   /// Replicas need their timeout only for a silent leader. That a process has closed its
   /// connections shows in the next poll.
   Duration down_after() const {
-    const World& world = context_.endpoint().world();
-    const bool is_closed = parameters_.replicas_confirm == true &&
-                           world.endpoint(config_.holder).refuses_connections() &&
-                           world.connected(self(), config_.holder);
+    const bool is_closed =
+        parameters_.replicas_confirm == true && connections.is_refused(config_.holder);
     return std::min(parameters_.election_timeout_min, is_closed ? poll_period : Duration::max());
+  }
+
+  void poll_silent_leader() {
+    if (parameters_.replicas_confirm == true && down_after() > poll_period)
+      connections.probe(config_.holder);
   }
 
   /// Whether this replica still hears the leader of that term.

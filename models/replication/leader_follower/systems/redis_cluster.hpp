@@ -67,6 +67,7 @@ class Cluster final : public FailoverProtocol {
  public:
   explicit Cluster(const FailoverContext& context) : FailoverProtocol(context) {
     for (const ServiceView& replicas : groups_) {  // a restarted node has this from its disk
+      connections.keep(replicas.nodes);
       const auto* known = static_cast<const LeaderLock*>(replicas.external_state.get());
       shards_.push_back({known != nullptr
                              ? known->holder
@@ -242,9 +243,7 @@ class Cluster final : public FailoverProtocol {
   void watch(std::uint32_t number) {
     Shard& shard = shards_[number];
     const Time now = context_.now();
-    const World& world = context_.endpoint().world();
-    const bool was_reset =
-        world.endpoint(shard.leader).refuses_connections() && world.connected(self(), shard.leader);
+    const bool was_reset = connections.is_refused(shard.leader);
     if (was_reset || now >= shard.next_ping) {
       shard.unanswered_since = std::min(shard.unanswered_since, now);
       shard.next_ping = now + (was_reset ? tick : parameters_.heartbeat);

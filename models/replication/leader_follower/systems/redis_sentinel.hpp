@@ -42,9 +42,8 @@ class RedisSentinel final : public Sentinel {
   Duration link_down_for() const override {
     if (leadership.last_heard() == Time::min()) return Duration::zero();
     const Duration timed_out = now() - leadership.last_heard() - link_timeout;
-    const Endpoint& leader = context_.endpoint().world().endpoint(config_.holder);
-    if (!leader.refuses_connections()) return timed_out;
-    return std::max(timed_out, context_.elapsed() - leader.since());
+    if (!connections.is_refused(config_.holder)) return timed_out;
+    return std::max(timed_out, now() - connections.closed_at(config_.holder));
   }
 
   /// Redis passes over a replica whose link went down over ten times down-after before this

@@ -32,6 +32,7 @@ constexpr EventKind elected_across_regions =
 
 Lock::Lock(const FailoverContext& context) : FailoverProtocol(context) {
   if (!context_.service().upstreams.empty()) store_.emplace(context_, store_timeout());
+  if (parameters_.min_acks) connections.keep(nodes());
 }
 
 void Lock::started(bool first_boot) {

@@ -29,11 +29,10 @@ std::vector<EndpointId> Lock::choose_standbys(const std::vector<EndpointId>& pre
 /// Patroni keeps a standby while it has a replication connection and a member key in the store.
 /// A dead process loses the first at once, and a silent one after wal_sender_timeout.
 bool Lock::is_still_member(const Follower& standby) const {
+  if (connections.closed_at(standby.node) > standby.contact) return false;
+  // Member keys are not simulated: a standby has one while it runs and reaches the store.
   const World& world = context_.endpoint().world();
   const Endpoint& other = world.endpoint(standby.node);
-  const bool was_reset =
-      other.refuses_connections() || (other.up() && other.since() > standby.contact);
-  if (was_reset && world.connected(self(), standby.node)) return false;
   const Request none;
   const bool renews_key =
       other.up() && !other.paused() &&
