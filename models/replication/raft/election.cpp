@@ -17,14 +17,14 @@ void Raft::start_election_timer() {
 }
 
 Task<> Raft::wait_for_leader(std::uint64_t timer, Duration patience) {
-  const Time begun = loop_time();
+  const Time begun = writer_->running_time();
   while (timer == timer_) {
-    const Duration left = std::max(begun, last_heard_) + patience - loop_time();
+    const Duration left = std::max(begun, last_heard_) + patience - writer_->running_time();
     if (left <= Duration::zero()) {
       co_await stand_for_election(false);
       co_return;
     }
-    co_await sleep(stuck_on_disk() ? std::max(left, parameters_.heartbeat) : left);
+    co_await sleep(writer_->stalled() ? std::max(left, parameters_.heartbeat) : left);
   }
 }
 
@@ -34,13 +34,12 @@ Task<> Raft::stand_for_election(bool by_transfer) {
   start_election_timer();  // to try again if nobody wins
   // A server that is to leave may still be needed until that is committed: perhaps only it has the
   // entry that says so (dissertation, section 4.2.2).
-  const Index changed = configurations_.back().first;
+  const Index changed = membership_.latest_index();
   const bool may_be_needed =
-      changed > commit_index_ && configuration_at(changed - 1).has(my_number());
+      changed > commit_index_ && membership_.at(changed - 1).has(my_number());
   if (!configuration().has(my_number()) && !may_be_needed) co_return;
   if (!disk().complete.get()) co_return;
-  if (leader_) unseated_ = false;
-  leader_.reset();
+  leadership_.forget_leader();
   RequestVote request;
   request.term = current_term() + 1;
   request.last_log = log().end();
@@ -53,7 +52,7 @@ Task<> Raft::stand_for_election(bool by_transfer) {
     request.trial = false;
   }
   become_follower(request.term);
-  role_ = Role::candidate;
+  leadership_.become_candidate();
   disk().voted_for.set(my_number() + 1);
   if (co_await win_votes(request)) become_leader();
 }
@@ -66,10 +65,10 @@ Task<bool> Raft::win_votes(RequestVote request) {
   for (const EndpointId node : context_.peers()) {
     if (configuration().has(context_.number_of(node))) others.push_back(node);
   }
-  // Its own vote counts once it is on disk. A loop that blocks sends nothing before that.
-  if (!request.trial && blocks_in_syncs()) co_await persist_promises();
+  // Its own vote counts once it is on disk. If it can, it asks the others meanwhile.
+  if (!request.trial && !writer_->sends_during_sync()) co_await writer_->persist_vote();
   auto votes = ask(std::span<const EndpointId>(others), request);
-  if (!request.trial && !blocks_in_syncs()) co_await persist_promises();
+  if (!request.trial && writer_->sends_during_sync()) co_await writer_->persist_vote();
   if (timer != timer_ || term != current_term()) co_return false;
   Members granted;
   granted.add(my_number());
@@ -79,14 +78,14 @@ Task<bool> Raft::win_votes(RequestVote request) {
     for (const auto& [voter, vote] : votes) {
       if (vote.granted) granted.add(context_.number_of(voter));
     }
-    if (counting().decided(has_granted)) break;
+    if (membership_.counting().decided(has_granted)) break;
     more = co_await votes.until(votes.accepted() + 1, deadline - now());
     if (timer != timer_ || term != current_term()) co_return false;
   }
   for (const auto& [voter, vote] : votes) {
     if (vote.term > current_term()) become_follower(vote.term);
   }
-  co_return term == current_term() && counting().decided(has_granted);
+  co_return term == current_term() && membership_.counting().decided(has_granted);
 }
 
 // ---- voting ------------------------------------------------------------------------------------
@@ -101,7 +100,8 @@ bool Raft::up_to_date(const Position& candidates_end) const {
 /// lease rests on this promise, and so it also binds the leader.
 bool Raft::content() const {
   if (!parameters_.check_quorum) return false;
-  if (!clock_.after(promised_)) return true;           // its promise as a leader outlives its reign
+  // Its promise as a leader outlives its reign.
+  if (!clock_.after(safe_time_.promised())) return true;
   if (flawed(Flaw::breaks_its_promise)) return false;  // the flaw: votes all the same
   return leading() ? !lost_quorum() : hears_leader();
 }
@@ -115,7 +115,7 @@ Task<Vote> Raft::on(EndpointId from, RequestVote request) {
   }
   if (request.trial) {
     Vote vote{current_term(), request.term > current_term() && up_to_date(request.last_log)};
-    if (!co_await follower_may_send(context_.elapsed() + longest_stall)) vote.granted = false;
+    if (!co_await writer_->may_send(context_.elapsed() + longest_stall)) vote.granted = false;
     co_return vote;
   }
   if (request.term > current_term()) become_follower(request.term);
@@ -127,7 +127,7 @@ Task<Vote> Raft::on(EndpointId from, RequestVote request) {
   }
   disk().voted_for.set(candidate);
   start_election_timer();
-  co_await persist_promises();
+  co_await writer_->persist_vote();
   co_return Vote{request.term, true};
 }
 
@@ -136,37 +136,30 @@ Task<Vote> Raft::on(EndpointId from, RequestVote request) {
 /// Figure 2, "rules for servers: all servers": a higher term makes a follower of everybody.
 void Raft::become_follower(Term term) {
   if (term <= current_term()) return;
-  if (leader_) unseated_ = leading() && !heir_ && !lost_quorum();
+  leadership_.note_higher_term(leading() && !transfer_.heir() && !lost_quorum());
   if (leading()) step_down();
   disk().current_term.set(term);
   disk().voted_for.set(0);
-  role_ = Role::follower;
-  leader_.reset();
+  leadership_.become_follower(std::nullopt);
 }
 
 void Raft::become_leader() {
-  role_ = Role::leader;
-  leader_ = self();
-  unseated_ = false;
+  const Index next_index = log().last() + 1;
+  leadership_.become_leader(
+      self(), {.first_index = next_index,
+               .began = now(),
+               .elected_at = context_.elapsed(),
+               .quorum_due = writer_->running_time() + parameters_.election_timeout_min});
   ++timer_;
-  Peer unknown;
-  unknown.next_index = log().last() + 1;
-  peers_.assign(nodes().size(), unknown);
-  joining_ = {};
-  changing_in_.reset();
-  heir_.reset();
-  lease_given_up_ = false;
-  round_ = read_round_ = 0;
-  reign_began_ = now();
-  quorum_due_ = loop_time() + parameters_.election_timeout_min;
-  elected_at_ = context_.elapsed();
+  followers_.begin_term(nodes().size(), next_index);
+  membership_.end_change();
+  transfer_.begin_term();
   emit(EventKind::leader_elected, current_term());
   // All that was committed before is in this log, but a leader does not know how much of its log
   // that is until an entry of its own term is committed (section 8).
-  term_start_ = log().last() + 1;
   append(Entry{});
   if (leading()) spawn(reign(current_term()));
-  index_replies_.wake_first();
+  if (index_reads_) index_reads_->on_new_leader();
   release_held();
 }
 
@@ -177,34 +170,28 @@ Task<> Raft::reign(Term term) {
       step_down();
       co_return;
     }
-    ++round_;
-    for (std::uint32_t peer = 0; peer < peers_.size(); ++peer) heartbeat(peer);
+    followers_.begin_round();
+    for (std::uint32_t peer = 0; peer < followers_.size(); ++peer) heartbeat(peer);
     follow_schedule();
     co_await sleep(parameters_.heartbeat);
   }
 }
 
 void Raft::step_down() {
-  role_ = Role::follower;
-  leader_.reset();
+  leadership_.become_follower(std::nullopt);
   last_heard_ = Time::min();
   emit(EventKind::leader_stepped_down, current_term());
   start_election_timer();
   leave_office();
   commits_.give_up();
-  confirmations_.give_up();
+  followers_.fail_unconfirmed();
 }
 
 /// A leader that no majority answers any more leads nobody (dissertation, section 6.2).
 bool Raft::lost_quorum() const {
-  const Time time = loop_time();
-  const Time active = counting().reached(
-      [&](std::uint32_t server) { return server == my_number() ? time : peers_[server].active; });
-  const Duration period = parameters_.election_timeout_min;
-  Time due = std::max(active + period, quorum_due_);
-  // etcd's loop checks only once a period, whether an answer has come since the check before.
-  if (blocks_in_syncs()) due += (period - (due - quorum_due_) % period) % period;
-  return time >= due;
+  const Time time = writer_->running_time();
+  const Time due = followers_.majority<&Peer::active>(time) + parameters_.election_timeout_min;
+  return time >= writer_->quorum_check_at(std::max(due, leadership_.reign().quorum_due));
 }
 
 }  // namespace faultline::raft

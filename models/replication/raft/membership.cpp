@@ -27,23 +27,18 @@ const Figures& Raft::figures() {
 
 // ---- the members of today ----------------------------------------------------------------------
 
-void Raft::note_configuration(Index index, const Configuration& configuration) {
-  configurations_.emplace_back(index, configuration);
-}
-
 /// From the disk: the snapshot's, then those in the log.
-void Raft::rebuild_configurations() {
+void Membership::rebuild(const Log& log, const ServiceView& service) {
   Configuration first;
-  first.members = parameters_.initial_voters(context_.service());
-  if (log().snapshot()) first = log().snapshot()->configuration;
-  configurations_ = {{log().snapshot_end().index, first}};
-  for (Index index = log().first(); index <= log().last(); ++index) {
-    const Entry& entry = log().at(index);
-    if (entry.kind == Entry::Kind::configuration) note_configuration(index, entry.configuration);
+  first.members = parameters_.initial_voters(service);
+  if (log.snapshot()) first = log.snapshot()->configuration;
+  configurations_ = {{log.snapshot_end().index, first}};
+  for (Index index = log.first(); index <= log.last(); ++index) {
+    note(index, log.at(index));
   }
 }
 
-Configuration Raft::configuration_at(Index index) const {
+Configuration Membership::at(Index index) const {
   Configuration latest = configurations_.front().second;
   for (const auto& [from, configuration] : configurations_) {
     if (from <= index) latest = configuration;
@@ -51,23 +46,8 @@ Configuration Raft::configuration_at(Index index) const {
   return latest;
 }
 
-/// By whom to count.
-Configuration Raft::counting() const {
-  if (!flawed(Flaw::one_majority)) return configuration();
-  Configuration together;  // the flaw: one majority of old and new members together
-  together.members = configuration().all();
-  return together;
-}
-
-/// Whom the leader sends its log to: members, learners, those about to join, and those who leave,
-/// until that is committed.
-Members Raft::audience() const {
-  Members all = replicas() | joining_;
-  const bool settled = configurations_.back().first <= commit_index_;
-  if (!settled && configurations_.size() > 1) {
-    all = all | configurations_[configurations_.size() - 2].second.all();
-  }
-  return all;
+void Membership::truncate(Index kept) {
+  while (configurations_.size() > 1 && latest_index() > kept) configurations_.pop_back();
 }
 
 // ---- the members of tomorrow -------------------------------------------------------------------
@@ -79,29 +59,27 @@ void Raft::follow_schedule() {
   for (const Reconfiguration& change : parameters_.reconfigurations) {
     if (change.at <= today) due = &change;
   }
-  const bool free = !configuration().joint() && changing_in_ != current_term();
+  const bool free = membership_.may_change(current_term());
   if (due != nullptr && free && configuration().members != due->members) {
-    if (reign_began_.time_since_epoch() > due->at && current_term() > 1) emit(changed_late);
+    if (leadership_.reign().began.time_since_epoch() > due->at && current_term() > 1)
+      emit(changed_late);
     spawn(change_members(due->members));
   }
-  const auto& transfers = parameters_.transfers;
-  while (transfers_begun_ < transfers.size() && transfers[transfers_begun_].at <= today) {
-    const Transfer& transfer = transfers[transfers_begun_++];
-    if (today < transfer.at + parameters_.election_timeout_min) hand_over_to(transfer.to);
+  while (const Transfer* transfer = transfer_.next_due(parameters_.transfers, today)) {
+    if (today < transfer->at + parameters_.election_timeout_min) hand_over_to(transfer->to);
   }
 }
 
 Task<> Raft::change_members(Members target) {
   const Term term = current_term();
-  changing_in_ = term;
   // New servers get the log before they count: else nothing could be committed until they have it
   // (section 6, the first issue).
-  joining_ = target;
+  membership_.begin_change(term, target);
   const Index goal = log().last();
   const auto has_caught_up = [&](std::uint32_t server) {
-    return server == my_number() || !target.has(server) || peers_[server].match_index >= goal;
+    return server == my_number() || !target.has(server) || followers_[server].match_index >= goal;
   };
-  for (std::uint32_t server = 0; server < peers_.size(); ++server) {
+  for (std::uint32_t server = 0; server < followers_.size(); ++server) {
     while (!has_caught_up(server)) {
       co_await sleep(parameters_.heartbeat);
       if (!leads(term)) co_return;
@@ -116,18 +94,15 @@ Task<> Raft::change_members(Members target) {
 /// The second half of a change, also of one that an earlier leader has begun; and the leader's
 /// leave if it is not a member any more (section 6, the second issue).
 void Raft::go_on_with_change() {
-  const auto& [since, latest] = configurations_.back();
-  if (since > commit_index_) return;
+  if (membership_.latest_index() > commit_index_) return;
+  const Configuration& latest = configuration();
   if (latest.joint()) {
     Entry entry;
     entry.kind = Entry::Kind::configuration;
     entry.configuration = {latest.next, {}};
     append(entry);
   } else {
-    if (changing_in_ == current_term() && latest.members == joining_) {
-      joining_ = {};
-      changing_in_.reset();
-    }
+    if (membership_.has_reached_target(current_term())) membership_.end_change();
     if (!latest.has(my_number())) step_down();
   }
 }
@@ -137,8 +112,7 @@ void Raft::go_on_with_change() {
 /// Takes no more requests until `number` leads, or an election timeout has passed.
 void Raft::hand_over_to(std::uint32_t number) {
   if (number == my_number() || !configuration().has(number)) return;
-  heir_ = number;
-  lease_given_up_ = true;  // the heir does not wait for the followers' silence to end
+  transfer_.begin(number);
   spawn(give_up_hand_over(current_term()));
   send_timeout_now_when_ready();
 }
@@ -147,23 +121,24 @@ void Raft::hand_over_to(std::uint32_t number) {
 void Raft::begin_shutdown() {
   if (!leading()) return;
   std::optional<std::uint32_t> best;
-  for (std::uint32_t server = 0; server < peers_.size(); ++server) {
-    const bool answers = peers_[server].contact > now() - parameters_.election_timeout_min;
+  for (std::uint32_t server = 0; server < followers_.size(); ++server) {
+    const bool answers = followers_[server].contact > now() - parameters_.election_timeout_min;
     if (server == my_number() || !answers || !configuration().has(server)) continue;
-    if (!best || peers_[server].match_index > peers_[*best].match_index) best = server;
+    if (!best || followers_[server].match_index > followers_[*best].match_index) best = server;
   }
   if (best) hand_over_to(*best);
 }
 
 void Raft::send_timeout_now_when_ready() {
-  if (!heir_ || peers_[*heir_].match_index < log().last()) return;
-  if (!clock_.after(promised_)) return;  // the heir does not know what others were promised
-  tell(nodes()[*heir_], TimeoutNow{current_term()});
+  if (!transfer_.heir() || followers_[*transfer_.heir()].match_index < log().last()) return;
+  if (!clock_.after(safe_time_.promised()))
+    return;  // the heir does not know what others were promised
+  tell(nodes()[*transfer_.heir()], TimeoutNow{current_term()});
 }
 
 Task<> Raft::give_up_hand_over(Term term) {
   co_await sleep(parameters_.election_timeout_min);
-  if (leads(term)) heir_.reset();
+  if (leads(term)) transfer_.abort();
 }
 
 void Raft::on(EndpointId, const TimeoutNow& request) {

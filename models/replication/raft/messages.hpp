@@ -1,5 +1,5 @@
 // What the servers of a Raft cluster say to each other: the remote procedure calls of Figure 2, of
-// Figure 13 (InstallSnapshot), and TimeoutNow of the dissertation (section 3.10).
+// Figure 13 (InstallSnapshot), and the dissertation's TimeoutNow (3.10) and read index (6.4).
 #pragma once
 
 #include <memory>
@@ -49,6 +49,8 @@ struct AppendEntries {
     }
     return size;
   }
+  /// Figure 2's "index of last new entry".
+  Index last() const { return previous.index + (entries ? entries->size() : 0); }
 
   Term term;
   Position previous;                  ///< the entry before those that follow

@@ -29,8 +29,14 @@ Obstacle behind_learner(const Inquiry& inquiry, EndpointId learner,
 
 Obstacle Raft::obstacle(const Inquiry& inquiry) const {
   if (inquiry.request.reads() && can_read_locally()) return in_backend(inquiry);
-  std::vector<EndpointId> voters(nodes().begin(), nodes().end());
-  std::erase_if(voters, [this](EndpointId each) { return is_learner(context_.number_of(each)); });
+  std::span<const EndpointId> voters = nodes();
+  std::vector<EndpointId> without_learners;
+  if (membership_.may_have_learners()) {
+    for (const EndpointId each : nodes()) {
+      if (!membership_.is_learner(context_.number_of(each))) without_learners.push_back(each);
+    }
+    voters = without_learners;
+  }
   const auto is_in_reach = [&](EndpointId each) { return inquiry.reaches(inquiry.client, each); };
   if (std::ranges::none_of(voters, is_in_reach)) {
     const auto learner = std::ranges::find_if(nodes(), is_in_reach);
@@ -39,29 +45,15 @@ Obstacle Raft::obstacle(const Inquiry& inquiry) const {
   const Obstacle found =
       LeaderGroup{voters, group_member<Raft>, parameters_.forward}.obstacle(inquiry);
   if (found) return found;
-  if (inquiry.asked != self() || !held_up_by_sync(inquiry)) return in_backend(inquiry);
+  if (inquiry.asked != self() || !writer_->holds_up_server(inquiry)) return in_backend(inquiry);
   static constexpr ObstacleKind stalled_member{
       "disk_stall",
       "{clients} kept sending requests to {node}, which was stalled by a slow fsync of its log"};
   return {.kind = &stalled_member, .node = self()};
 }
 
-bool Raft::in_slow_sync(const Inquiry& inquiry) const {
-  if (!syncing_ || parameters_.durability != Durability::fsync) return stuck_on_disk();
-  return inquiry.is_slow_sync(self(), context_.elapsed() - write_began_);
-}
-
-bool Raft::held_up_by_sync(const Inquiry& inquiry) const {
-  return (loop_blocked() || stuck_on_disk()) && in_slow_sync(inquiry);
-}
-
 Obstacle Raft::in_backend(const Inquiry& inquiry) const {
-  static constexpr ObstacleKind stalled_backend{"disk_stall",
-                                                "{clients} kept sending requests to {node}, which "
-                                                "was stalled by a slow fsync of its backend"};
-  if (inquiry.asked != self() || !backend_.committing()) return {};
-  if (!inquiry.is_slow_sync(self())) return {};
-  return {.kind = &stalled_backend, .node = self()};
+  return backend_ && inquiry.asked == self() ? backend_->obstacle(inquiry) : Obstacle{};
 }
 
 Obstacle Raft::without_quorum(const Inquiry& inquiry) const {
@@ -79,10 +71,9 @@ Obstacle Raft::without_quorum(const Inquiry& inquiry) const {
       const auto& other = static_cast<const Raft&>(*inquiry.world.endpoint(nodes()[number]).node());
       ++(leading() || other.disk().complete.get() ? reached : empty);
       // An election fails only if a vote takes longer than the candidate waits.
-      const bool is_too_slow = context_.elapsed() < other.too_slow_until_ ||
-                               other.current_stall() > parameters_.election_timeout_min;
-      const bool holds_up = other.held_up_by_sync(inquiry) ||
-                            (!inquiry.request.reads() && other.in_slow_sync(inquiry));
+      const bool is_too_slow = other.writer_->too_slow_to_vote();
+      const bool holds_up = other.writer_->holds_up_server(inquiry) ||
+                            (!inquiry.request.reads() && other.writer_->in_slow_sync(inquiry));
       if (leading() ? holds_up : is_too_slow) slow.push_back(nodes()[number]);
     }
     Obstacle found = unless_majority(reached, members.size());
@@ -95,13 +86,9 @@ Obstacle Raft::without_quorum(const Inquiry& inquiry) const {
 }
 
 Obstacle Raft::as_leader(const Inquiry& inquiry) const {
-  static constexpr ObstacleKind blocked_leader{
-      "disk_stall",
-      "{node} was stalled by a slow fsync of its log, during which it commits no write and "
-      "confirms no read"};
-  if (held_up_by_sync(inquiry))
-    return {.kind = blocks_in_syncs() ? &blocked_leader : &obstacles::disk_stall, .node = self()};
-  return heir_ ? Obstacle{&obstacles::switchover} : without_quorum(inquiry);
+  if (writer_->holds_up_server(inquiry))
+    return {.kind = &writer_->leader_obstacle(), .node = self()};
+  return transfer_.heir() ? Obstacle{&obstacles::switchover} : without_quorum(inquiry);
 }
 
 Obstacle Raft::as_candidate(const Inquiry&) const {
@@ -111,9 +98,9 @@ Obstacle Raft::as_candidate(const Inquiry&) const {
       "a member that had been out of touch unseated the healthy leader {node} with its higher "
       "term, and forced an election",
       ObstacleKind::Stage::catch_up};
-  if (unseated_ && !leader_ && !parameters_.pre_vote)
+  if (leadership_.unseated() && !parameters_.pre_vote)
     return {&disrupted, "pre_vote", "true", self()};
-  return stage_of_election(!leader_);
+  return stage_of_election(!leader());
 }
 
 }  // namespace faultline::raft

@@ -10,6 +10,17 @@ namespace faultline::raft {
 namespace {
 /// A leader that cannot replicate refuses writes beyond this many that wait.
 constexpr Index most_pending = 100'000;
+
+/// Calls `visit(key, value)` for each row that the entries from `first` to `last` write.
+template <class Visit>
+void for_each_write(const Log& log, Index first, Index last, Visit visit) {
+  for (Index index = first; index <= last; ++index) {
+    const Entry& entry = log.at(index);
+    if (entry.kind == Entry::Kind::write) visit(entry.command.key, entry.command.value);
+    if (entry.kind != Entry::Kind::bundle) continue;
+    for (const Rows::Row& row : written_rows(entry)) visit(row.key, row.value);
+  }
+}
 }  // namespace
 
 std::vector<Value> Durable::unapplied_writes() const {
@@ -27,6 +38,11 @@ Raft::Raft(Context& context, const Parameters& parameters, Durable& durable)
       parameters_(parameters),
       durable_(durable),
       clock_(context, parameters.clock_uncertainty) {
+  const ServerContext server{context,    parameters, durable, leadership_,
+                             followers_, entrusted_, *this};
+  writer_ = make_log_writer(server);
+  backend_ = make_backend(server);
+  index_reads_ = make_index_reads(server, *writer_, backend_.get());
   // Nothing to take back after a power loss where nothing outlives even a crash.
   if (parameters_.durability == Durability::memory) durable_.set_journaled(false);
 }
@@ -36,39 +52,34 @@ void Raft::start() {
   // empty disk is a lost one.
   const bool first_boot = context_.endpoint().queue().now() == Time{};
   if (first_boot) disk().complete.set(true);
-  catching_up_ = !first_boot;
+  if (!first_boot) catch_up_.begin();
   std::vector<Key> keys;  // that this replica held before
   if (log().snapshot()) {
     for (const auto& [key, stored] : log().snapshot()->image.table) keys.push_back(key);
   }
-  for (Index index = log().first(); index <= log().last(); ++index) {
-    const Entry& entry = log().at(index);
-    if (entry.kind == Entry::Kind::write) keys.push_back(entry.command.key);
-    if (entry.kind != Entry::Kind::bundle) continue;
-    for (const Rows::Row& row : written_rows(entry)) keys.push_back(row.key);
-  }
+  for_each_write(log(), log().first(), log().last(), [&](Key key, Value) { keys.push_back(key); });
   if (parameters_.durability == Durability::memory && !first_boot) {
     durable_.disk = std::make_unique<Durable::Disk>(durable_);
   }
   if (flawed(Flaw::forgets_its_vote)) disk().voted_for.set(0);
-  rebuild_configurations();
-  if (first_boot) disk().has_first_rows = replicas().has(my_number());
+  membership_.rebuild(log(), context_.service());
+  if (first_boot) disk().has_first_rows = membership_.replicas().has(my_number());
   restore_from_snapshot();
   for (const Key key : keys) {
     const StateMachine::Stored* stored = machine_.find(key);
     holds(key, stored != nullptr ? stored->value : nil);
   }
   report_applied_writes();
-  durable_until_ = log().last();
+  writer_->recover();
   progress_.start_at(log().last(), context_.elapsed());
   if (durable_.journaled() && parameters_.durability == Durability::write) {
     spawn(flush_now_and_then(durable_));
   }
 
   // It may have heard a leader just before, and promised by that not to elect another for a while.
-  if (!first_boot) last_heard_ = loop_time();
+  if (!first_boot) last_heard_ = writer_->running_time();
   std::int64_t candidate = parameters_.first_candidate;
-  if (candidate >= 0 && is_learner(static_cast<std::uint32_t>(candidate))) {
+  if (candidate >= 0 && membership_.is_learner(static_cast<std::uint32_t>(candidate))) {
     candidate = configuration().members.lowest();
   }
   if (first_boot && candidate == my_number()) {
@@ -83,28 +94,14 @@ void Raft::start() {
 void Raft::report_applied_writes() {
   const Index last = std::min(disk().applied.index, log().last());
   if (!log().has(last) || log().term_at(last) != disk().applied.term) return;
-  for (Index index = last_applied_ + 1; index <= last; ++index) {
-    const Entry& entry = log().at(index);
-    if (entry.kind == Entry::Kind::write) holds(entry.command.key, entry.command.value);
-    if (entry.kind != Entry::Kind::bundle) continue;
-    for (const Rows::Row& row : written_rows(entry)) context_.holds(row.key, row.value);
-  }
+  for_each_write(log(), last_applied_ + 1, last,
+                 [this](Key key, Value value) { holds(key, value); });
 }
 
 // ---- requests ----------------------------------------------------------------------------------
 
 Task<Response> Raft::serve(Request request) {
-  return backend_.exists() ? route_through_backend(std::move(request)) : route(std::move(request));
-}
-
-/// Every answer comes from the backend of the server that the client has asked.
-Task<Response> Raft::route_through_backend(Request request) {
-  const Time deadline =
-      context_.elapsed() + (request.reads() ? longest_stall : parameters_.timeout);
-  const Response response = co_await route(request);
-  if (!response.accepted()) co_return response;
-  const bool in_time = co_await backend_.unlocked(deadline);
-  co_return in_time ? response : undecided(Error::timeout);
+  return backend_ ? backend_->serve(route(request), request.reads()) : route(std::move(request));
 }
 
 Task<Response> Raft::route(Request request) {
@@ -114,59 +111,35 @@ Task<Response> Raft::route(Request request) {
   if (!leading() && request.reads() && parameters_.by_timestamp()) {
     co_return co_await executor_.run(*this, &Raft::read_at_timestamp, request);
   }
-  if (!leading() && is_learner(my_number())) co_return refuse(request, Error::not_leader);
+  if (!leading() && membership_.is_learner(my_number()))
+    co_return refuse(request, Error::not_leader);
   // No leader will ever contact a server that is not a member.
-  if (!leader_ && parameters_.forward && parameters_.await_leader != false &&
+  if (!leader() && parameters_.forward && parameters_.await_leader != false &&
       configuration().has(my_number())) {
     co_await hold(request, parameters_.timeout);
     // As in etcd, nothing is proposed for a client that has given up.
     if (context_.elapsed() >= request.deadline) co_return refuse(request, Error::unavailable);
   }
-  if (!leading() && (!leader_ || !parameters_.forward)) {
+  if (!leading() && (!leader() || !parameters_.forward)) {
     co_return refuse(request, Error::not_leader);
   }
-  if (request.reads() && parameters_.reads == Reads::follower_read_index &&
-      configuration().has(my_number()) && !lacks_first_rows()) {
-    Response read = co_await executor_.run(*this, &Raft::read_by_index, request);
-    if (leader_ && !leading()) read.leader = *leader_;
+  if (request.reads() && index_reads_ && configuration().has(my_number()) && !lacks_first_rows()) {
+    Response read = co_await executor_.run(*index_reads_, &IndexReads::read, request);
+    if (leader() && !leading()) read.leader = *leader();
     co_return read;
   }
   if (leading()) co_return co_await lead(request);
-  Response response = co_await forward(request);
+  Response response = co_await writer_->forward(request, *leader());
   // Once this server has caught up, it answers such reads itself.
   if (request.reads() && parameters_.reads == Reads::serializable) response.leader = no_endpoint;
   co_return response;
 }
 
-/// Both the request and its commit pass through this server's loop. Precondition: leader_.
-Task<Response> Raft::forward(Request request) {
-  const Time deadline = context_.elapsed() + parameters_.timeout;
-  const EndpointId leader = *leader_;
-  if (loop_blocked()) {
-    if (!request.reads()) entrusted_.take(request.value);
-    if (!co_await follower_may_send(deadline)) {
-      if (!request.reads()) spawn(forward_after_stall(request));
-      co_return undecided(Error::timeout);
-    }
-    if (!request.reads()) entrusted_.refused(request.value);
-  }
-  const Response response = co_await pass_on(request, leader, deadline - context_.elapsed());
-  if (!response.accepted()) co_return response;
-  const bool applied = co_await loop_resumes(deadline);
-  co_return applied ? response : undecided(Error::timeout);
-}
-
-/// A write that has timed out in a stalled follower still goes to the leader.
-Task<> Raft::forward_after_stall(Request request) {
-  const bool resumed = co_await loop_resumes(context_.elapsed() + longest_stall);
-  if (resumed && leader_ && !leading()) co_await pass_on(request, *leader_, parameters_.timeout);
-}
-
 ServerRole Raft::on(EndpointId, Hello) {
   const bool takes = leading() || (parameters_.forward && configuration().has(my_number()));
   return {.term = current_term(),
-          .leader = leader_.value_or(no_endpoint),
-          .takes_reads = takes || (is_learner(my_number()) && can_read_locally()),
+          .leader = leader().value_or(no_endpoint),
+          .takes_reads = takes || (membership_.is_learner(my_number()) && can_read_locally()),
           .takes_writes = takes};
 }
 
@@ -179,7 +152,7 @@ Task<Response> Raft::process(Request request) {
     co_await find_rows(*rows_, request, [&] { return machine_.answer(request); });
   }
   if (!leading()) co_return refuse(request, Error::not_leader);
-  if (heir_) co_return refuse(request, Error::unavailable);
+  if (transfer_.heir()) co_return refuse(request, Error::unavailable);
   if (request.reads() && parameters_.reads != Reads::log) co_return co_await read(request);
   if (log().last() - commit_index_ >= most_pending) {
     Resource(context_.endpoint(), replication::uncommitted_log).refuse();
@@ -221,19 +194,19 @@ Task<bool> Raft::executed(Index index) {
 Gauges Raft::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
-  const Raft* ahead = leading() ? nullptr : actual_leader(leader_);
-  if (ahead == nullptr || !ahead->replicas().has(my_number())) return gauges;
+  const Raft* ahead = leading() ? nullptr : actual_leader(leader());
+  if (ahead == nullptr || !ahead->membership_.replicas().has(my_number())) return gauges;
   Index matching = std::min(log().last(), ahead->log().last());
   while (matching > commit_index_ && log().term_at(matching) != ahead->log().term_at(matching)) {
     --matching;
   }
-  if (parameters_.log_sync != LogSync::parallel) matching = std::min(matching, durable_until_);
+  matching = writer_->replicated(matching);
   gauges.replication_lag = progress_.lag_behind(ahead->progress_, matching, context_.elapsed());
   return gauges;
 }
 
 InspectedReplica Raft::inspect() const {
-  return {.candidate = role_ == Role::candidate,
+  return {.candidate = leadership_.is_candidate(),
           .term = current_term(),
           .voted_for = disk().voted_for.get(),
           .commit = committed(),

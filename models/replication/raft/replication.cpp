@@ -13,13 +13,13 @@ namespace faultline::raft {
 Index Raft::append(Entry entry) {
   entry.term = current_term();
   entry.command.stamp = std::max({clock_.now().latest, log().last_stamp() + Duration(1),
-                                  promised_ + Duration(1), entry.command.stamp});
+                                  safe_time_.promised() + Duration(1), entry.command.stamp});
   disk().log.append(entry);
   const Index index = log().last();
   progress_.advance(index, context_.elapsed());
-  if (entry.kind == Entry::Kind::configuration) note_configuration(index, entry.configuration);
-  for (std::uint32_t peer = 0; peer < peers_.size(); ++peer) replicate_to(peer);
-  if (!writing_back_) spawn(write_back());
+  membership_.note(index, entry);
+  for (std::uint32_t peer = 0; peer < followers_.size(); ++peer) replicate_to(peer);
+  writer_->write();
   return index;
 }
 
@@ -27,9 +27,9 @@ Index Raft::append(Entry entry) {
 /// is known to agree gets entries as they come; another gets one message at a time, until the
 /// place is found from which on its log differs.
 void Raft::replicate_to(std::uint32_t number, std::optional<std::size_t> max_entries) {
-  Peer& peer = peers_[number];
+  Peer& peer = followers_[number];
   if (peer.installing || peer.next_index > log().last()) return;
-  if (number == my_number() || !audience().has(number)) return;
+  if (!sends_log_to(number)) return;
   if (peer.next_index < log().first()) {
     spawn(install_snapshot(number));
   } else if (peer.pipelining || !peer.probing) {
@@ -40,17 +40,17 @@ void Raft::replicate_to(std::uint32_t number, std::optional<std::size_t> max_ent
 
 /// The leader shows that it is alive.
 void Raft::heartbeat(std::uint32_t number) {
-  if (number == my_number() || !audience().has(number)) return;
+  if (!sends_log_to(number)) return;
   spawn(append_entries(number, 0));
   replicate_to(number);
 }
 
 Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
-  Peer& peer = peers_[number];
-  peer.deferred = loop_blocked();
-  if (peer.deferred || stuck_on_disk()) co_return;
+  Peer& peer = followers_[number];
+  peer.deferred = writer_->blocked();
+  if (peer.deferred || writer_->stalled()) co_return;
   const Term term = current_term();
-  const std::uint64_t round = round_;
+  const std::uint64_t round = followers_.round();
   AppendEntries request(term);
   const Index previous = std::max(peer.next_index, log().first()) - 1;
   request.previous = {log().term_at(previous), previous};
@@ -88,26 +88,24 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
   request.sent = now();
   request.safe = promise_safe();
   Replies<Appended> replies = ask(nodes().subspan(number, 1), request);
-  const Time sent = loop_time();
-  const Duration stalls_before = past_stalls_;
-  // An answer may wait for two syncs; a lost message shows in the answer to the next heartbeat.
-  const bool waits_long = blocks_in_syncs() && !bulky;
-  const Duration timeout = waits_long ? std::max(patience, parameters_.timeout) : patience;
+  const Time sent = writer_->running_time();
+  const Duration stalls_before = writer_->total_stall();
+  const Duration extended = bulky ? Duration::zero() : writer_->extended_timeout();
+  const Duration timeout = std::max(patience, extended);
   bool answered = co_await replies.until(1, timeout);
-  while (!answered && past_stalls_ + current_stall() > stalls_before &&
-         loop_time() < sent + timeout) {
+  while (!answered && writer_->total_stall() > stalls_before &&
+         writer_->running_time() < sent + timeout) {
     answered = co_await replies.until(1, timeout);
   }
   if (!leads(term)) co_return;
   if (bulky) peer.installing = false;
   if (!answered) {
-    const bool made_up_for = waits_long && peer.match_index >= last;
+    const bool made_up_for = extended > Duration::zero() && peer.match_index >= last;
     if (request.entries && !made_up_for) {  // the next heartbeat sends them again
-      peer.pipelining = false;
+      peer.back_up();
       // A follower that has long been silent gets entries again when it answers one, as in etcd.
       const Time gave_up = request.sent + timeout;
       peer.probing = peer.contact < gave_up - 2 * patience;
-      peer.next_index = peer.match_index + 1;
     }
     co_return;
   }
@@ -116,10 +114,8 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
     become_follower(reply->term);
     co_return;
   }
-  peer.contact = std::max(peer.contact, request.sent);
-  peer.active = std::max(peer.active, blocks_in_syncs() ? loop_time() : sent);
-  peer.round = std::max(peer.round, round);
-  if (!confirmations_.empty() && !loop_blocked()) confirmations_.reached(majority_round());
+  followers_.note_reply(peer, round, request.sent, writer_->active_at(sent));
+  if (!writer_->blocked()) followers_.wake_confirmed();
   if (reply->needs_snapshot) {
     if (peer.installing || request.sent <= peer.installed_at) co_return;  // it has it by now
     peer.pipelining = peer.probing = false;
@@ -133,15 +129,11 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
       peer.pipelining = true;
       peer.probing = false;
     }
-    peer.match_index = std::max(peer.match_index, reply->match);
-    peer.next_index = std::max(peer.next_index, peer.match_index + 1);
+    peer.acknowledge(reply->match);
     advance_commit_index();
-    if (leads(term) && heir_ == number) send_timeout_now_when_ready();
+    if (leads(term) && transfer_.heir() == number) send_timeout_now_when_ready();
   } else {
-    peer.pipelining = false;
-    peer.next_index =
-        reply->conflict > 0 ? std::min(peer.next_index, reply->conflict) : peer.match_index + 1;
-    peer.match_index = std::min(peer.match_index, peer.next_index - 1);
+    peer.back_up(reply->conflict);
   }
   if (leads(term)) replicate_to(number);
 }
@@ -149,10 +141,8 @@ Task<> Raft::append_entries(std::uint32_t number, std::size_t most) {
 /// Figure 2, "leaders": if there is an N > commitIndex that a majority has reached, and whose entry
 /// is of this term, N is committed.
 void Raft::advance_commit_index() {
-  if (commit_index_ >= log().last() || !leading() || loop_blocked()) return;
-  const Index reached = counting().reached([this](std::uint32_t server) {
-    return server == my_number() ? durable_until_ : peers_[server].match_index;
-  });
+  if (commit_index_ >= log().last() || !leading() || writer_->blocked()) return;
+  const Index reached = followers_.majority<&Peer::match_index>(writer_->durable());
   if (reached <= commit_index_) return;
   const bool own_term = flawed(Flaw::counts_old_terms)  // the flaw: entries of any term
                         || log().term_at(reached) == current_term();
@@ -165,8 +155,8 @@ void Raft::advance_commit_index() {
 
 /// Tells all followers the commit index; their answers confirm this leader.
 void Raft::send_empty_append() {
-  for (std::uint32_t peer = 0; peer < peers_.size(); ++peer) {
-    if (peer != my_number() && audience().has(peer)) spawn(append_entries(peer, 0));
+  for (std::uint32_t peer = 0; peer < followers_.size(); ++peer) {
+    if (sends_log_to(peer)) spawn(append_entries(peer, 0));
   }
 }
 
@@ -175,12 +165,11 @@ void Raft::send_empty_append() {
 /// A message from the leader of this term, or of a later one.
 void Raft::follow(EndpointId leader, Term term) {
   become_follower(term);
-  const bool is_new = !leader_;
+  const bool is_new = !leadership_.leader();
   if (is_new) start_election_timer();
-  role_ = Role::follower;
-  leader_ = leader;
-  last_heard_ = loop_time();
-  if (is_new) index_replies_.wake_first();  // the request for the read index goes to this leader
+  leadership_.become_follower(leader);
+  last_heard_ = writer_->running_time();
+  if (is_new && index_reads_) index_reads_->on_new_leader();
   release_held();
 }
 
@@ -196,60 +185,64 @@ void Raft::follow(EndpointId leader, Term term) {
 Task<Appended> Raft::on(EndpointId from, AppendEntries request) {
   Appended no;
   no.term = std::max(current_term(), request.term);
-  if (request.term < current_term()) co_return no;  // 1.
+
+  // 1. Reply false if term < currentTerm.
+  if (request.term < current_term()) co_return no;
   follow(from, request.term);
-  if (catching_up_ && !catch_up_to_) catch_up_to_ = request.leader_last;
+  catch_up_.meet_leader(request.leader_last);
   no.needs_snapshot = lacks_first_rows();
   if (no.needs_snapshot) co_return no;
 
+  // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm.
   // Messages may overtake one another: waits a little for the entries before these.
   if (request.previous.index > log().last()) {
     co_await arrivals_.until(context_.endpoint(), request.previous.index, parameters_.heartbeat);
     no.term = current_term();
     if (request.term != current_term()) co_return no;
   }
-  if (!matches(request.previous)) {  // 2.
+  if (!matches(request.previous)) {
     no.conflict = request.previous.index > log().last()
                       ? log().last() + 1
                       : log().first_of_term_at(request.previous.index);
     co_return no;
   }
-  const Index match = take(request);  // 3., 4.
+
+  // 3. If an existing entry conflicts with a new one, delete it and all that follow it.
+  const Index present = delete_conflicting(request);
+
+  // 4. Append any new entries not already in the log. They must be durable before the reply.
+  append_new(request, present);
   arrivals_.reached(log().last());
+  const Index match = request.last();
   const Index committed = std::min(request.leader_commit, match);
+  writer_->on_leader_commit(committed);
   const Duration timeout = std::max(parameters_.election_timeout_max, parameters_.timeout);
-  if (blocks_in_syncs()) commit_until(committed);  // etcd applies before it syncs
-  if (!request.entries && loop_blocked()) {
-    if (!co_await follower_may_send(context_.elapsed() + timeout)) co_return no;
+  if (!request.entries && writer_->blocked()) {
+    if (!co_await writer_->may_send(context_.elapsed() + timeout)) co_return no;
   }
-  // A server that is stuck does not even answer a heartbeat before its sync has ended.
-  const Index needed =
-      std::max(request.entries ? match : 0, stuck_on_disk() ? durable_until_ + 1 : 0);
-  bool durable = durable_until_ >= needed;
-  if (!durable) {
-    const std::uint64_t truncations = truncations_;
-    if (!writing_back_) spawn(write_back());
-    if (durable_until_ < needed) co_await durable_line_.until(context_.endpoint(), needed, timeout);
-    durable = durable_until_ >= needed && truncations == truncations_;
-  }
+  const Index needed = request.entries ? match : 0;
+  bool durable = writer_->may_acknowledge(needed);
+  if (!durable) durable = co_await writer_->persist_entries(needed, timeout);
   no.term = current_term();
   if (!durable || request.term != current_term()) co_return no;
-  commit_until(committed);  // 5.
-  if (last_applied_ >= request.leader_commit) note_safe(request.safe);
+
+  // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, last new entry).
+  commit_until(committed);
+  if (last_applied_ >= request.leader_commit) safe_time_.advance(request.safe);
   note_caught_up();
   Appended yes;
   yes.term = request.term;
   yes.success = true;
   // The answer to a heartbeat covers the leader's own entries, whose answer may have come too late.
-  const bool repeats = !request.entries && log().has(durable_until_) &&
-                       log().term_at(durable_until_) == request.term;
-  yes.match = repeats ? durable_until_ : std::min(match, durable_until_);
+  const bool repeats = !request.entries && log().has(writer_->durable()) &&
+                       log().term_at(writer_->durable()) == request.term;
+  yes.match = repeats ? writer_->durable() : std::min(match, writer_->durable());
   co_return yes;
 }
 
-/// Puts the entries where they belong; what stands there and is of another term was never
-/// committed. Returns up to where the log now equals the leader's.
-Index Raft::take(const AppendEntries& request) {
+/// An entry of another term than the leader has at its index was never committed.
+/// Returns up to where the log now equals the leader's.
+Index Raft::delete_conflicting(const AppendEntries& request) {
   Index index = request.previous.index;
   if (!request.entries) return index;
   for (const Entry& entry : *request.entries) {
@@ -258,31 +251,36 @@ Index Raft::take(const AppendEntries& request) {
     const bool fits = index <= log().last() && log().term_at(index) == entry.term;
     if (fits && !flawed(Flaw::truncates_matching)) continue;  // the flaw: cuts here all the same
     if (index <= log().last()) truncate(index - 1);
-    disk().log.append(entry);
-    if (entry.kind == Entry::Kind::configuration) note_configuration(index, entry.configuration);
-    ++caught_up_;
+    return index - 1;
   }
-  progress_.advance(index, context_.elapsed());
   return index;
+}
+
+/// Appends the request's entries after `present`.
+void Raft::append_new(const AppendEntries& request, Index present) {
+  if (!request.entries) return;
+  const Index last = request.last();
+  for (Index index = present + 1; index <= last; ++index) {
+    const Entry& entry = (*request.entries)[index - request.previous.index - 1];
+    disk().log.append(entry);
+    membership_.note(index, entry);
+  }
+  catch_up_.count(last - present);
+  progress_.advance(last, context_.elapsed());
 }
 
 /// Takes entries beyond `kept` out of the log: the leader's log does not have them.
 void Raft::truncate(Index kept) {
   disk().log.truncate(kept);
   progress_.rewind(kept);
-  ++truncations_;
-  durable_until_ = std::min(durable_until_, kept);
-  while (configurations_.size() > 1 && configurations_.back().first > kept) {
-    configurations_.pop_back();
-  }
+  writer_->note_rewrite();
+  membership_.truncate(kept);
 }
 
 /// A restarted server has all that its leader had when they met again.
 void Raft::note_caught_up() {
-  if (!catch_up_to_ || commit_index_ < *catch_up_to_) return;
-  emit(EventKind::caught_up, caught_up_);
-  catching_up_ = false;
-  catch_up_to_.reset();
+  if (!catch_up_.is_reached_by(commit_index_)) return;
+  emit(EventKind::caught_up, catch_up_.finish());
   disk().complete.set(true);
 }
 
@@ -292,7 +290,7 @@ void Raft::note_caught_up() {
 void Raft::commit_until(Index index) {
   const Index before = last_applied_;
   commit_index_ = std::max(commit_index_, index);
-  if (!leading() && (loop_blocked() || stuck_on_disk())) return;  // write_back() resumes
+  if (!leading() && (writer_->blocked() || writer_->stalled())) return;  // until the sync ends
   while (last_applied_ < commit_index_ && log().has(last_applied_ + 1)) {
     const Entry& entry = log().at(++last_applied_);
     if (last_applied_ > disk().applied.index) disk().applied = {entry.term, last_applied_};
@@ -303,9 +301,9 @@ void Raft::commit_until(Index index) {
     }
     const bool again = !machine_.apply(entry.command, flawed(Flaw::executes_twice));
     if (!again) holds(entry.command.key, entry.command.value);
-    backend_.put(entry.bytes());
+    if (backend_) backend_->put(entry.bytes());
   }
-  if (leading() && before < term_start_ && last_applied_ >= term_start_) take_office();
+  if (leading() && before < term_start() && last_applied_ >= term_start()) take_office();
   commits_.reached(last_applied_);
   if (leading()) go_on_with_change();
   take_snapshot();

@@ -12,7 +12,7 @@ std::shared_ptr<const Snapshot> Raft::present_state() const {
   auto snapshot = std::make_shared<Snapshot>();
   snapshot->last = {log().term_at(last_applied_), last_applied_};
   snapshot->stamp = log().stamp_at(last_applied_);
-  snapshot->configuration = configuration_at(last_applied_);
+  snapshot->configuration = membership_.at(last_applied_);
   snapshot->image = machine_.image();
   snapshot->contents = contents();
   return snapshot;
@@ -30,14 +30,14 @@ Task<> Raft::save_snapshot(std::shared_ptr<const Snapshot> snapshot) {
   if (parameters_.durability != Durability::memory) co_await disk_write(snapshot->bytes());
   // Only now may the log forget: a crash before finds the old snapshot and the whole log.
   const bool newest = snapshot->last.index > log().snapshot_end().index;
-  if (newest && snapshot->last.index <= durable_until_) disk().log.compact(std::move(snapshot));
+  if (newest && snapshot->last.index <= writer_->durable()) disk().log.compact(std::move(snapshot));
   if (parameters_.durability == Durability::fsync) co_await sync(durable_);
   saving_snapshot_ = false;
 }
 
 /// Rows of before the run are known by a rule, as it is now: so they go with the present state.
 Task<> Raft::install_snapshot(std::uint32_t number) {
-  Peer& peer = peers_[number];
+  Peer& peer = followers_[number];
   peer.installing = true;
   const Term term = current_term();
   const auto state = first_rows().any() ? present_state() : log().snapshot();
@@ -54,7 +54,7 @@ Task<> Raft::install_snapshot(std::uint32_t number) {
   }
   if (!reply->success) co_return;
   peer.installed_at = now();
-  peer.match_index = std::max(peer.match_index, request.snapshot->last.index);
+  peer.acknowledge(request.snapshot->last.index);
   peer.next_index = peer.match_index + 1;
   advance_commit_index();
   if (leads(term)) replicate_to(number);
@@ -71,14 +71,12 @@ Task<Installed> Raft::on(EndpointId from, InstallSnapshot request) {
     disk().has_first_rows = true;
   }
   if (end > commit_index_) {
-    caught_up_ += end - commit_index_;
+    catch_up_.count(end - commit_index_);
     disk().log.compact(request.snapshot);
     progress_.rewind(log().last());
     progress_.advance(log().last(), context_.elapsed());
-    ++truncations_;  // whoever waits for the disk waits for entries that may be gone
-    durable_until_ = std::max(durable_until_, end);
-    durable_until_ = std::min(durable_until_, log().last());
-    rebuild_configurations();
+    writer_->note_rewrite(end);
+    membership_.rebuild(log(), context_.service());
     restore_from_snapshot();
     if (parameters_.durability == Durability::fsync) co_await sync(durable_);
     if (request.term != current_term()) co_return Installed{current_term(), false};
