@@ -237,7 +237,7 @@ class EpisodeWording {
     const std::string kind = string_at(trigger_, {"kind"});
     const std::string error = string_at(delay, {"error"});
     const bool is_changed = wording::is_change(kind) && what.starts_with(of + ": ");
-    if (is_changed && error == "unavailable" && what.find("error_rate") != std::string::npos)
+    if (is_changed && error == "unavailable" && trigger_.contains("deploys_errors"))
       return "The errors came from the new version.";
     const Json& stopped = member_at(episode_, {"stopped_nodes"});
     if (member_at(stopped, {"all"}) == true) {

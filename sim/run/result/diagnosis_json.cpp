@@ -407,6 +407,16 @@ class DiagnosisWriter {
             {"length", of.length ? Json(seconds(*of.length)) : Json()}};
   }
 
+  /// Whether it deploys a release that has an `error_rate`.
+  bool deploys_errors(const FaultSettings& fault) const {
+    if (fault.kind != "deploy") return false;
+    return std::ranges::any_of(std::get<Change>(fault.fault).steps, [&](const Change::Step& step) {
+      const auto& releases = scenario_.services[step.service].releases;
+      return step.rollout && step.rollout->release > 0 &&
+             releases[step.rollout->release - 1].defect.error_rate > 0;
+    });
+  }
+
   Json trigger(const Episode& episode) const {
     const Trigger& of = episode.trigger;
     if (!of.fault && !of.surge && !of.start) return nullptr;
@@ -419,6 +429,7 @@ class DiagnosisWriter {
                  {"usual_load", of.surge ? Json(of.surge->usual) : Json()}};
     if (!of.fault) return json;
     json.update(fault(*of.fault));
+    if (deploys_errors(scenario_.faults[of.fault->fault])) json["deploys_errors"] = true;
     json.update(
         {{"clients_in_minority", std::ranges::any_of(episode.blockages,
                                                      [](const Blockage& each) {
