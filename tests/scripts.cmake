@@ -1,4 +1,4 @@
-# Tests that are scripts. Those with the label "full" run only in `tools/test --ci`: they need its
+# Tests that are scripts. Those with the label "full" are not in the quick tier: they need more
 # tools, or they are slow. Exit status 77 means that a test's reference data is not there.
 
 # faultline_script(NAME SCRIPT ARGUMENT...)

@@ -80,6 +80,7 @@ Placement with_virtual_nodes(const Parameters& parameters, const ServiceView& se
                              std::vector<std::uint32_t> replicas) {
   constexpr std::int64_t max_ranges = 16'384;
   std::vector<NodeSite> sites;
+  sites.reserve(service.nodes.size());
   for (std::size_t i = 0; i < service.nodes.size(); ++i)
     sites.push_back({service.regions[i], service.zones[i]});
   const bool by_region = !replicas.empty();

@@ -67,6 +67,7 @@ Json survey(const TestedStore& store, const Registry& registry, const PartitionO
   };
   // The seed decides who leads when a partition begins.
   std::vector<Scenario> scenarios;
+  scenarios.reserve(options.trials);
   for (std::size_t trial = 0; trial < options.trials; ++trial)
     scenarios.push_back(read(scenario_of(store, trial, timing(trial), nullptr)));
   const Json calm = calm_scenario_of(store);

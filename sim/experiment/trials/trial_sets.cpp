@@ -150,6 +150,7 @@ TrialSets run_trials_of(const std::vector<const Scenario*>& scenarios, const Tri
                         const std::vector<TrialFolders>& folders, Progress& progress) {
   const auto& precision = options.precision;
   std::vector<TrialRunner> runners;
+  runners.reserve(scenarios.size());
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
     runners.emplace_back(*scenarios[i], options, folders[i]);
   }

@@ -153,6 +153,7 @@ TEST_CASE("the scan of a session stops at the same read as the transitive closur
     const History history = random_short_history(dice);
     const Traces traces(history);
     std::vector<StepId> telling;
+    telling.reserve(traces.size());
     for (StepId step = 0; step < traces.size(); ++step) telling.push_back(traces[step].before);
     Effort effort(std::numeric_limits<std::size_t>::max());
     SessionScan pram(traces, nullptr, effort);
