@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include "models/replication/leader_follower/systems/coordinator.hpp"
+
 #include "tests/models/replication/leader_follower/cluster.hpp"
 
 namespace faultline::leader_follower {
