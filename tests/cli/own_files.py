@@ -206,8 +206,8 @@ class OwnFiles(unittest.TestCase):
                     elif folder.name == "capacity":
                         self.works(f"{FOLDER_COMMANDS['capacity']} --no-report --out {folder}")
                         self.assertEqual(len(contents(folder)), 3)
-                    elif folder.name in ("explanation", "resilience"):
-                        command = "explain" if folder.name == "explanation" else "resilience"
+                    elif folder.name in ("explanation", "resilience", "cap"):
+                        command = "explain" if folder.name == "explanation" else folder.name
                         self.works(f"{FOLDER_COMMANDS[command]} --no-report --out {folder}")
                         self.assertEqual(list(folder.glob("*.html")), [])
                     elif folder.name != "imported":  # scenarios, not results
