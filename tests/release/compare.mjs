@@ -26,7 +26,8 @@ const filesIn = (folder) =>
  * @param {any} value @param {string} at @returns {string[]}
  */
 function keyPaths(value, at = '') {
-  if (!isObject(value) || /\/(classes|witness|violations|notes)$/.test(at)) return [at];
+  if (!isObject(value)) return [at];
+  if (/\/(classes|witness|violations|(verbose_)?notes)$/.test(at)) return [at];
   const shared = Array.isArray(value) || at.endsWith('/phases');
   const below = Object.entries(value).flatMap(([key, member]) =>
     keyPaths(member, `${at}/${shared ? '*' : key}`),
