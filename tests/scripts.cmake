@@ -1,5 +1,5 @@
-# Tests that are scripts. Those with the label "full" are not in the quick tier: they need more
-# tools, or they are slow. Exit status 77 means that a test's reference data is not there.
+# Tests that are scripts. Those with the label "ci" or "full" run only from that tier of tools/test
+# on: they need more tools, or they are slow. Exit status 77 means that reference data is missing.
 
 # faultline_script(NAME SCRIPT ARGUMENT...)
 function(faultline_script name script)
@@ -51,9 +51,10 @@ string(JOIN " " sanitize_options ${FAULTLINE_SANITIZE_OPTIONS})
 faultline_script(new_model new_model/new_model.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER}
                  "${sanitize_options}")
 
+set_tests_properties(new_model package plugin release release_plugin tools PROPERTIES LABELS ci)
 set_tests_properties(
-  executors import/public_traces import/round_trip limits new_model other_tools own_files package
-  planted platform_examples plugin release release_plugin sweep tools usability
+  executors import/public_traces import/round_trip limits other_tools own_files planted
+  platform_examples sweep usability
   PROPERTIES LABELS full)
 # A sweep is killed in the middle of its work again and again, and executors are waited for.
 set_tests_properties(sweep executors PROPERTIES RUN_SERIAL ON)

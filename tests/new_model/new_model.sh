@@ -29,7 +29,7 @@ give_up() {
 copy() {
   mkdir "$1"
   tar -C "$source" --exclude=node_modules -c .clang-format CMakeLists.txt README.md cmake docs \
-    models presets scenarios sim tests tools | tar -C "$1" -x
+    CONTRIBUTING.md models presets scenarios sim tests tools | tar -C "$1" -x
 }
 copy tree
 copy before
