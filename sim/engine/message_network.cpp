@@ -268,6 +268,13 @@ MessageNetwork::Conditions MessageNetwork::conditions(HostId from, HostId to,
   return result;
 }
 
+Network::Quality MessageNetwork::quality(HostId from, HostId to) const {
+  if (from == to) return {};
+  if (cuts_ > 0 && cut(from, to)) return {.loses = true};
+  const Conditions now = conditions(from, to, paths_.between(from, to));
+  return {now.loss > 0, now.reordering > 0};
+}
+
 MessageNetwork::Passage::Passage(double bytes, Bandwidth bandwidth, Bandwidth own_pace)
     : on_link(from_seconds(bytes / std::max(bandwidth, own_pace))),
       pace(own_pace),

@@ -48,6 +48,7 @@ class MessageNetwork final : public Network {
   void send_in_order(Packet& packet, RandomStream& random, Time& last) override {
     carry(packet, random, &last);
   }
+  Quality quality(HostId from, HostId to) const override;
   /// A message has come through as a transfer.
   void carried(Packet& packet);
 

@@ -52,6 +52,13 @@ class Network {
     static_cast<void>(last);
     send(packet, random);
   }
+
+  struct Quality {
+    bool loses = false;  ///< some packets, or all
+    bool reorders = false;
+  };
+  /// Of a path in one direction, at this instant.
+  virtual Quality quality(HostId /*from*/, HostId /*to*/) const { return {}; }
 };
 
 /// A set of hosts as bits, for tests of membership on the path of every message.

@@ -82,6 +82,8 @@ struct NetworkSettings {
   Fidelity fidelity = Fidelity::message;
   Bytes bulk_threshold = 1'000'000;
   Bytes overhead = 64;  ///< bytes that every message carries beside its content
+  enum class TransportProtocol { tcp, datagram };
+  std::optional<TransportProtocol> transport{};  ///< none: TCP for presets, else datagrams
 };
 
 struct Topology {

@@ -152,6 +152,8 @@ void Endpoint::transmit(MessagePacket& packet, Bytes size, Transport* by) {
   bytes_sent_ += size;
   if (by != nullptr) {
     by->send(packet);
+  } else if (world_.tcp != nullptr) {
+    world_.tcp->send(packet);
   } else {
     world_.network.send(packet, delays_);
   }

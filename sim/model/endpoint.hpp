@@ -48,6 +48,7 @@ struct World {
   std::vector<std::pair<std::string_view, std::shared_ptr<void>>> shared{};
   ResourceAccounts resources{};               ///< see resource.hpp
   std::function<bool(HostId, HostId)> cut{};  ///< by a partition, in this direction; may be null
+  Transport* tcp = nullptr;  ///< for messages that name no transport; null: the bare network
 
   /// The entry of `shared` with this name, made when it is first asked for.
   template <class State>
@@ -163,6 +164,9 @@ struct MessagePacket : Packet, Pooled {
   std::uint64_t trace = 0;
   /// What a question came by, and its answer goes back by; none: the network.
   TransportRef by;
+  /// Whether the caller still waits for the reply; null if the message is no part of a call.
+  const bool* awaited = nullptr;
+  bool is_datagram = false;  ///< its sender retransmits it, so World::tcp must not
 };
 
 class Endpoint {

@@ -150,6 +150,7 @@ struct ReplyPacket final : MessagePacket {
       : exchange(std::move(of)), reply(std::move(content)) {
     arrive = [](Packet& packet) { static_cast<ReplyPacket&>(packet).on_arrival(); };
     release = delete_packet<ReplyPacket>;
+    awaited = &exchange->open;
     expect = [](const Packet& packet) {
       const auto& self = static_cast<const ReplyPacket&>(packet);
       CacheLines(&self, sizeof self).prefetch();
@@ -222,6 +223,7 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
     bulk = is_bulk(content);
     arrive = [](Packet& packet) { static_cast<AskPacket&>(packet).on_arrival(); };
     release = delete_packet<AskPacket>;
+    if constexpr (!std::is_void_v<ReplyOf<Message>>) awaited = &exchange->open;
     if constexpr (has_key) {
       expect = [](const Packet& packet) {
         const auto& self = static_cast<const AskPacket&>(packet);

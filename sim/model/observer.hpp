@@ -126,6 +126,8 @@ class MessageObserver {
   virtual std::uint32_t inquire(const Inquiry& /*inquiry*/, EndpointId /*peer*/) { return 0; }
   /// `last`: its call makes no other.
   virtual void end_attempt(std::uint32_t /*number*/, bool /*last*/) {}
+  /// The message with this number was lost, or waited behind a lost one, until TCP sent that again.
+  virtual void retransmitted(Time /*at*/, std::uint64_t /*number*/) {}
 
   /// Before this, inquire() hears only of attempts that have failed.
   Time inquires_from = never;

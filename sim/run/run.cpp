@@ -4,8 +4,10 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/run/cost/billing_meter.hpp"
 #include "sim/run/store_log.hpp"
+#include "sim/run/tcp.hpp"
 #include "sim/scenario/changes/rollouts.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
@@ -77,6 +79,8 @@ Run::Run(const Scenario& scenario, std::optional<FilmSettings> film)
   world_.cut = [this](HostId from, HostId to) { return simulation_->cut(from, to); };
   if (film) film_.emplace(*film).instrument(world_);
   build_services();
+  tcp_ = make_tcp_layer(*this, world_);
+  world_.tcp = tcp_.get();
   build_sampler();
   build_workloads();
   store_log_ = make_store_log(*this, history_, numbers_);
@@ -84,6 +88,7 @@ Run::Run(const Scenario& scenario, std::optional<FilmSettings> film)
 }
 
 Run::~Run() {
+  if (TcpLayer* const tcp = TcpLayer::of(world_)) tcp->shut_down();
   workloads_.clear();
   for (const auto& service : services_) service->end();
 }

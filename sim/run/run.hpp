@@ -104,6 +104,7 @@ class Run {
   std::vector<Phase> phases_;
   std::unique_ptr<Simulation> simulation_;
   World world_;
+  TransportRef tcp_;
   std::optional<Film> film_;
   std::optional<RequestSampler> sampler_;
   std::vector<std::unique_ptr<Service>> services_;

@@ -26,6 +26,7 @@ std::string_view name_of_frame(Frame::Kind kind) {
 struct Socket::Segment final : MessagePacket {
   Segment(World& in, Address from_socket, Address to_socket)
       : world(in), source(std::move(from_socket)), destination(std::move(to_socket)) {
+    is_datagram = true;
     arrive = [](Packet& packet) { static_cast<Segment&>(packet).on_arrival(); };
     release = [](Packet& packet) { delete &static_cast<Segment&>(packet); };
   }

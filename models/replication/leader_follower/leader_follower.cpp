@@ -72,7 +72,8 @@ void LeaderFollower::start() {
   // An operator brings a new cluster up on empty disks at the start of the run; from then on an
   // empty disk is a lost one.
   const bool first_boot = context_.endpoint().queue().now() == Time{};
-  if (parameters_.durability == Durability::memory && !first_boot) {
+  const bool was_saved = std::exchange(durable_.was_saved, false);
+  if (parameters_.durability == Durability::memory && !first_boot && !was_saved) {
     for (const Key key : disk().table.keys()) holds(key, nil);
     durable_.disk = std::make_unique<Durable::Disk>(durable_);
   }

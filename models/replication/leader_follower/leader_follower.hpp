@@ -159,7 +159,11 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   void flush_all() override;
   void prepare_restart() override { switchover_.prepare_restart(); }
   void begin_shutdown() override { switchover_.begin_shutdown(); }
-  void hang_up() override { failover_->process_ends(); }
+  void hang_up() override {
+    durable_.was_saved =
+        parameters_.save_on_shutdown && (switchover_.stopping() || is_terminating());
+    failover_->process_ends();
+  }
   void reconfigure() override { group_.reconfigure(parameters_); }
   std::optional<Time> leading_since() const override {
     return leading() ? std::optional(leadership_.elected_at()) : std::nullopt;

@@ -75,6 +75,9 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
               "a follower answers reads even when it has not heard from a leader for "
               "election_timeout_min, or has not caught up since (ZooKeeper: "
               "readonlymode.enabled; Redis: replica-serve-stale-data)"),
+      boolean("save_on_shutdown", &Parameters::save_on_shutdown,
+              "a node keeps its data over a clean stop even with durability memory, as Redis does "
+              "in an RDB file"),
       boolean("read_uncommitted", &Parameters::read_uncommitted,
               "the leader shows a write before its followers have acknowledged it, so a failover "
               "can undo what was read (MongoDB: read concern local)"),

@@ -58,6 +58,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<ReadFrom> read_from;
   bool forward = true;
   bool serve_stale = true;
+  bool save_on_shutdown = false;
   Resync resync = Resync::always;
   bool read_uncommitted = false;
   Sessions sessions = Sessions::ignore;

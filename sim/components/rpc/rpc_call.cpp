@@ -155,6 +155,7 @@ Transport* RpcCall::transport_to(EndpointId node) {
   if (caller_.health_) caller_.health_->sending(node, request_.reads());
   if (caller_.library_) caller_.library_->sending(node);
   if (auto* trace = Instrumentation::of(caller_.endpoint_.world())) trace->sending(request_);
+  if (by_ == nullptr && caller_.library_) return caller_.library_->transport_to(node);
   if (by_ == nullptr || !request_.sees_resets) return by_;
   return caller_.endpoint_.world().endpoint(node).refuses_connections() ? nullptr : by_;
 }

@@ -65,6 +65,14 @@ Flow::Flow(Transport& connection, Ends& ends, Endpoint& from, Endpoint& to,
 
 // ---- the sender ---------------------------------------------------------------------------------
 
+void Flow::resume_as_linux(Duration round_trip) {
+  as_linux_ = true;
+  sent_.use_rack();
+  timeout_ = RetransmissionTimeout(least_wait_of_tcp, 120s);
+  // The first sample counts as very uncertain.
+  for (int i = 0; i < 8; ++i) timeout_.measured(round_trip);
+}
+
 void Flow::write(Written message, Bytes size) {
   if (!begun_) begun_ = from_.since();
   messages_.push_back({message, size, size});
@@ -110,12 +118,14 @@ bool Flow::transmit_next() {
 std::uint64_t Flow::cut() {
   Piece piece{first_part_ + parts_.size(), 0, 0};
   while (!writing_.empty() && piece.size < bytes_in_a_packet) {
-    const Messages::iterator message = writing_.pop();
+    const Messages::iterator message = writing_.front();
     const Bytes size = std::min(message->unsent, bytes_in_a_packet - piece.size);
     parts_.push({message, size});
     ++piece.parts;
     piece.size += size;
     message->unsent -= size;
+    if (message->unsent > 0 && as_linux_) break;
+    writing_.pop();
     if (message->unsent > 0) writing_.push(message);
   }
   pieces_.push(piece);
@@ -131,7 +141,7 @@ void Flow::transmit(std::uint64_t piece) {
 }
 
 void Flow::on_acknowledgement(std::uint64_t number, std::uint64_t pieces) {
-  if (!lives()) return;
+  if (!ends_.goes_on(false) || !lives()) return;
   heard_ = now();
   const bool used_window = sent_.under_way() >= window_.packets();
   const std::uint64_t after_last_loss = after_loss_;
@@ -140,6 +150,7 @@ void Flow::on_acknowledgement(std::uint64_t number, std::uint64_t pieces) {
         lost_.push(piece);
         if (packet < after_loss_) return;
         window_.lost();
+        begin_recovery();
         after_loss_ = sent_.next();
       });
   if (news.sent_at) timeout_.measured(now() - *news.sent_at);
@@ -165,19 +176,39 @@ void Flow::forget_first_piece() {
 /// Sees to it that the timer expires when it is due. It is not set anew with each packet: when it
 /// expires too early it waits for the rest.
 void Flow::watch() {
-  if (sent_.under_way() == 0 || (timer_ && timer_at_ <= due_)) return;
+  if (sent_.under_way() == 0 || (timer_ && timer_at_ <= next_alarm())) return;
   EventQueue& queue = from_.queue();
   queue.cancel(timer_);
-  timer_at_ = due_;
-  timer_ = queue.timer(due_ - now(), on_time, this);
+  timer_at_ = next_alarm();
+  timer_ = queue.timer(timer_at_ - now(), on_time, this);
+}
+
+/// The acknowledgement of a single packet may be delayed, so its probe waits as long as a timeout.
+Time Flow::next_alarm() const {
+  if (!may_probe() || sent_.under_way() < 2) return due_;
+  return std::min(due_, std::max(last_sent_, heard_) + 2 * timeout_.round_trip() + 2ms);
+}
+
+/// A tail loss probe: one more packet, whose acknowledgement shows which ones are missing.
+void Flow::probe() {
+  if (!transmit_next()) {
+    ends_.sent_again();
+    transmit(first_piece_ + pieces_.size() - 1);
+  }
+  begin_recovery();
+  due_ = now() + timeout_.value();
+  watch();
 }
 
 void Flow::on_time(void* flow, std::uint64_t) {
   auto& self = *static_cast<Flow*>(flow);
   self.timer_ = {};
-  if (self.sent_.under_way() == 0 || !self.lives()) return;
-  if (self.now() < self.due_) {
-    self.watch();
+  if (self.sent_.under_way() == 0) return;
+  if (self.now() < self.next_alarm()) return self.watch();
+  const TransportRef alive(&self.connection_);
+  if (!self.ends_.goes_on(true) || !self.lives()) return;
+  if (self.may_probe()) {
+    self.probe();
   } else {
     self.time_out();
   }
@@ -186,6 +217,7 @@ void Flow::on_time(void* flow, std::uint64_t) {
 /// QUIC takes silence for less of a reason to begin anew than TCP (RFC 9002, section 7.6).
 void Flow::time_out() {
   timeout_.expired();
+  begin_recovery();
   if (tcp_) {
     window_.timed_out();
   } else {

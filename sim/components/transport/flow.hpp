@@ -44,6 +44,9 @@ class Flow {
     virtual void read(Flow& flow, MessagePacket* packet) = 0;
     virtual void refused() = 0;     ///< the receiver knows of no such connection
     virtual void sent_again() = 0;  ///< a packet that is taken for lost
+    /// Asked at each timeout and acknowledgement. False: the flow was closed instead.
+    virtual bool goes_on(bool /*timed_out*/) { return true; }
+
    protected:
     ~Ends() = default;
   };
@@ -54,6 +57,9 @@ class Flow {
   Flow(const Flow&) = delete;
   Flow& operator=(const Flow&) = delete;
 
+  /// Before the first write: it continues a connection that knows its round trip, sends messages
+  /// one after the other, and detects loss as Linux does (RACK-TLP, RFC 8985).
+  void resume_as_linux(Duration round_trip);
   void write(Written message, Bytes size);
   /// Nothing happens any more. The messages that have not arrived, in the order in which they were
   /// written.
@@ -91,6 +97,10 @@ class Flow {
   void watch();
   static void on_time(void* flow, std::uint64_t);
   void time_out();
+  bool may_probe() const { return as_linux_ && !pieces_.empty() && first_piece_ >= recovered_at_; }
+  void begin_recovery() { recovered_at_ = first_piece_ + pieces_.size(); }
+  Time next_alarm() const;
+  void probe();
   // the receiver
   using Packets = std::vector<MessagePacket*, PoolAllocator<MessagePacket*>>;
   void on_data(std::uint64_t number, std::uint64_t piece);
@@ -104,6 +114,8 @@ class Flow {
   Endpoint& to_;
   const bool tcp_;
   bool closed_ = false;
+  bool as_linux_ = false;
+  std::uint64_t recovered_at_ = 0;  ///< the first piece that was cut after the last loss or probe
 
   Messages messages_;                 ///< those that have not arrived
   Fifo<Messages::iterator> writing_;  ///< those not wholly sent: the one whose turn it is first

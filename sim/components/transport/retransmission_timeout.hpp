@@ -15,7 +15,10 @@ namespace faultline {
 class RetransmissionTimeout {
  public:
   /// `least`: what is added at least to the mean round trip.
-  explicit RetransmissionTimeout(Duration least) : least_(least) {}
+  explicit RetransmissionTimeout(Duration least, Duration max = std::chrono::seconds(60))
+      : longest(max), least_(least) {}
+
+  Duration round_trip() const { return mean_; }
 
   Duration value() const { return std::min(value_ * backoff_, longest); }
   void measured(Duration round_trip) {
@@ -35,7 +38,7 @@ class RetransmissionTimeout {
   }
 
  private:
-  static constexpr Duration longest = std::chrono::seconds(60);
+  Duration longest;
   Duration least_;
   Duration mean_{0};
   Duration deviation_{0};

@@ -5,9 +5,6 @@
 // That takes little more than a round trip, but needs something that follows: what is lost at the
 // end of a transfer is missed only when the timeout expires. What is sent again is a new packet
 // with a number of its own, so that its loss is noticed, too.
-//
-// TCP on Linux also probes for a lost end before the timeout (RACK-TLP, RFC 8985); that is left
-// out.
 #pragma once
 
 #include <algorithm>
@@ -21,6 +18,8 @@ namespace faultline {
 
 class SentPackets {
  public:
+  /// One later packet is enough to show a loss (RACK, RFC 8985).
+  void use_rack() { later_ones = 1; }
   /// Sends a piece of the data; the packet's number.
   std::uint64_t add(Time now, std::uint64_t piece) {
     packets_.push({now, piece, false});
@@ -72,7 +71,7 @@ class SentPackets {
   }
 
  private:
-  static constexpr std::uint64_t later_ones = 3;
+  std::uint64_t later_ones = 3;
   struct Packet {
     Time at;
     std::uint64_t piece;

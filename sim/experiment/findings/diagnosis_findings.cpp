@@ -155,7 +155,8 @@ class EpisodeWording {
     if (limit.is_null()) first.caveats = filled() + on_top() + remedy() + late_change();
     if (member_at(trigger_, {"datagrams"}) == true) {
       first.caveats +=
-          " Requests are datagrams here; over TCP (\"connection\"), most would only be slower.";
+          " Requests are datagrams here; over TCP (\"transport\": \"tcp\" in \"network\"), most "
+          "would only be slower.";
     }
     if (at_start) first.caveats += " \"warmup\" leaves the start out.";
     first.caveats += guess_caveat(result_, guesses_behind(episode_)) +
@@ -487,6 +488,10 @@ class EpisodeWording {
       return explained ? "" : "No cause was found.";
     }
     if (std::string cause = rollout_cause(delay); !cause.empty()) return cause;
+    if (member_at(trigger_, {"retransmitted"}) == true &&
+        (kind == "network" || kind == "unreachable" || kind == "coordination")) {
+      return "They waited for TCP to retransmit lost packets.";
+    }
     // That a service is out while it fails over, or while it is the fault's target, goes unsaid.
     const bool is_known = (outage() > 0 && member_at(delay, {"at_target"}) == true) ||
                           first_target(trigger_).starts_with(of + "/") ||

@@ -20,6 +20,7 @@
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
+#include "sim/experiment/findings/tcp_findings.hpp"
 #include "sim/experiment/findings/wording.hpp"
 
 namespace faultline {
@@ -93,6 +94,7 @@ class RunFindings {
     for (const Finding& each : findings_of_shards(result_)) found.push_back(each);
     for (const Finding& each : findings_of_replicas(result_))
       add(each, harmed ? Rank::side_effect : Rank::overload, Rank::remark);
+    for (const Finding& each : findings_of_tcp(result_)) add(each, Rank::side_effect, Rank::remark);
     add(rejections(), Rank::remark, Rank::remark);
     add(served, Rank::harm, Rank::overview);
     add(finding_of_losses(result_), rank_of_data(total_of_services(result_, "lost_writes")),

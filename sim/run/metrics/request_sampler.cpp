@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/addresses.hpp"
 #include "sim/model/request.hpp"
 
@@ -24,6 +25,21 @@ constexpr std::uint32_t span_of(std::uint64_t number) {
   return static_cast<std::uint32_t>(number >> 34U);
 }
 constexpr std::uint64_t untagged(std::uint64_t number) { return number & 0xFFFF'FFFFU; }
+
+constexpr ObstacleKind client_backs_off{
+    "stalled_connection",
+    "{clients} still waited for TCP to retransmit on their connection to {node}"};
+constexpr ObstacleKind peer_backs_off{
+    "stalled_connection", "{node} still waited for TCP to retransmit on its connection to a peer"};
+
+Obstacle tcp_backoff(const Inquiry& inquiry, std::span<const EndpointId> group) {
+  const TcpLayer* const tcp = TcpLayer::of(inquiry.world);
+  if (tcp == nullptr || inquiry.asked == no_endpoint) return {};
+  const auto waits = [&](EndpointId each) { return tcp->is_backing_off(each, inquiry.asked); };
+  if (waits(inquiry.client)) return {.kind = &client_backs_off, .node = inquiry.asked};
+  if (std::ranges::any_of(group, waits)) return {.kind = &peer_backs_off, .node = inquiry.asked};
+  return {};
+}
 
 }  // namespace
 
@@ -60,6 +76,10 @@ void RequestSampler::received(Time at, std::uint64_t number) {
   RequestSpan& span = spans_[span_of(number)];
   Time& first = part == SpanPart::request ? span.arrived : span.returned;
   first = std::min(first, at);  // the network may duplicate
+}
+
+void RequestSampler::retransmitted(Time at, std::uint64_t number) {
+  if (next_ != nullptr && untagged(number) != 0) next_->retransmitted(at, untagged(number));
 }
 
 void RequestSampler::worked(Cause cause, Duration waited, Duration busy) {
@@ -204,6 +224,7 @@ std::uint32_t RequestSampler::inquire(const Inquiry& inquiry, EndpointId peer) {
   }
   if (attempt.weight == 0) return 0;
   attempt.obstacle = obstacle_at(inquiry, peer);
+  if (!attempt.obstacle) attempt.obstacle = tcp_backoff(inquiry, group_of(peer));
   Inquiry wider = inquiry;
   if (!attempt.obstacle &&
       2 * world_.endpoint(peer).machine().usual_sync() > Inquiry::min_disk_stall) {

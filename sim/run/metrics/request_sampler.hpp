@@ -89,6 +89,7 @@ class RequestSampler : public MessageObserver {
 
   std::uint64_t sent(const Departure& message) override;
   void received(Time at, std::uint64_t number) override;
+  void retransmitted(Time at, std::uint64_t number) override;
   void worked(Cause cause, Duration waited, Duration busy) override;
   std::uint32_t begin_wait(Cause cause, const ResourceRef& resource) override;
   void end_wait(std::uint32_t number, Duration busy) override;

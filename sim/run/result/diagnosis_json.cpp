@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/result/architecture.hpp"
@@ -115,7 +116,7 @@ class DiagnosisWriter {
         json["assumes"].push_back(each);
       }
     }
-    if (loses_datagrams(of)) json["trigger"]["datagrams"] = true;
+    note_packet_loss(of, json["trigger"]);
     if (Json shards = blocked_shards_json(run_, of); !shards.is_null()) json["shards"] = shards;
     if (Json stops = stopped_nodes(of); !stops.is_null()) json["stopped_nodes"] = stops;
     if (of.filled) json["filled"] = limit(*of.filled);
@@ -240,12 +241,22 @@ class DiagnosisWriter {
     return false;
   }
 
-  /// Whether requests failed under packet loss, in a scenario where nothing retransmits them.
-  bool loses_datagrams(const Episode& episode) const {
-    if (!episode.trigger.fault || episode.symptom.kind != Symptom::Kind::errors) return false;
+  /// Says whether the packets that the trigger dropped were sent again.
+  void note_packet_loss(const Episode& episode, Json& trigger) const {
+    if (!episode.trigger.fault) return;
     const auto* link =
         std::get_if<LinkFault>(&scenario_.faults[episode.trigger.fault->fault].fault);
-    return link != nullptr && link->loss > 0 && link->loss < 0.5 && run_.world().connections == 0;
+    if (link == nullptr || link->loss == 0) return;
+    const TcpLayer* const tcp = TcpLayer::of(run_.world());
+    const bool is_slower = link->extra_latency > Duration::zero() || link->latency_factor > 1 ||
+                           link->bandwidth_factor < 1;
+    if (tcp != nullptr && tcp->statistics().on_lossy_paths > 0 &&
+        !tcp->statistics().lost_datagrams) {
+      if (!is_slower) trigger["retransmitted"] = true;
+    } else if (episode.symptom.kind == Symptom::Kind::errors && link->loss < 0.5 &&
+               run_.world().connections == 0) {
+      trigger["datagrams"] = true;
+    }
   }
 
   /// Whether its number of nodes varies, so that some hosts are idle for want of a node.

@@ -97,12 +97,12 @@ class Extrapolator {
     extrapolate_hosts();
     extrapolate_links();
     multiply_named(result_["bottlenecks"], {"load", "saturates_at"}, times_);
-    for (const char* part : {"diagnosis", "resources"}) {
+    for (const char* part : {"diagnosis", "resources", "tcp"}) {
       if (!result_.contains(part)) continue;
-      multiply_named(
-          result_[part],
-          {"operations", "affected", "timed_out", "load", "usual_load", "waiting", "refused"},
-          times_);
+      multiply_named(result_[part],
+                     {"operations", "affected", "timed_out", "load", "usual_load", "waiting",
+                      "refused", "retransmissions", "on_lossy_paths"},
+                     times_);
     }
     find_overload();
     for (SeriesRow& row : series_) extrapolate_row(row);

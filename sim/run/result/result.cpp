@@ -25,6 +25,7 @@
 #include "sim/run/result/services_json.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/run/store_log.hpp"
+#include "sim/run/tcp.hpp"
 #include "sim/scenario/fault/random_crashes.hpp"
 #include "sim/scenario/reader/idle_faults.hpp"
 #include "sim/scenario/reader/named_targets.hpp"
@@ -144,6 +145,7 @@ class Analyst {
     result["consistency"] = std::move(consistency_);
     result["measured"] = std::move(measured_);
     if (run_.large()) result["sampling"]["checks"] = std::move(sampled_checks_);
+    if (Json tcp = tcp_json(run_); !tcp.is_null()) result["tcp"] = std::move(tcp);
     result["diagnosis"] = diagnosis_json(
         run_, diagnose({run_, outages_, stale_, analysis_.series}, attributor), result);
     extrapolate(scenario_, analysis_);

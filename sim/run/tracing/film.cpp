@@ -54,6 +54,10 @@ void Film::received(Time at, std::uint64_t number) {
   question.client_error = question.server_error;
 }
 
+void Film::retransmitted(Time at, std::uint64_t number) {
+  messages_[number - 1].retransmitted = at;
+}
+
 void Film::failed(std::uint64_t number, Error error) { messages_[number - 1].server_error = error; }
 
 void Film::sending(const Request& request) {

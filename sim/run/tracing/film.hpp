@@ -51,6 +51,7 @@ struct FilmedMessage {
   Error server_error = Error::none;  ///< of its answer
   Error client_error = Error::none;  ///< what its sender saw
   Time ended = never;                ///< when its sender had the answer, or gave up
+  Time retransmitted = never;        ///< see MessageObserver
 };
 
 /// A span that is not derived from messages: a publish, a processing or a job.
@@ -76,6 +77,7 @@ class Film final : public MessageObserver, private Instrumentation {
 
   std::uint64_t sent(const Departure& message) override;
   void received(Time at, std::uint64_t number) override;
+  void retransmitted(Time at, std::uint64_t number) override;
   void failed(std::uint64_t number, Error error) override;
 
   /// In the order in which they were sent: number 1 is the first.

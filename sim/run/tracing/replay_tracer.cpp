@@ -297,6 +297,13 @@ void ReplayTracer::received(Time at, std::uint64_t number) {
   if (index_of(message->to) < last_arrival_.size()) last_arrival_[index_of(message->to)] = number;
 }
 
+void ReplayTracer::retransmitted(Time at, std::uint64_t number) {
+  TracedMessage* const message = recent(number);
+  if (message == nullptr) return;
+  message->retransmitted = at;
+  if (message->kept) kept_[number].retransmitted = at;
+}
+
 OperationPath ReplayTracer::path_of(StoredKey subject, OperationId id) const {
   const Operation operation = run_.history().operations[id];
   OperationPath path;

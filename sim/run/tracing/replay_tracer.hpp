@@ -15,6 +15,7 @@ struct TracedMessage : Departure {
   Time received = never;
   OperationId operation = nobody;  ///< that led to it
   bool kept = false;
+  Time retransmitted = never;
 };
 
 struct HeldVersion {
@@ -84,6 +85,7 @@ class ReplayTracer final : private Observer, private MessageObserver {
   void restarts(EndpointId node) override;
   std::uint64_t sent(const Departure& message) override;
   void received(Time at, std::uint64_t number) override;
+  void retransmitted(Time at, std::uint64_t number) override;
   void failed(std::uint64_t number, Error error) override;
 
   static void on_sample(void* tracer, std::uint64_t step);

@@ -213,6 +213,8 @@ class ExampleDiagram {
                           {"sent", seconds(message.at)},
                           {"received", instant(received)},
                           {"role", entry.second}});
+      if (message.retransmitted != never)
+        messages.back()["retransmitted"] = seconds(message.retransmitted);
     }
     if (const NodeEvent* election = failover()) {
       nodes.insert(election->node);

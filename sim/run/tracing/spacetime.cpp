@@ -122,6 +122,8 @@ Json to_json(const Run& run, const std::vector<const FilmedMessage*>& messages) 
                     {"to", run.world().endpoint(message->to).name()},
                     {"sent", seconds(message->sent)},
                     {"received", instant(message->received)}});
+    if (message->retransmitted != never)
+      list.back()["retransmitted"] = seconds(message->retransmitted);
   }
   return list;
 }

@@ -27,7 +27,10 @@ LibrarySettings parse_driver(const Json& json) {
           .silence_timeout = duration("silence_timeout"),
           .reconnect_delay = duration("reconnect_delay"),
           .ordered = json.value("ordered", false),
-          .leases = leases.at(json.value("leases", "none"))};
+          .leases = leases.at(json.value("leases", "none")),
+          .reconnect_factor = json.value("reconnect_factor", 1.0),
+          .max_reconnect_delay = duration("max_reconnect_delay"),
+          .reconnect_jitter = json.value("reconnect_jitter", 0.0)};
 }
 
 std::vector<PresetDefault> parse_defaults(const Json& list) {
@@ -64,6 +67,13 @@ Preset parse_preset(std::string_view name, const Json& json) {
   if (json.contains("driver")) {
     preset.driver = parse_driver(json.at("driver"));
     json.at("driver").at("basis").get_to(preset.driver_basis);
+  }
+  if (json.contains("tcp")) {
+    const Json& tcp = json.at("tcp");
+    preset.tcp = {parse_duration(tcp.at("timeout").get<std::string>()),
+                  tcp.value("replication_only", false)};
+    preset.tcp_timeout_parameter = tcp.value("timeout_parameter", "");
+    tcp.at("basis").get_to(preset.tcp_basis);
   }
   preset.defaults = parse_defaults(json.at("defaults"));
   if (json.contains("sharding")) {

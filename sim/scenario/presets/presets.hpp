@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/components/rpc/library/settings.hpp"
+#include "sim/components/transport/tcp_settings.hpp"
 #include "sim/scenario/json/json.hpp"
 
 namespace faultline {
@@ -57,6 +58,9 @@ struct Preset {
   Json real_names;    ///< the real system's settings, each with what to write for it
   std::optional<LibrarySettings> driver;
   std::string driver_basis;
+  TcpSettings tcp;
+  std::string tcp_timeout_parameter;  ///< if not empty, its value is the timeout
+  std::string tcp_basis;
   std::vector<std::string> not_modelled;
   /// What the system is with nodes in several regions, if that takes another model; else null.
   std::shared_ptr<const Preset> across_regions;

@@ -81,6 +81,7 @@ const ParameterTable<PathSettings>& path() {
 
 const ParameterTable<NetworkSettings>& network() {
   using Fidelity = NetworkSettings::Fidelity;
+  using TransportProtocol = NetworkSettings::TransportProtocol;
   static const ParameterTable<NetworkSettings> table{
       choice("fidelity", &NetworkSettings::fidelity, "how messages are simulated",
              {{"message", Fidelity::message,
@@ -91,6 +92,11 @@ const ParameterTable<NetworkSettings>& network() {
              "messages above this size are bulk transfers that share bandwidth"),
       number("overhead", &NetworkSettings::overhead, Unit::size,
              "header bytes added to every message"),
+      choice("transport", &NetworkSettings::transport,
+             "what carries messages; by default tcp for presets, and datagram for plain models",
+             {{"tcp", TransportProtocol::tcp, "lost messages are sent again, and later ones wait"},
+              {"datagram", TransportProtocol::datagram,
+               "messages can be lost, duplicated and reordered"}}),
   };
   return table;
 }

@@ -77,6 +77,11 @@ void print_preset(const Preset& preset, const ParameterList& parameters) {
     print_section(R"(With "client": "driver")",
                   {fmt::format("{}. {}", preset.driver->name, preset.driver_basis)});
   }
+  if (!preset.tcp_basis.empty()) {
+    print_section("TCP between nodes",
+                  {fmt::format("A silent connection is reset after {}. {}",
+                               print_duration(preset.tcp.timeout), preset.tcp_basis)});
+  }
   std::vector<std::string> aliases;
   for (const ParameterInfo& info : parameters.info()) {
     if (info.alias.empty()) continue;

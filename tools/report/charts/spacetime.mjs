@@ -78,7 +78,8 @@ export function spacetime(run) {
     name: messageName(message.name),
     from: nameOf.get(message.from) ?? message.from,
     to: nameOf.get(message.to) ?? message.to,
-    sent: ms(message.sent),
+    written: ms(message.sent),
+    sent: ms(message.received === null ? message.sent : (message.retransmitted ?? message.sent)),
     // A lost message ends in the middle of nowhere: shortly after it was sent.
     received: message.received === null ? ms(message.sent) : ms(message.received),
     fate: message.received === null ? 'lost' : 'arrives',
@@ -110,6 +111,8 @@ export function spacetime(run) {
   });
   const faults = faultsWithin(film.faults, ms, end);
   const lines = messages.filter((message) => message.from !== message.to);
+  const resent = lines.filter((message) => message.sent > message.written);
+  const waits = resent.length > 0 ? ', ◇ waits for a TCP retransmission' : '';
   const kinds = [...new Set(lines.map((message) => message.name))].sort();
   const color = {
     field: 'name',
@@ -131,7 +134,7 @@ export function spacetime(run) {
     },
     title: titled(
       titleOf(film),
-      `the messages around the first violation${key}; bars are operations, × is a lost message${before}${dropped}`,
+      `the messages around the first violation${key}; bars are operations, × is a lost message${waits}${before}${dropped}`,
     ),
     width: 620,
     height: 30 * names.length,
@@ -185,6 +188,14 @@ export function spacetime(run) {
         mark: {type: 'point', size: 60, shape: 'cross', angle: 45, filled: true, color: bad},
         encoding: {x: x('sent'), y: y('from')},
       },
+      ...(resent.length === 0 ? [] : [{
+        data: {values: resent},
+        encoding: {x: x('written'), y: y('from')},
+        layer: [
+          {mark: {type: 'rule', strokeDash: [2, 2], color: bad, clip: true}, encoding: {x2: {field: 'sent'}}},
+          {mark: {type: 'point', size: 60, shape: 'diamond', color: bad, clip: true}},
+        ],
+      }]),
       {
         data: {values: operations},
         mark: {type: 'bar', height: 14, color: '#333333', cornerRadius: 2},

@@ -43,8 +43,9 @@ function lanesInOrder({lanes, operations, messages}) {
 const fromOldLeader = 'is ignored: old leader';
 
 /** @type {(example: Json, message: Json) => string} what went wrong with it, if anything */
-export function fateOf(example, {role, received, from: sender, to}) {
-  if (received === null) return 'does not arrive';
+export function fateOf(example, {role, received, retransmitted, from: sender, to}) {
+  const late = retransmitted === undefined ? null : 'waits for a TCP retransmission';
+  if (received === null) return late ?? 'does not arrive';
   if (role === 'overwrite') return 'replaces it';
   if (role !== 'replication') return '';
   if (example.lost_by_timestamp) return 'loses: older timestamp';
@@ -62,7 +63,7 @@ export function fateOf(example, {role, received, from: sender, to}) {
     (each) => other?.anomalous && each.role === 'read' && each.to === to && each.sent >= other.invoked,
   );
   const needed = question?.received ?? answer?.sent ?? other?.completed ?? Infinity;
-  if (received > needed) return 'arrives too late';
+  if (received > needed) return late ?? 'arrives too late';
   /** @type {Json[]} */
   const versions = lanes.find(({name}) => name === to)?.versions ?? [];
   const applied = versions.find(({version}) => version === write.version);

@@ -2,18 +2,18 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <span>
 #include <utility>
 
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline {
 namespace {
 
-// TCP's retransmission timeouts on Linux. Each retransmission doubles them.
-constexpr Duration syn_timeout = std::chrono::seconds(1);
-constexpr Duration min_data_timeout = std::chrono::milliseconds(200);
-constexpr Duration max_data_timeout = std::chrono::seconds(120);
+/// A question that a crash has swallowed is asked again after this long.
+constexpr Duration repeat_after = std::chrono::seconds(30);
 /// A real cluster has a leader before its clients come. A simulated one elects it as the run
 /// begins, which should not decide where clients connect.
 constexpr Duration boot_time = std::chrono::seconds(1);
@@ -35,7 +35,9 @@ std::shared_ptr<ClientLibrary> ClientLibrary::make(const LibrarySettings& settin
 
 ClientLibrary::ClientLibrary(const LibrarySettings& settings, Endpoint& client,
                              const std::vector<EndpointId>& nodes)
-    : settings_(settings), client_(client) {
+    : settings_(settings),
+      client_(client),
+      choices_(client.world().seed, "driver/" + client.name()) {
   const World& world = client.world();
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     // Clients differ in which of equally near nodes they try first.
@@ -95,30 +97,44 @@ bool ClientLibrary::is_last_resort(EndpointId node) {
   return connection != nullptr && connection->role && connection->role->last_resort;
 }
 
+Transport* ClientLibrary::transport_to(EndpointId node) const {
+  TcpLayer* const tcp = TcpLayer::of(client_.world());
+  return tcp != nullptr && settings_.multiplexes() ? tcp->connect(client_.id(), node) : nullptr;
+}
+
 Task<> ClientLibrary::connect(Connection& connection, Duration timeout) {
-  co_await ask_role(connection, syn_timeout, timeout, false);
+  co_await ask_role(connection, timeout, true);
   while (now() < Time{boot_time} && connection.role && connection.role->leader == no_endpoint) {
     co_await Sleep(client_, std::chrono::milliseconds(1));
-    co_await ask_role(connection, syn_timeout, timeout, false);
+    co_await ask_role(connection, timeout, true);
   }
 }
 
-Task<> ClientLibrary::refresh(Connection& connection, bool stalls, Duration silent) {
-  return ask_role(connection, min_data_timeout + 2 * connection.distance,
-                  *settings_.silence_timeout - silent, stalls);
+Task<> ClientLibrary::refresh(Connection& connection, Duration silent) {
+  return ask_role(connection, *settings_.silence_timeout - silent, false);
 }
 
-Task<> ClientLibrary::ask_role(Connection& connection, Duration retransmit_after, Duration timeout,
-                               bool stalls) {
+Duration ClientLibrary::reconnect_delay(int failures) {
+  const Duration first = *settings_.reconnect_delay;
+  const double delay =
+      std::min(seconds(first) * std::pow(settings_.reconnect_factor, std::max(failures - 1, 0)),
+               seconds(settings_.max_reconnect_delay.value_or(first)));
+  return from_seconds(delay * (1 + settings_.reconnect_jitter * choices_.uniform(-1, 1)));
+}
+
+Task<> ClientLibrary::ask_role(Connection& connection, Duration timeout, bool connects) {
   const Time deadline = now() + timeout;
-  auto replies = ask<Discoverable>(client_, std::span(&connection.node, 1), Hello{});
-  for (;; retransmit_after = std::min(2 * retransmit_after, max_data_timeout)) {
-    const bool answered = co_await replies.until(1, std::min(retransmit_after, deadline - now()));
+  TcpLayer* const tcp = TcpLayer::of(client_.world());
+  TransportRef by;
+  if (tcp != nullptr && connects) by = tcp->handshake(client_.id(), connection.node);
+  auto replies = ask<Discoverable>(client_, std::span(&connection.node, 1), Hello{}, by.get());
+  for (;;) {
+    const bool answered = co_await replies.until(1, std::min(repeat_after, deadline - now()));
     if (answered || now() >= deadline) break;
-    connection.stalled |= stalls;
     replies.also_ask<Discoverable>(connection.node, Hello{});
   }
-  if (stalls) connection.stalled = false;
+  if (tcp != nullptr && (connects || replies.size() == 0))
+    tcp->disconnect(client_.id(), connection.node);
   connection.role.reset();
   if (replies.size() > 0 && replies.begin()->reply.running)
     connection.role = replies.begin()->reply;

@@ -13,6 +13,7 @@
 #include "sim/components/replication/waiting.hpp"
 #include "sim/components/rpc/library/hello.hpp"
 #include "sim/components/rpc/library/settings.hpp"
+#include "sim/core/random.hpp"
 #include "sim/core/task.hpp"
 #include "sim/model/request.hpp"
 
@@ -32,6 +33,8 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   /// The node for a request, as soon as a connection can carry it. None if none can in time.
   Task<std::optional<EndpointId>> node_for(bool reads, Duration timeout);
   void sending(EndpointId node);
+  /// The connection that all requests to `node` share; null if there is none.
+  Transport* transport_to(EndpointId node) const;
   /// A request that was sent at `sent` has ended: with `response`, or null for a timeout.
   void ended(EndpointId node, bool reads, Time sent, const Response* response);
   /// One whose connection holds requests up; none if there is none.
@@ -62,8 +65,14 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   /// Opens the connection, or leaves it closed.
   Task<> connect(Connection& connection, Duration timeout);
   /// Asks for the role again, and closes the connection after silence_timeout, of which `silent`
-  /// has passed already. With `stalls`, requests wait while TCP retransmits the question.
-  Task<> refresh(Connection& connection, bool stalls, Duration silent = {});
+  /// has passed already.
+  Task<> refresh(Connection& connection, Duration silent = {});
+  /// For plug-ins of release 0.4.
+  Task<> refresh(Connection& connection, bool /*stalls*/, Duration silent = {}) {
+    return refresh(connection, silent);
+  }
+  /// The pause after so many attempts to connect have failed in a row.
+  Duration reconnect_delay(int failures);
   /// Null if it is no node of the service.
   Connection* connection_to(EndpointId node);
   /// Runs until the client's process ends, as part of no request.
@@ -76,11 +85,12 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
 
   const LibrarySettings& settings_;
   Endpoint& client_;
+  RandomStream choices_;
   /// The nearest node first, and then the others in the order of their numbers.
   std::vector<Connection> connections_;
 
  private:
-  Task<> ask_role(Connection& connection, Duration retransmit_after, Duration timeout, bool stalls);
+  Task<> ask_role(Connection& connection, Duration timeout, bool connects);
 
   WaitingLine<std::uint64_t> waiting_;  ///< for the next change
   std::uint64_t changes_ = 0;

@@ -1,7 +1,7 @@
 // A client library with a connection to every node: gRPC's round robin, or the server monitors of
 // MongoDB's drivers. A request that times out tells it nothing, so a silent node keeps its role
-// until silence_timeout or until a leader of a later term appears. Of two nodes that would do,
-// MongoDB's drivers take the one with fewer requests in flight.
+// until silence_timeout or until a leader of a later term appears. Of two random nodes that would
+// do, MongoDB's drivers take the one with fewer requests in flight.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -41,8 +41,9 @@ class EveryNode final : public ClientLibrary {
     std::erase_if(usable_, [&](const Connection* each) {
       return 2 * (each->distance - nearest) > latency_window;
     });
-    Connection* const first = usable_[turn_++ % usable_.size()];
-    return std::ranges::min(first, usable_[turn_ % usable_.size()], {}, &Connection::in_flight);
+    if (usable_.size() == 1) return usable_.front();
+    choices_.shuffle(usable_);
+    return std::ranges::min(usable_[0], usable_[1], {}, &Connection::in_flight);
   }
 
   bool is_deposed(const Connection& connection) const {
@@ -59,15 +60,16 @@ class EveryNode final : public ClientLibrary {
   }
 
   Task<> watch(Connection& connection, Duration timeout) {
-    for (;;) {
+    for (int failures = 0;;) {
       if (connection.role) {
-        co_await refresh(connection, is_round_robin(), since_heartbeat());
+        co_await refresh(connection, since_heartbeat());
       } else {
         co_await connect(connection, settings_.connect_timeout.value_or(timeout));
+        failures = connection.role ? 0 : failures + 1;
       }
       if (connection.leads()) newest_term_ = std::max(newest_term_, connection.role->term);
       wake_requests();
-      co_await Sleep(client_, connection.role ? poll_interval : *settings_.reconnect_delay);
+      co_await Sleep(client_, connection.role ? poll_interval : reconnect_delay(failures));
     }
   }
 

@@ -33,8 +33,8 @@ class OneNode final : public ClientLibrary {
   Task<> search(Pool& pool, bool reads, Duration timeout) {
     const Time began = now();
     pool.current = co_await first_that_takes(reads, timeout);
-    while (pool.current == nullptr && settings_.reconnect_delay) {
-      co_await Sleep(client_, *settings_.reconnect_delay);
+    for (int failures = 1; pool.current == nullptr && settings_.reconnect_delay; ++failures) {
+      co_await Sleep(client_, reconnect_delay(failures));
       pool.current = co_await first_that_takes(reads, timeout);
     }
     pool.searching = false;
@@ -78,7 +78,7 @@ class OneNode final : public ClientLibrary {
   /// Until the server is in touch with its quorum again, or closes the connection.
   Task<> await_answer(Connection& connection, Time sent) {
     for (;;) {
-      co_await refresh(connection, false);
+      co_await refresh(connection);
       if (!connection.takes(false) || connection.role->quorum_silence < now() - sent) break;
       co_await Sleep(client_, poll_interval);
     }

@@ -36,6 +36,13 @@ struct LibrarySettings {
   /// A connection answers in order, so a write that is stuck blocks the reads behind it.
   bool ordered = false;
   Leases leases = Leases::none;
+  /// Each failed attempt multiplies reconnect_delay by this, up to the maximum.
+  double reconnect_factor = 1;
+  std::optional<Duration> max_reconnect_delay{};
+  double reconnect_jitter = 0;  ///< each pause varies by up to this fraction, either way
+
+  /// Whether all requests to a node share one connection. Otherwise each takes one from a pool.
+  bool multiplexes() const { return ordered || discovery == Discovery::round_robin; }
 };
 
 }  // namespace faultline

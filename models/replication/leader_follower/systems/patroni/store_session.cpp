@@ -24,7 +24,7 @@ Task<std::optional<Duration>> StoreSession::ping(Duration loop_wait) {
   }
   for (const Time answered = now(); now() < next_ping_;) {
     co_await Sleep(client_, std::min(poll_interval, next_ping_ - now()));
-    co_await refresh(*server_, false, now() - answered);
+    co_await refresh(*server_, now() - answered);
     if (server_->takes(false)) continue;
     server_ = nullptr;
     co_return std::nullopt;
