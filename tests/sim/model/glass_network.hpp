@@ -39,6 +39,7 @@ class GlassNetwork final : public Network {
   bool cut(HostId from, HostId to) const {
     return !cuts.empty() && cuts.contains({index_of(from), index_of(to)});
   }
+  Quality quality(HostId from, HostId to) const override { return {loss > 0 || cut(from, to)}; }
   void send(Packet& packet, RandomStream&) override {
     if (cut(packet.from, packet.to) || (packet.from != packet.to && random_.chance(loss))) {
       packet.release(packet);
