@@ -193,10 +193,8 @@ bool Executor::take_units(const Request& request) {
     hot_key = asked_until >= now + hot_key_excess;
     asked_until = std::clamp(asked_until, now, now + key_burst) + cost;
   }
-  Time& used_until = partition_budget(request);
-  if (used_until < now + key_burst) {
-    used_until = std::max(used_until, now) + cost;
-    report_use(request, cost);
+  if (partition_budget(request) < now + key_burst) {
+    charge_partition(request, cost);
     return true;
   }
   const ResourceKind& of_key = writes ? writes_of_key : reads_of_key;
@@ -210,10 +208,7 @@ void Executor::charge_write(Key key, Bytes size) {
   Request write;
   write.kind = OperationKind::put;
   write.key = key;
-  const Duration cost = key_time(write, size);
-  Time& used_until = partition_budget(write);
-  used_until = std::max(used_until, context_.elapsed()) + cost;
-  report_use(write, cost);
+  charge_partition(write, key_time(write, size));
 }
 
 Key Executor::partition_of(const Request& request) const {
@@ -236,7 +231,9 @@ void Executor::meter_partitions() {
                             share * limits_.key_write_limit.value_or(0));
 }
 
-void Executor::report_use(const Request& request, Duration cost) {
+void Executor::charge_partition(const Request& request, Duration cost) {
+  Time& used_until = partition_budget(request);
+  used_until = std::max(used_until, context_.elapsed()) + cost;
   const std::size_t kind = request.reads() ? 0 : 1;
   std::optional<Resource>& use = partition_use_.at(kind);
   if (!use) return;
@@ -294,9 +291,7 @@ Task<> Executor::read_more(const Request& request, Bytes size) {
   if (is_metered(request)) {
     const Time now = context_.elapsed();
     const Duration more = key_time(request, size) - key_time(request, charged);
-    Time& used_until = partition_budget(request);
-    used_until = std::max(used_until, now) + more;
-    report_use(request, more);
+    charge_partition(request, more);
     if (limits_.partitions) {
       Time& asked_until = key_budgets_->asked_until[0][request.key];
       asked_until = std::max(asked_until, now) + more;

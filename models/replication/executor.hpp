@@ -105,7 +105,7 @@ class Executor {
   Time& partition_budget(const Request& request);
   Key partition_of(const Request& request) const;
   void meter_partitions();
-  void report_use(const Request& request, Duration cost);
+  void charge_partition(const Request& request, Duration cost);
   /// How much of that time `size` bytes take.
   Duration key_time(const Request& request, Bytes size) const;
   Task<> lock(Key key);
