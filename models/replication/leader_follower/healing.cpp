@@ -18,6 +18,7 @@ constexpr std::size_t most_settled = 1U << 20U;
 // ---- snapshots ----------------------------------------------------------------------------------
 
 Task<> LeaderFollower::send_snapshot(EndpointId to) {
+  followers_.at(to).in_snapshot = true;
   const Term term = this->term();
   auto image = std::make_shared<Image>(disk().table.image());
   image->end = {log().term_at(disk().table.applied()), disk().table.applied()};

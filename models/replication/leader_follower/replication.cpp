@@ -73,7 +73,6 @@ void LeaderFollower::stream(Follower& follower) {
   if (follower.in_snapshot || !follower.has_data) return;
   const Index last = followers_.shippable();
   if (!log().has(follower.next) || (!copy_.holds_log() && !retains(follower.next))) {
-    follower.in_snapshot = true;
     spawn(send_snapshot(follower.node));
     return;
   }
@@ -156,7 +155,6 @@ void LeaderFollower::step_back(Follower& follower, const Followed& refusal) {
   if (follower.in_snapshot || lacks_bundle(follower)) return;
   if (refusal.kind == Followed::Kind::needs_snapshot) {
     if (refusal.sent <= follower.installed) return;  // it has one by now
-    follower.in_snapshot = true;
     follower.match = 0;
     spawn(send_snapshot(follower.node));
     return;
@@ -171,7 +169,6 @@ void LeaderFollower::step_back(Follower& follower, const Followed& refusal) {
   follower.next = agreed + 1;
   follower.probing = true;
   if (copy_.holds_log() && refusal.reconnected && !retains(follower.next)) {
-    follower.in_snapshot = true;
     spawn(send_snapshot(follower.node));
   } else if (follower.next <= followers_.shippable()) {
     stream(follower);
