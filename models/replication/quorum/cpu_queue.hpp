@@ -2,9 +2,8 @@
 #pragma once
 
 #include <algorithm>
-#include <deque>
 
-#include "sim/model/context.hpp"
+#include "sim/components/overload/command_threads.hpp"
 
 namespace faultline::quorum {
 
@@ -20,41 +19,23 @@ class CpuQueue {
     if (free_ > 0) {
       --free_;
     } else {
-      const Time since = context_.elapsed();
-      Turn turn{{}, Waiter(context_.endpoint())};
-      (role == Role::replica ? replicas_ : coordinators_).push_back(&turn.waiter);
-      co_await turn;
-      if (MessageObserver* const tracer = context_.endpoint().world().tracer)
-        tracer->worked(turn.waiter.cause(), context_.elapsed() - since, Duration::zero());
+      ResourceQueue& queue = role == Role::replica ? replicas_ : coordinators_;
+      co_await queue.wait_for_cpu(context_.endpoint());
     }
     const bool in_time = context_.elapsed() <= deadline;
     if (in_time) co_await std::move(work);
     if (!in_time) context_.emit(EventKind::request_expired);
-    if (auto& next = replicas_.empty() ? coordinators_ : replicas_; next.empty()) {
-      ++free_;
-    } else {
-      next.front()->arm(Duration::zero());
-      next.pop_front();
-    }
+    if (!replicas_.grant() && !coordinators_.grant()) ++free_;
     co_return in_time;
   }
 
  private:
-  /// A wait for the host's CPU. A ResourceQueue would report a resource of its own.
-  struct Turn : std::suspend_always {
-    template <class Promise>
-    void await_suspend(std::coroutine_handle<Promise> waiting) {
-      waiter.suspend(waiting);
-      waiter.charge_to(resources::cpu);
-    }
-    Waiter waiter;
-  };
   static constexpr int threads = 32;  ///< concurrent_reads and concurrent_writes
 
   Context& context_;
   int free_ = std::max(threads, context_.endpoint().machine().most_cores());
-  std::deque<Waiter*> replicas_;
-  std::deque<Waiter*> coordinators_;
+  ResourceQueue replicas_;
+  ResourceQueue coordinators_;
 };
 
 }  // namespace faultline::quorum

@@ -17,12 +17,18 @@ class ResourceQueue {
   class Place {
    public:
     Place(ResourceQueue& queue, Endpoint& endpoint, Resource& resource)
-        : queue_(queue), endpoint_(endpoint), resource_(resource), waiter_(endpoint) {}
+        : queue_(queue), endpoint_(endpoint), resource_(&resource), waiter_(endpoint) {}
+    Place(ResourceQueue& queue, Endpoint& endpoint)
+        : queue_(queue), endpoint_(endpoint), waiter_(endpoint) {}
     bool await_ready() const { return false; }
     template <class Promise>
     void await_suspend(std::coroutine_handle<Promise> waiting) {
       waiter_.suspend(waiting);
-      wait_ = resource_.wait();
+      if (resource_ != nullptr) {
+        wait_ = resource_->wait();
+      } else {
+        waiter_.charge_to(resources::cpu);
+      }
       since_ = endpoint_.queue().now();
       queue_.waiters_.push_back(&waiter_);
     }
@@ -36,7 +42,7 @@ class ResourceQueue {
    private:
     ResourceQueue& queue_;
     Endpoint& endpoint_;
-    Resource& resource_;
+    Resource* resource_ = nullptr;
     Waiter waiter_;
     ResourceWait wait_;
     Time since_{};
@@ -44,6 +50,8 @@ class ResourceQueue {
 
   /// Only a crash may destroy a task that waits here, and then the queue with it.
   Place wait(Endpoint& endpoint, Resource& resource) { return {*this, endpoint, resource}; }
+  /// The same, but the wait is charged to the host's CPU.
+  Place wait_for_cpu(Endpoint& endpoint) { return {*this, endpoint}; }
 
   /// Hands the resource to the first request, which resumes in an event of its own, so that a long
   /// queue never recurses. False if none waits.
