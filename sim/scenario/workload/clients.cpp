@@ -107,6 +107,8 @@ Clients::Clients(const WorkloadContext& context)
   }
   const Contact rule = rule_of(settings_, target.contact());
   called_ = called_by_clients(target, behind_);
+  if (settings_.contact == WorkloadSettings::ContactRule::model)
+    ring_ = dynamic_cast<TokenAware*>(called_.monitor);
   for (const std::uint32_t site :
        sites_in_use(deal_sessions(std::max(settings_.sessions, 1U), settings_.from))) {
     const HostId host = context.client_hosts[site];
@@ -159,9 +161,8 @@ const NodeOrder& Clients::nodes_for(std::size_t session, const Request& request)
   Client& client = client_of(session);
   const auto copy = map_ && !sessions_[session].lost ? map_->copy_for(request) : std::nullopt;
   if (copy) return nodes_of_copy(client, *copy);
-  if (auto* const ring = dynamic_cast<TokenAware*>(called_.monitor);
-      ring != nullptr && settings_.contact == WorkloadSettings::ContactRule::model) {
-    if (const auto* order = ring->coordinators(client.endpoint.host(), request.key)) return *order;
+  if (ring_ != nullptr) {
+    if (const auto* order = ring_->coordinators(client.endpoint.host(), request.key)) return *order;
   }
   client.registered.refresh(client.order);
   return client.order;

@@ -30,6 +30,8 @@
 
 namespace faultline {
 
+struct TokenAware;
+
 class Clients {
  public:
   explicit Clients(const WorkloadContext& context);
@@ -91,6 +93,7 @@ class Clients {
   const WorkloadSettings* current_;  ///< as changes have left them
   CallSettings calls_;
   Upstream called_;
+  TokenAware* ring_ = nullptr;  ///< null unless the key decides which node is asked
   OperationLog log_;
   RandomStream backoff_;
   std::vector<std::unique_ptr<Client>> clients_;
