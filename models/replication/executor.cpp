@@ -111,6 +111,8 @@ struct Executor::KeyBudgets {
     Duration highest{0};
   };
   std::array<Totals, 2> totals;
+  /// By origin: when the last charged write was made, and the node that charges for that instant.
+  std::map<EndpointId, std::pair<Time, EndpointId>> replicated;
   Time next_purge{};
 
   void purge(Time now) {
@@ -203,8 +205,12 @@ bool Executor::take_units(const Request& request) {
   return false;
 }
 
-void Executor::charge_write(Key key, Bytes size) {
+void Executor::charge_write(EndpointId origin, Time written, Key key, Bytes size) {
   if (!limits_.key_write_limit) return;
+  auto& [latest, charged_by] = key_budgets_->replicated[origin];
+  if (written < latest || (written == latest && charged_by != context_.self())) return;
+  latest = written;
+  charged_by = context_.self();
   Request write;
   write.kind = OperationKind::put;
   write.key = key;

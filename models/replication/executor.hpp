@@ -64,8 +64,9 @@ class Executor {
   Task<> work(const Request& request);
   /// The CPU time of reading or writing `size` bytes for another node.
   Task<> replica_work(bool writes, Bytes size);
-  /// Counts a write that was admitted elsewhere against the limit of its partition.
-  void charge_write(Key key, Bytes size);
+  /// Counts a write that `origin` admitted against the limit of its partition, unless another node
+  /// of this region has done so. The writes of one origin must come in order.
+  void charge_write(EndpointId origin, Time written, Key key, Bytes size);
 
  private:
   template <class Node>

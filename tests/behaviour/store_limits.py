@@ -205,6 +205,19 @@ class Concurrency(Case):
         self.near(run.users["goodput"], 100)
         self.assertIn("bottleneck is db: write limit of a partition", run.text())
 
+    def test_a_region_charges_each_replicated_write_once_whichever_node_is_away(self):
+        # Of 100 writes a second, 40 come from Europe, which hears nothing of the other 60.
+        given = scenario({"preset": "dynamodb", "partitions": 1, "ship_every": "50ms"}, 400, "put",
+                         duration="6s", value_size="10KiB", **{"from": "us-east-1"})
+        given["workloads"]["far"] = {**given["workloads"]["w"], "from": "eu-west-1",
+                                     "arrivals": {"constant": "40/s"}}
+        apart = {"at": "0s", "partition": [["us-east-1"], ["eu-west-1"]], "one_way": True}
+        for fault in {"crash": "db/0"}, {"crash": "db/0", "for": "2s"}, {"pause": "db/0"}:
+            with self.subTest(fault):
+                run = Run({**given, "topology": TWO_REGIONS, "warmup": "2s",
+                           "faults": [apart, {"at": "2s", **fault}]})
+                self.near(run.users["goodput"], 60)
+
 
 class Data(Case):
     def uplink(self, store):

@@ -62,16 +62,13 @@ Task<> MultiLeader::adopt(Key key, Record record) {
   show(key, record);
 }
 
-/// The first node of a region charges for all. A backlog is not charged, since it would keep the
-/// region's own clients out until it is paid for.
+/// A backlog is not charged, since it would keep the region's own clients out until it is paid for.
 void MultiLeader::charge_replicated(const Update& update) {
-  const auto& regions = context_.service().regions;
-  const auto first = std::ranges::find(regions, regions[context_.number()]) - regions.begin();
   const bool is_backlog =
       context_.elapsed() > update.written + parameters_.ship_every + region_timeout;
-  if (std::cmp_not_equal(first, context_.number()) || is_in_region(update.origin) || is_backlog)
-    return;
-  executor_.charge_write(update.key, update.record.response().size);
+  if (is_in_region(update.origin) || is_backlog) return;
+  executor_.charge_write(endpoint_of(update.origin), update.written, update.key,
+                         update.record.response().size);
 }
 
 /// Keeps only the last update of each key beyond the send window, so that the outbox for an absent
