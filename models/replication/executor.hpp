@@ -64,8 +64,9 @@ class Executor {
   Task<> work(const Request& request);
   /// The CPU time of reading or writing `size` bytes for another node.
   Task<> replica_work(bool writes, Bytes size);
-  /// Counts a write that was admitted elsewhere against the limit of its partition.
-  void charge_write(Key key, Bytes size);
+  /// Counts a write that `origin` admitted against the limit of its partition, unless another node
+  /// of this region has done so. The writes of one origin must come in order.
+  void charge_write(EndpointId origin, Time written, Key key, Bytes size);
 
  private:
   template <class Node>
@@ -105,7 +106,7 @@ class Executor {
   Time& partition_budget(const Request& request);
   Key partition_of(const Request& request) const;
   void meter_partitions();
-  void report_use(const Request& request, Duration cost);
+  void charge_partition(const Request& request, Duration cost);
   /// How much of that time `size` bytes take.
   Duration key_time(const Request& request, Bytes size) const;
   Task<> lock(Key key);
