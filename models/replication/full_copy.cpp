@@ -76,7 +76,7 @@ Task<ChunkStored> FullCopy::receive(CopyChunk chunk, bool is_empty) {
   if (chunk.copy > receiving_.copy) {
     receiving_ = chunk;
     received_ = {0, context_.elapsed()};
-    context_.emit(is_empty ? first_copy_began : full_copy_began, chunk.total);
+    context_.emit(is_empty ? copy_to_empty_node_began : full_copy_began, chunk.total);
   }
   co_await pass(Stage::core, chunk.size);
   co_await pass(Stage::disk, chunk.size);

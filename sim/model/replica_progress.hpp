@@ -29,7 +29,7 @@ struct AppliesLog {
 
 // The receiver of a full copy emits these, with its size in bytes. It begins with the first if it
 // has no data, and with the second if it has missed too much of the log.
-inline constexpr EventKind first_copy_began{"full copy to an empty node began", "", true};
+inline constexpr EventKind copy_to_empty_node_began{"full copy to an empty node began", "", true};
 inline constexpr EventKind full_copy_began{"full copy began", "", true};
 inline constexpr EventKind full_copy_ended{"full copy ended", "", true};
 /// A promoted replica has dropped so many entries instead of applying them.

@@ -84,7 +84,7 @@ Figures LeaderFollower::figures(const Parameters& parameters) {
   return figures_of_storage(parameters.storage) +
          Figures({&resumed_empty, &acks_timed_out, &standby_replaced, &failover_blocked,
                   &promotion_refused, &sync_source_timed_out, &replication_stopped,
-                  &first_copy_began, &full_copy_began, &full_copy_ended, &backlog_discarded,
+                  &copy_to_empty_node_began, &full_copy_began, &full_copy_ended, &backlog_discarded,
                   &empty_read});
 }
 

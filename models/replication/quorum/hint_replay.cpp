@@ -46,7 +46,6 @@ Task<> Quorum::replay_hints(NodeNumber target) {
 /// False unless the target has acknowledged the whole page.
 Task<bool> Quorum::replay_page(EndpointId target, HintLog::Backlog& backlog) {
   constexpr Bytes page_size = Bytes{512} * 1024;
-  constexpr int attempts = 8;
   // Each of the other nodes has an equal share of the rate, whether it has hints or not.
   const double seconds_per_byte =
       parameters_.hint_rate ? std::max(placement().size() - 1, 1U) / *parameters_.hint_rate : 0;
@@ -62,14 +61,7 @@ Task<bool> Quorum::replay_page(EndpointId target, HintLog::Backlog& backlog) {
     co_await background_sleep(context_, pause);
   }
   for (auto& sent : page) {
-    // As TCP would, it soon sends a lost hint again.
-    bool taken = false;
-    for (int attempt = 0; attempt < attempts && !taken; ++attempt) {
-      const Store again(sent.first.key, sent.first.record, Why::handoff, 0,
-                        context_.elapsed() + parameters_.timeout);
-      if (attempt > 0) sent.second.also_ask<Quorum>(target, again);
-      taken = co_await sent.second.until(1, parameters_.timeout / attempts);
-    }
+    const bool taken = co_await sent.second.until(1, parameters_.timeout);
     if (!taken) co_return false;
     durable_.hint_log.pop(backlog);
     backlog.since = context_.elapsed();

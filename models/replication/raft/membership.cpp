@@ -21,7 +21,8 @@ constexpr EventKind changed_late =
 }  // namespace
 
 const Figures& Raft::figures() {
-  static const Figures all({&changed_late, &first_copy_began, &full_copy_began, &full_copy_ended});
+  static const Figures all(
+      {&changed_late, &copy_to_empty_node_began, &full_copy_began, &full_copy_ended});
   return all;
 }
 

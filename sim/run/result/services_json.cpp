@@ -145,13 +145,14 @@ class ServiceAnalyst {
       longest = {{"node", run_.world().endpoint(began.node).name()},
                  {"from", seconds(began.at)},
                  {"bytes", began.number},
-                 {"was_empty", began.kind == first_copy_began},
+                 {"was_empty", began.kind == copy_to_empty_node_began},
                  {"length", has_ended ? Json(seconds(max_length)) : Json()}};
     };
     std::map<EndpointId, const NodeEvent*> open;
     for (const NodeEvent& event : run_.recorder().events()) {
       if (run_.recorder().service_of(event.node) != index) continue;
-      if ((event.kind == full_copy_began || event.kind == first_copy_began) && event.number > 0)
+      if ((event.kind == full_copy_began || event.kind == copy_to_empty_node_began) &&
+          event.number > 0)
         open.emplace(event.node, &event);
       if (event.kind == EventKind::caught_up) open.erase(event.node);
       if (event.kind != full_copy_ended) continue;
