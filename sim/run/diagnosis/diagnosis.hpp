@@ -132,6 +132,7 @@ struct StaleSource {
   bool unacknowledged = false;  ///< nearly none missed a write that had been acknowledged
   bool missed_while_down = false;     ///< most missed a write from a time when their node was down
   bool missed_while_cut_off = false;  ///< or when a partition kept it from its leader
+  bool during_backlog = false;        ///< most began while an apply backlog grew or then drained
   std::optional<double> lag{};
 
   bool blames_replicas() const { return kind == Kind::replica || filled_stale; }

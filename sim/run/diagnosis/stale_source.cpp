@@ -132,6 +132,7 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
   constexpr std::size_t max_reads = 20'000;
   struct Share {
     double reads = 0;
+    double during_backlog = 0;
     std::set<EndpointId> nodes;
   };
   std::map<std::tuple<OwnerId, OwnerId, StaleKind>, Share> shares;
@@ -142,6 +143,7 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
        stale_reads_by_keeper(evidence, workload, windows, count / max_reads + 1)) {
     const Rollbacks rollbacks(evidence.run, keeper);
     const Reigns reigns(evidence.run, keeper);
+    const auto& backlog = evidence.run.recorder().backlogs(keeper).worst();
     const std::vector<const RequestSpan*> answers = ledger.sources(reads, keeper);
     const bool has_unacknowledged =
         evidence.run.recorder().losses(keeper).applied_unacknowledged > 0;
@@ -161,6 +163,11 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
       }
       Share& share = shares[{answer->service, keeper, kind}];
       ++share.reads;
+      // A backlog begins before its first sample, and ends after its last.
+      if (backlog && backlog->grew() &&
+          reads[i].invoked > backlog->first.at - evidence.run.interval() &&
+          reads[i].invoked < backlog->last.at + evidence.run.interval())
+        ++share.during_backlog;
       share.nodes.insert(answer->has_peers && kind == StaleKind::replica ? no_endpoint
                                                                          : answer->to);
       ++all;
@@ -179,7 +186,8 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
       kind == StaleKind::cache && shares.contains({keeper, keeper, StaleKind::replica}),
       unacknowledged.contains(keeper),
       2 * missed[keeper].while_down > share.reads,
-      2 * missed[keeper].while_cut_off > share.reads};
+      2 * missed[keeper].while_cut_off > share.reads,
+      2 * share.during_backlog > share.reads};
 }
 
 }  // namespace faultline

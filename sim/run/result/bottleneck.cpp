@@ -30,6 +30,23 @@ std::optional<std::string> pool_of(const ServiceSettings& service) {
   return std::nullopt;
 }
 
+/// The utilisation that the load causes. A replica that catches up keeps its apply threads busy at
+/// any load, so only the share that new writes take counts.
+double demand_on(const Run& run, const ResourceUsage& usage, LoadWindow time) {
+  const auto& backlog = run.recorder().backlogs(usage.key.of).worst();
+  if (usage.key.kind->name != "apply_threads" || !backlog || usage.utilisation < saturation)
+    return usage.utilisation;
+  const auto& peak = backlog->longest;
+  const auto& last = backlog->last;
+  const bool has_grown = peak.at - std::max(time.from, backlog->first.at) > run.interval();
+  const Duration draining = std::min(time.to, last.at) - std::max(time.from, peak.at);
+  if (has_grown || 2 * draining < time.to - time.from || last.entries() >= peak.entries() ||
+      last.progress.written < peak.progress.written)
+    return usage.utilisation;
+  return static_cast<double>(last.progress.written - peak.progress.written) /
+         static_cast<double>(last.progress.applied - peak.progress.applied);
+}
+
 }  // namespace
 
 /// A resource of a service, or a link between regions or of a platform file.
@@ -169,7 +186,8 @@ std::vector<LoadAnalysis::Candidate> LoadAnalysis::candidates(const Stretch& str
       if (twin->noun.empty() || kind.setting == resources::threads.setting) twin->noun = kind.noun;
       continue;
     }
-    all.push_back({usage.key.of, MeteredResource::threads, {}, usage.utilisation, usage});
+    if (const double demand = demand_on(run_, usage, stretch.time); demand > 0)
+      all.push_back({usage.key.of, MeteredResource::threads, {}, demand, usage});
   }
   const std::string name = phase_name(run_, stretch.phase);
   const auto first_link = std::ssize(all);

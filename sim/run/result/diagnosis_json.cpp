@@ -175,14 +175,12 @@ class DiagnosisWriter {
     if (!store.stale_because.empty() && !trigger.faults.empty() &&
         std::ranges::all_of(trigger.faults, slows_disks))
       return store.stale_because + ", and a slow disk held writes back";
-    if (const auto& backlog = run_.recorder().backlogs(source.keeper).worst();
-        backlog && backlog->grew())
-      return store.stale_because;  // the backlog's own finding says why they were behind
     if (store.lag_because.empty()) return store.stale_because;
     if (source.missed_while_down)
       return store.stale_because + ", and they missed writes while they were down";
     if (source.missed_while_cut_off)
       return store.stale_because + ", and the partition kept writes from them";
+    if (source.during_backlog) return store.stale_because;  // its own finding says why
     // A slow link or a pause delays writes too, so under those the usual lag is not named.
     const bool names_usual_lag = std::ranges::all_of(trigger.faults, [&](const FaultSpan& each) {
       const FaultKind& fault = scenario_.faults[each.fault].fault;
