@@ -71,6 +71,45 @@ class Leaders(Case):
                         timeout="10ms"))
         self.assertRegex(self.said, r"^[^-]*- db refused [\d,]+ writes at a bound of the simulator")
 
+    def test_a_write_that_outlasts_the_map_lease_is_the_first_finding(self):
+        for lease in {}, {"map_lease": "10s"}:
+            self.play({**store("postgres", 200, 20, {"at": "1s", "for": "5s", "pause": "db.0/0"},
+                               client={"timeout": "60s"}, shards=2, max_connections=2000, **lease),
+                       "changes": [{"at": "2s", "set": {"/services/db/shards": 4}}]})
+            self.assertEqual("Raise map_lease" in self.said.split(" - ")[1], not lease)
+            self.assertEqual(self.users["availability"] < 1, not lease)
+
+    def test_a_forwarded_request_runs_once_however_long_it_takes(self):
+        for preset, db in ("dynamodb", {}), ("cockroachdb", {}), ("postgres", {"forward": True}):
+            self.play(store(preset, 0.02, 400, client={"timeout": "90s"}, work="35s", **db))
+            self.assertEqual(self.users["availability"], 1, preset)
+            self.between(35, self.users["latency"]["max"], 35.1)
+
+    def test_only_a_timeout_that_was_set_ends_the_wait_for_replicas(self):
+        pause = {"at": "2.5s", "for": "40s", "pause": "db/2"}
+        for preset in "redis", "dynamodb", "mongodb":
+            for limit, served in ({}, 1), ({"timeout": "5s"}, 0.6):
+                self.play(store(preset, 1, 60, pause, acks=2, forward=False, **limit,
+                                client={"timeout": "90s", "stop": "5s"}))
+                self.assertEqual(self.users["availability"], served, preset)
+
+
+class Backlogs(Case):
+    def test_a_replica_that_catches_up_is_no_bottleneck(self):
+        """It applies 200 writes/s."""
+        for rate in 100, 250:
+            self.play(store("mysql", rate, 60, {"at": "5s", "for": "30s", "crash": "db/2"},
+                            apply_work="5ms", apply_threads=1, apply_sync=False))
+            self.assertEqual("Nothing is saturated" in self.said, rate < 200)
+
+    def test_a_backlog_does_not_hide_why_earlier_reads_were_stale(self):
+        slow = {"at": "50s", "for": "3s", "slow": {"target": "db/2", "factor": 0.001}}
+        cut = {"at": "5s", "for": "30s", "partition": [["db/1"], ["db/0"]]}
+        self.play(store("mysql", 100, 60, cut, slow, read_from="followers", apply_delay="1ms",
+                        client={"mix": {"get": 1, "put": 1}, "keys": {"count": 100}}))
+        self.assertIn("db/2 fell", self.said)
+        self.assertIn("the partition kept writes from them", self.said)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -115,6 +115,9 @@ Task<Response> Sharded::ask_shard(std::uint32_t shard, Request request) {
 }
 
 constexpr ResourceKind moving_keys{"migration", "lock on moving keys", resources::pool, "pieces"};
+/// Real shards refuse an old map themselves, and need no such bound. It reports only refusals.
+constexpr ResourceKind expired_lease{"map_lease", "lease on the shard map", resources::quota,
+                                     "map_lease"};
 
 Task<Response> Sharded::route_by_step(Request request) {
   // A value weighs something, so that the mover can tell it from an orphan that was emptied.
@@ -152,7 +155,10 @@ Task<Response> Sharded::route_by_step(Request request) {
     if (!answer.accepted() || counts(step, request.key)) co_return answer;
     // The key may have moved before the shard answered. A read is repeated; of a write nobody knows
     // whether it went along.
-    if (!request.reads()) co_return undecided(Error::indeterminate);
+    if (request.reads()) continue;
+    if (parameters_.moving.cached_map == true)
+      Resource(context_.endpoint(), expired_lease).refuse();
+    co_return undecided(Error::indeterminate);
   }
 }
 

@@ -15,7 +15,8 @@ constexpr Duration longest_transfer = std::chrono::seconds(5);
 Task<Bundle> LeaderFollower::hand_out(FetchRows wanted) {
   co_await compute(parameters_.work);
   if (!leading()) co_return Bundle();
-  if (parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead()) co_return Bundle();
+  if (parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead(parameters_.timeout))
+    co_return Bundle();
   const Bundle bundle = bundle_of(wanted, [this](Key key) { return disk().table.find(key); });
   if (const Index shown = disk().table.applied(); parameters_.read_uncommitted && commit_ < shown) {
     const bool stays = co_await commits_.until(context_.endpoint(), shown, call_timeout());
@@ -30,7 +31,7 @@ Task<Bundle> LeaderFollower::hand_out(FetchRows wanted) {
 Task<Outcome> LeaderFollower::take_in(Bundle bundle, Duration patience) {
   const Time over = context_.elapsed() + patience;
   co_await compute(parameters_.work);
-  if (parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead())
+  if (parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead(parameters_.timeout))
     co_return Outcome::failed;
   if (!leading() || context_.elapsed() >= over) co_return Outcome::failed;
   const Index index = append(*bundle.rows);

@@ -200,18 +200,18 @@ Task<Response> LeaderFollower::read_in_session(Request request) {
       if (parameters_.forward) co_return co_await read_at_leader(request);
       // A redirect would not do, since the leader sends reads back to the followers.
       if (!leadership_.leader()) co_return refused(Error::not_leader);
-      Response response = co_await pass_on(request, *leadership_.leader(), call_timeout());
+      Response response = co_await forward_to_leader(request, *leadership_.leader());
       response.leader = no_endpoint;
       co_return response;
     }
-    const bool caught_up = co_await commits(known);
+    const bool caught_up = co_await commits(known, timeout_for(request));
     if (!caught_up) co_return refused(Error::unavailable);
   }
   Response response = read_table(request);
   const Position seen = seen_by(request);
   // The table is ahead of commit_ after a restart, and with read_uncommitted.
   if (seen.index > commit_ && !flawed(Flaw::shows_uncommitted)) {  // the flaw: at once
-    const bool stays = co_await commits(seen);
+    const bool stays = co_await commits(seen, timeout_for(request));
     if (!stays || log().term_at(seen.index) != seen.term) co_return refused(Error::unavailable);
   }
   give_token(request, seen, response);
@@ -219,8 +219,8 @@ Task<Response> LeaderFollower::read_in_session(Request request) {
 }
 
 /// Waits until it is committed and this node knows that; false if that takes too long.
-Task<bool> LeaderFollower::commits(Position position) {
-  co_return co_await session_reads_.until(context_.endpoint(), position, parameters_.timeout);
+Task<bool> LeaderFollower::commits(Position position, Duration timeout) {
+  co_return co_await session_reads_.until(context_.endpoint(), position, timeout);
 }
 
 /// The session has seen this, and what it knew before. A sticky one keeps the time of its last
@@ -279,7 +279,8 @@ Task<Response> LeaderFollower::process(Request request) {
   // A leader that was deposed does not know it. Before it says anything on its own authority, it
   // has to make sure; a write that waits for a majority makes sure by that.
   const bool alone = request.reads() || *parameters_.replication == Replication::asynchronous;
-  if (alone && parameters_.fenced() && !may_answer_at_once() && !co_await sure_to_lead()) {
+  if (alone && parameters_.fenced() && !may_answer_at_once() &&
+      !co_await sure_to_lead(timeout_for(request))) {
     co_return refuse(request, Error::unavailable);
   }
   if (request.reads()) {
@@ -320,9 +321,9 @@ Task<Response> LeaderFollower::process(Request request) {
     // A no is a read: of what is committed, at a leader that is sure to lead.
     bool sure = true;
     if (commit_ < deciding) {
-      sure = co_await commits_.until(context_.endpoint(), deciding, parameters_.timeout);
+      sure = co_await commits_.until(context_.endpoint(), deciding, timeout_for(request));
     } else if (!alone && parameters_.fenced() && !may_answer_at_once()) {
-      sure = co_await sure_to_lead();
+      sure = co_await sure_to_lead(timeout_for(request));
     }
     co_return sure ? not_written(before) : refuse(request, Error::unavailable);
   }
@@ -335,9 +336,9 @@ Task<Response> LeaderFollower::process(Request request) {
   }
   bool committed = commit_ >= index;
   if (!committed && parameters_.ack_timeout) {
-    committed = co_await is_acknowledged(index);
+    committed = co_await is_acknowledged(index, timeout_for(request));
   } else if (!committed) {
-    committed = co_await commits_.until(context_.endpoint(), index, parameters_.timeout);
+    committed = co_await commits_.until(context_.endpoint(), index, timeout_for(request));
   }
   if (!committed) {
     // It stands in logs, from which a later leader may yet bring it to life.
@@ -365,7 +366,7 @@ std::size_t LeaderFollower::good_replicas() const {
 }
 
 /// Waits for the commit, and after ack_timeout no longer for any follower.
-Task<bool> LeaderFollower::is_acknowledged(Index index) {
+Task<bool> LeaderFollower::is_acknowledged(Index index, Duration timeout) {
   const Term written_in = term();
   const bool in_time =
       co_await commits_.until(context_.endpoint(), index, *parameters_.ack_timeout);
@@ -373,7 +374,21 @@ Task<bool> LeaderFollower::is_acknowledged(Index index) {
   if (writer_->persisted() >= index) followers_.stop_waiting();
   advance_commit();
   if (commit_ >= index) co_return true;
-  co_return co_await commits_.until(context_.endpoint(), index, parameters_.timeout);
+  co_return co_await commits_.until(context_.endpoint(), index, timeout);
+}
+
+Duration LeaderFollower::timeout_for(const Request& request) const {
+  if (parameters_.keep_deadline != true) return parameters_.timeout;
+  return std::max(parameters_.timeout, time_left(request));
+}
+
+Task<Response> LeaderFollower::forward_to_leader(const Request& request, EndpointId leader) {
+  const Duration timeout = timeout_for(request);
+  // Equal rounds of at most call_timeout(), so that the last one ends at the timeout.
+  const auto rounds = (timeout - Duration(1)) / call_timeout() + 1;
+  return pass_on(request, leader, timeout / rounds, [this, leader, left = rounds]() mutable {
+    return --left > 0 && leadership_.leader() == leader && leadership_.hears_leader();
+  });
 }
 
 Task<Response> LeaderFollower::ask_leader(Request request) {
@@ -390,7 +405,7 @@ Task<Response> LeaderFollower::ask_leader(Request request) {
   if (!leadership_.leader() || silent) {
     co_return refuse(request, leadership_.leader() ? Error::unavailable : Error::not_leader);
   }
-  co_return co_await pass_on(request, *leadership_.leader(), call_timeout());
+  co_return co_await forward_to_leader(request, *leadership_.leader());
 }
 
 bool LeaderFollower::serves_reads(const Follower& follower) const {
@@ -418,12 +433,14 @@ Task<Response> LeaderFollower::ask_follower(Request request) {
   Route route(order, reads_passed_++, 0, request.key);
   if (!parameters_.forward) co_return co_await prefer(route.next());
   request.sees_resets = true;
+  const bool has_fallback = *parameters_.read_from != ReadFrom::followers;
+  const Duration timeout = has_fallback ? call_timeout() : timeout_for(request);
   for (std::size_t tried = 0; tried < order.size(); ++tried) {
-    const auto answer = co_await forward(route.next(), request, call_timeout());
+    const auto answer = co_await forward(route.next(), request, timeout);
     if (!answer) break;
     if (answer->accepted()) co_return *answer;
   }
-  if (*parameters_.read_from == ReadFrom::followers) co_return refused(Error::unavailable);
+  if (!has_fallback) co_return refused(Error::unavailable);
   co_return co_await executor_.run(*this, &LeaderFollower::read_here, request);
 }
 
@@ -471,21 +488,25 @@ bool LeaderFollower::may_answer_at_once() const {
 
 /// The same, with waiting: for the first entry of the term, and for a majority to say that it still
 /// follows (Ongaro 2014, section 6.4).
-Task<bool> LeaderFollower::sure_to_lead() {
+Task<bool> LeaderFollower::sure_to_lead(Duration timeout) {
   if (flawed(Flaw::reads_unconfirmed)) co_return true;  // the flaw: who leads, knows it
   const Time asked = now();
   WaitingLine<Index>& shown = parameters_.read_uncommitted ? applications_ : commits_;
   if (!shows_own_term() &&
-      !co_await shown.until(context_.endpoint(), leadership_.reign_start(), parameters_.timeout)) {
+      !co_await shown.until(context_.endpoint(), leadership_.reign_start(), timeout)) {
     co_return false;
   }
   if (!leading()) co_return false;
   if (feedback_->confirms_by_commit()) {
     const Index index = append(Entry{});
     if (commit_ >= index) co_return true;
-    co_return co_await commits_.until(context_.endpoint(), index, parameters_.timeout);
+    co_return co_await commits_.until(context_.endpoint(), index, timeout);
   }
-  co_return co_await failover_->confirm(asked);
+  for (Duration left = timeout;; left -= parameters_.timeout) {
+    const bool confirmed = co_await failover_->confirm(asked);
+    if (confirmed || !leading() || now() == asked || left <= parameters_.timeout)
+      co_return confirmed;
+  }
 }
 
 Gauges LeaderFollower::gauges() const {

@@ -252,7 +252,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   Task<Response> read_at_leader(Request request);
   Task<Response> read_here(Request request);
   Task<Response> read_in_session(Request request);
-  Task<bool> commits(Position position);
+  Task<bool> commits(Position position, Duration timeout);
   void give_token(const Request& request, Position seen, Response& response) const;
   void name_leader(const Request& request, Response& response) const;
   Task<Response> lead(Request request) override;
@@ -261,14 +261,14 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   std::size_t good_replicas() const;
   bool is_behind_session(const Request& read) const;
   Obstacle missing_acks(const Inquiry& inquiry, std::size_t acks) const;  // obstacles.cpp
-  Task<bool> is_acknowledged(Index index);
+  Task<bool> is_acknowledged(Index index, Duration timeout);
   Task<Response> ask_leader(Request request);
   bool serves_reads(const Follower& follower) const;
   bool passes_on(const Request& read) const;
   Obstacle disk_stall(const Inquiry& inquiry) const final;  // obstacles.cpp
   bool stall_stops_reads() const;
   Task<Response> ask_follower(Request request);
-  Task<bool> sure_to_lead();
+  Task<bool> sure_to_lead(Duration timeout);
   Response read_table(const Request& request) const;
   Task<> find_rows(const Request& request);
   Task<> find_scattered(Response answer);
@@ -284,6 +284,8 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   void end_reign() final;
   Task<> persist_promises() final;
   Duration call_timeout() const;
+  Duration timeout_for(const Request& request) const;
+  Task<Response> forward_to_leader(const Request& request, EndpointId leader);
   Standing standing() const;
   bool outranked_by(const Reign& rival) const;
   void outbid(Term term);

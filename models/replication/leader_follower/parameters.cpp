@@ -206,8 +206,11 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
              "assumed maximum clock drift, in seconds per second; shortens the lease")
           .between(0, 0.5),
       period("timeout", &Parameters::timeout,
-             "how long a node waits for other nodes during a request; for a forwarded one, at most "
+             "how long a node waits for other nodes during a request; for a silent leader, at most "
              "30s"),
+      boolean(
+          "keep_deadline", &Parameters::keep_deadline,
+          "a node waits beyond `timeout` as long as its caller does, except for a silent leader"),
       inherited<Parameters>(
           replication::server_parameters("CPU time per request on the node that serves it")),
       durability_choice(&Parameters::durability,

@@ -92,6 +92,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<Bytes> maximum_lag_on_failover;
   double clock_drift = 0.0002;
   Duration timeout = std::chrono::seconds(1);
+  std::optional<bool> keep_deadline;
   Durability durability = Durability::memory;
   LogSync log_sync = LogSync::parallel;
   std::int64_t catch_up_batch = 1000;

@@ -83,6 +83,9 @@ const ParameterTable<Parameters>& Raft::parameters() {
       text("transfer", &Parameters::transfer,
            "leadership transfers: a time and the new leader, as in \"10s: 2; 20s: 0\" (etcdctl "
            "move-leader)"),
+      boolean("keep_deadline", &Parameters::keep_deadline,
+              "a follower that has forwarded a request waits beyond `timeout`, as long as its "
+              "caller waits and it hears the leader"),
       period("timeout", &Parameters::timeout,
              "how long a node waits for other nodes during a request, and holds a request while "
              "there is no leader"),

@@ -82,6 +82,7 @@ struct Parameters : replication::ServerLimits {
   LogSync log_sync = LogSync::parallel;
   Duration backend_batch_interval{0};
   std::optional<bool> await_leader;
+  std::optional<bool> keep_deadline;
   std::int64_t batch = 1000;
   std::int64_t snapshot_threshold = 10'000;
   std::optional<bool> state_on_disk;

@@ -166,7 +166,9 @@ class Raft : public LedNode<Raft>,
   // Clients and life (raft.cpp).
   Task<Response> route(Request request);
   Task<Response> send_to_leader(Request request, EndpointId to, Duration timeout) final {
-    return pass_on(std::move(request), to, timeout);
+    return pass_on(std::move(request), to, timeout, [this, to] {
+      return parameters_.keep_deadline == true && leader() == to && hears_leader();
+    });
   }
   Task<Response> lead(Request request) override;
   Task<Response> process(Request request);

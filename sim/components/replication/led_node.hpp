@@ -10,6 +10,9 @@
 //   };
 #pragma once
 
+#include <functional>
+#include <span>
+
 #include "sim/components/replication/entrusted.hpp"
 #include "sim/components/replication/waiting.hpp"
 #include "sim/model/node.hpp"
@@ -39,17 +42,31 @@ class LedNode : public ModelNode<Self> {
   /// Answers a request as the leader.
   virtual Task<Response> lead(Request request) = 0;
 
-  /// Hands a request on to the node that is believed to lead.
-  Task<Response> pass_on(Request request, EndpointId leader, Duration timeout) {
+  /// Hands a request on to the node that is believed to lead. After each `timeout` it waits again,
+  /// if the caller still waits and `keeps_waiting` says so.
+  Task<Response> pass_on(Request request, EndpointId leader, Duration timeout,
+                         std::function<bool()> keeps_waiting = {}) {
     const bool writes = !request.reads();
     if (writes) entrusted_.take(request.value);
-    auto answer = co_await this->call(leader, Forwarded(request, this->random().next()), timeout);
-    if (!answer) co_return undecided(Error::timeout);
-    if (writes && answer->outcome == Outcome::failed && !entrusted_.refused(request.value)) {
+    auto replies = faultline::ask<Self>(this->context_.endpoint(), std::span(&leader, 1),
+                                        Forwarded(request, this->random().next()));
+    do {
+      co_await replies.all(timeout);
+    } while (replies.size() == 0 && keeps_waiting && time_left(request) > Duration::zero() &&
+             keeps_waiting());
+    if (replies.size() == 0) co_return undecided(Error::timeout);
+    Response answer = replies.begin()->reply;
+    if (writes && answer.outcome == Outcome::failed && !entrusted_.refused(request.value)) {
       co_return undecided(Error::indeterminate);
     }
-    answer->leader = leader;
-    co_return *answer;
+    answer.leader = leader;
+    co_return answer;
+  }
+
+  /// How much longer the caller waits; zero if it has no deadline.
+  Duration time_left(const Request& request) const {
+    return request.deadline == never ? Duration::zero()
+                                     : request.deadline - this->context_.elapsed();
   }
 
   /// Holds a request while no leader is known: until release_held(), or for `timeout`.

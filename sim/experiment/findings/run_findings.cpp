@@ -1,6 +1,8 @@
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <optional>
+#include <string_view>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -29,6 +31,18 @@ std::string first_reason(const Json& episode) {
   const Json& reasons = member_at(episode, {"reasons"});
   return reasons.empty() ? "" : string_at(reasons[0], {"text"});
 }
+
+/// A resource that only the simulator has.
+struct OwnBound {
+  std::string_view resource, verb, text;
+};
+constexpr std::array own_bounds{
+    OwnBound{"uncommitted_log", "refused",
+             "the uncommitted writes of a leader. A real store would have let them wait. Lower the "
+             "load, or shorten the fault."},
+    OwnBound{"map_lease", "gave up on",
+             "how long a move of keys waits for writes in flight. Raise map_lease above the "
+             "latency of a write."}};
 
 class RunFindings {
  public:
@@ -213,11 +227,12 @@ class RunFindings {
   std::optional<Finding> own_bound() const {
     for (const Json& each : member_at(result_, {"resources", "all"})) {
       const double refused = number_at(each, {"refused"});
-      if (each.at("resource") != "uncommitted_log" || !(refused > 0)) continue;
-      return Finding{fmt::format("{} refused {} at a bound of the simulator, which limits the "
-                                 "uncommitted writes of a leader. A real store would have let them "
-                                 "wait. Lower the load, or shorten the fault.",
-                                 string_at(each, {"of"}), wording::counted(refused, "write")),
+      const auto* bound =
+          std::ranges::find(own_bounds, string_at(each, {"resource"}), &OwnBound::resource);
+      if (bound == own_bounds.end() || !(refused > 0)) continue;
+      return Finding{fmt::format("{} {} {} at a bound of the simulator, which limits {}",
+                                 string_at(each, {"of"}), bound->verb,
+                                 wording::counted(refused, "write"), bound->text),
                      Tone::bad, "availability"};
     }
     return std::nullopt;
