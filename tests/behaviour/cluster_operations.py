@@ -57,6 +57,18 @@ class Deploys(ProgramCase):
         result = result_of(design({**COCKROACH, "routers": 1}, DEPLOY))
         self.assertAlmostEqual(availability(result), 1 - 10 / 80, delta=0.02)
 
+    def test_an_application_avoids_a_router_that_drains(self):
+        scenario = design(MONGO, DEPLOY, rate=30)
+        scenario["services"]["api"] = {"model": "application", "endpoints": {"go": [{"get": "db"}]}}
+        scenario["workloads"]["users"]["target"] = "api"
+        scenario["faults"] = [{"label": "drain", "at": "6s", "for": "8s",
+                               "slow": {"target": "api", "factor": 0.999}}]
+        result = result_of(scenario)
+        rates = result["services"]["db.router"]["request_rate_by_node"]
+        self.assertEqual(rates["before"].count(0), 0)
+        self.assertEqual(rates["during drain + deploy db"].count(0), 1)
+        self.assertEqual(availability(result), 1)
+
     def test_a_canary_is_one_host(self):
         db = {**REDIS, "shards": 8, "nodes": 1, "hosts": 4}
         result = result_of(design(db, {**DEPLOY, "canary": "1%", "error_rate": 1}))

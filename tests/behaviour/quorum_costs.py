@@ -151,7 +151,7 @@ class Hints(unittest.TestCase):
 
 
 class LawsOfLoad(unittest.TestCase):
-    """Those of laws_of_load.py. Hints stand for the log; clusters.py has the law of streaming."""
+    """Those of laws_of_load.py. Hints stand for the log."""
 
     def setUp(self):
         self.design = Design("cassandra", self.id().split(".")[-1])
@@ -180,6 +180,17 @@ class LawsOfLoad(unittest.TestCase):
                         client={"stop": "21s", "arrivals": {"constant": "50/s"}})
         self.assertAlmostEqual(self.design.db["phases"]["after crash db/2"]["cpu_utilisation"],
                                0.05, delta=0.002)
+
+    def test_streaming_takes_its_size_over_the_narrowest_stage(self):
+        """The fourth node takes half of the 100 MB of its rack, at 10 MB/s."""
+        for host, rate in (({}, "10MBps"), ({"uplink": "10MBps"}, "1GBps"),
+                           ({"disk": {"bandwidth": "10MBps"}}, "1GBps")):
+            scenario = cassandra(20, {"r": load("get", 5, keys={"count": 10000})}, nodes=3,
+                                 row_size="10kB", ring_delay="0s", move_rate=rate)
+            result = result_of({**scenario, "topology": {"host": host},
+                                "changes": [{"at": "1s", "set": {"/services/db/nodes": 4}}]})
+            move = result["diagnosis"]["sharding"]["db"]["reshardings"][0]
+            self.assertTrue(4.9 <= move["to"] - move["from"] <= 11, (host, move))
 
     def test_a_longer_fault_brings_no_new_harm(self):
         """At 2 ms a write, a replay at the default rate would take all of a node's CPU."""

@@ -65,6 +65,35 @@ class LawsOfLoad(unittest.TestCase):
         self.assertEqual(after["availability"], 1)
         self.assertAlmostEqual(after["latency"]["mean"] / before["latency"]["mean"], 1, delta=0.15)
         self.assertLess(design.db["phases"]["during later"]["replication_lag_max"], 0.05)
+        rates = design.db["request_rate_by_node"]
+        if design.preset == "mongodb":  # without priorities, a new primary stays
+            rates = {phase: sorted(each) for phase, each in rates.items()}
+        for was, now in zip(rates["before"], rates["during later"]):
+            self.assertAlmostEqual(was, now, delta=0.1 * design.capacity / 10)
+
+    @law
+    def test_a_backlog_drains_at_the_apply_rate_less_the_write_rate(self, design):
+        """20 s of a shard's 100 writes/s, at 200 - 100 a second."""
+        design.writes = 1
+        slow = {"at": "2s", "for": "20s", "slow": {"target": "db.0/2", "factor": 1e-4}}
+        design.run(200, 50, slow, shards=2, hosts=6, apply_work="5ms", apply_threads=1,
+                   apply_sync=False, client={"arrivals": {"constant": "200/s"}})
+        self.assertAlmostEqual(design.db["apply_backlog"]["caught_up"], 42, delta=3)
+
+    @law
+    def test_a_copy_takes_its_size_over_the_narrowest_stage(self, design):
+        """A shard's 100 MB at 20 MB/s, after up to one heartbeat of 2 s."""
+        lost = {"at": "1s", "for": "1s", "crash": {"target": "db.0/2", "disk": "lost"}}
+        for stage in {"copy_rate": "20MBps"}, {"host": {"uplink": "20MBps"}}:
+            design.run(5, 15, lost, shards=2, hosts=6, row_size="20kB", copy_delay="0s", **stage)
+            self.assertTrue(5 <= design.caught_up() - 2 <= 8, (stage, design.caught_up()))
+
+    @law
+    def test_waiting_for_more_replicas_is_never_faster(self, design):
+        is_raft = design.preset == "cockroachdb"
+        choices = [{}, {"reads": "log"}] if is_raft else [{"acks": acks} for acks in (0, 1, 2)]
+        means = [design.run(200, 5, **each)["latency"]["mean"] for each in choices]
+        self.assertEqual(means, sorted(set(means)))
 
     @law
     def test_a_longer_fault_brings_no_new_harm(self, design):
