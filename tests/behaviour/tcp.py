@@ -58,12 +58,12 @@ class Loss(Case):
 
 
 class Heal(Case):
-    def test_redis_waits_for_the_retransmission_at_51_s(self):
+    def test_redis_waits_for_the_retransmission_at_52_s(self):
         self.play(store("redis", 50, 65, cut_follower(30), read_from="followers",
                         client={**MIXED, "contact": "random"}))
-        self.between(21, read("result.json")["tcp"]["longest_stall"]["length"], 22.5)
-        self.between(0.34, self.users["stale_fraction"], 0.45)  # half of the reads for 51 of 65 s
-        self.assertIn("from db/0 to db/2 stayed silent", self.said)
+        self.between(22, read("result.json")["tcp"]["longest_stall"]["length"], 23.5)
+        self.between(0.34, self.users["stale_fraction"], 0.45)  # half of the reads for 52 of 65 s
+        self.assertRegex(self.said, "between db/[02] and db/[02] stayed silent")
         self.assertTrue(any("retransmitted" in each for each in read("spacetime.json")["messages"]))
 
     def test_a_system_that_has_reset_its_connection_catches_up_at_once(self):
@@ -73,7 +73,7 @@ class Heal(Case):
             self.assertIsNone(read("result.json")["tcp"]["longest_stall"])
 
     def test_the_buffer_is_bounded_and_the_log_supplies_the_rest(self):
-        """Of 12.8 s x 200 writes/s of 10 kB, 4 MiB hold about 415."""
+        """Of 13 s x 200 writes/s of 10 kB, 4 MiB hold about 415."""
         self.play({**store("postgres", 200, 25, cut_follower(10), client={"value_size": "10kB"}),
                    "expect": [{"check": "convergence", "of": "db", "verdict": "valid"}]})
         self.between(2050, read("result.json")["tcp"]["overflows"], 2300)

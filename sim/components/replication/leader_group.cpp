@@ -10,7 +10,7 @@ namespace {
 
 constexpr ObstacleKind stalled_connection{
     "stalled_connection",
-    "{clients} still waited for TCP to retransmit on their connection to {node}"};
+    "{clients} waited behind an unanswered request on their connection to {node}"};
 
 constexpr ObstacleKind deaf_leader{
     "detection",

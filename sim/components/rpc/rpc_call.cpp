@@ -8,6 +8,7 @@
 #include "sim/components/rpc/library/hello.hpp"
 #include "sim/components/rpc/redirect.hpp"
 #include "sim/components/transport/connections.hpp"
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/node.hpp"
 #include "sim/model/obstacle.hpp"
 
@@ -202,6 +203,11 @@ void RpcCall::record_failure(const Sent& sent, const Response* response) {
   Ending ending = Ending::silent;
   if (response == nullptr && replies_->accepted() == 0) {
     indefinite_ = Error::timeout;
+    if (TcpLayer* const tcp = TcpLayer::of(caller_.endpoint_.world());
+        tcp != nullptr &&
+        !(caller_.library_ && caller_.library_->transport_to(sent.node) != nullptr)) {
+      tcp->close_pooled(caller_.endpoint_.id(), sent.node);
+    }
   } else if (response == nullptr || response->error == Error::cancelled) {
     ending = Ending::overtaken;
     if (response == nullptr && caller_.settings_.cancels) {

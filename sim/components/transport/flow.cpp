@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <memory>
 
 namespace faultline {
 namespace {
@@ -12,6 +13,8 @@ using namespace std::chrono_literals;
 constexpr std::int64_t usual_window = 10;  // RFC 6928
 constexpr Duration least_wait_of_tcp = 200ms;
 constexpr Duration least_wait_of_quic = 25ms;
+/// Linux rounds the timeout up to its ticks, of which Debian has 250 a second.
+constexpr Duration kernel_tick = 4ms;
 
 }  // namespace
 
@@ -34,6 +37,7 @@ struct Flow::Segment final : Packet, Pooled {
   }
 
   void on_arrival() const {
+    if (piggyback && piggyback->piece > piggyback->flow.first_piece_) piggyback->on_arrival();
     if (flow.closed_) return;
     switch (kind) {
       case Kind::data:
@@ -50,6 +54,7 @@ struct Flow::Segment final : Packet, Pooled {
   std::uint64_t number;  ///< of the packet that carries data, or is acknowledged
   std::uint64_t piece;   ///< that it carries; or all before this one have arrived
   Kind kind;
+  std::unique_ptr<Segment> piggyback;  ///< an acknowledgement for the other direction
 };
 
 Flow::Flow(Transport& connection, Ends& ends, Endpoint& from, Endpoint& to,
@@ -68,7 +73,8 @@ Flow::Flow(Transport& connection, Ends& ends, Endpoint& from, Endpoint& to,
 void Flow::resume_as_linux(Duration round_trip) {
   as_linux_ = true;
   sent_.use_rack();
-  timeout_ = RetransmissionTimeout(least_wait_of_tcp, 120s);
+  timeout_ =
+      RetransmissionTimeout(least_wait_of_tcp + kernel_tick - round_trip % kernel_tick, 120s);
   // The first sample counts as very uncertain.
   for (int i = 0; i < 8; ++i) timeout_.measured(round_trip);
 }
@@ -137,6 +143,11 @@ void Flow::transmit(std::uint64_t piece) {
   last_sent_ = now();
   auto* segment = new Segment(*this, Segment::Kind::data, sent_.add(now(), piece), piece,
                               pieces_[piece - first_piece_].size);
+  if (Flow* const other = ends_.reverse(); other != nullptr && !other->pieces_.empty()) {
+    segment->piggyback =
+        std::make_unique<Segment>(*other, Segment::Kind::acknowledgement, other->last_received_,
+                                  other->received_.complete(), 0);
+  }
   from_.world().network.send_in_order(*segment, from_.delays(), last_arrival_);
 }
 
@@ -234,6 +245,7 @@ void Flow::on_data(std::uint64_t number, std::uint64_t piece) {
   if (!to_.up()) return;
   if (!accepted_) accepted_ = to_.since();
   const bool known = accepted_ == to_.since();
+  last_received_ = number;
   Packets whole;
   if (known) received_.arrived(piece, [&](std::uint64_t each) { take(each, whole); });
   auto* answer = new Segment(*this, known ? Segment::Kind::acknowledgement : Segment::Kind::refusal,

@@ -46,6 +46,8 @@ class Flow {
     virtual void sent_again() = 0;  ///< a packet that is taken for lost
     /// Asked at each timeout and acknowledgement. False: the flow was closed instead.
     virtual bool goes_on(bool /*timed_out*/) { return true; }
+    /// The other direction, whose acknowledgements also ride on this one's data. May be null.
+    virtual Flow* reverse() { return nullptr; }
 
    protected:
     ~Ends() = default;
@@ -138,7 +140,8 @@ class Flow {
   Time last_return_{};
 
   Reassembly received_;
-  std::optional<Time> accepted_;  ///< the receiver's life in which it was
+  std::uint64_t last_received_ = 0;  ///< the number of a packet
+  std::optional<Time> accepted_;     ///< the receiver's life in which it was
 };
 
 }  // namespace faultline

@@ -34,9 +34,7 @@ void TcpLayer::send(MessagePacket& message) {
 
   const bool is_call = message.awaited != nullptr;
   if (is_call && (own != other || settings->replication_only || message.bulk)) {
-    const TransportRef pooled(
-        new TcpStream(*this, message.sender, message.receiver, TcpStream::Use::one_call));
-    return pooled.get()->send(message);
+    return take_from_pool(message.sender, message.receiver).get()->send(message);
   }
   Link& shared = link(message.sender, message.receiver, settings->timeout);
   auto& stream = static_cast<TcpStream&>(*shared.stream.get());
@@ -75,7 +73,17 @@ void TcpLayer::disconnect(EndpointId one, EndpointId other) {
 }
 
 TransportRef TcpLayer::handshake(EndpointId client, EndpointId node) {
-  return TransportRef(new TcpStream(*this, client, node, TcpStream::Use::handshake));
+  auto* const syn = new TcpStream(*this, client, node, TcpStream::Use::handshake);
+  syn->reply_by(TransportRef(new TcpStream(*this, node, client, TcpStream::Use::handshake)));
+  return TransportRef(syn);
+}
+
+TransportRef TcpLayer::take_from_pool(EndpointId from, EndpointId to) {
+  const auto closed = closed_.find({from, to});
+  if (closed == closed_.end())
+    return TransportRef(new TcpStream(*this, from, to, TcpStream::Use::one_call));
+  if (--closed->second == 0) closed_.erase(closed);
+  return handshake(from, to);
 }
 
 bool TcpLayer::is_backing_off(EndpointId one, EndpointId other) const {

@@ -49,7 +49,10 @@ class TcpLayer final : public Transport {
   /// The long-lived connection of a client that sends many requests over one. May be null.
   Transport* connect(EndpointId client, EndpointId node);
   void disconnect(EndpointId one, EndpointId other);
-  /// For one message that stands for a SYN.
+  /// A request has timed out, and its client has closed that connection. The next one opens
+  /// another.
+  void close_pooled(EndpointId client, EndpointId node) { ++closed_[{client, node}]; }
+  /// For a call on a new connection: request and reply have the timers of SYN and SYN-ACK.
   TransportRef handshake(EndpointId client, EndpointId node);
   /// Whether their connection waits for a retransmission timeout, though no partition parts them.
   bool is_backing_off(EndpointId one, EndpointId other) const;
@@ -65,6 +68,7 @@ class TcpLayer final : public Transport {
   };
   const TcpSettings* settings_of(EndpointId endpoint) const;
   Link& link(EndpointId from, EndpointId to, Duration timeout);
+  TransportRef take_from_pool(EndpointId from, EndpointId to);
   TcpStream* find(EndpointId from, EndpointId to) const;
 
   World& world_;
@@ -73,6 +77,7 @@ class TcpLayer final : public Transport {
   const std::vector<std::optional<TcpSettings>> services_;
   const std::vector<std::uint32_t> service_of_;
   std::map<std::pair<EndpointId, EndpointId>, Link> links_;
+  std::map<std::pair<EndpointId, EndpointId>, std::uint64_t> closed_;
   std::map<const TcpStream*, TransportRef> impaired_;  ///< the streams that send packets now
   TcpStatistics statistics_;
   bool is_shut_down_ = false;

@@ -73,6 +73,11 @@ class TcpStream::Packets final : public Transport, private Flow::Ends {
       ++counted.on_lossy_paths;
   }
   bool goes_on(bool timed_out) override { return stream_.goes_on(timed_out); }
+  Flow* reverse() override {
+    if (stream_.use_ != Use::shared) return nullptr;
+    const TcpStream* const other = stream_.layer_.find(stream_.to_.id(), stream_.from_.id());
+    return other != nullptr && other->packets() != nullptr ? &other->packets()->flow : nullptr;
+  }
 
   TcpStream& stream_;
   const TransportRef keep_stream_{&stream_};

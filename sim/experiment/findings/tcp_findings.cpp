@@ -14,12 +14,12 @@ std::vector<Finding> findings_of_tcp(const Json& result) {
   const Json& stall = member_at(result, {"tcp", "longest_stall"});
   if (const double length = number_at(stall, {"length"}); length >= 1) {
     found.push_back(
-        {fmt::format("After the partition healed at {:.4g} s, the connection from {} to {} stayed "
-                     "silent {}: TCP doubles its retransmission timeout after each failure.",
-                     number_at(stall, {"healed"}), string_at(stall, {"from"}),
-                     string_at(stall, {"to"}),
-                     stall.at("ongoing") == true ? "until the run ended"
-                                                 : "for " + wording::duration(length) + " more"),
+        {fmt::format(
+             "After the partition healed at {:.4g} s, the connection between {} and {} stayed "
+             "silent {}: TCP doubles its retransmission timeout after each failure.",
+             number_at(stall, {"healed"}), string_at(stall, {"from"}), string_at(stall, {"to"}),
+             stall.at("ongoing") == true ? "until the run ended"
+                                         : "for " + wording::duration(length) + " more"),
          Finding::Tone::plain, "latency", ""});
   }
   if (const double count = number_at(result, {"tcp", "on_lossy_paths"}); count > 0) {
