@@ -210,16 +210,16 @@ test('a line with its band for each value of the second parameter', async () => 
   assert.equal(new Set(lines.map(({mark}) => String(mark.strokeDash))).size, 2, 'also in print');
   const [line] = lines;
   assert.deepEqual(line.encoding.color.scale.domain, ['1', '2']);
-  assert.equal(line.encoding.color.legend.title, 'write_quorum');
-  assert.equal(line.encoding.x.title, 'read_quorum');
+  assert.equal(line.encoding.color.legend.title, 'write quorum');
+  assert.equal(line.encoding.x.title, 'read quorum (replicas)');
   assert.deepEqual(line.encoding.x.axis.values, [1, 2, 3]);
   assert.match(
     titleOf(spec),
-    /^The share of stale reads: from .*3, write_quorum\u00a02.* to .*1, write_quorum\u00a01/,
+    /^The share of stale reads: from .*3, write quorum\u00a02.* to .*1, write quorum\u00a01/,
   );
   assert.match(
     subtitleOf(spec),
-    /a line for each write_quorum; bands are 95\u00a0% confidence intervals over 20 trials/,
+    /a line for each write quorum; bands are 95\u00a0% confidence intervals over 20 trials/,
   );
   const value = line.data.values.find(({x, series}) => x === 1 && series === '1');
   assert.ok(Math.abs(value.value - 20) < 1e-9 && Math.abs(value.low - 19.95) < 1e-9);
@@ -327,7 +327,7 @@ test('points that are best together are not said to be traded', () => {
   const spec = named(chartsOfSweep(sweep), 'pareto');
   assert.equal(
     titleOf(spec),
-    'Best in latency and stale reads is read_quorum\u00a01, and 1 other point with the same metrics',
+    'Best in latency and stale reads is read quorum\u00a01, and 1 other point with the same metrics',
   );
 });
 
@@ -342,7 +342,7 @@ test('a percentile that hides failures is marked, and is never the best', () => 
   const charts = chartsOfSweep(sweep);
   assert.equal(
     titleOf(named(charts, 'pareto')),
-    'Best in latency and availability is read_quorum\u00a02',
+    'Best in latency and availability is read quorum\u00a02',
   );
   const page = sweepPage(sweep, [], []);
   assert.equal(page.match(/\u00a0†/g).length, 1);
@@ -358,7 +358,7 @@ test('where every percentile hides failures, no point is called best in latency'
     ],
   );
   const title = titleOf(named(chartsOfSweep(sweep), 'pareto'));
-  assert.equal(title, 'Best in availability is read_quorum\u00a01');
+  assert.equal(title, 'Best in availability is read quorum\u00a01');
 });
 
 test('a point that was cut short says so, and is not on the front', () => {
@@ -367,7 +367,7 @@ test('a point that was cut short says so, and is not on the front', () => {
     [1, 2, 3].map((r) => ({values: [r], p99: 0.01 * r ** 2, stale: 0.1 * r})),
   );
   sweep.points[0].summary.workloads.shoppers.phases.all.ended_early = {value: 1};
-  assert.match(titleOf(named(chartsOfSweep(sweep), 'pareto')), /is read_quorum\u00a02$/);
+  assert.match(titleOf(named(chartsOfSweep(sweep), 'pareto')), /is read quorum\u00a02$/);
   assert.match(sweepPage(sweep, [], []), /shoppers reached max_operations at 1 of 3 points/);
 });
 
@@ -429,7 +429,7 @@ test('one parameter at a time: the widest swing is on top, what may be chance is
   assert.equal(chance.data.values[1].most, 'no effect');
   assert.match(
     titleOf(spec),
-    /depends most on read_quorum: from .* \(1\) to .* \(3\); 2 of 3 parameters have no/,
+    /depends most on read quorum: from .* \(1\) to .* \(3\); 2 of 3 parameters have no/,
   );
   assert.match(subtitleOf(spec), /the base scenario, 10\.0\u00a0ms\u00a0±\u00a01\.0/);
   assert.equal(named(charts, 'heat-latency-p99'), undefined);
@@ -447,7 +447,7 @@ test('the title of a tornado is about what is proven, though something uncertain
     {plan: 'one_at_a_time', base: ['20ms', 1]},
   );
   const spec = named(chartsOfSweep(sweep), 'tornado-latency-p99');
-  assert.match(titleOf(spec), /depends most on read_quorum: .*; 1 of 2 parameters have no/);
+  assert.match(titleOf(spec), /depends most on read quorum: .*; 1 of 2 parameters have no/);
 });
 
 test('parameters that are no numbers are rows, not an axis', async () => {

@@ -1,6 +1,6 @@
 // Which point of a sweep to choose, why, and what that choice gives up.
 import {metricOf} from './metrics.mjs';
-import {donePoints, estimateOf, same, spoken, valueAt, wasCutShort, workloadsIn} from './sweep.mjs';
+import {donePoints, estimateOf, same, settingsOf, valueAt, wasCutShort, workloadsIn} from './sweep.mjs';
 import {counted, listed, plusMinus} from './words.mjs';
 
 /**
@@ -125,7 +125,7 @@ export function recommendation(sweep) {
     parameters.every((each) => same(valueAt(sweep, point, each), sweep.base[each.pointer])),
   );
   const chosen = base ?? bestBy([...eliminated.keys()][eliminated.size - 1], tied);
-  const name = spoken(sweep, chosen) + (base ? ', as in the scenario' : '');
+  const name = settingsOf(sweep, chosen) + (base ? ', as in the scenario' : '');
   const given = parameters.filter(({pointer}) => conditions.test(pointer)).map((each) => each.name);
   const headline =
     given.length > 0
@@ -134,7 +134,7 @@ export function recommendation(sweep) {
 
   /** @type {(word: string, criterion: Criterion, other: Json) => string} */
   const against = (word, {name: subject, text}, other) =>
-    `${word}: ${subject} ${text(chosen)} (with ${spoken(sweep, other)}: ${text(other)}).`;
+    `${word}: ${subject} ${text(chosen)} (with ${settingsOf(sweep, other)}: ${text(other)}).`;
   const rival = (/** @type {Criterion} */ each) => worstBy(each, eliminated.get(each) ?? points);
   const reasons = [...eliminated.keys()].filter((each) => beats(each, chosen, rival(each)));
   const drawbacks = criteria.filter((each) => beats(each, bestBy(each, points), chosen));

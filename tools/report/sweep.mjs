@@ -1,6 +1,7 @@
 // Questions to a sweep: which points there are, what each measured, which parameters matter, and
 // which points no other beats.
 import {estimateIn, isCutShort, metricOf} from './metrics.mjs';
+import {parameterName} from './parameters.mjs';
 
 /** Values of parameters may be anything that JSON can say. */
 const key = (value) => JSON.stringify(value);
@@ -62,11 +63,17 @@ export function levels(sweep, parameter, points = donePoints(sweep)) {
 export const isNumeric = (sweep, parameter) =>
   levels(sweep, parameter).every((value) => numberOf(parameter, value) !== null);
 
-/** "read_quorum 2, timeout 50ms"; a name and its value stay on one line. */
-export const spoken = (sweep, point, parameters = sweep.parameters) =>
+/** What charts call a parameter. @param {object} sweep @param {object} parameter */
+export const nameIn = (sweep, parameter) => parameterName(parameter, sweep.parameters);
+
+/** "read quorum 2, timeout 50ms"; a name and its value stay on one line. */
+export const spoken = (sweep, point, parameters = sweep.parameters, nameOf = nameIn) =>
   parameters
-    .map((parameter) => `${parameter.name}\u00a0${written(valueAt(sweep, point, parameter))}`)
+    .map((each) => `${nameOf(sweep, each)}\u00a0${written(valueAt(sweep, point, each))}`)
     .join(', ');
+
+/** The same with the keys of the scenario, for advice. @param {object} sweep @param {object} point */
+export const settingsOf = (sweep, point) => spoken(sweep, point, sweep.parameters, (_, {name}) => name);
 
 /** A figure of a workload in a phase: what a chart is about. */
 export const estimateOf = (point, {workload, phase, path}) =>
@@ -122,7 +129,7 @@ export function slice(sweep, free) {
 export function heldAt(sweep, free) {
   if (sweep.plan === 'latin_hypercube') return '';
   const held = sweep.parameters.filter((parameter) => !free.includes(parameter));
-  return held.map((each) => `${each.name} ${written(anchor(sweep, each))}`).join(', ');
+  return held.map((each) => `${nameIn(sweep, each)} ${written(anchor(sweep, each))}`).join(', ');
 }
 
 const mean = (numbers) => numbers.reduce((sum, number) => sum + number, 0) / numbers.length;

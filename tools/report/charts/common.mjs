@@ -135,14 +135,28 @@ export function axisOfLatencies(values, title = 'latency (ms)') {
   return {about, axis: {title, scale, axis: ticksOf(scale)}};
 }
 
+/**
+ * The axis of values from 0 to 1, in per cent.
+ * @param {string} name @param {object} [scale]
+ */
+export const axisOfShares = (name, scale = {domain: [0, 1]}) => ({
+  title: `${name} (%)`,
+  scale,
+  axis: {labelExpr: "format(100 * datum.value, '~f')"},
+});
+
 /** The intervals of points as bands, if there are any. */
 export function bands(values, {x, y, color}, interpolate) {
   if (!values.some(({low}) => typeof low === 'number')) return [];
+  const extent =
+    x.field === 'value'
+      ? {x: {...x, field: 'low'}, x2: {field: 'high'}, y}
+      : {x, y: {...y, field: 'low'}, y2: {field: 'high'}};
   return [
     {
       data: {values},
       mark: {type: 'area', opacity: 0.2, interpolate},
-      encoding: {x, y: {...y, field: 'low'}, y2: {field: 'high'}, color},
+      encoding: {...extent, color},
     },
   ];
 }

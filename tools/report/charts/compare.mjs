@@ -15,6 +15,7 @@ import {
   withGaps,
 } from './common.mjs';
 import {scaleOf} from './intervals.mjs';
+import {distributionChart} from './latency.mjs';
 
 /** The metric of a workload over time. */
 const ofWorkload = (workload, metric) => (run) => rows(run, 'workload', [metric], workload);
@@ -147,6 +148,24 @@ export function compareTailLatency(runs, workload) {
     subtitle: `p99 latency of successful operations${about}${caveat}`,
     y: axis,
   });
+}
+
+/**
+ * The latency distributions of all runs in one chart.
+ * @param {object[]} runs @param {string} workload
+ */
+export function compareDistributions(runs, workload) {
+  const lines = runs.map(({result}) => ({
+    name: result.scenario,
+    points: result.workloads[workload]?.latency_distribution?.all,
+  }));
+  const whole = (all) => all.latency.p50;
+  const title = extremes(runs, workload, {name: 'Median latency', text: span, whole});
+  const failing = rankedBy(runs, ({workloads}) => workloads[workload]?.phases.all.availability)
+    .filter(({value}) => value < 0.99)
+    .map(({name, value}) => `${percent(1 - value)} in ${name}`);
+  const note = failing.length > 0 ? `; failures are left out: ${listed(failing)}` : '';
+  return distributionChart(lines, {title, note, cdf: true});
 }
 
 /** In which phase the runs differ most in what they get done. */

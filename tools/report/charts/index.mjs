@@ -13,6 +13,7 @@ import {titled, wrapped} from '../theme.mjs';
 import {availability} from './availability.mjs';
 import {
   compareAvailability,
+  compareDistributions,
   compareLatency,
   compareStaleness,
   compareTailLatency,
@@ -441,6 +442,9 @@ function chartsOfRuns(all, comparison = null) {
     ),
     ...entries('compare-latency-p99', 'no operation succeeded', workloads, (w) =>
       compareTailLatency(runs, w),
+    ),
+    ...entries('compare-latency-distribution', 'no operation succeeded', workloads, (w) =>
+      compareDistributions(runs, w),
     ),
     ...entries('compare-staleness', 'no reads', workloads, (w) => compareStaleness(runs, w)),
     ...entries('compare-throughput', 'no operations', workloads, (w) => compareThroughput(runs, w)),

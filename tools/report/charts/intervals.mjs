@@ -83,9 +83,11 @@ export function within(values, scale) {
 }
 
 /** Colour and shape by series, in the order of `names`. */
-export function byShape(names, {colors = palette, explained = true} = {}) {
+export function byShape(names, {colors = palette, explained = true, title = null} = {}) {
   const scale = (range) => ({domain: names, range: names.map((_, i) => range[i % range.length])});
-  const legend = {legend: names.length > 1 && explained ? inLines(names) : null};
+  const heading = title && {title, titleFontSize: 12, titleLimit: 300};
+  const shown = title || (names.length > 1 && explained);
+  const legend = {legend: shown ? {...inLines(names), ...heading} : null};
   return {
     color: {field: 'series', type: 'nominal', scale: scale(colors), sort: null, ...legend},
     shape: {field: 'series', type: 'nominal', scale: scale(shapes), sort: null, ...legend},
@@ -130,6 +132,8 @@ export function intervals({
   names,
   headings = [],
   labelOfRow,
+  rowTitle = null,
+  seriesTitle = null,
   x,
   step = rowHeight(names.length),
   more = [],
@@ -143,7 +147,7 @@ export function intervals({
     field: 'row',
     type: 'nominal',
     sort: null,
-    title: null,
+    title: rowTitle,
     scale: {domain: rows, paddingInner: 0.3, paddingOuter: 0.15},
     axis: {
       ...{tickSize: 0, domain: false, labelPadding: 12},
@@ -158,7 +162,7 @@ export function intervals({
       ? {yOffset: {field: 'series', type: 'nominal', sort: null, scale: {domain: names}}}
       : {};
   const position = (field) => ({field, type: 'quantitative', scale, title: x.title, axis});
-  const {color, shape} = byShape(names, {colors, explained: !together});
+  const {color, shape} = byShape(names, {colors, explained: !together, title: seriesTitle});
   const tooltip = [
     {field: 'row', title: 'of'},
     {field: 'series'},

@@ -6,6 +6,7 @@ import {bySeries, configOf, schema, titled} from '../theme.mjs';
 import {failuresMark, inPhase, kindName, plusMinus} from '../words.mjs';
 import {
   axisOfLatencies,
+  axisOfShares,
   bands,
   intervalOf,
   overTime,
@@ -69,17 +70,28 @@ function titleOf(all) {
   return `Tail latency at p99: ${said.join(', ')}`;
 }
 
-/** Latencies of a run, or of all its trials, from the fastest operation to the slowest. */
+/** Latencies of a run, or of all its trials, with a line for each kind of operation. */
 export function latencyDistribution(run, workload) {
   const {latency_distribution: distributions, phases} = run.result.workloads[workload];
-  const names = Object.keys(distributions ?? {}).filter(
-    (name) => name !== 'all' && distributions[name].length > 0,
-  );
+  const lines = Object.entries(distributions ?? {})
+    .filter(([kind]) => kind !== 'all')
+    .map(([kind, points]) => ({name: kindName(kind), points}));
+  const whose = run.trials ? 'of all trials together' : 'each line ends with its maximum';
+  return distributionChart(lines, {title: titleOf(phases.all), note: `; ${whose}`});
+}
+
+/**
+ * Latency distributions in one chart; null if all are empty. Percentiles run along an axis that
+ * gives the tail room, or with `cdf` upwards from 0 to 100 %.
+ * @param {{name: string, points?: [number, any][]}[]} lines each a latency_distribution of a result
+ * @param {{title: string, note?: string, cdf?: boolean}} options
+ */
+export function distributionChart(lines, {title, note = '', cdf = false}) {
   const metric = metricOf('latency.p99');
-  const values = names
-    .flatMap((kind) =>
-      distributions[kind].map(([quantile, figure], i, points) => ({
-        series: kindName(kind),
+  const values = lines
+    .flatMap(({name, points = []}) =>
+      points.map(([quantile, figure], i) => ({
+        series: name,
         quantile,
         nines: quantile < 1 ? nines(quantile) : beyond(points[i - 1]?.[0] ?? 0),
         text: plusMinus(estimated(figure), metric),
@@ -88,36 +100,30 @@ export function latencyDistribution(run, workload) {
     )
     .filter(({value}) => value > 0);
   if (values.length === 0) return null;
+  const names = [...new Set(values.map(({series}) => series))];
   const farthest = Math.max(...values.map((value) => value.nines));
   const ticks = Object.keys(tailLabels)
     .map(Number)
     .filter((tick) => tick <= farthest + 0.01);
   const {axis, about} = axisOfLatencies(values);
-  const encoding = {
-    x: {
-      field: 'nines',
-      type: 'quantitative',
-      title: 'percentile',
-      scale: {domain: [0, farthest], nice: false},
-      axis: {
-        values: ticks,
-        labelExpr: `(${JSON.stringify(Object.fromEntries(ticks.map((t) => [String(t), tailLabels[t]])))})[toString(datum.value)]`,
-      },
-    },
-    y: {field: 'value', type: 'quantitative', ...axis},
-    ...bySeries(names.map(kindName)),
+  const latency = {field: 'value', type: 'quantitative', ...axis};
+  const tail = {
+    field: 'nines',
+    type: 'quantitative',
+    title: 'percentile',
+    scale: {domain: [0, farthest], nice: false},
+    axis: {values: ticks, labelExpr: `(${JSON.stringify(tailLabels)})[toString(datum.value)]`},
   };
+  const share = {field: 'quantile', type: 'quantitative', ...axisOfShares('operations at least this fast')};
+  const encoding = {...(cdf ? {x: latency, y: share} : {x: tail, y: latency}), ...bySeries(names)};
   const interpolate = 'linear';
-  const whose = run.trials ? 'of all trials together' : 'each line ends with its maximum';
+  const what = cdf ? 'as a cumulative distribution' : 'by percentile';
   return {
     $schema: schema,
     config: configOf(names),
-    title: titled(
-      titleOf(phases.all),
-      `latency of successful operations by percentile, over the whole run; ${whose}${about}`,
-    ),
+    title: titled(title, `latency of successful operations ${what}, over the whole run${note}${about}`),
     width: 720,
-    height: 200,
+    height: cdf ? 280 : 200,
     layer: [
       ...bands(values, encoding, interpolate),
       {

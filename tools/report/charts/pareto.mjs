@@ -4,6 +4,7 @@ import {axisTitle, metricOf, pathsOf, scaled} from '../metrics.mjs';
 import {
   donePoints,
   estimateOf,
+  nameIn,
   paretoFront,
   same,
   spoken,
@@ -186,7 +187,7 @@ export function pareto(sweep, workload, phase) {
   const order =
     sweep.plan === 'one_at_a_time'
       ? 'the changed parameter'
-      : sweep.parameters.map(({name}) => name).join(', ');
+      : sweep.parameters.map((each) => nameIn(sweep, each)).join(', ');
   const position = (name, axis, metric) => (suffix) => ({
     field: `${name}${suffix}`,
     type: 'quantitative',

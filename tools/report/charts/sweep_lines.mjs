@@ -1,6 +1,7 @@
 // A figure against a parameter: a line with its band for each value of another parameter; dots with
 // intervals where the parameter is no number, and where every point has values of its own.
 import {axisTitle, scaled} from '../metrics.mjs';
+import {parameterTitle, parameterUnit} from '../parameters.mjs';
 import {
   byInfluence,
   donePoints,
@@ -8,6 +9,7 @@ import {
   heldAt,
   isNumeric,
   levels,
+  nameIn,
   numberOf,
   same,
   slice,
@@ -44,36 +46,31 @@ function shownLevels(values) {
 function subtitle(sweep, subject, {along, apart}, line, every) {
   const free = [along, ...(apart === null ? [] : [apart])];
   const held = heldAt(sweep, free);
-  const each = apart === null ? '' : `, ${line} for ${every ? 'each' : 'some'} ${apart.name}`;
+  const each = apart === null ? '' : `, ${line} for ${every ? 'each' : 'some'} ${nameIn(sweep, apart)}`;
   const others = held === '' ? '' : `; with ${held}`;
-  return `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${along.name}${each}${others}`;
+  return `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${nameIn(sweep, along)}${each}${others}`;
 }
 
-/** The axis of a parameter: its values as the scenario has them, if they are few. */
+/** The axis of a parameter: a tick at each of its values, if they are few. */
 export function parameterAxis(sweep, parameter) {
   const values = levels(sweep, parameter);
   const numbers = values.map((value) => numberOf(parameter, value));
   const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
   const log = least > 0 && most / least > 30;
   const few = values.length <= 10;
-  const names = Object.fromEntries(
-    values.map((value, i) => [String(numbers[i]), written(value)]),
-  );
   const room = log ? 1.1 : (most - least || 1) * 0.03;
-  const unit = parameter.unit ? ` (${parameter.unit})` : '';
+  const scale = log
+    ? {type: 'log', domain: [least / room, most * room], nice: false}
+    : {domain: [least - room, most + room], nice: false, zero: false};
   return {
     type: 'quantitative',
-    title: few ? parameter.name : `${parameter.name}${unit}`,
-    scale: log
-      ? {type: 'log', domain: [least / room, most * room], nice: false}
-      : {domain: [least - room, most + room], nice: false, zero: false},
-    axis: few
-      ? {
-          values: [...new Set(numbers)],
-          labelExpr: `(${JSON.stringify(names)})[toString(datum.value)]`,
-          labelOverlap: true,
-        }
-      : {tickCount: 6, labelOverlap: true},
+    title: parameterTitle(parameter, sweep.parameters),
+    scale,
+    axis: {
+      ...(few ? {values: [...new Set(numbers)]} : log ? ticksOf(scale) : {tickCount: 6}),
+      labelExpr: `format(datum.value / ${parameterUnit(parameter).size}, ',.5~r')`,
+      labelOverlap: true,
+    },
   };
 }
 
@@ -141,6 +138,8 @@ export function sweepLines(sweep, subject) {
     subtitle: `${subtitle(sweep, subject, choice, 'a dot', every)}; ${spread(sweep, 'bars')}`,
     values,
     rows: levels(sweep, along, points).map(written),
+    rowTitle: nameIn(sweep, along),
+    seriesTitle: apart && nameIn(sweep, apart),
     names,
     x: {
       title: axisTitle(subject.metric),
@@ -166,9 +165,7 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
     scale,
     axis: ticksOf(scale),
   });
-  const {color, shape} = byShape(names);
-  const legend = apart === null ? {} : {legend: {title: apart.name, titleFontSize: 12}};
-  const named = {...color, ...legend};
+  const {color, shape} = byShape(names, {title: apart && nameIn(sweep, apart)});
   const told = drawn.filter(({low, high}) => low !== null && high !== null);
   const band = cloud
     ? {mark: {type: 'rule', strokeWidth: 2, opacity: 0.7}}
@@ -183,13 +180,13 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
       {
         data: {values: told},
         ...band,
-        encoding: {x, y: y('low'), y2: {field: 'high'}, color: named},
+        encoding: {x, y: y('low'), y2: {field: 'high'}, color},
       },
       ...(cloud
         ? []
         : lineOfEach(drawn, names, {
             strokeWidth: 1.8,
-            encoding: {x, y: y('value'), color: named},
+            encoding: {x, y: y('value'), color},
           })),
       {
         data: {values: drawn},
@@ -197,8 +194,8 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
         encoding: {
           x,
           y: y('value'),
-          color: named,
-          shape: {...shape, ...legend},
+          color,
+          shape,
           tooltip: [
             {field: 'point', title: 'at'},
             {field: 'text', title: metric.name},

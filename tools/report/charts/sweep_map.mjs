@@ -1,6 +1,7 @@
 // A figure over two parameters: a heat map, darker where it is more; of points that have values of
 // their own each, a map of dots.
 import {axisTitle, scaled} from '../metrics.mjs';
+import {parameterTitle} from '../parameters.mjs';
 import {
   byInfluence,
   donePoints,
@@ -8,6 +9,7 @@ import {
   heldAt,
   isNumeric,
   levels,
+  nameIn,
   numberOf,
   slice,
   spoken,
@@ -105,7 +107,7 @@ export function sweepMap(sweep, subject) {
       : '';
   const title = titled(
     fromTo(subject.metric, cells),
-    `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${across.name} and ${up.name}${held === '' ? '' : `; with ${held}`}; the darker, the more${spread}`,
+    `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${nameIn(sweep, across)} and ${nameIn(sweep, up)}${held === '' ? '' : `; with ${held}`}; the darker, the more${spread}`,
   );
   const data = cells.map(({estimate, ...cell}) => ({...cell, dark: share(cell.value) > 0.5}));
   const frame = {$schema: schema, config, title, width: 720};
@@ -144,13 +146,15 @@ function heat(sweep, [across, up], data, empty, color, tooltip) {
     const tried = levels(sweep, parameter, sweep.points).map(written);
     return tried.filter((value) => every.some((cell) => cell[field] === value));
   };
+  // The labels of quantities have their own units.
+  const titleOf = (each) => (each.unit ? nameIn(sweep, each) : parameterTitle(each, sweep.parameters));
   const columns = present(across, 'x');
   const rows = present(up, 'y').reverse();
   const x = {
     field: 'x',
     type: 'nominal',
     sort: null,
-    title: across.name,
+    title: titleOf(across),
     scale: {domain: columns, padding: 0.03},
     axis: {labelAngle: 0, tickSize: 0, domain: false, labelOverlap: true},
   };
@@ -158,7 +162,7 @@ function heat(sweep, [across, up], data, empty, color, tooltip) {
     field: 'y',
     type: 'nominal',
     sort: null,
-    title: up.name,
+    title: titleOf(up),
     scale: {domain: rows, padding: 0.03},
     axis: {tickSize: 0, domain: false},
   };

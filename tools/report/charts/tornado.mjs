@@ -1,7 +1,7 @@
 // Which parameter matters: by how much a figure moves if one parameter is varied and all others
 // stay as the scenario has them. The widest bar is on top.
 import {axisTitle, scaled} from '../metrics.mjs';
-import {donePoints, estimateOf, same, slice, valueAt, written} from '../sweep.mjs';
+import {donePoints, estimateOf, nameIn, same, slice, valueAt, written} from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
 import {plusMinus} from '../words.mjs';
 import {scaleOf, ticksOf} from './intervals.mjs';
@@ -48,13 +48,13 @@ function baseOf(sweep, subject) {
 }
 
 /** Of what is proven the widest; a wider one that chance explains proves nothing. */
-function titleOf({metric}, found) {
+function titleOf(sweep, {metric}, found) {
   const first = found.find(({proven}) => proven);
   if (first === undefined) return `${metric.subject}: no parameter has a significant effect`;
   const end = ({at, estimate}) => `${plusMinus(estimate, metric)} (${at})`;
   const idle = found.filter(({proven}) => !proven).length;
   return (
-    `${metric.subject} depends most on ${first.parameter.name}: from ${end(first.least)} to ${end(first.most)}` +
+    `${metric.subject} depends most on ${nameIn(sweep, first.parameter)}: from ${end(first.least)} to ${end(first.most)}` +
     (idle > 0 ? `; ${idle} of ${found.length} parameters have no significant effect` : '')
   );
 }
@@ -67,7 +67,7 @@ export function tornado(sweep, subject) {
   const {metric} = subject;
   const base = baseOf(sweep, subject);
   const values = found.map(({parameter, least, most, proven, swing}) => ({
-    row: parameter.name,
+    row: nameIn(sweep, parameter),
     from: scaled(least.estimate, metric).value,
     to: scaled(most.estimate, metric).value,
     left: scaled(least.estimate, metric).low ?? scaled(least.estimate, metric).value,
@@ -78,7 +78,7 @@ export function tornado(sweep, subject) {
     text: `${plusMinus(least.estimate, metric)} with ${least.at}, ${plusMinus(most.estimate, metric)} with ${most.at}`,
   }));
   const ends = found.flatMap(({parameter, least, most}) =>
-    [least, most].map(({estimate}) => ({row: parameter.name, ...scaled(estimate, metric)})),
+    [least, most].map(({estimate}) => ({row: nameIn(sweep, parameter), ...scaled(estimate, metric)})),
   );
   const scale = roomy(scaleOf(ends, metric), ends, base ? scaled(base, metric).value : null);
   const x = (field) => ({
@@ -106,7 +106,7 @@ export function tornado(sweep, subject) {
     $schema: schema,
     config: {...config, axisY: {labelLimit: 190}},
     title: titled(
-      titleOf(subject, found),
+      titleOf(sweep, subject, found),
       `${metric.name} ${spokenPhase(subject.phase)}, each parameter varied alone; labels are its values at both ends${base === null ? '' : `; the dashed line is the base scenario, ${plusMinus(base, metric)}`}; ` +
         (sweep.trials > 1
           ? `${overTrials(sweep)}, hollow points are not significant`
