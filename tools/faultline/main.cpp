@@ -39,6 +39,7 @@
 #include "tools/faultline/commands/lab.hpp"
 #include "tools/faultline/commands/models.hpp"
 #include "tools/faultline/commands/placement.hpp"
+#include "tools/faultline/commands/plot/plot.hpp"
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/commands/report.hpp"
 #include "tools/faultline/commands/reproduce.hpp"
@@ -61,6 +62,8 @@
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/output_filter.hpp"
+#include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace {
@@ -240,7 +243,11 @@ void add_export_options(CLI::App& command, ExportOptions& options) {
 }
 
 void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
-  command.add_option("SCENARIO", options.scenario, "a scenario file")->required();
+  command.add_option("SCENARIO", options.scenario, scenario_help)->required();
+  std::optional<std::uint64_t> no_seed;  // a hunt has a --seed of its own
+  add_override_options(command, options.overrides, no_seed);
+  command.remove_option(command.get_option("--seed"));
+  remove_fault_options(command);
   options.claim.clear();
   complete_with(command
                     .add_option("--check,--claim", options.claim,
@@ -251,7 +258,6 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   command.add_option("--seeds", options.seeds, "how many random fault schedules to try")
       ->capture_default_str();
   command.add_option("--seed", options.first_seed, "the first seed")->capture_default_str();
-  add_scale_option(command, [&options](const std::string& scale) { options.scale = scale; });
   complete_with(command
                     .add_option("--faults", options.hazards,
                                 "the kinds of faults to inject: crash, partition, pause, loss "
@@ -276,7 +282,7 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
 }
 
 void add_run_options(CLI::App& command, RunOptions& options) {
-  command.add_option("SCENARIO", options.scenarios, "scenario files")->required();
+  command.add_option("SCENARIO", options.scenarios, scenario_help)->required();
   add_override_options(command, options.overrides, options.seed);
 }
 
@@ -361,8 +367,36 @@ void check_values(CLI::App& app) {
     for (CLI::Option* option : command->get_options()) {
       if (option->get_type_name() == "UINT") option->check(no_whole_number);
       if (option->get_type_name().ends_with("INT")) option->transform(without_leading_zeros);
-      if (option->check_name("--set") || option->check_name("--vary")) option->check(no_text);
+      const std::string name = option->get_single_name();
+      if (is_one_of(name, {"set", "vary", "x", "series", "title"}) ||
+          what_if::find_shorthand(name) != nullptr)
+        option->check(no_text);
+      if (name == "jobs" && command->get_group() != internal_commands)
+        option->default_str("as many as cores and memory allow");
       if (option->check_name("--out")) option->check(no_path);
+    }
+  }
+}
+
+/// These lists are long, so only `faultline completion` makes them.
+void complete_names(CLI::App& app) {
+  std::vector<std::string> settings = what_if::setting_names();
+  for (const what_if::Shorthand& each : what_if::shorthands) {
+    if (std::ranges::count(settings, each.name) == 0) settings.emplace_back(each.name);
+  }
+  for (std::string& name : settings) name += "=";
+  for (CLI::App* command : app.get_subcommands({})) {
+    if (command->get_option_no_throw("--set") == nullptr) continue;
+    for (CLI::Option* option : command->get_options()) {
+      const std::string name = option->get_single_name();
+      if (is_one_of(name, {"set", "vary", "x", "series", "change"}))
+        complete_with(option, settings);
+      if (name == "SCENARIO" || name == "STORE") complete_with(option, starter_names());
+      if (name == "crash" || name == "slow")
+        complete_with(option, {"leader", "follower", "random", "all", "zone", "region"});
+      if (name == "partition")
+        complete_with(option, {"minority", "follower-minority", "no-majority", "partial", "one-way",
+                               "client", "leader", "follower"});
     }
   }
 }
@@ -412,7 +446,12 @@ int parse_and_run(int argc, char** argv) {
                 starter_names());
   init->add_option("--out", starting.out, "the file to create (default NAME.json)")
       ->type_name("FILE");
-  init->footer("example: faultline init postgres\nexample: faultline init cache --out mine.json");
+  add_override_options(*init, starting.overrides, starting.seed);
+  init->footer(
+      "A name alone writes an example. With options, the file is what run simulates for the same "
+      "words.\n"
+      "example: faultline init postgres\n"
+      "example: faultline init postgres --load 2000/s --crash leader --out mine.json");
   ImportOptions importing;
   CLI::App* imports = add_import_command(app, importing)->group(writing);
   std::string model;
@@ -438,12 +477,16 @@ int parse_and_run(int argc, char** argv) {
 
   CLI::App* run = add(running, "run", "Run scenarios and report what their clients saw");
   run->footer(
+      "example: faultline run postgres --load 2000/s --crash leader\n"
+      "example: faultline run mongodb:w:1 --partition minority@20s+1m\n"
+
       "example: faultline run scenarios/cap/quorum-cp.json --set /duration=30s --open\n"
       "example: faultline run scenarios/cap/quorum-cp.json --precision 2% -j 2");
   CLI::App* compare =
       add(running, "compare", "Run scenarios with the same seeds and compare them to the first");
   compare->footer(
       "With trials, * marks a significant difference (95 %, Holm's correction).\n"
+      "example: faultline compare quorum:cp quorum:ap --regions 3 --partition minority\n"
       "example: faultline compare scenarios/cap/*.json --out comparison --open\n"
       "example: faultline compare scenarios/cap/*.json --trials 20 -j 2");
   for (CLI::App* command : {run, compare}) {
@@ -480,6 +523,8 @@ int parse_and_run(int argc, char** argv) {
       add(running, "reproduce", "Run a stored result's scenario again and show what changed");
   add_reproduce_options(*reproduce, reproducing);
 
+  plot::PlotOptions plotting;
+  CLI::App* plots = add_plot_command(app, plotting)->group(exploring);
   SweepCommandOptions sweeping;
   CLI::App* sweep = add_sweep_command(app, sweeping)->group(exploring);
   QueryOptions querying;
@@ -519,11 +564,15 @@ int parse_and_run(int argc, char** argv) {
 
   std::vector<std::string> plugins;
   for (CLI::App* command :
-       {run, compare, validate, draw, hunt, reproduce, sweep, sweep_task, sweep_worker,
-        sweep_collect, frontier, capacity, explanation, cap, survey, init, models, schema, lab}) {
+       {run,        compare,      validate,      draw,     hunt,     reproduce,   sweep,
+        sweep_task, sweep_worker, sweep_collect, frontier, capacity, explanation, cap,
+        survey,     init,         models,        schema,   lab,      plots}) {
     add_plugin_option(*command, plugins);
   }
   check_values(app);
+  options.jobs = explaining.jobs = partitioning.run.jobs = reproducing.jobs = plotting.run.jobs =
+      sweeping.jobs = searching.jobs = loading.jobs = default_jobs();
+  hunting.jobs = static_cast<std::size_t>(options.jobs);
 
   if (argc == 1) {
     fmt::print("{}", app.help());
@@ -550,6 +599,7 @@ int parse_and_run(int argc, char** argv) {
   if (exports->parsed()) return export_command(exporting);
   if (hunt->parsed()) return hunt_command(hunting);
   if (reproduce->parsed()) return reproduce_command(reproducing);
+  if (plots->parsed()) return plot_command(plotting);
   if (sweep->parsed()) return sweep_command(sweeping);
   if (sweep_task->parsed()) return sweep_task_command(piece);
   if (sweep_worker->parsed()) return sweep_worker_command(worker);
@@ -561,7 +611,10 @@ int parse_and_run(int argc, char** argv) {
   if (placement->parsed()) return placement_command(placing);
   if (models->parsed()) return models_command(model);
   if (report->parsed()) return report_command(reporting);
-  if (completion->parsed()) std::cout << completion_script(shell, commands_of(app));
+  if (completion->parsed()) {
+    complete_names(app);
+    std::cout << completion_script(shell, commands_of(app));
+  }
   if (man->parsed()) std::cout << man_page(help_of(app), commands_of(app));
   if (schema->parsed()) std::cout << schema_of(registry()).dump(1) << "\n";
   return exit_ok;

@@ -43,6 +43,27 @@ std::size_t usual_nodes(const Preset* preset, std::size_t regions) {
   return std::max<std::size_t>(regions, 3);
 }
 
+/// The settings that "NAME:cp" or "NAME:ALL" stand for, by what follows the colon.
+Json configurations_of(const std::string& name, const ClusterShape& shape,
+                       const Registry& registry) {
+  const Preset* const preset = find_preset(name);
+  Json found = variants_of(name, shape).empty() ? Json::object() : preset->cap_variants;
+  const ParameterList& parameters =
+      (*std::ranges::find(registry.models(), preset != nullptr ? preset->model : name,
+                          &Model::name))
+          ->parameters();
+  if (preset == nullptr && parameters.find("on_partition") != nullptr &&
+      parameters.find("else") != nullptr) {
+    found["cp"] = {{"on_partition", "consistency"}, {"else", "consistency"}};
+    found["ap"] = {{"on_partition", "availability"}, {"else", "latency"}};
+  }
+  if (const ParameterInfo* const quorum = parameters.find("read_quorum")) {
+    for (const auto& level : quorum->choices)
+      found.emplace(level.name, Json{{"read_quorum", level.name}, {"write_quorum", level.name}});
+  }
+  return found;
+}
+
 /// Not so a lock store or a shard map.
 bool serves_clients(const Scenario& scenario, std::uint32_t position) {
   const auto is_internal_to = [&](const ServiceSettings& other) {
@@ -203,11 +224,11 @@ Document design_for(const std::string& name, const ClusterShape& shape, const Re
   const Preset* const preset = find_preset(title);
   Json db = {{preset != nullptr ? "preset" : "model", title}};
   if (colon != std::string::npos) {
-    std::vector<std::string> known = variants_of(title, shape);
-    known.insert(known.begin(), title);
+    const Json configurations = configurations_of(title, shape, registry);
+    std::vector<std::string> known{title};
+    for (const auto& each : configurations.items()) known.push_back(title + ":" + each.key());
     title = spelled_as(name, known, "is no known configuration");
-    if (preset != nullptr)
-      db.update(preset->cap_variants.at(title.substr(preset->name.size() + 1)));
+    db.update(configurations.at(title.substr(title.find(':') + 1)));
   }
   // Without slow messages, all followers would be equally fresh.
   Json topology = {{"between_zones", {{"latency", "mixture(0.97: 1ms, 0.03: 10ms)"}}}};
@@ -229,6 +250,15 @@ Document design_for(const std::string& name, const ClusterShape& shape, const Re
                        {"services", {{"db", db}}},
                        {"workloads", {{"clients", clients}}}};
   return Document::parse(design.dump(), title);
+}
+
+TestedStore store_in(const Json& written, const Scenario& scenario,
+                     const ServiceSettings& service) {
+  TestedStore store{scenario.name, service.name, true};
+  store.base = written;
+  store.scenario = scenario;
+  find_sites(scenario, service, store);
+  return store;
 }
 
 std::vector<TestedStore> stores_in(const Document& design, bool of_design, const Registry& registry,

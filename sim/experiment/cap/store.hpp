@@ -46,6 +46,9 @@ std::vector<std::string> variants_of(const std::string& name, const ClusterShape
 /// A design with only the service "db" and the workload "clients". Throws BadInput.
 Document design_for(const std::string& name, const ClusterShape& shape, const Registry& registry);
 
+/// One service of a scenario as it is, without cap's clients. `scenario` was read from `written`.
+TestedStore store_in(const Json& written, const Scenario& scenario, const ServiceSettings& service);
+
 /// The replicated stores that its clients use. `of_design`: a user has written it, and paths in it
 /// are relative to `folder`. Throws BadInput, also if there is none.
 std::vector<TestedStore> stores_in(const Document& design, bool of_design, const Registry& registry,

@@ -69,8 +69,8 @@ class Hunt {
         registry_(registry),
         progress_(progress),
         folder_(folder_of_scenario(options.scenario)) {
-    Document document = read_scenario_file(options.scenario);
-    if (options.scale) document.set("/scale", *options.scale);
+    const Document document =
+        options.document ? *options.document : read_scenario_file(options.scenario);
     base_ = standardized(document, registry, folder_).root();
     scenario_ = read(document);  // complains with places of the file
     for (const char* key : {"expect", overlay_key, guesses_key, resamples_key}) base_.erase(key);
@@ -242,9 +242,7 @@ class Hunt {
 
 }  // namespace
 
-std::string default_check(const std::string& scenario_file, const Registry& registry) {
-  const Scenario scenario =
-      read_scenario(read_scenario_file(scenario_file), registry, folder_of_scenario(scenario_file));
+std::string default_check(const Scenario& scenario) {
   const auto sees_store = [&](const WorkloadSettings& workload) {
     const auto keeper = keeper_seen_by(scenario, workload.name);
     if (!keeper) return false;

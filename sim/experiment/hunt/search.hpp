@@ -10,6 +10,8 @@
 
 #include "sim/experiment/jobs/progress.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/scenario/json/document.hpp"
+#include "sim/scenario/scenario.hpp"
 
 namespace faultline {
 
@@ -19,7 +21,7 @@ struct HuntOptions {
   std::vector<std::string> hazards;    ///< what to throw; empty = the usual
   std::uint64_t seeds = 100;           ///< schedules to try
   std::uint64_t first_seed = 1;
-  std::optional<std::string> scale;  ///< overrides the scenario's
+  std::optional<Document> document;  ///< what to run in place of that file's content
   std::size_t jobs = 1;              ///< runs at the same time
   std::size_t shrinking = 300;       ///< the most runs spent on making it smaller
 };
@@ -34,8 +36,8 @@ struct HuntResult {
 using HuntFound = std::function<void(const Json& scenario)>;
 
 /// What a hunt tests unless told otherwise: "linearizable", but where no workload sees a store, the
-/// first check that a monitor reports, if there is one. Throws BadInput.
-std::string default_check(const std::string& scenario_file, const Registry& registry);
+/// first check that a monitor reports, if there is one.
+std::string default_check(const Scenario& scenario);
 
 /// The result does not depend on the number of jobs. Precondition: at least one job. Throws
 /// BadInput.

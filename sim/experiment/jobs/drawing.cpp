@@ -22,10 +22,9 @@ std::string report_program() {
 constexpr int node_failed = 1;
 
 /// A call that `prints` gets no progress line, which would run into its output.
-bool call_report(const std::vector<std::string>& arguments, Progress& progress,
-                 bool prints = false) {
+bool call_report(const std::vector<std::string>& arguments, Progress& progress, bool prints = false,
+                 const std::string& program = report_program()) {
   if (!all_written()) return false;  // there is no room for a report either
-  const std::string program = report_program();
   const auto cannot = [&](const std::string& why) {
     progress.warn(fmt::format("the report was not drawn: {}", why));
     return false;
@@ -93,6 +92,10 @@ bool draw_architecture(const std::string& architecture, const std::string& pictu
 
 bool draw_import_check(const std::string& check, const std::string& picture, Progress& progress) {
   return call_report({"--import-check", check, picture}, progress);
+}
+
+bool draw_plot(const std::string& chart, const std::string& picture, Progress& progress) {
+  return call_report({chart, picture}, progress, true, installed_file("report/plot.mjs"));
 }
 
 bool draw_sweep(const std::string& folder, Progress& progress) {

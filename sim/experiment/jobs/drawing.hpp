@@ -38,6 +38,8 @@ bool draw_architecture(const std::string& architecture, const std::string& pictu
                        Progress& progress);
 /// Draws the file `check`, the traced and simulated latencies of an import, likewise.
 bool draw_import_check(const std::string& check, const std::string& picture, Progress& progress);
+/// Draws the file `chart`, which `faultline plot` has written, into `picture`.
+bool draw_plot(const std::string& chart, const std::string& picture, Progress& progress);
 /// Draws sweep.html and its charts in a folder that holds a sweep.json.
 bool draw_sweep(const std::string& folder, Progress& progress);
 /// Draws the report of each of `folders`, and their comparison in `out`.

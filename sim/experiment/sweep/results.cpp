@@ -55,31 +55,6 @@ std::vector<Json> values_of(const SweepPlan& plan, std::size_t position) {
   return values;
 }
 
-Json parameter_json(const SweepPlan& plan, std::size_t position) {
-  const std::vector<Json> values = values_of(plan, position);
-  const auto all = [&](const auto& is) { return std::all_of(values.begin(), values.end(), is); };
-  const char* kind = "text";
-  if (all([](const Json& value) { return value.is_number(); })) kind = "number";
-  if (all([](const Json& value) { return value.is_boolean(); })) kind = "boolean";
-  Json numbers = nullptr;
-  Json unit = nullptr;
-  if (all([](const Json& value) { return value.is_string(); })) {
-    std::vector<std::string> texts;
-    for (const Json& value : values) texts.push_back(value.get<std::string>());
-    if (const Unit common = common_unit(texts); common != Unit::none) {
-      unit = base_unit(common);
-      numbers = Json::array();
-      for (const std::string& text : texts) numbers.push_back(parse_quantity(text, common));
-    }
-  }
-  return {{"pointer", plan.settings().axes[position].pointer()},
-          {"name", plan.names()[position]},
-          {"values", values},
-          {"kind", kind},
-          {"numbers", numbers},
-          {"unit", unit}};
-}
-
 /// Of a point's summary what is drawn; the whole of it, many times as long, is in the table.
 Json for_charts(const Json& summary) {
   Json workloads = Json::object();
@@ -107,6 +82,27 @@ std::string plain(const Json& value) {
 
 }  // namespace
 
+Json parameter_json(const std::string& pointer, const std::string& name,
+                    const std::vector<Json>& values) {
+  const auto all = [&](const auto& is) { return std::all_of(values.begin(), values.end(), is); };
+  const char* kind = "text";
+  if (all([](const Json& value) { return value.is_number(); })) kind = "number";
+  if (all([](const Json& value) { return value.is_boolean(); })) kind = "boolean";
+  Json numbers = nullptr;
+  Json unit = nullptr;
+  if (all([](const Json& value) { return value.is_string(); })) {
+    std::vector<std::string> texts;
+    for (const Json& value : values) texts.push_back(value.get<std::string>());
+    if (const Unit common = common_unit(texts); common != Unit::none) {
+      unit = base_unit(common);
+      numbers = Json::array();
+      for (const std::string& text : texts) numbers.push_back(parse_quantity(text, common));
+    }
+  }
+  return {{"pointer", pointer}, {"name", name},       {"values", values},
+          {"kind", kind},       {"numbers", numbers}, {"unit", unit}};
+}
+
 Json sweep_head(const SweepPlan& plan) {
   const Scenario& base = plan.base();
   Json head = {{"faultline", version},
@@ -124,7 +120,8 @@ Json sweep_head(const SweepPlan& plan) {
     head["warmup_detection"] = base.warmup_detection;
   }
   for (std::size_t i = 0; i < plan.settings().axes.size(); ++i) {
-    head["parameters"].push_back(parameter_json(plan, i));
+    head["parameters"].push_back(
+        parameter_json(plan.settings().axes[i].pointer(), plan.names()[i], values_of(plan, i)));
     head["base"][plan.settings().axes[i].pointer()] = plan.base_values()[i];
   }
   return head;

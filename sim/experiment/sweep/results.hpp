@@ -8,6 +8,10 @@
 
 namespace faultline {
 
+/// One of the "parameters" of sweep.json.
+Json parameter_json(const std::string& pointer, const std::string& name,
+                    const std::vector<Json>& values);
+
 /// Writes sweep.json and sweep.csv into `folder`. Throws CannotWrite.
 void write_sweep(const SweepPlan& plan, const SweepTables& tables, const std::string& folder);
 

@@ -4,15 +4,16 @@
 
 namespace faultline {
 
-Json latency_distribution(const std::vector<Trial>& trials, const std::string& pointer) {
+Json latency_distribution(const std::vector<Trial>& trials, const std::string& pointer,
+                          std::vector<double> quantiles) {
   std::vector<Latencies> each;
   each.reserve(trials.size());
   Latencies together;
   for (const Trial& trial : trials) together.add(each.emplace_back(trial.latencies(pointer)));
   Json points = Json::array();
   if (together.empty()) return points;
-  std::vector<double> quantiles =
-      charted_quantiles((together.size() + trials.size() - 1) / trials.size());
+  if (quantiles.empty())
+    quantiles = charted_quantiles((together.size() + trials.size() - 1) / trials.size());
   std::erase_if(quantiles, [](double p) { return p == 0 || p == 1; });
   std::vector<std::vector<double>> of_trials(quantiles.size());
   for (const Latencies& latencies : each) {

@@ -12,7 +12,9 @@ namespace faultline {
 /// are of all trials together, their intervals by sectioning, so that they agree with estimate_of.
 /// They reach as far into the tail as a trial of average size does, and leave out the fastest and
 /// the slowest operation: of more trials these are more extreme. Empty if there are no latencies.
-Json latency_distribution(const std::vector<Trial>& trials, const std::string& pointer);
+/// `quantiles`, if given, replace those.
+Json latency_distribution(const std::vector<Trial>& trials, const std::string& pointer,
+                          std::vector<double> quantiles = {});
 
 /// Gives each workload of `summary` (summarise_trials) its "latency_distribution": over the whole
 /// run, of all operations and by their kind, as in result.json.

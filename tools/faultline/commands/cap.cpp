@@ -1,7 +1,6 @@
 #include "tools/faultline/commands/cap.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <iostream>
 #include <map>
@@ -25,22 +24,16 @@
 #include "tools/faultline/summaries/cap_summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace cap {
 namespace {
 
 ClusterShape shape_of(const CapOptions& options) {
-  constexpr std::array usual{"us-east-1", "us-west-2", "eu-west-1", "ap-northeast-1", "sa-east-1"};
   ClusterShape shape;
-  if (const auto count = list_position(options.regions)) {
-    check_range("--regions", static_cast<std::int64_t>(*count), std::ssize(usual));
-    shape.regions.assign(usual.begin(), usual.begin() + *count);
-  } else if (!options.regions.empty()) {
-    shape.regions = CLI::detail::split(options.regions, ',');
-    if (std::set(shape.regions.begin(), shape.regions.end()).size() < shape.regions.size())
-      refuse("--regions " + options.regions, "names a region twice (use --nodes for more nodes)");
-  }
+  if (!options.regions.empty()) shape.regions = what_if::regions_named(options.regions);
   if (options.nodes) {
     const auto least = std::max<std::int64_t>(std::ssize(shape.regions), 2);
     if (*options.nodes < least || *options.nodes > 100)
@@ -54,13 +47,6 @@ ClusterShape shape_of(const CapOptions& options) {
 PartitionOptions checked(const CapOptions& options) {
   check_jobs(options.run.jobs);
   check_range("--seeds", options.seeds, 100);
-  for (const std::string& assignment : options.run.overrides) {
-    if (is_derived(assignment.substr(0, assignment.find('=')))) {
-      refuse("--set " + assignment,
-             "cap derives the faults, the load and the duration (use --for, or edit a scenario "
-             "that --out writes)");
-    }
-  }
   PartitionOptions found{static_cast<std::size_t>(options.run.jobs),
                          static_cast<std::size_t>(options.seeds)};
   if (options.length.empty()) return found;
@@ -74,25 +60,40 @@ PartitionOptions checked(const CapOptions& options) {
   return found;
 }
 
-bool names_file(const std::string& word) {
-  return word.find_first_of("./") != std::string::npos || word == "-";
+void apply_settings(Document& design, const RunOptions& options) {
+  for (const std::string& each : options.overrides) {
+    try {
+      const std::size_t equals = each.find('=');
+      if (equals == std::string::npos) throw BadValue("has no value (for example --set acks=1)");
+      const std::string pointer = what_if::pointer_of(design.root(), each.substr(0, equals));
+      if (is_derived(pointer)) {
+        throw BadValue(
+            "cap derives the faults, the load and the duration (use --for, or edit a scenario that "
+            "--out writes)");
+      }
+      design.set(pointer, each.substr(equals + 1));
+    } catch (const BadValue& error) {
+      refuse("--set " + each, error.what());
+    }
+  }
+  if (options.seed) design.set("/seed", std::to_string(*options.seed));
 }
 
 std::vector<TestedStore> read_stores(const CapOptions& options) {
   const ClusterShape shape = shape_of(options);
   std::vector<std::string> words;
   for (const std::string& word : options.run.scenarios) {
-    if (names_file(word) && (shape.nodes || !shape.regions.empty()))
+    if (what_if::names_file(word) && (shape.nodes || !shape.regions.empty()))
       refuse(word, "a scenario has its own cluster (use --set instead of --regions and --nodes)");
     words.push_back(word);
     if (options.variants) std::ranges::copy(variants_of(word, shape), std::back_inserter(words));
   }
   std::vector<TestedStore> stores;
   for (const std::string& word : words) {
-    const bool is_file = names_file(word);
+    const bool is_file = what_if::names_file(word);
     try {
       Document design = is_file ? read_scenario_file(word) : design_for(word, shape, registry());
-      apply_overrides(design, options.run.overrides, options.run.seed);
+      apply_settings(design, options.run);
       std::ranges::move(
           stores_in(design, is_file, registry(), is_file ? folder_of_scenario(word) : "."),
           std::back_inserter(stores));
@@ -218,10 +219,12 @@ CLI::App* add_cap_command(CLI::App& app, CapOptions& options) {
                    "how long a partition lasts (default: over twice the store's longest timer)")
       ->type_name("TIME");
   command->add_option("--seeds", options.seeds, "runs of each partition")->capture_default_str();
-  add_override_options(*command, run.overrides, run.seed);
-  command->remove_option(command->get_option("--scale"));
-  command->get_option("--set")->description(
-      "override a value; a preset or model is /services/db, as in /services/db/acks=1");
+  command
+      ->add_option("--set", run.overrides,
+                   "override a setting, as in acks=1 or /services/db/acks=1 (repeatable)")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+  command->add_option("--seed", run.seed, "override the scenario's seed");
   command->add_option("-j,--jobs", run.jobs, "parallel runs")->capture_default_str();
   command
       ->add_option("--out", run.out,

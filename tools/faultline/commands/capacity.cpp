@@ -24,7 +24,6 @@
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/topology/shared_hosts.hpp"
 
@@ -199,8 +198,7 @@ bool allows_short_runs(const Json& written, const Scenario& scenario) {
 
 int find(const CapacityOptions& options) {
   SearchOptions limits = search_options(options);
-  Document document = read_scenario_file(options.scenario);
-  apply_overrides(document, options.overrides, options.seed);
+  Document document = scenario_named(options.scenario, options.overrides, options.seed);
   const std::string folder = folder_of_scenario(options.scenario);
   std::vector<Scenario> base{read_scenario(document, registry(), folder)};
   Objectives objectives = stated_objectives(base.front(), options.where);
@@ -250,7 +248,7 @@ int find(const CapacityOptions& options) {
 CLI::App* add_capacity_command(CLI::App& app, CapacityOptions& options) {
   CLI::App* command = app.add_subcommand(
       "capacity", "Find the highest load that meets the objectives, and its bottlenecks");
-  command->add_option("SCENARIO", options.scenario, "a scenario file")->required();
+  command->add_option("SCENARIO", options.scenario, scenario_help)->required();
   command
       ->add_option("--where", options.where,
                    "an objective instead of the scenario's expectations: METRIC [of WORKLOAD][, "

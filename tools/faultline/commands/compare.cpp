@@ -255,6 +255,7 @@ int compare_command(RunOptions options) {
     // Common random numbers: all run with the seed of the first.
     RunOptions first = options;
     first.scenarios.resize(1);
+    first.quiet = true;
     options.seed = read_all(first).front().seed;
   }
   std::vector<Scenario> scenarios = read_all(options);

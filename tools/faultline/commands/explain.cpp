@@ -19,7 +19,6 @@
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
 #include "tools/faultline/commands/run_options.hpp"
@@ -120,8 +119,7 @@ int test_diagnosis(const ExplainOptions& options) {
   check_range("--max-runs", options.max_runs, max_runs);
   std::vector<std::string> overrides = options.overrides;
   if (options.seed) overrides.push_back(fmt::format("/seed={}", *options.seed));
-  Document document = read_scenario_file(options.scenario);
-  apply_overrides(document, options.overrides, options.seed);
+  Document document = scenario_named(options.scenario, options.overrides, options.seed);
   const std::string folder = folder_of_scenario(options.scenario);
   std::vector<Scenario> base{read_scenario(document, registry(), folder)};
   std::optional<HeldFolder> held;
@@ -135,7 +133,7 @@ int test_diagnosis(const ExplainOptions& options) {
   if (settled != exit_ok) return settled;
   if (!base.front().warmup_detection.is_null()) {
     overrides.push_back("/warmup=" + print_duration(base.front().warmup));
-    apply_overrides(document, {overrides.back()}, std::nullopt);
+    document.set("/warmup", print_duration(base.front().warmup));
   }
   catch_interrupts();
   const Outcomes evidence = gather_evidence(
@@ -164,7 +162,7 @@ int test_diagnosis(const ExplainOptions& options) {
 CLI::App* add_explain_command(CLI::App& app, ExplainOptions& options) {
   CLI::App* command = app.add_subcommand(
       "explain", "Test the diagnosis by changing one suspect at a time, and rank the remedies");
-  command->add_option("SCENARIO", options.scenario, "a scenario file")->required();
+  command->add_option("SCENARIO", options.scenario, scenario_help)->required();
   add_override_options(*command, options.overrides, options.seed);
   command
       ->add_option("--max-runs", options.max_runs, "the maximum number of runs, the first included")

@@ -12,11 +12,11 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace {
@@ -64,16 +64,16 @@ int hunt_command(const HuntCommandOptions& options) {
   if (options.seeds == 0) refuse("--seeds 0", "must be at least 1");
   if (options.jobs == 0) refuse("--jobs 0", "must be at least 1");
   HuntCommandOptions settled = options;
-  if (settled.claim.empty()) settled.claim = default_check(options.scenario, registry());
   if (settled.out.empty()) {
     // Beside the scenario, so that the files that it names are found.
     std::filesystem::path out = options.scenario;
-    settled.out = out.replace_filename(out.stem().string() + "-broken.json").string();
+    settled.out =
+        out.replace_filename(what_if::stem_of(options.scenario) + "-broken.json").string();
   }
-  Document document = read_scenario_file(options.scenario);
-  if (options.scale) document.set("/scale", *options.scale);
+  settled.document = scenario_named(options.scenario, options.overrides, std::nullopt);
   const Scenario scenario =
-      read_scenario(document, registry(), folder_of_scenario(options.scenario));
+      read_scenario(*settled.document, registry(), folder_of_scenario(options.scenario));
+  if (settled.claim.empty()) settled.claim = default_check(scenario);
   check_output_file(settled.out, inputs_of(options.scenario, scenario), is_result_of_hunt);
   return run_hunt(settled);
 }

@@ -9,6 +9,7 @@
 namespace faultline {
 
 struct HuntCommandOptions : HuntOptions {
+  std::vector<std::string> overrides;
   std::string out;  ///< the file for what was found
 };
 

@@ -11,14 +11,18 @@
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/sandbox.hpp"
 #include "sim/core/text.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/schema/schema.hpp"
 
+#include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/layout.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace {
@@ -44,21 +48,6 @@ void list_starters() {
   fmt::print("{}{}\nexample: faultline init etcd\n",
              layout::heading("Models (faultline models describes them)"),
              layout::wrap("  ", fmt::format("{}", fmt::join(models, ", ")), 2));
-}
-
-Json starter_named(const std::string& name) {
-  for (const auto& files : {system_starters(), design_starters()}) {
-    for (const StarterFile& file : files) {
-      if (file.name == name) return Json::parse(file.json);
-    }
-  }
-  for (const Model* model : catalog()) {
-    if (model->name() == name) return starter_of(*model);
-  }
-  const auto similar = nearest(name, starter_names());
-  refuse(name, fmt::format("unknown preset, design or model ({})",
-                           similar ? fmt::format("did you mean \"{}\"?", *similar)
-                                   : "faultline init lists them"));
 }
 
 /// Writes a new file. False if the path exists. Throws BadInput if it cannot be written.
@@ -104,15 +93,39 @@ std::vector<std::string> starter_names() {
   return names;
 }
 
+Json starter_named(const std::string& name) {
+  for (const auto& files : {system_starters(), design_starters()}) {
+    for (const StarterFile& file : files) {
+      if (file.name == name) return Json::parse(file.json);
+    }
+  }
+  for (const Model* model : catalog()) {
+    if (model->name() == name) return starter_of(*model);
+  }
+  const auto similar = nearest(name, starter_names());
+  refuse(name, fmt::format("unknown preset, design or model ({})",
+                           similar ? fmt::format("did you mean \"{}\"?", *similar)
+                                   : "faultline init lists them"));
+}
+
 int init_command(const InitOptions& options) {
+  const bool has_options = !options.overrides.empty() || options.seed;
   if (options.name.empty()) {
     if (!options.out.empty()) refuse("--out", "needs a NAME (faultline init lists them)");
+    if (has_options) refuse("init", "its options need a NAME (faultline init lists them)");
     list_starters();
     return exit_ok;
   }
   Json scenario = {{"$schema", fmt::format("./{}", schema_file)}};
-  scenario.update(starter_named(options.name));
-  const std::string path = options.out.empty() ? options.name + ".json" : options.out;
+  const std::string path =
+      options.out.empty() ? what_if::stem_of(options.name) + ".json" : options.out;
+  if (has_options || options.name.find(':') != std::string::npos) {
+    const Document document = scenario_named(options.name, options.overrides, options.seed);
+    read_scenario(document, registry(), folder_of_scenario(path));  // its files must be found there
+    scenario.update(document.root());
+  } else {
+    scenario.update(starter_named(options.name));
+  }
   if (!create_new_file(path, readable_json(scenario))) {
     refuse(path, "already exists (choose another file with --out)");
   }

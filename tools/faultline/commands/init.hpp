@@ -1,18 +1,25 @@
 // `faultline init`: writes a scenario to start from.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "sim/scenario/json/json.hpp"
 
 namespace faultline {
 
 struct InitOptions {
   std::string name;  ///< empty: list the names
   std::string out;   ///< empty: NAME.json
+  std::vector<std::string> overrides;
+  std::optional<std::uint64_t> seed;
 };
 
 /// Presets, designs and models.
 std::vector<std::string> starter_names();
+/// The example of one of them. Throws BadInput.
+Json starter_named(const std::string& name);
 
 /// Returns the exit status. Throws BadInput if the name is unknown or the file exists.
 int init_command(const InitOptions& options);

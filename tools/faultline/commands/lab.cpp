@@ -7,6 +7,7 @@
 #include "sim/experiment/refuse.hpp"
 
 #include "tools/faultline/commands/plugins.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 
@@ -26,6 +27,9 @@ void lab_command(const LabOptions& options) {
   const std::string server = installed_file("lab/server/main.mjs");
   std::vector<std::string> words{"node", server, "--program", own_program()};
   if (!options.scenario.empty()) {
+    if (!what_if::names_file(options.scenario))
+      refuse(options.scenario,
+             "no such file (the lab edits a file: faultline init NAME writes one)");
     words.push_back((options.scenario.starts_with('-') ? "./" : "") + options.scenario);
   }
   if (options.port) {

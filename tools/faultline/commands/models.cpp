@@ -92,8 +92,30 @@ std::string parameter_entry(const ParameterInfo& info) {
   return text;
 }
 
-/// Prints the model's own parameters, then those from each table that models share.
-void print_parameters(const ParameterList& parameters) {
+/// Of a store with many parameters, the ten that most questions are about.
+std::vector<std::string> main_parameters(const Model& model) {
+  std::vector<std::string> ranked{"on_partition",   "else",
+                                  "replicas",       "read_quorum",
+                                  "write_quorum",   "sloppy",
+                                  "hinted_handoff", "read_repair",
+                                  "replication",    "replication_factor",
+                                  "acks",           "read_from",
+                                  "reads",          "sessions",
+                                  "failover",       "election_timeout_min",
+                                  "durability",     "work"};
+  std::vector<std::string> all = model.parameters().names();
+  if (!model.keeps_data() || all.size() <= 20) return {};
+  std::erase_if(ranked, [&](const std::string& name) { return std::erase(all, name) == 0; });
+  ranked.insert(ranked.end(), all.begin(), all.end());
+  ranked.resize(10);
+  return ranked;
+}
+
+/// Prints `first`, the model's other parameters, then those from each table that models share.
+void print_parameters(const ParameterList& parameters, const std::vector<std::string>& first = {}) {
+  if (!first.empty()) fmt::print("{}", layout::heading("Main parameters"));
+  for (const std::string& name : first)
+    fmt::print("{}", parameter_entry(with_standard_names(*parameters.find(name))));
   struct Group {
     const char* title;
     const ParameterList* shared;
@@ -109,6 +131,7 @@ void print_parameters(const ParameterList& parameters) {
                     {"Connections", &connection_parameters()},
                     {"Storage engine", &storage_parameters()}};
   for (const ParameterInfo& info : parameters.info()) {
+    if (std::ranges::count(first, info.name) > 0) continue;
     // Models include shared tables under prefixes, so a parameter is known by its description.
     const auto group = std::find_if(std::rbegin(groups), std::rend(groups), [&](const Group& each) {
       return each.shared == nullptr ||
@@ -129,7 +152,7 @@ void print_starter(const Model& model) {
 
 void print_model(const Model& model) {
   fmt::print("{}", layout::sentence(fmt::format("{}: {}", model.name(), model.summary())));
-  print_parameters(model.parameters());
+  print_parameters(model.parameters(), main_parameters(model));
   for (const ParameterInfo& info : model.parameters().info()) {
     if (!info.objects) continue;
     fmt::print("{}", layout::heading("Keys of a " + info.objects->name));

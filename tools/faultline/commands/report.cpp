@@ -26,21 +26,6 @@ bool holds(const std::string& folder, const std::string& file) {
   return Manifest(folder).offers(file);
 }
 
-/// The folders of the scenarios that were compared in this one, in the order of the comparison.
-std::vector<std::string> compared_in(const std::string& folder) {
-  const std::string path = folder + "/comparison.json";
-  std::ifstream in(path);
-  const Json comparison = Json::parse(in, nullptr, false);
-  std::vector<std::string> all;
-  if (comparison.is_object() && comparison.value("folders", Json()).is_array()) {
-    for (const Json& name : comparison["folders"]) {
-      if (name.is_string()) all.push_back(folder + "/" + name.get<std::string>());
-    }
-  }
-  if (all.empty()) refuse(path, "does not list the compared folders (run compare again)");
-  return all;
-}
-
 DrawingRequest drawing_request(const ReportOptions& options) {
   DrawingRequest request;
   request.format = options.format.empty() && !options.charts.empty() ? "png" : options.format;
@@ -63,6 +48,20 @@ DrawingRequest drawing_request(const ReportOptions& options) {
 }
 
 }  // namespace
+
+std::vector<std::string> compared_in(const std::string& folder) {
+  const std::string path = folder + "/comparison.json";
+  std::ifstream in(path);
+  const Json comparison = Json::parse(in, nullptr, false);
+  std::vector<std::string> all;
+  if (comparison.is_object() && comparison.value("folders", Json()).is_array()) {
+    for (const Json& name : comparison["folders"]) {
+      if (name.is_string()) all.push_back(folder + "/" + name.get<std::string>());
+    }
+  }
+  if (all.empty()) refuse(path, "does not list the compared folders (run compare again)");
+  return all;
+}
 
 int report_command(const ReportOptions& options) {
   const DrawingRequest request = drawing_request(options);

@@ -16,4 +16,7 @@ struct ReportOptions {
 /// Runs, trials, sweeps and comparisons. The exit status. Throws BadInput if a folder holds none.
 int report_command(const ReportOptions& options);
 
+/// The folders of the scenarios that were compared in this one, in the order of the comparison.
+std::vector<std::string> compared_in(const std::string& folder);
+
 }  // namespace faultline

@@ -21,7 +21,6 @@
 #include "sim/experiment/resilience/survey.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/scenario/json/overlay.hpp"
 
 #include "tools/faultline/commands/import_check.hpp"
 #include "tools/faultline/terminal/browser.hpp"
@@ -175,8 +174,7 @@ std::vector<Subject> read_subjects(const RunOptions& run) {
   std::vector<Problem> problems;
   for (const std::string& path : run.scenarios) {
     try {
-      Document document = read_scenario_file(path);
-      apply_overrides(document, run.overrides, seed);
+      const Document document = scenario_named(path, run.overrides, seed);
       subjects.push_back(read_subject(document, registry(), folder_of_scenario(path)));
       seed = subjects.front().scenario.seed;  // common random numbers
     } catch (const BadInput& error) {
@@ -250,9 +248,11 @@ CLI::App* add_resilience_command(CLI::App& app, CLI::App& compare, RunOptions& r
                                  ResilienceOptions& options) {
   CLI::App* command = app.add_subcommand(
       "resilience", "Simulate each failure mode, rank them, and estimate the nines of a year");
-  command->add_option("SCENARIO", run.scenarios, "a scenario file, or several to compare")
+  command
+      ->add_option("SCENARIO", run.scenarios, std::string(scenario_help) + "; several to compare")
       ->required();
   add_override_options(*command, run.overrides, run.seed);
+  remove_fault_options(*command);
   command->remove_option(command->get_option("--scale"));
   command->add_option("-j,--jobs", run.jobs, "parallel runs")->capture_default_str();
   command

@@ -8,9 +8,12 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sched.h>
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
+#include "sim/experiment/jobs/memory.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/resamples.hpp"
@@ -21,25 +24,46 @@
 #include "sim/scenario/scaling/scale_down.hpp"
 
 #include "tools/faultline/commands/plugins.hpp"
+#include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+void say_assumptions(const std::string& word, const what_if::Question& question, const char* verb) {
+  if (question.assumptions().empty()) return;
+  console().warn(fmt::format("{} {}: {}", word, verb, fmt::join(question.assumptions(), "; ")));
+}
+
+}  // namespace
+
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
                           std::optional<std::uint64_t>& seed) {
   command
       .add_option("--set", overrides,
-                  "override a value of the scenario, such as /duration=10s (repeatable)")
-      ->type_name("/POINTER=VALUE")
+                  "override a setting: acks=1, db.acks=1, N=5, R=2, W=4, or a JSON pointer such as "
+                  "/duration=10s (repeatable; faultline models NAME lists settings)")
+      ->type_name("NAME=VALUE")
       ->take_all()
       ->allow_extra_args(false);
+  for (const what_if::Shorthand& each : what_if::shorthands) {
+    const auto add = [&overrides, &each](const std::vector<std::string>& values) {
+      for (const std::string& value : values)
+        overrides.push_back(fmt::format("{}={}", each.name, value));
+    };
+    command
+        .add_option_function<std::vector<std::string>>(std::string("--") + each.name, add,
+                                                       each.help)
+        ->type_name(each.value)
+        ->allow_extra_args(false);
+  }
   command.add_option("--seed", seed, "override the scenario's seed");
-  add_scale_option(
-      command, [&overrides](const std::string& scale) { overrides.push_back("/scale=" + scale); });
-}
-
-void add_scale_option(CLI::App& command, const std::function<void(const std::string&)>& take) {
+  const auto take = [&overrides](const std::string& scale) {
+    overrides.push_back("/scale=" + scale);
+  };
   const auto check = [](const std::string& text) -> std::string {
     try {
       const double scale = parse_quantity(text, Unit::fraction);
@@ -56,16 +80,27 @@ void add_scale_option(CLI::App& command, const std::function<void(const std::str
       ->check(check);
 }
 
-void apply_overrides(Document& document, const std::vector<std::string>& overrides,
-                     const std::optional<std::uint64_t>& seed) {
-  for (const std::string& assignment : overrides) {
-    const std::size_t equals = assignment.find('=');
-    if (equals == std::string::npos) {
-      refuse("--set " + assignment, "has no value (for example --set /duration=10s)");
-    }
-    document.set(assignment.substr(0, equals), assignment.substr(equals + 1));
+void remove_fault_options(CLI::App& command) {
+  for (const what_if::Shorthand& each : what_if::shorthands) {
+    if (each.layer == what_if::Layer::incident)
+      command.remove_option(command.get_option(std::string("--") + each.name));
   }
-  if (seed) document.set("/seed", std::to_string(*seed));
+}
+
+Document scenario_named(const std::string& word, const std::vector<std::string>& overrides,
+                        const std::optional<std::uint64_t>& seed, const char* verb) {
+  what_if::Question question(word, overrides);
+  question.finish(question.timer(), seed);
+  say_assumptions(word, question, verb);
+  return question.document();
+}
+
+std::int64_t default_jobs() {
+  cpu_set_t cores;
+  if (sched_getaffinity(0, sizeof cores, &cores) != 0) return 1;
+  const auto gibibytes =
+      static_cast<std::int64_t>(std::min(available_memory(), memory_limit()) >> 30U);
+  return std::clamp<std::int64_t>(gibibytes, 1, std::min(CPU_COUNT(&cores), 1'000));
 }
 
 void check_range(const std::string& option, std::int64_t value, std::int64_t most) {
@@ -81,10 +116,20 @@ void check_jobs(std::int64_t jobs) {
 std::vector<Scenario> read_all(const RunOptions& options, bool to_run) {
   std::vector<Scenario> scenarios;
   std::vector<Problem> problems;
-  for (const std::string& path : options.scenarios) {
+  std::vector<std::pair<std::string, what_if::Question>> questions;
+  double timer = 0;
+  for (const std::string& word : options.scenarios) {
     try {
-      Document document = read_scenario_file(path);
-      apply_overrides(document, options.overrides, options.seed);
+      questions.emplace_back(word, what_if::Question(word, options.overrides));
+      timer = std::max(timer, questions.back().second.timer());
+    } catch (const BadInput& error) {
+      problems.insert(problems.end(), error.problems().begin(), error.problems().end());
+    }
+  }
+  for (auto& [path, question] : questions) {
+    try {
+      question.finish(timer, options.seed);
+      Document document = question.document();
       const auto read = to_run ? read_scenario : read_stored_scenario;
       scenarios.push_back(read(document, registry(), folder_of_scenario(path)));
       if (options.repeats() && has_resamples(scenarios.back().as_run)) {
@@ -101,6 +146,9 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run) {
     }
   }
   if (!problems.empty()) throw BadInput(std::move(problems));
+  for (const auto& [word, question] : questions) {
+    if (!options.quiet) say_assumptions(word, question, "assumes");
+  }
   return scenarios;
 }
 
@@ -149,7 +197,7 @@ std::vector<std::string> folders_for(const RunOptions& options, const std::strin
   std::vector<std::string> folders;
   std::set<std::string> taken;
   for (const std::string& path : options.scenarios) {
-    const std::string stem = fs::path(path).stem();
+    const std::string stem = what_if::stem_of(path);
     std::string name = stem;
     for (int n = 2; !taken.insert(name).second; ++n) name = fmt::format("{}-{}", stem, n);
     folders.push_back(out + "/" + name);

@@ -33,6 +33,7 @@ struct RunOptions {
   bool no_reruns = false;
   bool verbose = false;
   bool open = false;
+  bool quiet = false;  ///< does not say what the scenarios assume
 
   std::optional<std::int64_t> trials;
   std::int64_t jobs = 1;
@@ -52,15 +53,21 @@ struct RunOptions {
   bool repeats() const { return trials.value_or(1) != 1 || !precision.empty(); }
 };
 
-/// --set, --seed and --scale.
+inline constexpr const char* scenario_help =
+    "a scenario file, a preset (postgres), a model (raft), or a configuration (quorum:cp, "
+    "quorum:ap, cassandra:QUORUM, postgres:synchronous)";
+
+/// --load, --crash and the like, --set, --seed and --scale.
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
                           std::optional<std::uint64_t>& seed);
-/// --scale alone.
-void add_scale_option(CLI::App& command, const std::function<void(const std::string&)>& take);
-/// Puts what they say into a scenario. Throws BadInput.
-void apply_overrides(Document& document, const std::vector<std::string>& overrides,
-                     const std::optional<std::uint64_t>& seed);
+/// For a command that injects faults of its own.
+void remove_fault_options(CLI::App& command);
+/// The scenario that a word and those options name. Says what it assumes. Throws BadInput.
+Document scenario_named(const std::string& word, const std::vector<std::string>& overrides,
+                        const std::optional<std::uint64_t>& seed, const char* verb = "assumes");
 
+/// The cores that this process may use, as far as each can have 1 GiB of memory.
+std::int64_t default_jobs();
 /// Throws BadInput if --jobs cannot be.
 void check_jobs(std::int64_t jobs);
 /// The same for an option that is a number from 1 to `most`.

@@ -16,6 +16,13 @@ namespace {
 /// its words there, behind this mark.
 constexpr std::string_view words_mark = ":words ";
 
+constexpr const char* first_questions =
+    "    faultline run postgres --load 2000/s --crash leader\n"
+    "    faultline run quorum --set N=5 --set R=2 --set W=4 --crash 2\n"
+    "    faultline compare quorum:cp quorum:ap --regions 3 --partition minority\n"
+    "    faultline run mongodb --shards 4 --change shards=6\n"
+    "    faultline plot quorum:ap --x R=1..3 --series W=1..3 --y stale_reads\n";
+
 OptionHelp help_of_option(const CLI::Option& option) {
   OptionHelp help;
   for (const std::string& name : option.get_snames()) help.names.push_back("-" + name);
@@ -56,6 +63,7 @@ std::string help_text(const CLI::App* app, const std::string& /*name*/,
   constexpr std::size_t column = 17;
   const CommandHelp help = help_of(*app);
   std::string text = layout::sentence(help.summary) + "\n" + layout::wrap("usage: ", help.usage, 9);
+  if (app->get_parent() == nullptr) text += layout::heading("Ask in one line") + first_questions;
   std::string group;
   for (const CommandHelp& command : commands_of(*app)) {
     if (command.group != group) text += layout::heading(group = command.group);

@@ -238,6 +238,7 @@ int frontier_command(FrontierOptions options) {
     planned.overrides.push_back(fmt::format("/prices={}", built_in_prices));
     plan = plan_of(planned);
   }
+  options.vary = planned.vary;
   FrontierQuestion question = read_question(options, plan);
   plan.set_question({{"where", options.where},
                      {"minimise", options.minimise},

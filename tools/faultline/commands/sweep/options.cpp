@@ -8,7 +8,9 @@
 #include <unistd.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/sandbox.hpp"
+#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/sweep/points.hpp"
@@ -19,6 +21,8 @@
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/help/help.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace {
@@ -26,21 +30,36 @@ namespace {
 constexpr std::uint64_t many_runs = 10'000;       // above that, nobody minds being asked
 constexpr std::int64_t most_workers = 1'000'000;  // more cores than any cluster has
 
-void put_axes(Document& document, const std::vector<std::string>& vary) {
+/// A plan varies values at JSON pointers, so a name must stand for one value.
+std::string varied_pointer(const Json& scenario, const std::string& name) {
+  const Json& workloads = member_at(scenario, {"workloads"});
+  if (name == "load" && workloads.is_object() && workloads.size() == 1) {
+    const Json& arrivals = member_at(workloads.front(), {"arrivals"});
+    const char* const kind = arrivals.contains("constant") ? "constant" : "poisson";
+    if (arrivals.is_null() || (arrivals.size() == 1 && arrivals.contains(kind)))
+      return pointer_to("/workloads", workloads.begin().key()) + "/arrivals/" + kind;
+  }
+  if (what_if::find_shorthand(name) != nullptr && !is_one_of(name, {"nodes", "shards", "duration"}))
+    throw BadValue("stands for several settings (vary a JSON pointer, or use faultline plot --x)");
+  return what_if::pointer_of(scenario, name);
+}
+
+void put_axes(Document& document, std::vector<std::string>& vary) {
   document.set("/sweep/vary", "{}");  // instead of the scenario's own
   std::set<std::string> known;
-  for (const std::string& each : vary) {
+  for (std::string& each : vary) {
     const std::size_t equals = each.find('=');
     if (equals == std::string::npos) {
       refuse("--vary " + each,
              "has no values (for example --vary /services/store/read_quorum=1..3)");
     }
-    const std::string pointer = each.substr(0, equals);
-    if (!known.insert(pointer).second) refuse("--vary " + each, "is varied twice");
     try {
+      const std::string pointer = varied_pointer(document.root(), each.substr(0, equals));
+      if (!known.insert(pointer).second) refuse("--vary " + each, "is varied twice");
       const Json values = axis_values(each.substr(equals + 1));
       Axis(pointer, values);  // so that what is wrong is said of the option
       document.set(pointer_to("/sweep/vary", pointer), values.dump());
+      each.replace(0, equals, pointer);  // for of_option()
     } catch (const BadValue& error) {
       refuse("--vary " + each, error.what());
     }
@@ -65,12 +84,12 @@ std::string in_groups(std::uint64_t number) {
 }  // namespace
 
 void add_varying_options(CLI::App& command, SweepOptions& options) {
-  command.add_option("SCENARIO", options.scenario, "a scenario file");
+  command.add_option("SCENARIO", options.scenario, scenario_help);
   command
       .add_option("--vary", options.vary,
                   "a parameter and its values: 1..3, 1..9 step 2, 10ms..100ms step 10ms, a,b,c or "
                   "[JSON, JSON] (repeatable; replaces the scenario's own sweep)")
-      ->type_name("/POINTER=VALUES")
+      ->type_name("NAME=VALUES")
       ->take_all()
       ->allow_extra_args(false);
   add_override_options(command, options.overrides, options.seed);
@@ -113,8 +132,7 @@ Problem of_option(Problem problem, const SweepOptions& options) {
 namespace {
 
 /// Puts into a scenario what the options say of it.
-void apply_options(Document& document, const SweepOptions& options) {
-  apply_overrides(document, options.overrides, options.seed);
+void apply_options(Document& document, SweepOptions& options) {
   if (!options.vary.empty()) put_axes(document, options.vary);
   if (!options.plan.empty()) document.set("/sweep/plan", Json(options.plan).dump());
   if (options.points) document.set("/sweep/points", std::to_string(*options.points));
@@ -122,7 +140,7 @@ void apply_options(Document& document, const SweepOptions& options) {
 }
 
 /// The plan of `document`, whose paths are relative to `folder`, with what the options change.
-SweepPlan plan_from(Document document, const std::string& folder, const SweepOptions& options) {
+SweepPlan plan_from(Document document, const std::string& folder, SweepOptions& options) {
   try {
     apply_options(document, options);
     if (has_resamples(document.root())) {
@@ -144,18 +162,21 @@ SweepPlan plan_from(Document document, const std::string& folder, const SweepOpt
 
 }  // namespace
 
-SweepPlan plan_of(const SweepOptions& options) {
+SweepPlan plan_of(SweepOptions& options) {
   if (options.scenario.empty()) refuse("SCENARIO", "is missing (name a scenario file)");
-  return plan_from(read_scenario_file(options.scenario), folder_of_scenario(options.scenario),
-                   options);
+  return plan_from(scenario_named(options.scenario, options.overrides, options.seed,
+                                  "assumes, where nothing is varied"),
+                   folder_of_scenario(options.scenario), options);
 }
 
-SweepPlan plan_as_begun(const SweepOptions& options) {
+SweepPlan plan_as_begun(SweepOptions& options) {
   const SweepPlan begun = load_plan(options.out, registry());
   const Json file = begun.json();
   const std::string place = SweepFolder(options.out).plan_file();
-  SweepPlan plan = plan_from(Document::parse(file["scenario"].dump(), place),
-                             file["folder"].get<std::string>(), options);
+  what_if::Question question(place, options.overrides,
+                             Document::parse(file["scenario"].dump(), place));
+  question.finish(question.timer(), options.seed);
+  SweepPlan plan = plan_from(question.document(), file["folder"].get<std::string>(), options);
   plan.set_question(begun.question());
   plan.take_warmup(begun);
   return plan;

@@ -31,11 +31,12 @@ struct SweepOptions : SweepRunOptions {
 /// SCENARIO, --set, --seed, --vary, -j, --executor, --out, --skip-invalid, --yes.
 void add_varying_options(CLI::App& command, SweepOptions& options);
 
-/// What to sweep, by the scenario and the options. Throws BadInput.
-SweepPlan plan_of(const SweepOptions& options);
+/// What to sweep, by the scenario and the options, whose `vary` gets pointers for names. Throws
+/// BadInput.
+SweepPlan plan_of(SweepOptions& options);
 /// The plan that --out holds, with what the options say: if that is something else, who resumes it
 /// finds out and refuses. Throws BadInput.
-SweepPlan plan_as_begun(const SweepOptions& options);
+SweepPlan plan_as_begun(SweepOptions& options);
 
 /// A problem with what an option has put into the scenario is one with the option.
 Problem of_option(Problem problem, const SweepOptions& options);

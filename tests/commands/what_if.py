@@ -1,0 +1,135 @@
+#!/usr/bin/python3
+"""Questions and charts in one line, against values worked out by hand.
+
+    tests/commands/what_if.py FAULTLINE
+"""
+import csv
+import json
+import struct
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from program import ProgramCase, call, output, read_json, write  # noqa: E402
+
+LIGHT = "--load 100/s --duration 12s"
+SHOP = {"duration": "10s",
+        "services": {"db": {"model": "leader_follower"}, "carts": {"model": "quorum"}},
+        "workloads": {"buy": {"target": "db", "arrivals": {"poisson": "10/s"}},
+                      "browse": {"target": "carts", "arrivals": {"constant": "30/s"}}}}
+
+
+def result(line):
+    return json.loads(output(*line.split(), "--json"))
+
+
+def during(run):
+    phases = run["workloads"]["clients"]["phases"]
+    return next(phase for name, phase in phases.items() if name.startswith("during"))
+
+
+def table(line):
+    output("plot", *line.split(), "--out", "t.csv")
+    return list(csv.DictReader(Path("t.csv").read_text().splitlines()))
+
+
+class Questions(ProgramCase):
+    def test_three_of_five_replicas_make_a_quorum_of_three_but_not_of_four(self):
+        for quorum, expected in (3, 1), (4, 0):
+            run = result(f"run quorum --set N=5 --set R=3 --set W={quorum} --crash 2 {LIGHT}")
+            self.assertAlmostEqual(during(run)["kinds"]["put"]["availability"], expected, delta=.02)
+
+    def test_only_the_cp_store_loses_the_minority(self):
+        runs = result("compare quorum:cp quorum:ap --regions 3 --partition minority --load 60")
+        shares = [[round(region["availability"], 1) for region in during(run)["regions"].values()]
+                  for run in runs]
+        self.assertEqual(shares, [[0, 1, 1], [1, 1, 1]])
+
+    def test_stores_share_a_schedule_that_outlasts_timers_and_retransmissions(self):
+        for run in result("compare etcd postgres --partition minority --load 20"):
+            [fault] = run["faults"]
+            self.assertEqual((fault["from"], fault["to"]), (10, 80))  # 2 x a ttl of 30 s, and 10 s
+            self.assertGreater(run["duration"], 150)
+            self.assertGreater(during(run)["availability"], 0.3)  # the majority has a new leader
+
+    def test_init_writes_the_same_scenario(self):
+        words = f"mongodb:w:1 --nodes 5 --writes 10% --slow follower --loss 1% {LIGHT}"
+        output("init", *words.split())
+        self.assertEqual(result("run mongodb-w-1.json")["workloads"],
+                         result(f"run {words}")["workloads"])
+
+    def test_a_file_wins_and_its_workloads_keep_their_proportions(self):
+        write("etcd", SHOP)
+        run = result("run etcd --load 80/s --set acks=1 --set R=3 --crash db/leader@20s+1m")
+        written = run["as_run"]
+        self.assertEqual([each["arrivals"] for each in written["workloads"].values()],
+                         [{"poisson": "20/s"}, {"constant": "60/s"}])
+        self.assertEqual(written["services"]["db"]["acks"], 1)
+        self.assertEqual(written["services"]["carts"]["read_quorum"], 3)
+        self.assertEqual((run["faults"][0]["from"], run["faults"][0]["to"]), (20, 80))
+        self.assertGreater(run["duration"], 80)
+
+    def test_bad_input_gets_one_message(self):
+        write("shop.json", SHOP)
+        for line, text in (("run postgress", "nearest: postgres,"),
+                           ("run quorum:xy", "quorum:cp"),
+                           ("run postgres --set akcs=1", "nearest: acks,"),
+                           ("run quorum --set timeout=1s", "db.timeout, clients.timeout"),
+                           ("run quorum --set R=4", "--set R=4: "),
+                           ("run quorum --crash leader", "--crash leader: "),
+                           ("run etcd --crash 4", "only 3 nodes"),
+                           ("run etcd --crash 1@1m --duration 20s", "raise --duration"),
+                           ("run etcd --partition half", "minority"),
+                           ("run etcd --load 1 --load 2", "contradicts"),
+                           ("run etcd --nodes 5 --set N=3", "contradicts"),
+                           ("run shop.json --crash leader", "as in db/leader"),
+                           ("run kafka --writes 1%", "get and put"),
+                           ("plot etcd --y p98 --duration 1h", "p99"),
+                           ("plot etcd --y p99,availability", "different units"),
+                           ("plot etcd --y p99 --phase during", "no such phase"),
+                           ("plot etcd --y p99 --x nodes", "values"),
+                           ("plot etcd --y p99 --out a.gif", ".png"),
+                           ("plot shop.json --y p99 --out shop.json", "shop.json: "),
+                           ("plot etcd --y p99 --out shop.json", "in the way")):
+            with self.subTest(line):
+                [message] = output(*line.split(), status=2).splitlines()
+                self.assertIn(text, message)
+        self.assertEqual(read_json("shop.json"), SHOP)
+
+
+class Charts(ProgramCase):
+    def test_a_read_of_all_replicas_is_never_stale(self):
+        rows = table(f"quorum:ap --regions 3 --keys 20 --x R=1,3 --series W=1,2 {LIGHT} "
+                     "--y stale_reads")
+        self.assertEqual([float(row["value"]) > 0 for row in rows], [True, False, True, False])
+
+    def test_availability_is_that_during_the_fault(self):
+        rows = table(f"quorum --x crash=0..2 --y availability {LIGHT}")
+        self.assertEqual([round(float(row["value"]), 1) for row in rows], [1, 1, 0])
+
+    def test_a_sweep_has_the_same_values_and_intervals(self):
+        words = "quorum --duration 3s --trials 3"
+        call(*f"sweep {words} --vary load=50/s,90/s --no-report --out s".split())
+        rows = table(f"{words} --x load=50/s,90/s --y p99")
+        self.assertEqual(rows, table("s --x load --y p99"))
+        self.assertLess(float(rows[0]["low"]), float(rows[0]["high"]))
+
+    def test_a_stored_run_in_every_format(self):
+        call(*f"run quorum --crash all@4s+4s {LIGHT} --no-report --out r".split())
+        shares = {float(row["x"]): float(row["value"]) for row in table("r --y availability")}
+        self.assertEqual([shares[time] for time in (3, 6, 11)], [1, 0, 1])
+        for words in ("--y availability --out a.png", "--y outage --size 4:3 --out a.png",
+                      "--cdf latency --out a.pdf", "--y availability --out a.svg",
+                      "--y p99 --log y --title Mine --out a.json"):
+            call("plot", "r", *words.split())
+        self.assertEqual(struct.unpack(">II", Path("a.png").read_bytes()[16:24]), (1440, 1080))
+        self.assertEqual(Path("a.pdf").read_bytes()[:4], b"%PDF")
+        self.assertIn(">availability (%)<", Path("a.svg").read_text().replace("\u00a0", " "))
+        spec = read_json("a.json")
+        self.assertEqual(spec["title"]["text"], ["Mine"])
+        self.assertEqual(spec["layer"][-1]["encoding"]["y"]["scale"]["type"], "log")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,31 @@
+#!/usr/bin/python3
+"""Faultline: the CPU time of a plot without its one chart, over that of the same sweep.
+
+    faultline_plot.py PROGRAM        PROGRAM: the command line
+"""
+
+import json
+import sys
+import tempfile
+
+from faultline_report import cpu_seconds
+
+
+def main(program: str) -> None:
+    runs = 18
+    store = ["quorum:ap", "--trials", "2", "-j", "1"]
+    with tempfile.TemporaryDirectory() as scratch:
+        chart = ["--y", "stale_reads", "--out", f"{scratch}/chart.png"]
+        sweep = cpu_seconds(program, "sweep", *store, "--vary", "R=1..3", "--vary", "W=1..3",
+                            "--no-report", "--out", f"{scratch}/sweep")
+        drawing = cpu_seconds(program, "plot", f"{scratch}/sweep", "--x", "R", *chart)
+        plot = cpu_seconds(program, "plot", *store, "--x", "R=1..3", "--series", "W=1..3", *chart)
+    print(json.dumps({"name": "faultline_plot", "runs": runs, "seconds": round(plot, 6),
+                      "runs_per_second": round(runs / plot, 3),
+                      "plot_ratio": round((plot - drawing) / sweep, 3)}))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    main(sys.argv[1])

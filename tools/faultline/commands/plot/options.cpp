@@ -1,0 +1,61 @@
+// The options of `faultline plot`.
+#include <CLI/CLI.hpp>
+
+#include "tools/faultline/commands/plot/measures.hpp"
+#include "tools/faultline/help/help.hpp"
+
+namespace faultline {
+
+CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
+  CLI::App* command = app.add_subcommand(
+      "plot", "Draw one chart: a metric against a setting or time, or a distribution");
+  const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
+    return command->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
+  };
+  RunOptions& run = options.run;
+  command
+      ->add_option("SCENARIO", run.scenarios,
+                   std::string(scenario_help) + "; or the --out of run, compare or sweep")
+      ->required();
+  complete_with(
+      add("--y", options.y, "METRIC,...",
+          "availability, goodput, p50, p99, read_p99, write_p99, write_availability, stale_reads, "
+          "lost_writes, outage, lag, cpu, imbalance, or any other metric of a result")
+          ->delimiter(','),
+      plot::plotted_metrics());
+  add("--x", options.x, "NAME=VALUES",
+      "a setting or an option below, as in R=1..3, load=1000/s,5000/s or crash=0..3; or time (the "
+      "default, where the metric has one); or scenario, for bars");
+  add("--series", options.series, "NAME=VALUES",
+      "a line for each value; or region, for the clients of each");
+  add("--cdf", options.cdf, "METRIC,...",
+      "the distribution of latency, read_latency or write_latency")
+      ->delimiter(',')
+      ->check(CLI::IsMember({"latency", "read_latency", "write_latency"}).description(""))
+      ->excludes("--x", "--y");
+  add("--of", options.of, "NAME", "only this workload or service");
+  complete_with(add("--phase", options.phase, "PHASE", "before, during or after the fault, or all"),
+                {"before", "during", "after", "all"});
+  command->add_option("--trials", run.trials, "runs of each point, for 95 % confidence bands");
+  add("--log", options.log, "x|y|xy|none", "the logarithmic axes (default: those that span much)")
+      ->check(CLI::IsMember({"x", "y", "xy", "none"}).description(""));
+  add("--title", options.title, "TEXT", "the title (default: what the chart shows)");
+  add("--size", options.size, "SIZE", "pixels, or a ratio such as 4:3")->capture_default_str();
+  run.out = "plot.png";
+  add("--out", run.out, "FILE", "a .png, .svg, .pdf, .csv, or .json for Vega-Lite")
+      ->capture_default_str();
+  command->add_flag("--open", run.open, "open the chart");
+  command->add_flag("--skip-invalid", options.skip_invalid,
+                    "skip points that are not valid scenarios (such as R > N)");
+  add_override_options(*command, run.overrides, run.seed);
+  command->add_option("-j,--jobs", run.jobs, "parallel runs");
+  command->footer(
+      "example: faultline plot cassandra:ONE cassandra:QUORUM --x load=1000/s,5000/s --y p99\n"
+      "example: faultline plot quorum:ap --x R=1..3 --series W=1..3 --y stale_reads --out "
+      "stale.pdf\n"
+      "example: faultline plot quorum:cp quorum:ap --regions 3 --cdf latency\n"
+      "example: faultline plot postgres mongodb etcd --crash leader --y availability");
+  return command;
+}
+
+}  // namespace faultline

@@ -1,0 +1,292 @@
+#include "tools/faultline/commands/plot/points.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "models/catalog.hpp"
+#include "sim/core/sandbox.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/sweep/executors/runner.hpp"
+#include "sim/experiment/trials/latencies_of_trials.hpp"
+#include "sim/experiment/trials/pilots.hpp"
+#include "sim/experiment/trials/resamples.hpp"
+#include "sim/experiment/trials/series_of_trials.hpp"
+#include "sim/experiment/trials/trial_jobs.hpp"
+#include "sim/run/result/manifest.hpp"
+#include "sim/run/result/signatures.hpp"
+#include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/reader/reader.hpp"
+
+#include "tools/faultline/commands/report.hpp"
+#include "tools/faultline/commands/trials.hpp"
+#include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/question.hpp"
+#include "tools/faultline/what_if/setup.hpp"
+
+namespace faultline::plot {
+namespace {
+
+struct Varied {
+  std::string name;  ///< empty if nothing is varied
+  std::vector<Json> values = std::vector<Json>(1);
+
+  void add_to(std::vector<std::string>& overrides, const Json& value) const {
+    if (name.empty()) return;
+    if (std::ranges::any_of(overrides,
+                            [&](const auto& each) { return each.starts_with(name + "="); }))
+      refuse(name, "is varied, and given once more (remove one)");
+    overrides.push_back(name + "=" + (value.is_string() ? value.get<std::string>() : value.dump()));
+  }
+};
+
+Varied varied_by(const std::string& option, const std::string& text, std::uint64_t max_values) {
+  const std::size_t equals = text.find('=');
+  Varied varied{text.substr(0, equals), {}};
+  try {
+    if (equals == std::string::npos || equals == 0)
+      throw BadValue("needs a name and values (for example R=1..3 or load=1000/s,5000/s)");
+    const Axis axis(varied.name, axis_values(text.substr(equals + 1)));
+    if (axis.continuous()) throw BadValue("needs a step (as in \"10ms..100ms step 10ms\")");
+    if (axis.count() > max_values)
+      throw BadValue(fmt::format("has more than {} values (use a larger step)", max_values));
+    for (std::uint64_t i = 0; i < axis.count(); ++i) varied.values.push_back(axis.value(i));
+  } catch (const BadValue& error) {
+    refuse(option + " " + text, error.what());
+  }
+  return varied;
+}
+
+void add_new_points(PlotPoints& points, const PlotOptions& options) {
+  const Varied x = options.by_setting() ? varied_by("--x", options.x, 100) : Varied();
+  const bool has_series = !options.series.empty() && options.series != "region";
+  const Varied series = has_series ? varied_by("--series", options.series, 12) : Varied();
+  const auto attempt = [&](const auto& step) {
+    try {
+      step();
+    } catch (const BadInput& error) {
+      if (!options.skip_invalid) throw;
+      console().warn(fmt::format("skipped: {}", error.what()));
+    }
+  };
+  std::vector<std::pair<what_if::Question, PlotPoint>> planned;
+  double timer = 0;
+  for (const std::string& word : options.run.scenarios) {
+    for (const Json& level : series.values) {
+      for (const Json& value : x.values) {
+        std::vector<std::string> overrides = options.run.overrides;
+        series.add_to(overrides, level);
+        x.add_to(overrides, value);
+        const PlotPoint point{
+            word, {}, value, has_series ? series.name + " = " + shown_value(level) : ""};
+        attempt([&] {
+          timer = std::max(
+              timer, planned.emplace_back(what_if::Question(word, overrides), point).first.timer());
+        });
+      }
+    }
+  }
+  points.adds_faults = timer > 0;
+  std::optional<std::uint64_t> seed = options.run.seed;
+  for (auto& each : planned) {
+    attempt([&] {
+      auto& [question, point] = each;
+      question.finish(timer, seed);
+      point.scenario =
+          read_scenario(question.document(), registry(), folder_of_scenario(point.source));
+      seed = point.scenario.seed;  // common random numbers
+      point.assumptions = question.assumptions();
+      points.x_pointer = x.name.empty() || what_if::find_shorthand(x.name) != nullptr
+                             ? x.name
+                             : what_if::pointer_of(question.document().root(), x.name);
+      if (std::ranges::count(points.inputs, point.source) == 0) {
+        std::ranges::copy(inputs_of(point.source, point.scenario),
+                          std::back_inserter(points.inputs));
+        warn_of_files({point.scenario});
+        if (has_resamples(point.scenario.as_run)) console().warn(resamples_unused);
+      }
+      points.all.push_back(std::move(point));
+    });
+  }
+}
+
+Json stored_json(const std::string& text, const std::string& path) {
+  Json json = Json::parse(text, nullptr, false);
+  if (!json.contains("workloads")) refuse(path, "is not a result (run the scenario again)");
+  return json;
+}
+
+void add_stored_run(PlotPoints& points, const std::string& folder) {
+  PlotPoint point{
+      folder, read_stored_scenario(Document::read(folder + "/scenario.json"), registry(), folder)};
+  const bool has_trials = Manifest(folder).offers("trials.json");
+  const std::string path = folder + (has_trials ? "/trials.json" : "/result.json");
+  point.summary = stored_json(head_of_file(path), path);
+  point.over_time =
+      head_of_file(folder + (has_trials ? "/trials_timeseries.csv" : "/timeseries.csv"));
+  points.all.push_back(std::move(point));
+}
+
+/// One of its parameters runs along the axis, and the others tell the lines apart.
+void add_stored_sweep(PlotPoints& points, const std::string& folder, const PlotOptions& options) {
+  const SweepPlan plan = load_plan(folder, registry());
+  std::vector<std::string> names = plan.names();
+  std::size_t along = names.size();
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const std::string& pointer = plan.settings().axes[i].pointer();
+    if (names[i] == "poisson" || names[i] == "constant") names[i] = "load";
+    try {
+      if (names[i] == options.x || pointer == what_if::pointer_of(plan.base().as_run, options.x))
+        along = i;
+    } catch (const BadValue&) {  // refused below, with the names that would do
+    }
+  }
+  if (along == names.size())
+    refuse(folder, fmt::format("holds a sweep (use --x with one of {}, without values)",
+                               fmt::join(names, ", ")));
+  points.x_pointer = plan.settings().axes[along].pointer();
+  const Database tables(SweepFolder(folder).tables_file(), Database::Access::read);
+  Statement done = tables.prepare("SELECT point, summary FROM points WHERE status = 'done'");
+  while (done.step()) {
+    const std::vector<Json> values = plan.values(done.whole(0));
+    PlotPoint point{folder, plan.scenario(done.whole(0)), values[along]};
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      if (i != along)
+        point.series += fmt::format("{}{} = {}", point.series.empty() ? "" : ", ", names[i],
+                                    shown_value(values[i]));
+    }
+    point.summary = stored_json(done.text(1), tables.path());
+    points.all.push_back(std::move(point));
+  }
+}
+
+bool holds_results(const std::string& word) {
+  std::error_code error;
+  return std::ranges::any_of(
+      std::array{"/result.json", "/comparison.json", "/sweep.sqlite"},
+      [&](const char* file) { return std::filesystem::exists(word + file, error); });
+}
+
+void add_stored(PlotPoints& points, const std::string& folder, const PlotOptions& options) {
+  if (!holds_results(folder))
+    refuse(folder, "cannot be drawn beside stored results (run it with --out first)");
+  const bool is_sweep = std::filesystem::exists(SweepFolder(folder).tables_file());
+  if (!options.run.overrides.empty() || options.run.seed || options.run.trials ||
+      (options.by_setting() && !is_sweep) ||
+      (!options.series.empty() && options.series != "region") ||
+      (!options.cdf.empty() && !options.phase.empty())) {
+    refuse(folder, "holds stored results, but the options need new runs (name a scenario instead)");
+  }
+  if (is_sweep) return add_stored_sweep(points, folder, options);
+  if (!Manifest(folder).offers("comparison.json")) return add_stored_run(points, folder);
+  for (const std::string& each : compared_in(folder)) add_stored_run(points, each);
+}
+
+/// Finer than those of a result, so that the steps between regions stay steep.
+void add_distributions(PlotPoint& point, const std::vector<Trial>& trials,
+                       const std::string& phase) {
+  std::vector<double> quantiles{0.001};
+  for (int i = 1; i < 200; ++i) quantiles.push_back(i / 200.0);
+  quantiles.push_back(0.999);
+  for (auto& [name, workload] : point.summary["workloads"].items()) {
+    for (const std::string kind : {"all", "get", "put"}) {
+      const std::string metric = kind == "all" ? "latency" : "kinds." + kind + ".latency";
+      workload["latency_distribution"][kind] =
+          latency_distribution(trials, pointer_to(name, phase, metric), quantiles);
+    }
+  }
+}
+
+}  // namespace
+
+PlotPoints points_of(const PlotOptions& options) {
+  PlotPoints points;
+  const std::vector<std::string>& words = options.run.scenarios;
+  for (const std::string& word : words) {
+    if (std::ranges::count(words, word) > 1)
+      refuse(word, "is named twice (use --series to vary it)");
+  }
+  if (std::ranges::any_of(words, holds_results)) {
+    for (const std::string& folder : words) add_stored(points, folder, options);
+  } else {
+    add_new_points(points, options);
+  }
+  if (points.all.empty())
+    refuse(words.front(), "has no point to draw (choose other values, or finish its sweep)");
+  std::map<std::string, std::set<std::string>> namesakes;
+  for (const PlotPoint& point : points.all) namesakes[point.scenario.name].insert(point.source);
+  for (PlotPoint& point : points.all) {
+    if (namesakes[point.scenario.name].size() == 1) point.source = point.scenario.name;
+    if (point.assumptions.empty()) point.assumptions = what_if::setup_of(point.scenario);
+  }
+  return points;
+}
+
+std::string phase_of(const PlotPoint& point, const std::string& start) {
+  const Scenario& scenario = point.scenario;
+  if (start.empty() || start == "all" || scenario.faults.empty()) return "all";
+  const auto spans =
+      unfold(scenario.faults, Time{scenario.duration + scenario.settle}, scenario.seed);
+  std::string found;
+  for (const Phase& phase :
+       phases(scenario.faults, spans, Time{scenario.warmup}, Time{scenario.duration})) {
+    if (phase.name == start || (found.empty() && phase.name.starts_with(start + " ")))
+      found = phase.name;
+  }
+  return found;
+}
+
+int run_points(std::vector<PlotPoint>& points, const PlotOptions& options) {
+  if (!points.front().summary.is_null()) return exit_ok;
+  std::vector<Scenario> scenarios;
+  std::vector<std::string> names;
+  for (const PlotPoint& point : points) {
+    scenarios.push_back(point.scenario);
+    names.push_back(point.source);
+  }
+  const int settled = find_warmups(scenarios, names, options.run.jobs, true, console());
+  if (settled != exit_ok) return settled;
+  const ScratchFolder scratch;
+  const auto count = static_cast<std::size_t>(options.run.trials.value_or(1));
+  std::vector<TrialJob> jobs(points.size() * count);
+  for (std::size_t i = 0; i < jobs.size(); ++i) {
+    jobs[i].scenario = &scenarios[i / count];
+    jobs[i].seed = seed_of_trial(jobs[i].scenario->seed, i % count + 1);
+    jobs[i].file = fmt::format("{}/{}", scratch.path(), i);
+    if (options.x == "time") jobs[i].series = jobs[i].file + ".csv";
+  }
+  const auto bar = console().stage(fmt::format("plot, {} runs", jobs.size()));
+  bar->count_runs(0, jobs.size());
+  const auto show = [&](std::size_t done) {
+    bar->show(static_cast<double>(done) / static_cast<double>(jobs.size()));
+  };
+  const TrialsEnd end =
+      run_trials(jobs, static_cast<std::size_t>(options.run.jobs), show, console());
+  if (end.left.size() < jobs.size()) {
+    console().warn(
+        fmt::format("no chart: only {} of {} runs finished", end.left.size(), jobs.size()));
+    return std::max<int>(end.status, exit_bad_input);
+  }
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    std::vector<Trial> trials;
+    SeriesOfTrials series;
+    for (const TrialJob& job : std::span(jobs).subspan(i * count, count)) {
+      trials.push_back(read_trial(job.file));
+      if (!job.series.empty()) series.add(job.series);
+    }
+    points[i].summary = summarise_trials(scenarios[i], trials);
+    if (!options.cdf.empty())
+      add_distributions(points[i], trials, phase_of(points[i], options.phase));
+    std::ostringstream text;
+    series.write(text);
+    points[i].over_time = text.str();
+  }
+  return exit_ok;
+}
+
+}  // namespace faultline::plot

@@ -1,0 +1,167 @@
+#include "tools/faultline/what_if/faults.hpp"
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/plain_text.hpp"
+#include "sim/experiment/cap/partitions.hpp"
+#include "sim/scenario/fault/roles.hpp"
+
+#include "tools/faultline/what_if/names.hpp"
+
+namespace faultline::what_if {
+namespace {
+
+using Targets = std::vector<std::string>;
+
+class IncidentReader {
+ public:
+  IncidentReader(const Json& written, const Scenario& scenario)
+      : written_(written), scenario_(scenario) {}
+
+  /// `others`: what else the option takes, for the message.
+  Targets targets(const std::string& list, const char* others = "") const {
+    Targets found;
+    std::istringstream words(list + ",");
+    for (std::string word; std::getline(words, word, ',');) {
+      if (word.find('/') != std::string::npos ||
+          written_["services"].contains(word.substr(0, word.find('.'))) ||
+          std::ranges::count(scenario_.topology.regions, word) > 0) {
+        found.push_back(word);
+      } else if (const auto count = list_position(word)) {
+        add_nodes(*count, found);
+      } else if (word == "zone" || word == "region") {
+        const Topology& topology = scenario_.topology;
+        const Host& host = topology.hosts[index_of(scenario_.services.front().hosts.front())];
+        found.push_back(word == "zone" ? topology.zones[host.zone].name
+                                       : topology.regions[host.region]);
+      } else if (is_one_of(word, {"leader", "leaders", "primary", "master", "follower", "followers",
+                                  "replica", "secondary", "standby", "random", "all"})) {
+        const std::string role = word == "all" ? "" : "/" + word;
+        found.push_back(main_service(written_, "{}" + role) + role);
+      } else {
+        throw BadValue(fmt::format(
+            "unknown target \"{}\" (write {}leader, follower, random, all, zone, region, a number "
+            "of nodes, or a name such as {})",
+            word, others, scenario_.services.front().node_name(0)));
+      }
+    }
+    return found;
+  }
+
+  Incident partition(const std::string& value) const {
+    const std::size_t slash = value.find('/');
+    const std::string kind = value.substr(slash + 1);
+    if (is_one_of(kind, {"minority", "follower-minority", "no-majority", "partial", "one-way",
+                         "client"})) {
+      return partition_of(service(slash == std::string::npos ? main_service(written_, "{}/" + kind)
+                                                             : value.substr(0, slash)),
+                          kind);
+    }
+    const Targets side =
+        targets(value, "minority, follower-minority, no-majority, partial, one-way, client, ");
+    return side.empty() ? Incident()
+                        : described({{"partition", std::vector{side, Targets{"rest"}}}});
+  }
+
+ private:
+  const ServiceSettings& service(const std::string& name) const {
+    Targets names;
+    for (const ServiceSettings& each : scenario_.services) {
+      if (each.name == name) return each;
+      names.push_back(each.name);
+    }
+    throw BadValue(fmt::format("unknown service \"{}\" ({})", name, nearest_three(name, names)));
+  }
+
+  void add_nodes(std::size_t count, Targets& found) const {
+    const ServiceSettings& store = service(main_service(written_, "{}/0"));
+    const std::size_t nodes = (store.is_cluster() ? store.cluster_hosts : store.hosts).size();
+    if (count > nodes) {
+      throw BadValue(fmt::format("{} has only {} (name fewer, or raise --nodes)", store.name,
+                                 with_count(nodes, "node")));
+    }
+    for (std::size_t i = 0; i < count; ++i)
+      found.push_back(store.is_cluster() ? fmt::format("{}/{}", store.name, i)
+                                         : store.node_name(i));
+  }
+
+  static Incident described(const Json& fault) {
+    Targets sides;
+    for (const Json& side : fault["partition"])
+      sides.push_back(fmt::format("{}", fmt::join(side.get<Targets>(), ", ")));
+    return {fault, fmt::format("{}partition {}", fault.contains("one_way") ? "one-way " : "",
+                               fmt::join(sides, " | "))};
+  }
+
+  /// One of cap's partitions, around the node that leads first.
+  Incident partition_of(const ServiceSettings& store, const std::string& kind) const {
+    std::optional<std::size_t> leader;
+    if (has_leader(*store.model) && store.copies == 1) {
+      const Json& settings = scenario_.as_run["services"][store.name];
+      const Json first = settings.value("first_leader", Json());
+      leader = first.is_number() ? first.get<std::size_t>() : 0;
+      if (settings.value("view_service", Json()) == 0) leader = 1;  // node 0 is no replica
+    }
+    const cap::TestedStore tested = cap::store_in(written_, scenario_, store);
+    if (tested.sites.size() < 2)
+      throw BadValue(store.name + " runs on one host (raise --nodes, or name what to cut off)");
+    std::map<std::string, Json> kinds;
+    for (const cap::NetworkPartition& each : cap::partitions_of(tested, leader)) {
+      const std::size_t named = each.fault["partition"][0].size();
+      if (named == 0) continue;  // no client is there
+      if (each.name.starts_with("follower")) kinds.emplace("follower-minority", each.fault);
+      if (each.name == "no majority") {
+        kinds.emplace("no-majority", each.fault);
+      } else if (!each.full) {
+        kinds.emplace(each.name.substr(0, each.name.find_first_of(", ")), each.fault);
+      } else if (named == 1) {
+        kinds.emplace("minority", each.fault);
+      }
+    }
+    if (kinds.contains(kind)) return described(kinds[kind]);
+    Targets possible;
+    for (const auto& each : kinds) possible.push_back(each.first);
+    throw BadValue(
+        fmt::format("the nodes and clients of {} allow no such partition (choose from {})",
+                    store.name, fmt::join(possible, ", ")));
+  }
+
+  const Json& written_;
+  const Scenario& scenario_;
+};
+
+}  // namespace
+
+Incident incident_of(const std::string& option, const std::string& value, const Json& written,
+                     const Scenario& scenario) {
+  const IncidentReader reader(written, scenario);
+  if (option == "partition") return reader.partition(value);
+  if (option == "change") {
+    const std::size_t equals = value.find('=');
+    if (equals == std::string::npos) throw BadValue("has no value (for example shards=6@20s)");
+    const std::string pointer = pointer_of(written, value.substr(0, equals));
+    return {{{"set", {{pointer, json_or_text(value.substr(equals + 1))}}}}, "change to " + value};
+  }
+  if (option == "loss") {
+    const double loss = parse_quantity(value, Unit::fraction);
+    const Json link = {{"between", std::vector(2, scenario.topology.regions)}, {"loss", loss}};
+    return {{{"label", "packet loss"}, {"link", link}},
+            fmt::format("{:g} % packet loss", 100 * loss)};
+  }
+  const std::size_t colon = option == "slow" ? value.find(':') : std::string::npos;
+  const Targets targets = reader.targets(value.substr(0, colon));
+  if (targets.empty()) return {};
+  const std::string names = fmt::format("{}", fmt::join(targets, ", "));
+  if (option == "crash") return {{{"crash", targets}}, "crash of " + names};
+  const std::string delay = colon == std::string::npos ? "100ms" : value.substr(colon + 1);
+  const Json link = {{"between", Json::array({targets, "rest"})}, {"extra_latency", delay}};
+  return {{{"label", "slow " + names}, {"link", link}},
+          fmt::format("{} more latency to and from {}", delay, names)};
+}
+
+}  // namespace faultline::what_if

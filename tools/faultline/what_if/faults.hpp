@@ -1,0 +1,20 @@
+// What --crash, --partition, --slow, --loss and --change add to a scenario.
+#pragma once
+
+#include <string>
+
+#include "sim/scenario/scenario.hpp"
+
+namespace faultline::what_if {
+
+struct Incident {
+  Json entry;  ///< of "faults" or "changes", without a schedule; null for a fault on 0 nodes
+  std::string text;
+};
+
+/// `option` has no dashes, and `value` no schedule. `scenario` was read from `written`. Throws
+/// BadValue.
+Incident incident_of(const std::string& option, const std::string& value, const Json& written,
+                     const Scenario& scenario);
+
+}  // namespace faultline::what_if

@@ -1,0 +1,153 @@
+#include "tools/faultline/what_if/names.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
+#include "sim/core/same_word.hpp"
+#include "sim/core/standard_names.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/presets/presets.hpp"
+#include "sim/scenario/schema/tables.hpp"
+
+namespace faultline::what_if {
+namespace {
+
+/// Paths below an object, by their short names.
+using Keys = std::map<std::string, std::string>;
+
+const Model* model_in(const Json& scenario, const Json& service) {
+  Json name = member_at(service, {"model"});
+  const Json& named = member_at(service, {"preset"});
+  if (const Preset* preset = named.is_string() ? find_preset(named.get<std::string>()) : nullptr) {
+    const bool is_global = member_at(scenario, {"topology", "regions"}).size() > 1;
+    name = is_global && preset->across_regions ? preset->across_regions->model : preset->model;
+  }
+  for (const Model* model : catalog()) {
+    if (name == std::string(model->name())) return model;
+  }
+  return nullptr;
+}
+
+Keys keys_of(const ParameterList& parameters, std::initializer_list<const char*> more) {
+  Keys keys;
+  for (const char* key : more) keys[key] = key;
+  for (const ParameterInfo& info : parameters.info()) {
+    for (const std::string& key : {info.name, std::string(standard_key(info.name)), info.alias})
+      keys[key] = key;
+  }
+  keys.erase("");
+  return keys;
+}
+
+Keys service_keys(const Model& model) {
+  Keys keys = keys_of(model.parameters(), {"nodes", "cores", "instance_type", "on", "copies"});
+  if (keys.contains("read_quorum")) keys.insert({{"R", "read_quorum"}, {"W", "write_quorum"}});
+  for (const char* key : {"replicas", "replication_factor", "nodes"}) {
+    if (model.keeps_data() && keys.contains(key)) keys.emplace("N", key);
+  }
+  if (!can_be_sharded(model)) return keys;
+  for (const char* key : {"shards", "hosts", "routers"}) keys[key] = key;
+  for (const ParameterInfo& info : shard_router(catalog())->parameters().info()) {
+    const std::string key = router_key(model, standard_key(info.name));
+    keys[key] = key;
+  }
+  return keys;
+}
+
+Keys workload_keys() {
+  Keys keys = keys_of(tables::workload(), {"from", "mix", "arrivals", "retry", "connection"});
+  keys["attempts"] = "retry/attempts";
+  return keys;
+}
+
+Keys scenario_keys() {
+  return {{"duration", "duration"},
+          {"warmup", "warmup"},
+          {"settle", "settle"},
+          {"interval", "interval"},
+          {"zone_latency", "topology/between_zones/latency"}};
+}
+
+/// The share of neighbouring pairs of letters that both have, and more for a mere typing error.
+double likeness(const std::string& word, const std::string& candidate) {
+  const std::string one = " " + in_lower_case(word) + " ";
+  const std::string other = " " + in_lower_case(candidate) + " ";
+  double shared = 0;
+  for (std::size_t i = 0; i + 1 < one.size(); ++i)
+    shared += other.find(one.substr(i, 2)) != std::string::npos ? 1 : 0;
+  return shared / static_cast<double>(one.size() + other.size()) +
+         (nearest(word, std::span(&candidate, 1)) ? 1 : 0);
+}
+
+}  // namespace
+
+std::string nearest_three(const std::string& word, std::vector<std::string> candidates) {
+  std::set<std::pair<double, std::string>> ranked;
+  for (const std::string& each : candidates) ranked.emplace(-likeness(word, each), each);
+  candidates.clear();
+  for (const auto& each : ranked) {
+    if (candidates.size() < 3) candidates.push_back(each.second);
+  }
+  return fmt::format("nearest: {}", fmt::join(candidates, ", "));
+}
+
+std::string pointer_of(const Json& scenario, const std::string& name) {
+  if (name.starts_with('/')) return name;
+  std::vector<std::string> known;
+  std::vector<std::string> matches;
+  std::string pointer;
+  const auto search = [&](const std::string& prefix, const std::string& object, const Keys& keys) {
+    for (const auto& [key, path] : keys) {
+      known.push_back(name.find('.') == std::string::npos ? key : prefix + key);
+      if (!same_word(name, key) && !same_word(name, prefix + key)) continue;
+      matches.push_back(prefix + key);
+      pointer = fmt::format("{}/{}", object, path);
+      return;
+    }
+  };
+  for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
+    if (const Model* model = model_in(scenario, service))
+      search(owner + ".", pointer_to("/services", owner), service_keys(*model));
+  }
+  for (const auto& workload : member_at(scenario, {"workloads"}).items())
+    search(workload.key() + ".", pointer_to("/workloads", workload.key()), workload_keys());
+  if (matches.empty()) search("", "", scenario_keys());
+  if (matches.size() == 1) return pointer;
+  throw BadValue(fmt::format("{} setting \"{}\" ({})", matches.empty() ? "unknown" : "ambiguous",
+                             name, nearest_three(name, matches.empty() ? known : matches)));
+}
+
+std::string main_service(const Json& scenario, const std::string& example) {
+  std::vector<std::string> all;
+  std::vector<std::string> stores;
+  for (const auto& [name, service] : member_at(scenario, {"services"}).items()) {
+    const Model* model = model_in(scenario, service);
+    all.push_back(name);
+    if (model != nullptr && model->keeps_data()) stores.push_back(name);
+  }
+  if (!stores.empty()) all = stores;
+  if (all.size() == 1) return all.front();
+  if (all.empty()) throw BadValue("the scenario has no services (add one)");
+  throw BadValue(fmt::format("could mean any of {} (name one, as in {})", fmt::join(all, ", "),
+                             std::string(example).replace(example.find("{}"), 2, all.front())));
+}
+
+std::vector<std::string> setting_names() {
+  Keys keys = workload_keys();
+  keys.merge(scenario_keys());
+  for (const Model* model : catalog()) keys.merge(service_keys(*model));
+  std::vector<std::string> names;
+  for (const auto& [name, path] : keys) {
+    if (standard_key(name) == name) names.push_back(name);
+  }
+  return names;
+}
+
+}  // namespace faultline::what_if

@@ -1,0 +1,361 @@
+#include "tools/faultline/what_if/question.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
+#include "sim/core/same_word.hpp"
+#include "sim/core/sandbox.hpp"
+#include "sim/experiment/cap/partitions.hpp"
+#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/scenario/json/overlay.hpp"
+#include "sim/scenario/json/standardized.hpp"
+#include "sim/scenario/presets/presets.hpp"
+#include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/scaling/multiply_load.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+#include "tools/faultline/commands/init.hpp"
+#include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/what_if/faults.hpp"
+#include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/setup.hpp"
+
+namespace faultline::what_if {
+namespace {
+
+std::string span_text(double length) { return fmt::format("{:.10g}s", length); }
+
+/// Removes a time such as "@20s" from the end of `text`, and returns its seconds.
+std::optional<double> take_time(std::string& text, char mark) {
+  const std::size_t at = text.rfind(mark);
+  if (at == std::string::npos) return std::nullopt;
+  const double time = seconds(parse_duration(text.substr(at + 1)));
+  text.resize(at);
+  return time;
+}
+
+}  // namespace
+
+const Shorthand* find_shorthand(const std::string& name) {
+  for (const Shorthand& each : shorthands) {
+    if (name == each.name) return &each;
+  }
+  return nullptr;
+}
+
+bool names_file(const std::string& word) {
+  if (word.find_first_of("./") != std::string::npos || word == "-") return true;
+  std::error_code error;
+  // The results of `run etcd --out etcd` must not hide the preset.
+  if (std::filesystem::is_directory(word, error)) return !word_meant(word, starter_names());
+  return std::filesystem::exists(word, error);
+}
+
+std::string stem_of(const std::string& word) {
+  std::string stem = std::filesystem::path(word).stem();
+  if (!names_file(word)) std::ranges::replace(stem, ':', '-');
+  return stem;
+}
+
+std::vector<std::string> regions_named(const std::string& text) {
+  constexpr std::array usual{"us-east-1", "us-west-2", "eu-west-1", "ap-northeast-1", "sa-east-1"};
+  if (finite_number(text) || text.empty()) {
+    const std::size_t count = list_position(text).value_or(0);
+    if (count < 1 || count > usual.size()) refuse("--regions " + text, "must be from 1 to 5");
+    return {usual.begin(), usual.begin() + count};
+  }
+  std::vector<std::string> regions;
+  std::istringstream names(text);
+  for (std::string name; std::getline(names, name, ','); regions.push_back(name)) {
+    if (std::ranges::count(regions, name) > 0)
+      refuse("--regions " + text, "names a region twice (use --nodes for more nodes)");
+  }
+  return regions;
+}
+
+Question::Question(std::string word, const std::vector<std::string>& overrides,
+                   std::optional<Document> content)
+    : word_(std::move(word)) {
+  for (const std::string& each : overrides) {
+    const std::size_t equals = each.find('=');
+    if (equals == std::string::npos)
+      refuse("--set " + each, "has no value (for example --set /duration=10s)");
+    Given one{each.substr(0, equals), each.substr(equals + 1), Layer::setting, "--set " + each};
+    if (const Shorthand* shorthand = find_shorthand(one.name)) {
+      one.layer = shorthand->layer;
+      one.option = fmt::format("--{} {}", one.name, one.value);
+      if (one.layer != Layer::incident && given(one.name) != nullptr)
+        refuse(one.option, fmt::format("contradicts {} (remove one)", given(one.name)->option));
+    }
+    given_.push_back(one);
+  }
+  for (Given& each : given_) {
+    if (has(Layer::incident) && each.name.starts_with("/faults/"))
+      each.layer = Layer::incident_setting;
+  }
+  if (content) {
+    document_ = std::move(*content);
+  } else {
+    open();
+  }
+  if (has(Layer::incident) && document_.root().contains("expect")) {
+    document_.erase("", "expect");
+    assumptions_.emplace_back("\"expect\" left out");
+  }
+  apply(Layer::workload, [&](const Given& each) { set_workloads(each); });
+  apply(Layer::cluster, [&](const Given& each) { set_cluster(each); });
+  apply(Layer::setting, [&](const Given& each) { set_value(each); });
+  if (std::ranges::all_of(given_, [](const Given& each) { return each.name.starts_with('/'); }))
+    return;
+  document_ = standardized(document_, registry(), folder_of_scenario(word_));
+  const Scenario calm = read();
+  for (const ServiceSettings& service : calm.services) {
+    if (has(Layer::incident) && service.part_of.empty())
+      timer_ =
+          std::max(timer_, cap::longest_timer_of(cap::store_in(document_.root(), calm, service)));
+  }
+}
+
+const Question::Given* Question::given(const std::string& name) const {
+  const auto found = std::ranges::find(given_, name, &Given::name);
+  return found == given_.end() ? nullptr : &*found;
+}
+
+bool Question::has(Layer layer) const {
+  return std::ranges::count(given_, layer, &Given::layer) > 0;
+}
+
+void Question::open() {
+  if (names_file(word_)) {
+    document_ = read_scenario_file(word_);
+    if (std::ranges::any_of(given_, [](const Given& each) { return !each.name.starts_with('/'); }))
+      document_ = standardized(document_, registry(), folder_of_scenario(word_));
+    return;
+  }
+  is_store_ =
+      word_meant(word_.substr(0, word_.find(':')), cap::store_names(registry())).has_value();
+  if (is_store_) return open_store();
+  const auto name = word_meant(word_, starter_names());
+  if (!name) {
+    refuse(word_, fmt::format("no such file, preset, model or design ({})",
+                              nearest_three(word_, starter_names())));
+  }
+  Json starter = starter_named(*name);
+  for (const char* key : {"faults", "changes", "expect", "description"}) starter.erase(key);
+  starter["name"] = *name;
+  // A host for each node, in three zones, leaves room for --nodes and for the loss of a zone.
+  const Json topology = member_at(starter, {"topology"}).flatten();
+  const auto is_placed = [](const Json& service) { return service.contains("on"); };
+  if (topology.size() == 1 && topology.contains("/regions/us-east-1") &&
+      std::ranges::none_of(starter["services"], is_placed))
+    starter.erase("topology");
+  document_ = Document::parse(starter.dump(), *name);
+}
+
+/// cap's cluster, with clients on every side of a partition and an everyday load.
+void Question::open_store() {
+  cap::ClusterShape shape;
+  if (const Given* regions = given("regions")) {
+    shape.regions = regions_named(regions->value);
+    options_["/topology"] = regions->option;
+  }
+  Json design = cap::design_for(word_, shape, registry()).root();
+  design.update({{"duration", "30s"}, {"warmup", "2s"}});
+  // cap's rare slow messages, which are there to provoke anomalies, would decide every p99.
+  design["topology"]["between_zones"] = {{"latency", "lognormal(1ms, 0.1)"}};
+  Json& clients = design["workloads"]["clients"];
+  if (shape.regions.size() < 2) {
+    const std::string region = shape.regions.empty() ? "us-east-1" : shape.regions.front();
+    clients["from"] = Json::array({region + "/a", region + "/b", region + "/c"});
+  } else {
+    design["topology"]["jitter"] = 0.02;
+  }
+  clients["arrivals"] = {{"poisson", "1000/s"}};
+  // Few hot keys make stale reads show, but would unbalance shards and abort transactions.
+  const bool needs_many = given("shards") != nullptr || clients.contains("mix");
+  clients["keys"] = {{"count", needs_many ? 100'000 : 1'000},
+                     {"hotspot", {{"keys", 0.1}, {"operations", 0.9}}}};
+  // With half of them writes, the median would jump between the latencies of reads and of writes.
+  clients.emplace("mix", Json{{"get", 3}, {"put", 1}});
+  document_ = Document::parse(design.dump(), word_);
+}
+
+void Question::apply(Layer layer, const std::function<void(const Given&)>& step) {
+  for (const Given& each : given_) {
+    applying_ = each.option;
+    try {
+      if (each.layer == layer) step(each);
+    } catch (const BadValue& error) {
+      refuse(each.option, fmt::format("in {}: {}", word_, error.what()));
+    }
+  }
+}
+
+void Question::set(const std::string& pointer, const Json& value) {
+  document_.set(pointer, value.dump());
+  options_[pointer] = applying_;
+}
+
+void Question::set_load(const std::string& text) {
+  const double load = parse_quantity(finite_number(text) ? text + "/s" : text, Unit::rate);
+  if (load <= 0) throw BadValue("must be above 0/s");
+  const Scenario scenario = read();
+  for (const WorkloadSettings& workload : scenario.workloads) {
+    if (is_passive(workload)) continue;
+    if (std::holds_alternative<ClosedLoop>(workload.arrivals) ||
+        std::holds_alternative<TraceArrivals>(workload.arrivals) || total_load(scenario) == 0) {
+      throw BadValue(
+          fmt::format("{0} has no rate to scale (set {0}.sessions of a closed loop, or "
+                      "{0}.arrivals)",
+                      workload.name));
+    }
+    const Json rates = multiplied_load(scenario, workload, load / total_load(scenario));
+    for (const auto& [pointer, rate] : rates.items())
+      set(pointer, fmt::format("{:.10g}/s", parse_quantity(rate.get<std::string>(), Unit::rate)));
+  }
+}
+
+void Question::set_workloads(const Given& option) {
+  if (option.name == "load") return set_load(option.value);
+  const Scenario scenario = read();
+  for (const WorkloadSettings& workload : scenario.workloads) {
+    const std::string at = pointer_to("/workloads", workload.name);
+    const Json& settings = scenario.as_run["workloads"][workload.name];
+    if (option.name == "keys") {
+      set(at + "/keys/count", json_or_text(option.value));
+    } else if (option.name == "skew") {
+      const double exponent = parse_quantity(option.value, Unit::none);
+      Json keys = exponent == 0 ? Json{{"uniform", true}} : Json{{"zipfian", exponent}};
+      for (const char* key : {"count", "first"}) keys[key] = member_at(settings, {"keys", key});
+      set(at + "/keys", keys);
+    } else if (!is_passive(workload)) {
+      const double share = parse_quantity(option.value, Unit::fraction);
+      if (share < 0 || share > 1) throw BadValue("must be from 0% to 100%");
+      bool is_plain = workload.type == nullptr;
+      for (const auto& [kind, weight] : member_at(settings, {"mix"}).items())
+        is_plain &= weight == 0 || kind == "get" || kind == "put";
+      if (!is_plain) {
+        throw BadValue(fmt::format("{0} sends other requests than get and put (use --set {0}.mix)",
+                                   workload.name));
+      }
+      set(at + "/mix", {{"get", 1 - share}, {"put", share}});
+    }
+  }
+}
+
+void Question::set_cluster(const Given& option) {
+  const Json root = document_.root();
+  if (option.name == "duration")
+    return set_value({"/duration", option.value, option.layer, option.option});
+  if (option.name == "regions") {
+    if (is_store_) return;
+    const Json& own = member_at(root, {"topology", "regions"});
+    Json regions;
+    for (const std::string& name : regions_named(option.value))
+      regions[name] = own.contains(name) ? own[name]
+                      : own.empty()      ? Json{{"zones", 3}}
+                                         : own.front();
+    return set("/topology/regions", regions);
+  }
+  const std::string service = main_service(root, "--set {}." + option.name + "=" + option.value);
+  const Preset* preset = find_preset(shown_value(member_at(root, {"services", service, "preset"})));
+  const bool counts_hosts =
+      option.name == "nodes" && preset != nullptr && preset->sharding.shards > 0;
+  set(pointer_of(root, service + "." + (counts_hosts ? "hosts" : option.name)),
+      json_or_text(option.value));
+}
+
+void Question::set_value(const Given& setting) {
+  const std::string pointer = pointer_of(document_.root(), setting.name);
+  if (pointer != setting.name && options_.contains(pointer))
+    throw BadValue(fmt::format("contradicts {} (remove one)", options_[pointer]));
+  document_.set(pointer, setting.value);
+  if (is_store_ && pointer == "/duration" && !options_.contains("/warmup") &&
+      seconds(parse_duration(shown_value(document_.root()["duration"]))) < 5)
+    document_.set("/warmup", "0s");
+  options_[pointer] = setting.option;
+  const std::string nodes = "/services/db/nodes";
+  if (!is_store_ || pointer != "/services/db/replicas" || options_.contains(nodes)) return;
+  if (list_position(setting.value) > document_.root().value(Json::json_pointer(nodes), 3U))
+    document_.set(nodes, setting.value);
+}
+
+void Question::add_incident(const Given& option, const Scenario& calm) {
+  const bool is_change = option.name == "change";
+  const bool is_fixed = options_.contains("/duration");
+  const double duration = seconds(calm.duration);
+  const double warmup = seconds(calm.warmup);
+  std::string value = option.value;
+  const auto given_length = is_change ? std::nullopt : take_time(value, '+');
+  const double at = take_time(value, '@')
+                        .value_or(warmup + (is_fixed ? std::min(8.0, (duration - warmup) / 4) : 8));
+  if (is_fixed && at >= duration) throw BadValue("starts after the run ends (raise --duration)");
+  const double usual = 2 * timer_ + 10;
+  const double length =
+      given_length.value_or(is_fixed ? std::min(usual, (duration - at) / 2) : usual);
+  // After a silence, TCP may wait as long again before it retransmits.
+  end_ = std::max(
+      end_,
+      at + length + std::max(timer_ + 20, option.name == "crash" || is_change ? 0 : length + 10));
+  const Incident incident = incident_of(option.name, value, document_.root(), calm);
+  if (incident.entry.is_null()) return;
+  Json entry = {{"at", span_text(at)}};
+  if (!is_change) entry["for"] = span_text(length);
+  entry.update(incident.entry);
+  const std::string list = is_change ? "changes" : "faults";
+  if (!document_.root().contains(list)) document_.set("/" + list, "[]");
+  set(pointer_to("/" + list, document_.root()[list].size()), entry);
+  assumptions_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
+                                     is_change ? "" : fmt::format(" for {:g} s", length)));
+}
+
+void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
+  timer_ = timer;
+  if (seed) document_.set("/seed", std::to_string(*seed));
+  if (names_file(word_) && !has(Layer::workload) && !has(Layer::cluster) && !has(Layer::incident))
+    return;
+  const Scenario calm = read();
+  const std::vector<std::string> setup = setup_of(calm);
+  assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
+  if (!calm.faults.empty()) assumptions_.emplace_back("the file's own faults");
+  double duration = seconds(calm.duration);
+  if (has(Layer::incident)) {
+    apply(Layer::incident, [&](const Given& each) { add_incident(each, calm); });
+    apply(Layer::incident_setting, [&](const Given& each) { set_value(each); });
+    if (!options_.contains("/duration") && end_ > duration)
+      document_.set("/duration", span_text(end_));
+    duration = seconds(read().duration);
+    // The default interval of such a run is longer than an election.
+    if (is_store_ && duration > 60 && duration < 300 && !options_.contains("/interval"))
+      document_.set("/interval", "500ms");
+  }
+  assumptions_.push_back(fmt::format("a run of {:g} s", duration));
+}
+
+/// A problem with what an option has set is reported as a problem with that option.
+Scenario Question::read() const {
+  try {
+    return read_stored_scenario(document_, registry(), folder_of_scenario(word_));
+  } catch (const BadInput& error) {
+    std::vector<Problem> problems;
+    for (const Problem& problem : error.problems()) {
+      Problem located = problem;
+      if (!names_file(word_)) located.line = 0;
+      for (const auto& [pointer, option] : options_) {
+        if ((problem.pointer + "/").starts_with(pointer + "/"))
+          located = {option, 0, 0, "", fmt::format("in {}: {}", word_, problem.message)};
+      }
+      if (std::ranges::count(problems, located) == 0) problems.push_back(located);
+    }
+    throw BadInput(std::move(problems));
+  }
+}
+
+}  // namespace faultline::what_if

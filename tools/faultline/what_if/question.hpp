@@ -1,0 +1,108 @@
+// A scenario as the command line names it: a file, preset, model or design, with the options laid
+// over it. The result is an ordinary scenario document.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/json/document.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace faultline::what_if {
+
+/// In the order in which they are applied.
+enum class Layer { workload, cluster, setting, incident, incident_setting };
+
+/// `--load 2000/s` is the override "load=2000/s", so whatever varies settings can vary it too.
+struct Shorthand {
+  const char* name;
+  Layer layer;
+  const char* value;
+  const char* help;
+};
+inline constexpr auto shorthands = std::to_array<Shorthand>({
+    {"load", Layer::workload, "RATE", "requests of all clients together, such as 2000/s"},
+    {"writes", Layer::workload, "SHARE", "the share of writes, such as 10%"},
+    {"keys", Layer::workload, "N", "the number of keys"},
+    {"skew", Layer::workload, "EXPONENT",
+     "the Zipf exponent of keys: 0 is uniform, 0.99 has hot keys"},
+    {"nodes", Layer::cluster, "N", "the nodes of the store, or of each of its shards"},
+    {"shards", Layer::cluster, "N", "the shards of the store"},
+    {"regions", Layer::cluster, "N", "1 to 5 regions, or their names with commas"},
+    {"duration", Layer::cluster, "TIME", "how long clients send requests"},
+    {"crash", Layer::incident, "TARGET",
+     "crash the leader, a follower, a zone, a region, a number of nodes, or a name such as db/1; "
+     "every fault takes a start and a length, as in leader@20s+1m"},
+    {"partition", Layer::incident, "KIND",
+     "minority (the first leader's zone or region, with its clients), follower-minority, "
+     "no-majority, partial, one-way, client, or a TARGET to cut off"},
+    {"slow", Layer::incident, "TARGET", "delay its messages by 100ms, or as in follower:20ms"},
+    {"loss", Layer::incident, "SHARE", "lose this share of all packets, such as 2%"},
+    {"change", Layer::incident, "NAME=VALUE",
+     "change a setting during the run, as in shards=6@20s"},
+});
+
+/// Null if there is none of that name.
+const Shorthand* find_shorthand(const std::string& name);
+
+/// Whether the word is a path, and not the name of a preset, a model or a design.
+bool names_file(const std::string& word);
+/// What to call the files that are made of it: "quorum-cp".
+std::string stem_of(const std::string& word);
+/// The regions that --regions means. Throws BadInput.
+std::vector<std::string> regions_named(const std::string& text);
+
+/// Made in two steps, so that scenarios that are compared can share a schedule. Both throw
+/// BadInput.
+class Question {
+ public:
+  /// Applies the overrides, each "NAME=VALUE", except for faults. `content` is that of the file
+  /// `word`, if it has been read.
+  Question(std::string word, const std::vector<std::string>& overrides,
+           std::optional<Document> content = {});
+  /// The longest timer that its faults must outlast, in seconds.
+  double timer() const { return timer_; }
+  /// Adds the faults, and the time to recover from them.
+  void finish(double timer, const std::optional<std::uint64_t>& seed);
+
+  const Document& document() const { return document_; }
+  /// Phrases; none for a file with nothing but --set.
+  const std::vector<std::string>& assumptions() const { return assumptions_; }
+
+ private:
+  struct Given {
+    std::string name;
+    std::string value;
+    Layer layer;
+    std::string option;  ///< as the user wrote it
+  };
+
+  const Given* given(const std::string& name) const;
+  bool has(Layer layer) const;
+  void open();
+  void open_store();
+  void apply(Layer layer, const std::function<void(const Given&)>& step);
+  void set(const std::string& pointer, const Json& value);
+  void set_load(const std::string& text);
+  void set_workloads(const Given& option);
+  void set_cluster(const Given& option);
+  void set_value(const Given& setting);
+  void add_incident(const Given& option, const Scenario& calm);
+  Scenario read() const;
+
+  std::string word_;
+  std::vector<Given> given_;
+  Document document_;
+  bool is_store_ = false;  ///< its topology and its clients are generated
+  double timer_ = 0;
+  double end_ = 0;  ///< of the recovery from the last fault, in seconds
+  std::string applying_;
+  std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
+  std::vector<std::string> assumptions_;
+};
+
+}  // namespace faultline::what_if

@@ -1,0 +1,69 @@
+#include "tools/faultline/what_if/setup.hpp"
+
+#include <numeric>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/plain_text.hpp"
+#include "sim/experiment/capacity/load.hpp"
+#include "sim/experiment/findings/wording.hpp"
+#include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/workload/arrivals.hpp"
+#include "sim/scenario/workload/workload.hpp"
+
+namespace faultline::what_if {
+
+double total_load(const Scenario& scenario) {
+  double load = 0;
+  for (const WorkloadSettings& each : scenario.workloads) {
+    if (is_passive(each) || each.stop <= each.start) continue;
+    load += ArrivalProcess(each.arrivals, each.start, each.stop).expected() /
+            seconds(each.stop - each.start);
+  }
+  return load / capacity::simulated_fraction(scenario);
+}
+
+std::vector<std::string> setup_of(const Scenario& scenario) {
+  std::vector<std::string> phrases;
+  const Json& services = scenario.as_run["services"];
+  for (const ServiceSettings& service : scenario.services) {
+    if (!service.part_of.empty() || (services.size() > 2 && !service.model->keeps_data())) continue;
+    const Json& settings = services[service.name];
+    const auto shards = settings.value("shards", service.copies);
+    phrases.push_back(
+        fmt::format("{}{}{}", services.size() > 1 ? service.name + " with " : "",
+                    shards > 1 ? fmt::format("{} shards of ", shards) : "",
+                    with_count(settings.value("nodes", service.nodes_each()), "node")));
+    if (service.is_cluster())
+      phrases.back() += " on " + with_count(hosts_in_use(service, shards), "host");
+    for (const auto& [name, key] :
+         {std::pair{"N", "replicas"}, {"R", "read_quorum"}, {"W", "write_quorum"}}) {
+      if (settings.contains(key) && settings[key].is_primitive())
+        phrases.push_back(fmt::format("{}={}", name, shown_value(settings[key])));
+    }
+  }
+  const Topology& topology = scenario.topology;
+  phrases.push_back(topology.regions.size() > 1 ? wording::listed(topology.regions)
+                                                : with_count(topology.zones.size(), "zone"));
+  if (const double load = total_load(scenario); load > 0)
+    phrases.push_back(load < 10 ? fmt::format("{:.2g} requests/s", load)
+                                : wording::counted(std::round(load), "request") + "/s");
+  const WorkloadSettings& clients = scenario.workloads.front();
+  if (scenario.workloads.size() > 1 || clients.type != nullptr) return phrases;
+  const double reads = clients.mix[static_cast<std::size_t>(OperationKind::get)];
+  const double writes = clients.mix[static_cast<std::size_t>(OperationKind::put)];
+  const double all = std::accumulate(clients.mix.begin(), clients.mix.end(), 0.0);
+  if (all > 0 && reads + writes == all)
+    phrases.push_back(fmt::format("{:.3g} % writes", 100 * writes / all));
+  const KeySettings& keys = clients.keys;
+  phrases.push_back(wording::counted(static_cast<double>(keys.count), "key"));
+  if (keys.kind == KeySettings::Kind::zipfian)
+    phrases.back() += fmt::format(" (Zipf {:g})", keys.exponent);
+  if (keys.kind == KeySettings::Kind::hotspot)
+    phrases.back() += fmt::format(" ({:g} % of them hot)", 100 * keys.hot_keys);
+  phrases.push_back(fmt::format("timeout {:g} s", seconds(clients.timeout)));
+  return phrases;
+}
+
+}  // namespace faultline::what_if

@@ -1,0 +1,17 @@
+// What a scenario assumes, in words.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/scenario.hpp"
+
+namespace faultline::what_if {
+
+/// The mean requests a second of all workloads while they run, at full size. Closed loops add none.
+double total_load(const Scenario& scenario);
+
+/// Phrases on its stores, its places and its load.
+std::vector<std::string> setup_of(const Scenario& scenario);
+
+}  // namespace faultline::what_if

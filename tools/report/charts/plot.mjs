@@ -1,0 +1,188 @@
+// The chart of `faultline plot`: the marks and axes of the reports, in the frame of a slide.
+import {BadInput} from '../json.mjs';
+import {scaled} from '../metrics.mjs';
+import {numberOf, written} from '../sweep.mjs';
+import {config, schema, wrapped} from '../theme.mjs';
+import {bands, overTime, steps} from './common.mjs';
+import {byShape, lineOfEach, scaleOf, ticksOf} from './intervals.mjs';
+import {distributionChart} from './latency.mjs';
+import {captionOf, distinct, lineNames, quantityOf, settingTitle, statementOf} from './plot_words.mjs';
+import {parameterAxis} from './sweep_lines.mjs';
+
+/**
+ * In base units; what was not measured is null. `x` is a setting's value, a time or a quantile.
+ * @typedef {{x: any, value: number, low: number, high: number, understated?: boolean,
+ *   series?: string, interval?: number}} Row
+ */
+/**
+ * One metric of one simulated scenario.
+ * @typedef {{scenario: string, series: string, of: string, region: string, metric: string,
+ *   phase: string, unit: string, per_second: boolean, trials: number, cut_short: boolean,
+ *   scaled: boolean, duration: number, interval: number, faults: any[] | null, rows: Row[]}} Part
+ */
+/**
+ * `parameter` is as in sweep.json.
+ * @typedef {{kind: 'setting' | 'scenario' | 'time' | 'cdf', title: string, log: string,
+ *   size: number[], assumptions: string[], parameter: any, parts: Part[]}} Chart
+ */
+
+/** @param {Chart} chart @param {any[]} values @param {boolean} mayBeLog without --log */
+function valueAxis(chart, values, mayBeLog, title = quantityOf(chart).title) {
+  const measured = values
+    .filter(({value}) => value !== null)
+    .map(({value, high}) => ({value, high}));
+  const least = Math.min(...measured.map(({value}) => value));
+  const [{metric}] = chart.parts;
+  const logarithmic = mayBeLog && chart.log === '' && /latency/.test(metric) && least > 0;
+  /** @type {any} */
+  const kind = {logarithmic, full: mayBeLog && metric.endsWith('availability') ? 100 : undefined};
+  let scale = scaleOf(measured, kind);
+  if (chart.log.includes(chart.kind === 'cdf' ? 'x' : 'y')) {
+    const positive = measured.filter(({value}) => value > 0);
+    if (positive.length === 0) throw new BadInput(`--log ${chart.log}: all values are 0 (remove it)`);
+    const low = Math.min(...positive.map(({value}) => value)) / (least > 0 ? 1 : 3);
+    scale = scaleOf([...positive, {value: low, high: 9 * low}], {logarithmic: true});
+  }
+  const about = least > 0 ? 'log scale' : 'log scale, 0 at the edge';
+  return {
+    field: 'value',
+    type: 'quantitative',
+    title: scale.type === 'log' ? `${title}, ${about}` : title,
+    scale: {...scale, clamp: true},
+    axis: ticksOf(scale),
+  };
+}
+
+/** @typedef {(chart: Chart, values: any[], names: string[]) => any[]} Layers */
+
+/** @type {Layers} */
+function lineLayers(chart, rows, names) {
+  const {parameter, log} = chart;
+  const values = rows.map((row) => ({...row, x: numberOf(parameter, row.x)}));
+  const points = rows.map((row) => ({status: 'done', values: {[parameter.pointer]: row.x}}));
+  /** @type {any} */
+  const x = {field: 'x', ...parameterAxis({points, parameters: [parameter]}, parameter)};
+  if (log !== '') x.scale = {type: log.includes('x') ? 'log' : 'linear', nice: false, zero: false, padding: 16};
+  x.title = settingTitle(chart) + (x.scale.type === 'log' ? ', log scale' : '');
+  const {color, shape} = byShape(names);
+  const encoding = {x, y: valueAxis(chart, values, true), color};
+  return [
+    ...bands(values, encoding, 'linear'),
+    ...lineOfEach(values, names, {encoding}),
+    {data: {values}, mark: {type: 'point', filled: true, size: 65, opacity: 1}, encoding: {...encoding, shape}},
+    {
+      data: {values: values.filter(({understated}) => understated)},
+      mark: {type: 'text', text: '†', dx: 9, dy: -7},
+      encoding: {x, y: encoding.y},
+    },
+  ];
+}
+
+/** @type {Layers} */
+function barLayers(chart, rows, names) {
+  const bySetting = chart.kind === 'setting';
+  const y = valueAxis(chart, rows, false);
+  const values = rows.map((row) => ({
+    ...row,
+    x: bySetting ? written(row.x) : row.series,
+    base: y.scale.domain[0],
+    top: row.high ?? row.value ?? 0,
+  }));
+  const axis = {labelAngle: 0, labelExpr: "split(datum.label, ', ')"};
+  const place = {
+    x: {field: 'x', type: 'nominal', sort: null, title: bySetting ? settingTitle(chart) : null, axis, scale: {paddingInner: 0.3}},
+    ...(bySetting && {xOffset: {field: 'series', sort: null}}),
+  };
+  const {color} = byShape(names, {explained: bySetting});
+  return [
+    {mark: 'bar', encoding: {...place, y, y2: {field: 'base'}, color}},
+    {mark: 'rule', encoding: {...place, y: {...y, field: 'low'}, y2: {field: 'high'}}},
+    {mark: {type: 'text', dy: -8}, encoding: {...place, y: {...y, field: 'top'}, text: {field: 'text'}}},
+  ].map((layer) => ({data: {values}, ...layer}));
+}
+
+/** @type {Layers} */
+function timeLayers(chart, rows, names) {
+  const {parts} = chart;
+  const values = lineNames(parts).flatMap((name, i) =>
+    steps(
+      rows.filter(({series}) => series === name).map((row) => ({...row, time: row.x})),
+      {result: parts[i], series: [{time: 0}, {time: parts[i].interval}]},
+    ),
+  );
+  const all = parts.flatMap((part) => part.faults ?? []);
+  const faults = [...new Map(all.map((each) => [`${each.label} ${each.from} ${each.to}`, each])).values()];
+  const result = {faults, duration: Math.max(...parts.map(({duration}) => duration))};
+  const y = valueAxis(chart, rows, true);
+  return overTime({title: '', subtitle: '', result, values, names, y, mark: {interpolate: 'step-after'}}).layer;
+}
+
+/** @type {Layers} */
+function distributionLayers(chart, rows, names) {
+  /** @type {(row: Row) => [number, Row]} */
+  const pair = (row) => [row.x, row];
+  const lines = names.map((name) => ({
+    name,
+    points: rows.filter(({series}) => series === name).map(pair),
+  }));
+  /** @type {any[]} */
+  const layers = distributionChart(lines, {title: '', cdf: true})?.layer ?? [];
+  const {data, encoding} = layers[layers.length - 1];
+  const x = valueAxis(chart, data.values, true, `${quantityOf(chart).name} (ms)`);
+  return layers.map((layer) => ({
+    ...layer,
+    encoding: {...layer.encoding, x: {...x, field: layer.encoding.x.field}, y: encoding.y},
+  }));
+}
+
+/** @param {Chart} chart @param {Row[]} rows @param {string[]} names */
+function layersOf(chart, rows, names) {
+  if (chart.kind === 'cdf') return distributionLayers(chart, rows, names);
+  const quantity = quantityOf(chart);
+  const values = rows.map((row) => ({
+    ...row,
+    ...scaled(row, quantity),
+    text: row.value === null ? 'no value' : quantity.text(row),
+  }));
+  if (chart.kind === 'time') return timeLayers(chart, values, names);
+  const isNumeric = rows.every(({x}) => numberOf(chart.parameter, x) !== null);
+  return (isNumeric ? lineLayers : barLayers)(chart, values, names);
+}
+
+/** So that no word is left alone in the last line. @param {string} text @param {number} letters */
+function evenlyWrapped(text, letters) {
+  const lines = wrapped(text, letters);
+  const even = wrapped(text, Math.min(letters, text.length / lines.length + 12));
+  return even.length > lines.length ? lines : even;
+}
+
+/** Its Vega-Lite specification. @param {Chart} chart */
+export function plotChart(chart) {
+  const lines = lineNames(chart.parts);
+  const rows = chart.parts.flatMap((part, i) =>
+    part.rows.map((row) => ({...row, series: lines[i], interval: part.interval})),
+  );
+  const names = distinct(lines);
+  // Text takes the same share of the picture at every size.
+  const zoom = Math.sqrt((chart.size[0] * chart.size[1]) / (720 * 405));
+  const [width, height] = chart.size.map((side) => Math.round(side / zoom));
+  const longest = Math.min(28, Math.max(...names.map((name) => name.length)));
+  return {
+    $schema: schema,
+    config: {
+      ...config,
+      padding: 16,
+      title: {...config.title, fontSize: 16, subtitleFontSize: 10},
+      axis: {...config.axis, labelFontSize: 12, titleFontSize: 13},
+      legend: {...config.legend, offset: 8, columns: Math.floor((width - 70) / (7 * longest + 40))},
+    },
+    title: {
+      text: evenlyWrapped(chart.title || statementOf(chart, rows), (width - 32) / 8.8),
+      subtitle: evenlyWrapped(captionOf(chart, rows), (width - 32) / 5.4),
+    },
+    width,
+    height,
+    autosize: {type: 'fit', contains: 'padding'},
+    layer: layersOf(chart, rows, names),
+  };
+}

@@ -1,0 +1,169 @@
+// The names, the title and the subtitle of the chart of `faultline plot`.
+import {metricOf} from '../metrics.mjs';
+import {parameterName, parameterTitle} from '../parameters.mjs';
+import {numberOf, written} from '../sweep.mjs';
+import {amount, failuresMark, listed, percent, span} from '../words.mjs';
+
+/** @typedef {import('./plot.mjs').Chart} Chart */
+/** @typedef {import('./plot.mjs').Part} Part */
+/** @typedef {import('./plot.mjs').Row} Row */
+
+/** @type {<T>(all: T[]) => T[]} */
+export const distinct = (all) => [...new Set(all)];
+
+/** @type {Record<string, string>} */
+const metricNames = {
+  'latency.p50': 'median latency',
+  'latency.p999': 'p99.9 latency',
+  replication_lag_mean: 'mean replication lag',
+  replication_lag_max: 'largest replication lag',
+  cpu_utilisation: 'CPU utilisation',
+  imbalance: 'imbalance (busiest / mean)',
+  'cost.monthly': 'monthly cost in USD',
+};
+
+/** "p99 write latency" @param {string} path @returns {string} */
+function metricName(path) {
+  const [, kind, rest = path] = /^kinds\.(get|put)\.(.*)/.exec(path) ?? [];
+  const name = metricNames[rest] ?? metricOf(rest).name.replace(/^latency (.*)/, '$1 latency');
+  return kind ? name.replace(/\w+$/, kind === 'get' ? 'read $&' : 'write $&') : name;
+}
+
+/** @param {Part[]} parts */
+const metricsIn = (parts) => distinct(parts.map(({metric}) => metricName(metric)));
+
+/** The words that the names of all metrics have. @param {Part[]} parts */
+function sharedWords(parts) {
+  const names = metricsIn(parts).map((name) => name.split(' '));
+  return names[0].filter((word) => names.every((each) => each.includes(word)));
+}
+
+/** What the axis of the values shows. `factor` turns a value into its unit. @param {Chart} chart */
+export function quantityOf({parts}) {
+  const name = sharedWords(parts).join(' ') || listed(metricsIn(parts));
+  const reaches = (/** @type {number} */ least) =>
+    parts.some(({rows}) => rows.some(({value}) => value >= least));
+  /** @type {Record<string, [string, number, ((value: number) => string)?]>} */
+  const units = {
+    duration: reaches(5) ? ['s', 1, span] : ['ms', 1e3, span],
+    fraction: ['%', 100, percent],
+    rate: ['requests/s', 1],
+    size: reaches(1e7) ? ['MB', 1e-6] : ['bytes', 1],
+  };
+  const [base, factor, format] = units[parts[0].unit] ?? ['', 1];
+  const unit = parts[0].per_second ? `${base} per second`.trim() : base;
+  const text = (/** @type {Row} */ {value, understated}) =>
+    (format?.(value) ?? `${amount(value * factor)} ${unit}`.trim()) + (understated ? failuresMark : '');
+  return {name, title: unit ? `${name} (${unit})` : name, factor, text};
+}
+
+/** The line of each part, named by what sets it apart. @param {Part[]} parts */
+export function lineNames(parts) {
+  const shared = sharedWords(parts);
+  const hasRivals = (/** @type {Part} */ part) =>
+    parts.some(({scenario, of}) => scenario === part.scenario && of !== part.of);
+  const traits = parts.map((part) => [
+    part.scenario,
+    part.series.replace(/^(nodes|shards|regions|keys) = ([2-9]|\d{2,})$/, '$2 $1'),
+    hasRivals(part) ? part.of : '',
+    part.region,
+    metricName(part.metric)
+      .split(' ')
+      .filter((word) => !shared.includes(word))
+      .join(' ')
+      .replace(/^(read|write)$/, '$&s') || 'all',
+  ]);
+  return traits.map(
+    (own) => own.filter((word, i) => word && traits.some((other) => other[i] !== word)).join(', ') || own[0],
+  );
+}
+
+/** @type {Record<string, string>} */
+const optionTitles = {
+  load: 'load (requests/s)',
+  crash: 'crashed nodes',
+  slow: 'slow nodes',
+  skew: 'key skew (Zipf exponent)',
+};
+
+/** @param {Chart} chart */
+export const settingTitle = ({parameter}) =>
+  optionTitles[parameter.name] ?? parameterTitle(parameter).replace(/^loss/, 'packet loss');
+
+/** @param {Row[]} rows */
+function extremes(rows) {
+  const sorted = [...rows].sort((a, b) => a.value - b.value);
+  return [sorted[0], sorted[sorted.length - 1]];
+}
+
+/** One statement that the marks show. @param {Chart} chart @param {Row[]} all */
+export function statementOf(chart, all) {
+  const {name, text: ofValue} = quantityOf(chart);
+  const subject = name.replace(/^[a-z](?!\d)/, (/** @type {string} */ letter) => letter.toUpperCase());
+  const rows = all.filter(({value}) => value !== null);
+  const lines = distinct(rows.map(({series}) => series)).map((line) =>
+    rows.filter(({series}) => series === line),
+  );
+  const contrast = (/** @type {Row[]} */ some, text = ofValue) => {
+    const [low, high] = extremes(some);
+    if (text(low) === text(high)) return text(low) + (some.length > 1 ? ' in each case' : '');
+    const [first, second] = [low, high].map((row) => `${text(row)} for ${row.series}`);
+    return some.length > 2 ? `from ${first} to ${second}` : `${first} and ${second}`;
+  };
+  if (chart.kind === 'cdf') {
+    return `Median ${name} is ${contrast(lines.map((line) => line.find(({x}) => x >= 0.5) ?? line[0]))}`;
+  }
+  if (chart.kind === 'scenario') return `${subject}: ${contrast(rows)}`;
+  const [low, high] = extremes(rows);
+  if (ofValue(low) === ofValue(high)) return `${subject}: ${ofValue(low)} throughout`;
+  if (chart.kind === 'time' && name === 'availability' && low.value < 0.9) {
+    const outages = lines.map((line) => ({
+      ...line[0],
+      value: line.filter(({value}) => value < 0.9).length * (line[0].interval ?? 0),
+    }));
+    const lengths = contrast(outages, ({value}) => `${amount(value)}\u00a0s`);
+    return `${lines.length > 1 ? 'Time below 90 % availability:' : 'Availability is below 90 % for'} ${lengths}`;
+  }
+  if (chart.kind === 'time') {
+    const falls = metricOf(chart.parts[0].metric).better === 'more';
+    const worst = lines.map((line) => extremes(line)[falls ? 0 : 1]);
+    return `${falls ? 'Lowest' : 'Peak'} ${name}: ${contrast(worst)}`;
+  }
+  const setting = optionTitles[chart.parameter.name]?.replace(/ \(.*/, '') ?? parameterName(chart.parameter);
+  const at = (/** @type {Row} */ {x}) => {
+    if (setting === 'load') return `${amount(numberOf(chart.parameter, x) ?? parseFloat(x))}\u00a0requests/s`;
+    if (!setting.endsWith('s') || !/^\d/.test(written(x))) return `${setting} ${written(x)}`;
+    return `${written(x)} ${x === 1 ? setting.slice(0, -1) : setting}`;
+  };
+  const gap = (/** @type {Row[]} */ some) => extremes(some)[1].value - extremes(some)[0].value;
+  const [widest] = distinct(rows.map(at))
+    .map((place) => rows.filter((row) => at(row) === place))
+    .sort((a, b) => gap(b) - gap(a));
+  if (gap(widest) > gap(rows) / 10) return `${subject} with ${at(widest[0])}: ${contrast(widest)}`;
+  const ends = rows.filter((row) => row === low || row === high);
+  return `${subject}: ${ends.map((row) => `${ofValue(row)} with ${at(row)}`).join(', ')}`;
+}
+
+/** What was simulated, and then how to read the marks. @param {Chart} chart @param {Row[]} rows */
+export function captionOf(chart, rows) {
+  const {parts, assumptions, kind} = chart;
+  const scenarios = distinct(parts.map(({scenario}) => scenario));
+  const phases = distinct(parts.map(({phase}) => phase)).filter((phase) => phase !== 'all');
+  const when = phases.length === 1 && phases[0] !== 'before' ? phases[0] : `${phases[0]?.split(' ')[0]} the fault`;
+  const trials = distinct(parts.map((part) => part.trials)).filter((number) => number > 1);
+  const notes = [
+    phases.length > 0 && `measured ${when}`,
+    phases.length === 0 && kind !== 'time' && 'measured over the whole run',
+    /latency($|\.)/.test(parts[0].metric) && 'successful requests only',
+    trials.length > 0 ? `95 % confidence intervals of ${trials.join(' or ')} trials` : 'one trial',
+    rows.some((row) => row.understated) && '† understated, since many requests failed',
+    rows.some((row) => row.value === null) && 'some points have no value',
+    kind !== 'time' && /stale|lost/.test(parts[0].metric) && rows.some((row) => row.value === 0) &&
+      '0 means none in these runs, and is no guarantee',
+    parts.some((part) => part.cut_short) && 'some runs were cut short',
+    parts.some((part) => part.scaled) && 'extrapolated from a smaller scale',
+  ];
+  const setup = assumptions.filter((each) => !/^(a run of|"expect"|the file's)/.test(each));
+  const all = [...(scenarios.length === 1 ? scenarios : []), ...setup, ...notes.filter(Boolean)];
+  return all.join('; ').replace(/(?<=\d) /g, '\u00a0');
+}
