@@ -8,7 +8,7 @@ import test from 'node:test';
 import {fileURLToPath} from 'node:url';
 
 import {readAtlasTable} from '../../tools/course/atlas.mjs';
-import {capTimeline} from '../../tools/report/charts/cap_timeline.mjs';
+import {capOverview, capTimeline} from '../../tools/report/charts/cap_timeline.mjs';
 import {capTradeOff} from '../../tools/report/charts/cap_trade_off.mjs';
 
 const program = fileURLToPath(new URL('../../tools/report/report.mjs', import.meta.url));
@@ -43,9 +43,10 @@ test('cap.json is drawn, drawn again, and refused if it is damaged', (t) => {
   const pictures = () => readdirSync(folder).filter((name) => name.endsWith('.svg')).sort();
 
   assert.equal(report([store('a<b'), store('a/b')]).stderr, '');
-  assert.deepEqual(pictures(), ['cap-timeline-1-a-b.svg', 'cap-timeline-2-a-b.svg', 'cap-trade-off.svg']);
+  assert.deepEqual(pictures(), ['cap-timeline-1-a-b.svg', 'cap-timeline-2-a-b.svg', 'cap-timelines.svg', 'cap-trade-off.svg']);
   const page = readFileSync(join(folder, 'cap.html'), 'utf8');
   assert.match(page, /a&lt;b is.*minority: writes.*href="a%23b.json".*eventual.*no quorum/s);
+  assert.match(page, /<\/h1>\s*<figure id="cap-timelines"/);
 
   assert.equal(report([store('c')]).stderr, '');
   assert.deepEqual(pictures(), ['cap-timeline-1-c.svg']);
@@ -67,6 +68,15 @@ test('a lane shows shares, from the start of the partition', () => {
       ['acknowledged, later lost', 0, 10, 7],
     ],
   );
+});
+
+test('the overview says what each store did in its first partition', () => {
+  const [a, b] = [...'ab'].map(store);
+  b.partitions.unshift({...b.partitions[0], availability: 1, lost_writes: 0, stale_reads: 4});
+  const {title, layer} = capOverview([a, b]);
+  assert.deepEqual(title.text, ['In a partition, only b stays available to all clients']);
+  const headings = layer[2].data.values.map(({name}) => name);
+  assert.deepEqual(headings, ['a refuses requests and loses writes', 'b serves stale reads']);
 });
 
 test('stores at one point have labels at different places', () => {

@@ -67,20 +67,22 @@ test('titles are about the worst phase, not about the first with a fault', () =>
         .filter(({spec}) => spec !== null)
         .map(({name, spec}) => [name, spec.title.text.join(' ')]),
     );
+  const at = (time, metric) => run.series.findLast((row) => row.time === time && row.metric === metric);
+  assert.equal(titles().throughput, 'Goodput averages 9 operations/s', '5 instead of 9 is noise');
+  phases.before.goodput = 100;
+  at(4, 'goodput').value = 2;
+  at(7, 'latency_p99').value = 1.5;
+  at(5, 'stale_fraction').value = 0.7;
   const {availability, throughput, latency, staleness} = titles();
-  assert.equal(
-    availability,
-    'Availability is 50.0\u00a0% during cut; the worst region is far with 0\u00a0%',
-  );
-  assert.match(throughput, /9 operations\/s before the fault, 5 during cut$/);
-  assert.match(latency, /40\.0\u00a0ms before the fault, 900\u00a0ms after cut$/);
-  assert.match(staleness, /^40\.0\u00a0% of reads are stale during cut/);
+  assert.equal(availability, 'Availability in far falls as low as 0\u00a0% during cut');
+  assert.equal(throughput, 'Goodput falls from 100 to 2 operations/s during cut');
+  assert.match(latency, /^p99 latency rises from 40\.0\sms to a peak of 1\.50\ss after cut$/);
+  assert.match(staleness, /^Stale reads average 40\.0\s% during cut, with a peak of 70\.0\s%$/);
 
-  phases['during cut'].regions = {near: {availability: 0.999}, far: {availability: 0.995}};
-  assert.equal(
-    titles().availability,
-    'Availability averages 99.5\u00a0% during cut in the worst region, far',
-  );
+  phases.all.regions.far.outage = {longest: 2.1};
+  assert.match(titles().availability, /^Availability in far falls to 0\s% in an outage of 2\.10\ss$/);
+  for (const time of [4, 5]) at(time, 'availability').value = 0.995;
+  assert.equal(titles().availability, 'Availability in far falls as low as 99.5\u00a0% during cut');
 });
 
 test('an outage without failures is in the title, and every episode is named', () => {
@@ -433,7 +435,7 @@ test('a comparison says who got how much done where they differ most', () => {
   const charts = chartsOfComparison([madeUp('one'), other]);
   assert.equal(
     named(charts, 'compare-throughput').title.text.join(' '),
-    'Goodput during cut: "one" 9 operations/s, "other" 4',
+    'Mean goodput during cut: "one" 9 operations/s, "other" 4',
   );
 });
 

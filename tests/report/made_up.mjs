@@ -69,6 +69,7 @@ export function madeUp(name) {
           target: 'store',
           phases,
           latency_distribution: {
+            all: [[0, 0.01], [0.5, 0.02], [1, 0.06]],
             get: [
               [0, 0.01],
               [0.5, 0.02],

@@ -92,7 +92,7 @@ test('several workloads share a chart, and only those of findings keep their own
   run.findings = [{text: 'Admins fail.', chart: 'throughput', of: 'admins'}];
   assert.equal(
     title(named(chartsOfRun(run), 'workloads-availability')),
-    'Availability ranges from 40.0 % (admins) to 90.0 % (shoppers)',
+    'Mean availability ranges from 40.0 % (admins) to 90.0 % (shoppers)',
   );
   assert.deepEqual(
     ['admins', 'shoppers'].map((name) => isFolded(run, `throughput-${name}`)),

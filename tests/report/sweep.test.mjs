@@ -215,7 +215,7 @@ test('a line with its band for each value of the second parameter', async () => 
   assert.deepEqual(line.encoding.x.axis.values, [1, 2, 3]);
   assert.match(
     titleOf(spec),
-    /^The share of stale reads: from .*3, write quorum\u00a02.* to .*1, write quorum\u00a01/,
+    /^The share of stale reads falls with read quorum, from 20.0\s% to 2.0\s% \(write quorum\s1\)$/,
   );
   assert.match(
     subtitleOf(spec),
@@ -384,7 +384,7 @@ test('three figures: the third is the shade', () => {
   const fills = marks(spec, 'point').map(({encoding}) => encoding.fill.field);
   assert.deepEqual(fills, ['value', 'value']);
   assert.equal(marks(spec, 'line').length, 0);
-  assert.equal(marks(spec, 'point')[0].data.values[0].point, 'read_quorum\u00a03');
+  assert.equal(marks(spec, 'point')[0].data.values[0].point, 'read quorum\u00a03');
 });
 
 test('one parameter at a time: the widest swing is on top, what may be chance is hollow', async () => {
@@ -420,17 +420,18 @@ test('one parameter at a time: the widest swing is on top, what may be chance is
   const charts = chartsOfSweep(sweep);
   const spec = named(charts, 'tornado-latency-p99');
   const [proven, chance] = marks(spec, 'bar');
-  assert.deepEqual(proven.encoding.y.scale.domain, ['read_quorum', 'timeout', 'read_repair']);
+  assert.deepEqual(proven.encoding.y.scale.domain, ['read quorum', 'timeout', 'read repair']);
   assert.deepEqual(
     [proven, chance].map(({data}) => data.values.map(({row}) => row)),
-    [['read_quorum'], ['timeout', 'read_repair']],
+    [['read quorum'], ['timeout', 'read repair']],
   );
   assert.equal(chance.mark.fill, '#ffffff');
   assert.equal(chance.data.values[1].most, 'no effect');
   assert.match(
     titleOf(spec),
-    /depends most on read quorum: from .* \(1\) to .* \(3\); 2 of 3 parameters have no/,
+    /depends most on read quorum: from .* \(1\) to .* \(3\)$/,
   );
+  assert.match(subtitleOf(spec), /2 of 3 parameters have no/);
   assert.match(subtitleOf(spec), /the base scenario, 10\.0\u00a0ms\u00a0±\u00a01\.0/);
   assert.equal(named(charts, 'heat-latency-p99'), undefined);
   await assertDrawn(charts);
@@ -447,7 +448,8 @@ test('the title of a tornado is about what is proven, though something uncertain
     {plan: 'one_at_a_time', base: ['20ms', 1]},
   );
   const spec = named(chartsOfSweep(sweep), 'tornado-latency-p99');
-  assert.match(titleOf(spec), /depends most on read quorum: .*; 1 of 2 parameters have no/);
+  assert.match(titleOf(spec), /depends most on read quorum: /);
+  assert.match(subtitleOf(spec), /1 of 2 parameters have no/);
 });
 
 test('parameters that are no numbers are rows, not an axis', async () => {

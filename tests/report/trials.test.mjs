@@ -113,7 +113,7 @@ test('phases that differ by no more than their intervals are not played off agai
     titleOf(named(chartsOfRun(firstOfTrials(madeUp('one'), trials)), 'phases-throughput'));
   assert.match(title(), /^Goodput does not differ significantly: from 9.* to 9\.2/);
   phases.before.goodput = figure(12, 0.5);
-  assert.match(title(), /^Goodput: from 9.* to 12.*before\)$/);
+  assert.match(title(), /^Goodput ranges from 9.* to 12.*before the fault\)$/);
 });
 
 test('percentiles by phase carry their bounds in milliseconds', () => {
@@ -165,7 +165,7 @@ test('differences stand around a line of nothing, those beyond chance filled and
   const spec = named(charts, 'difference-latency-p99');
   assert.match(
     titleOf(spec),
-    /\+73\u00a0ms\u00a0±\u00a06 with "other" before; 1 of 2 differences are significant/,
+    /is 73\u00a0ms\u00a0±\u00a06 higher with "other" before the fault$/,
   );
   const [zero, bars] = marks(spec, 'rule');
   assert.deepEqual(zero.data.values, [{zero: 0}]);
@@ -189,7 +189,7 @@ test('differences stand around a line of nothing, those beyond chance filled and
   assert.ok(
     labels.some((label) => label.endsWith('★')) && labels.some((label) => !label.endsWith('★')),
   );
-  assert.match(subtitleOf(spec), /Holm's correction/);
+  assert.match(subtitleOf(spec), /significant \(1 of 2\).*Holm's correction/);
   assert.equal(named(charts, 'difference-lost-updates'), null, 'what never differs is not drawn');
   assert.match(
     subtitleOf(named(charts, 'compare-latency')),
@@ -222,6 +222,13 @@ test('several scenarios are grouped below their whole names', () => {
   const {legend} = marks(named(charts, 'phases-availability'), 'point')[0].encoding.color;
   assert.match(legend.labelExpr, /"Leader and followers, of","which one is in another","region"/);
   assert.match(marks(spec, 'rule')[1].encoding.x.title, /points/);
+});
+
+test('a negative difference keeps its interval in the title', () => {
+  const comparison = comparisonOf(['one', 'other']);
+  for (const each of comparison.differences) Object.assign(each, {value: -0.05, low: -0.054, high: -0.046});
+  const charts = chartsOfComparison([madeUp('one'), madeUp('other')], comparison);
+  assert.match(titleOf(named(charts, 'difference-latency-p99')), /is 50\sms\s±\s4 lower/);
 });
 
 test('of nothing beyond chance the title says so', () => {

@@ -3,7 +3,7 @@ import {BadInput, isObject} from './json.mjs';
 import {readJson} from './json_file.mjs';
 
 /**
- * @typedef {{text: string, timeline: Record<string, number[]>}} Access
+ * @typedef {{text: string, availability?: number, timeline: Record<string, number[]>}} Access
  * @typedef {{name: string, cause: string, reads: Access | null, writes: Access | null}} Side
  * @typedef {{file?: string, stale_reads: number | null, lost_writes: number | null}} Run
  * @typedef {Run & {name: string, from: number, to: number, duration: number,
@@ -20,6 +20,7 @@ import {readJson} from './json_file.mjs';
 const counts = ['number'];
 const access = {
   text: 'string',
+  'availability?': 'number',
   timeline: {served: counts, refused: counts, 'stale?': counts, 'lost?': counts},
 };
 const run = {'file?': 'string', 'stale_reads?': 'number', 'lost_writes?': 'number'};

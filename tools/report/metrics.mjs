@@ -30,7 +30,7 @@ export function metricOf(path) {
     : name[0].toUpperCase() + name.slice(1);
   return {
     ...(units[entry.in_seconds ? 'seconds' : unit] ?? units.none),
-    ...(unit === 'rate' && {axis: `${name} (operations per second)`}),
+    ...(unit === 'rate' && {axis: `${name} (operations/s)`}),
     ...(unit === 'fraction' && better === 'more' && {full: 100}),
     path,
     name,

@@ -93,10 +93,11 @@ export function wrapped(text, width = 88) {
 }
 
 /** The head of a chart: what there is to see, and below it what is drawn. */
-export const titled = (text, subtitle) => ({
-  text: wrapped(text),
-  subtitle: wrapped(subtitle, 125),
-});
+export function titled(text, subtitle) {
+  const unexplained = text.includes('†') && !`${text}${subtitle}`.includes('understated');
+  const footnote = unexplained ? '; † understated, since many requests failed' : '';
+  return {text: wrapped(text), subtitle: wrapped(subtitle + footnote, 125)};
+}
 
 /** A legend in which long names take several lines, since on a phone one has no room for them. */
 export const inLines = (names) => ({

@@ -1,7 +1,9 @@
 // The outcomes of a store's requests over time: a lane for each partition, side and operation.
 import {config, schema, titled} from '../theme.mjs';
+import {listed} from '../words.mjs';
 
 /** @typedef {import('../cap.mjs').Store} Store */
+/** @typedef {import('../cap.mjs').Partition} Partition */
 
 /** From light to dark, so that they differ in greyscale too. */
 const outcomes = [
@@ -17,7 +19,7 @@ const heights = {heading: 30, lane: 14, gap: 2, betweenSides: 4};
  * A lane's rectangles: each interval is divided by the shares of its outcomes. Equal neighbours
  * are merged.
  * @param {Record<string, number[]>} timeline
- * @param {import('../cap.mjs').Partition} partition
+ * @param {Partition} partition
  * @param {number} laneTop
  */
 function rectangles(timeline, partition, laneTop) {
@@ -41,8 +43,8 @@ function rectangles(timeline, partition, laneTop) {
   return all;
 }
 
-/** @param {Store} store */
-function layOut({partitions}) {
+/** @param {Partition[]} partitions */
+function layOut(partitions) {
   const [cells, spans] = /** @type {object[][]} */ ([[], []]);
   /** @type {Record<number, string>} By the middle of the lane. */
   const labels = {};
@@ -65,10 +67,44 @@ function layOut({partitions}) {
   return {cells, spans, labels, height: height + heights.betweenSides};
 }
 
+/** @type {Record<string, (partition: Partition) => unknown>} */
+const harms = {
+  'refuses requests': ({availability, sides}) =>
+    sides.some(({reads, writes}) =>
+      [reads, writes].some((lane) => (lane?.availability ?? availability ?? 1) < 0.9),
+    ),
+  'serves stale reads': (partition) => partition.stale_reads,
+  'loses writes': (partition) => partition.lost_writes,
+};
+
+/** @param {Partition[]} partitions */
+const behaviour = (partitions) =>
+  listed(Object.keys(harms).filter((harm) => partitions.some(harms[harm]))) || 'stays available';
+
 /** @param {Store} store */
-export function capTimeline(store) {
-  const {cells, spans, labels, height} = layOut(store);
-  const times = store.partitions.flatMap(({from, duration}) => [-from, duration - from]);
+export const capTimeline = ({name, partitions}) =>
+  timelines(`In partitions, ${name} ${behaviour(partitions)}`, partitions);
+
+/** The first partition of every store, on one axis of time; null for one store. @param {Store[]} stores */
+export function capOverview(stores) {
+  if (stores.length < 2) return null;
+  const firsts = stores.map(({name, partitions: [first]}) => ({
+    ...first,
+    name: `${name} ${behaviour([first])}`,
+  }));
+  const available = stores.filter((_, i) => !harms['refuses requests'](firsts[i]));
+  const who =
+    available.length > 1
+      ? `${available.length} of ${stores.length} stores stay`
+      : `${available.length === 1 ? `only ${available[0].name}` : 'no store'} stays`;
+  const kinds = new Set(stores.map(({partitions}) => partitions[0].name));
+  return timelines(`In a partition, ${who} available to all clients`, firsts, ` (${[...kinds].join(', or ')})`);
+}
+
+/** @param {string} title @param {Partition[]} partitions @param {string} kinds */
+function timelines(title, partitions, kinds = '') {
+  const {cells, spans, labels, height} = layOut(partitions);
+  const times = partitions.flatMap(({from, duration}) => [-from, duration - from]);
   const corner = {x2: {field: 'to'}, y2: {field: 'bottom'}};
   const scale = {
     domain: outcomes.map(({outcome}) => outcome),
@@ -78,8 +114,8 @@ export function capTimeline(store) {
     $schema: schema,
     config: {...config, legend: {...config.legend, orient: 'top', columns: 4, offset: 0}},
     title: titled(
-      `${store.name}: what the clients on each side saw`,
-      'share of requests by outcome; a dashed frame spans the partition; blank: no request',
+      title,
+      `share of requests by outcome; a dashed frame spans the partition${kinds}; blank: no request`,
     ),
     width: 640,
     height,
@@ -120,7 +156,7 @@ export function capTimeline(store) {
       },
       {
         data: {values: spans},
-        mark: {type: 'text', align: 'left', dy: -9, fontSize: 12, fontWeight: 600},
+        mark: {type: 'text', align: 'left', dy: -9, fontSize: 12, fontWeight: 600, limit: {expr: '0.85 * width'}},
         encoding: {text: {field: 'name'}},
       },
     ],

@@ -69,7 +69,7 @@ export function faultLayers(faults, end) {
 }
 
 /**
- * The episodes as tinted stretches; each has its symptom written in it, as far as there is room.
+ * The episodes as tinted stretches; each has its symptom written above it, as far as there is room.
  * @param {Record<string, any>} result
  * @param {string} [workload] only those of this one
  */
@@ -87,7 +87,9 @@ function episodeLayers(result, workload) {
     tooltip: [{field: 'episode'}, {field: 'from', title: 'from (s)'}, {field: 'to', title: 'to (s)'}],
   };
   const shade = {type: 'rect', fill: bad, fillOpacity: 0.08, stroke: bad, strokeOpacity: 0.3};
-  const text = {type: 'text', align: 'right', y: 16, dx: -4, fontSize: 11, color: bad};
+  // Above the plot and the names of faults, where no line crosses it.
+  const y = result.faults.length > 0 ? -21 : -8;
+  const text = {type: 'text', align: 'right', y, dx: -4, fontSize: 11, color: bad};
   /** @type {typeof values} */
   const labelled = [];
   for (const [i, each] of values.entries()) {
@@ -112,6 +114,22 @@ export function pointOf(row, series, factor = 1) {
   const scaled = (value) => (value === null ? null : value * factor);
   const point = {time: row.time, series, value: row.value * factor};
   return 'low' in row ? {...point, low: scaled(row.low), high: scaled(row.high)} : point;
+}
+
+/**
+ * The lowest and the highest of a line's points after the warm-up, each with its `phase`; none if
+ * there is no such point. Titles quote them, since a line need never pass through a phase's mean.
+ * @param {Record<string, any>[]} points placed in the middle of their intervals
+ * @param {Record<string, any>} result
+ * @returns {Record<string, any>[]}
+ */
+export function extremesOf(points, {warmup, duration, phases}) {
+  const shown = points.filter(({time}) => time >= warmup && time < duration);
+  if (shown.length === 0) return [];
+  return [-1, 1].map((sign) => {
+    const point = shown.reduce((a, b) => (sign * b.value > sign * a.value ? b : a));
+    return {...point, phase: phases.findLast(({from}) => from <= point.time)?.name ?? 'all'};
+  });
 }
 
 /** Words for a title that says how large something is, where the points are of several trials. */

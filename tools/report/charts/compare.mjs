@@ -2,10 +2,11 @@
 import {hidesFailures} from '../metrics.mjs';
 import {rows} from '../read.mjs';
 import {hasPartition} from '../relevance.mjs';
-import {configOf, inLines, palette, schema, shapes, titled} from '../theme.mjs';
+import {configOf, inLines, palette, schema, shapes, titled, wrapped} from '../theme.mjs';
 import {count, failuresMark, inPhase, listed, percent, quoted, span} from '../words.mjs';
 import {
   axisOfLatencies,
+  axisOfShares,
   intervalOf,
   overTime,
   placed,
@@ -100,15 +101,16 @@ export function compareAvailability(runs, workload) {
   );
   return overlaid(runs, linesOf(runs, ofWorstRegion(workload), {line: steps}), {
     title: extremes(runs, workload, {
-      name: 'Availability',
+      name: `Mean availability${regional ? ' in the worst region' : ''}`,
       text: percent,
-      when: 'in the worst region during the partition',
+      when: 'during the partition',
       measured: 'worst_region_availability',
-      whole: (all) => all.availability,
+      whole: ({availability, regions = {}}) =>
+        availability && Math.min(availability, ...Object.values(regions).map((each) => each.availability ?? 1)),
     }),
     subtitle: `share of operations that succeeded, by start time${regional ? ', in the worst region' : ''}`,
     mark: {interpolate: 'step-after'},
-    y: {title: 'availability', axis: {format: '.0%'}, scale: {domain: [0, 1]}},
+    y: axisOfShares('availability'),
     tooltipFormat: '.1%',
   });
 }
@@ -141,7 +143,7 @@ export function compareTailLatency(runs, workload) {
       : '';
   return overlaid(runs, values, {
     title: extremes(runs, workload, {
-      name: `p99 latency${caveat && failuresMark}`,
+      name: `Overall p99 latency${caveat && failuresMark}`,
       text: span,
       whole: (all) => all.latency.p99,
     }),
@@ -180,20 +182,20 @@ function titleOfThroughput(runs, workload) {
   if (widest === undefined) return `Goodput of ${workload}`;
   const {phase, most, least} = widest;
   const other = most === least ? '' : `, ${least.name} ${count(least.value)}`;
-  return `Goodput${inPhase(phase)}: ${most.name} ${count(most.value)} operations/s${other}`;
+  return `Mean goodput${inPhase(phase)}: ${most.name} ${count(most.value)} operations/s${other}`;
 }
 
 export function compareThroughput(runs, workload) {
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'goodput')), {
     title: titleOfThroughput(runs, workload),
     subtitle: 'successful operations per second, by start time',
-    y: {title: 'operations per second', axis: {tickCount: 5}, scale: {domainMin: 0}},
+    y: {title: 'goodput (operations/s)', axis: {tickCount: 5}, scale: {domainMin: 0}},
   });
 }
 
 export function compareStaleness(runs, workload) {
   const title = extremes(runs, workload, {
-    name: 'Stale reads',
+    name: 'Mean share of stale reads',
     text: percent,
     when: 'during the partition',
     measured: 'stale_fraction_during',
@@ -203,7 +205,7 @@ export function compareStaleness(runs, workload) {
     title,
     subtitle:
       'share of reads that missed a write which had completed, or been read, before they began',
-    y: {title: 'stale reads', axis: {format: '~%'}, scale: {domainMin: 0}},
+    y: axisOfShares('stale reads', {domainMin: 0}),
     tooltipFormat: '.2%',
   });
 }
@@ -218,6 +220,9 @@ export function partitionTradeOff(runs, workload) {
   const panels = [compareAvailability(runs, workload), compareStaleness(runs, workload)];
   if (panels.includes(null)) return null;
   const {config, ...spec} = stacked(panels, {width: 560, legend: true});
+  for (const {title} of spec.vconcat) {
+    title.text = title.text.join(' ').split(/(?<=^[^:]*:) /).flatMap((line) => wrapped(line, 60));
+  }
   return {
     ...spec,
     config: {
@@ -235,8 +240,8 @@ function sideOf(run, runs, workload, color) {
   if (panels.includes(null)) return null;
   const measured = classBehind(run.result, workload);
   const titles = [
-    `Worst region: ${percent(measured.worst_region_availability)} available in the partition`,
-    `Stale reads: ${percent(measured.stale_fraction_during)} in the partition`,
+    `Worst region: ${percent(measured.worst_region_availability)} available in the partition, on average`,
+    `Stale reads: ${percent(measured.stale_fraction_during)} in the partition, on average`,
   ];
   const tops = [1, scaleOf(runs.flatMap(ofWorkload(workload, 'stale_fraction'))).domain[1]];
   panels.forEach((panel, i) => {

@@ -2,8 +2,8 @@
 import {leaderlessStates} from '../mechanisms/shards.mjs';
 import {phaseOfMost} from '../phases.mjs';
 import {rows} from '../read.mjs';
-import {counted, inPhase, percent, span} from '../words.mjs';
-import {inTheMean, intervalOf, overTime, placed, pointOf, withGaps} from './common.mjs';
+import {amount, counted, inPhase, percent, span} from '../words.mjs';
+import {axisOfShares, extremesOf, inTheMean, intervalOf, overTime, placed, pointOf, withGaps} from './common.mjs';
 
 export function staleReads(run, workload) {
   const found = placed(rows(run, 'workload', ['stale_fraction'], workload), run, 0.5);
@@ -11,18 +11,18 @@ export function staleReads(run, workload) {
   const {phases} = run.result.workloads[workload];
   if (values.length === 0 || !phases.all.stale_reads) return null;
   const most = phaseOfMost(run.result.phases, (phase) => phases[phase]?.stale_fraction);
-  const worst = phases[most];
+  const phase = phases[most]?.stale_fraction ? most : 'all';
+  const [, peak] = extremesOf(values, run.result);
+  const top = peak?.phase === phase ? `, with a peak of ${percent(peak.value)}` : '';
   return overTime({
-    title: worst?.stale_fraction
-      ? `${percent(worst.stale_fraction)} of reads are stale${inPhase(most)}, by up to ${span(worst.staleness.time_max)}`
-      : `${percent(phases.all.stale_fraction)} of reads are stale`,
+    title: `Stale reads average ${percent(phases[phase].stale_fraction)}${inPhase(phase)}${top}`,
     subtitle:
       'share of reads that missed a write which had completed, or been read, before they began',
     result: run.result,
     of: workload,
     values: withGaps(values, intervalOf(run)),
     names: [workload],
-    y: {title: 'stale reads', axis: {format: '~%'}, scale: {domainMin: 0}},
+    y: axisOfShares('stale reads', {domainMin: 0}),
     tooltipFormat: '.2%',
   });
 }
@@ -105,7 +105,7 @@ export function replicationLag(run, service) {
     result: run.result,
     values: withGaps(values, intervalOf(run)).filter((value) => value.time <= run.result.duration),
     names: [service],
-    y: {title: most < 1 ? 'lag (ms)' : 'lag (s)', scale: {domainMin: 0}, axis: {tickCount: 6}},
+    y: {title: `replication lag (${most < 1 ? 'ms' : 's'})`, scale: {domainMin: 0}, axis: {tickCount: 6}},
   });
 }
 
@@ -133,7 +133,10 @@ function titleOfLeaders(most, {services, diagnosis}, service) {
 function titleOfVacancy(values) {
   const last = values.findLastIndex(({value}) => value > 0);
   if (last < 0) return 'There is never a leader';
-  if (last === values.length - 1) return 'For a while there is no leader';
+  if (last === values.length - 1) {
+    const vacant = values.slice(0, -1).map(({time, value}, i) => (value > 0 ? 0 : values[i + 1].time - time));
+    return `There is no leader for about ${amount(vacant.reduce((a, b) => a + b, 0))} s in total`;
+  }
   return `There is no leader from ${Number(values[last + 1].time.toFixed(1))} s to the end of the run`;
 }
 

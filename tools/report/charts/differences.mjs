@@ -3,9 +3,9 @@
 // chance does not explain.
 import {axisTitle, estimateIn, metricOf, phasesCompared, scaled} from '../metrics.mjs';
 import {palette} from '../theme.mjs';
-import {intervalName, plusMinus, quoted} from '../words.mjs';
+import {inPhase, intervalName, plusMinus, quoted} from '../words.mjs';
 import {intervals} from './intervals.mjs';
-import {fromTo, overTrials, spokenPhase, texts} from './phases.mjs';
+import {fromTo, overTrials, texts} from './phases.mjs';
 
 export const namesIn = ({scenarios}) => scenarios.map(({scenario}) => scenario);
 
@@ -15,7 +15,7 @@ export function unitOf(path) {
   return metric.unit === '%' ? {...metric, unit: 'points'} : metric;
 }
 
-/** The largest difference that chance does not explain, and how many there are of its kind. */
+/** The largest difference that chance does not explain. */
 function said(comparison, differences, path) {
   const {subject} = metricOf(path);
   const proven = differences.filter((each) => each.differs);
@@ -25,10 +25,8 @@ function said(comparison, differences, path) {
   if (proven.length === 0) return `${subject}: no significant difference`;
   const largest = proven.reduce((a, b) => (Math.abs(b.value) > Math.abs(a.value) ? b : a));
   const name = quoted(namesIn(comparison)[largest.position]);
-  return (
-    `${subject}: ${plusMinus(largest, unitOf(path), {signs: true})} with ${name} ${spokenPhase(largest.phase)}; ` +
-    `${proven.length} of ${differences.length} differences are significant`
-  );
+  const size = plusMinus(largest, unitOf(path)).replace('−', '');
+  return `${subject} is ${size} ${largest.value > 0 ? 'higher' : 'lower'} with ${name}${inPhase(largest.phase)}`;
 }
 
 /** A figure's differences from the first scenario, by scenario and phase. */
@@ -61,18 +59,18 @@ export function differencesOf(comparison, workload, path) {
       });
     }
   });
-  const unit = metric.unit === '/s' ? 'operations per second' : metric.unit || metric.name;
+  const unit = metric.unit === '/s' ? 'operations/s' : metric.unit.replace('points', 'percentage points');
   return intervals({
     title: said(comparison, found, path),
     subtitle:
-      `${metric.name}: paired differences from ${quoted(names[0])}, by ${one ? '' : 'scenario and '}phase; bars are ${intervalName(comparison.confidence)}s over ${comparison.trials} trials; ` +
-      `★ and filled: significant, jointly at ${Number((comparison.confidence * 100).toPrecision(6))}\u00a0% confidence (${comparison.correction}'s correction)`,
+      `${metric.name}: paired differences from ${quoted(names[0])}, by ${one ? '' : 'scenario and '}phase; bars are ${inPhase, intervalName(comparison.confidence)}s over ${comparison.trials} trials; ` +
+      `★ and filled: significant (${found.filter(({differs}) => differs).length} of ${found.length}), jointly at ${Number((comparison.confidence * 100).toPrecision(6))}\u00a0% confidence (${comparison.correction}'s correction)`,
     values,
     rows,
     names: ['significant', 'not significant'],
     headings: one ? [] : names.slice(1),
     labelOfRow: "split(datum.value, '|')[0]",
-    x: {title: `difference (${unit})`, scale: {zero: true, nice: true, type: 'linear'}},
+    x: {title: `difference in ${metric.name}${unit && ` (${unit})`}`, scale: {zero: true, nice: true, type: 'linear'}},
     colors: [palette[0], '#6b6b6b'],
     step: 24,
     together: true,
@@ -95,7 +93,7 @@ export function figuresOf(comparison, workload, path) {
     comparison.scenarios.flatMap((summary, i) => {
       const estimate = estimateIn(summary.workloads[workload]?.phases[row], path);
       if (estimate === null) return [];
-      return {row, series: names[i], where: `${quoted(names[i])} ${spokenPhase(row)}`, estimate};
+      return {row, series: names[i], where: quoted(names[i]) + inPhase(row), estimate};
     }),
   );
   const values = found.map(({row, series, estimate}) => ({

@@ -4,7 +4,7 @@ import {episodesOf, isSameResource, resourceName, resourceOfSeries} from '../res
 import {titled} from '../theme.mjs';
 import {roughPercent} from '../words.mjs';
 import {availability} from './availability.mjs';
-import {intervalOf, overTime, pointOf, stacked, steps} from './common.mjs';
+import {axisOfShares, intervalOf, overTime, pointOf, stacked, steps} from './common.mjs';
 import {staleReads} from './consistency.mjs';
 import {declaredChart} from './declared.mjs';
 import {latencyOverTime} from './latency.mjs';
@@ -35,14 +35,14 @@ const panels = [
     metric: 'utilisation',
     title: 'Utilisation, at the busiest node',
     combine: Math.max,
-    y: {title: 'utilisation', axis: {format: '.0%'}, scale: {domain: [0, 1], clamp: true}},
+    y: axisOfShares('utilisation', {domain: [0, 1], clamp: true}),
   },
-  {metric: 'waiting', title: 'Waiting for it, at all nodes', combine: sum, y: {title: 'waiting'}},
+  {metric: 'waiting', title: 'Waiting for it, at all nodes', combine: sum, y: {title: 'requests'}},
   {
     metric: 'refused',
     title: 'Refused by it, at all nodes',
     combine: sum,
-    y: {title: 'refused per second'},
+    y: {title: 'requests/s'},
   },
 ];
 

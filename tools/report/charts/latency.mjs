@@ -1,13 +1,13 @@
 // Latency over time (what changes when) and as a distribution (how bad the tail is).
-import {estimated, metricOf, percentile, scaled} from '../metrics.mjs';
-import {phaseOfMost} from '../phases.mjs';
+import {estimated, hidesFailures, metricOf, percentile, scaled} from '../metrics.mjs';
 import {rows} from '../read.mjs';
 import {bySeries, configOf, schema, titled} from '../theme.mjs';
-import {failuresMark, inPhase, kindName, plusMinus} from '../words.mjs';
+import {failuresMark, inPhase, kindName, plusMinus, span} from '../words.mjs';
 import {
   axisOfLatencies,
   axisOfShares,
   bands,
+  extremesOf,
   intervalOf,
   overTime,
   placed,
@@ -17,6 +17,22 @@ import {
 
 const shown = {latency_p50: 'p50', latency_p99: 'p99', latency_max: 'max'};
 
+/** The peak of p99, if it is over twice that of the first phase. */
+function titleOverTime(result, workload, found) {
+  const {phases} = result.workloads[workload];
+  if (phases.all.latency.p50 === null) return 'No operation succeeded after the warm-up';
+  const usual = phases[result.phases[0].name];
+  const [, peak] = extremesOf(found.filter(({metric}) => metric === 'latency_p99'), result);
+  const [p50, p99] = ['p50', 'p99'].map((name) => percentile(phases.all, name));
+  if (!(peak?.value > 2 * (usual?.latency.p99 ?? Infinity))) {
+    return `Median latency is ${p50} and p99 is ${p99} over the whole run`;
+  }
+  const top = span(peak.value) + (hidesFailures(phases[peak.phase], 'latency.p99') ? failuresMark : '');
+  return phases[peak.phase] === usual
+    ? `p99 latency is ${p99} over the whole run, with a peak of ${top}`
+    : `p99 latency rises from ${percentile(usual, 'p99')} to a peak of ${top}${inPhase(peak.phase)}`;
+}
+
 export function latencyOverTime(run, workload) {
   const found = placed(rows(run, 'workload', Object.keys(shown), workload), run, 0.5);
   if (found.length === 0) return null;
@@ -24,19 +40,11 @@ export function latencyOverTime(run, workload) {
   const values = found
     .map((row) => pointOf(row, shown[row.metric], 1e3))
     .sort((a, b) => order.indexOf(a.series) - order.indexOf(b.series) || a.time - b.time);
-  const {phases} = run.result.workloads[workload];
-  const [{name: first}, ...later] = run.result.phases;
-  const worst = phaseOfMost(later, (phase) => phases[phase]?.latency.p99);
-  const p99 = (phase) => percentile(phases[phase], 'p99') + inPhase(phase);
-  const tail = [first, worst].filter((phase) => phase !== null).map(p99).join(', ');
-  const understated = tail.includes(failuresMark) ? '; † understated, since many requests failed' : '';
+  const title = titleOverTime(run.result, workload, found);
   const {axis, about} = axisOfLatencies(values);
   return overTime({
-    title:
-      phases.all.latency.p50 === null
-        ? 'No operation succeeded after the warm-up'
-        : `Median latency is ${percentile(phases.all, 'p50')}; p99 is ${tail}`,
-    subtitle: `latency of successful operations, from their intended start${about}${understated}`,
+    title,
+    subtitle: `latency of successful operations, from their intended start${about}`,
     result: run.result,
     of: workload,
     values: withGaps(values, intervalOf(run)),
@@ -117,11 +125,10 @@ export function distributionChart(lines, {title, note = '', cdf = false}) {
   const share = {field: 'quantile', type: 'quantitative', ...axisOfShares('operations at least this fast')};
   const encoding = {...(cdf ? {x: latency, y: share} : {x: tail, y: latency}), ...bySeries(names)};
   const interpolate = 'linear';
-  const what = cdf ? 'as a cumulative distribution' : 'by percentile';
   return {
     $schema: schema,
     config: configOf(names),
-    title: titled(title, `latency of successful operations ${what}, over the whole run${note}${about}`),
+    title: titled(title, `latency distribution of successful operations over the whole run${note}${about}`),
     width: 720,
     height: cdf ? 280 : 200,
     layer: [

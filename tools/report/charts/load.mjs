@@ -61,7 +61,7 @@ export function utilisation({result}) {
   return {
     ...frame,
     title: titled(
-      'Utilisation by service',
+      `The busiest resource is ${values.find(({value}) => value === highest)?.row.replace(': ', "'s ")}, at ${roughPercent(highest)}`,
       `the limit or the busiest resource of each service, at its busiest node${inPhase(phase)}; saturated from ${roughPercent(saturation)}`,
     ),
     ...bars(values, {
@@ -133,7 +133,7 @@ function ranking(sorted, mean, unit) {
   const steps = [...sorted, ...sorted.slice(-1)]
     .map(({value}, rank) => ({rank, value: Number(value.toPrecision(3))}))
     .filter(({value}, i, all) => value !== all[i - 1]?.value || i === sorted.length);
-  const y = {field: 'value', type: 'quantitative', title: 'requests per second'};
+  const y = {field: 'value', type: 'quantitative', title: 'load (requests/s)'};
   return {
     height: 200,
     layer: [
@@ -163,16 +163,32 @@ function ranking(sorted, mean, unit) {
   };
 }
 
+/**
+ * Whether a node led its replica group at some time in a phase.
+ * @type {(result: Json, node: string, phase: string) => boolean}
+ */
+function leads({phases, events = []}, node, phase) {
+  const {from = 0, to = Infinity} = phases.find((/** @type {Json} */ {name}) => name === phase) ?? {};
+  const last = /** @type {Json[]} */ (events)
+    .filter(({event}) => event === 'leader elected' || event === 'leader stepped down')
+    .findLast((each) => each.node === node && each.at < to);
+  return last !== undefined && (last.event === 'leader elected' || last.at > from);
+}
+
 /** @param {Json} run @param {string} service one of spreadServices() @returns {Json} */
 export function loadByNode({result}, service) {
   const {phase, unit, loads, sorted, mean, imbalance} = loadsOf(result, service);
   const [busiest] = sorted;
   const even = imbalance < 1.2;
+  const isLeader = leads(result, busiest.row, phase);
+  const skew = isLeader
+    ? `The leader of ${service}, ${busiest.row}, takes ${roughPercent(imbalance / loads.length)} of the requests`
+    : `Load on ${service} is uneven: ${busiest.row} takes ${amount(busiest.value)} requests/s, ${imbalance.toFixed(1)} times the mean`;
   const many = loads.length > maxBars;
   const labelled = loads.map((load) => ({
     ...load,
     text: amount(load.value),
-    marked: !even && load.value >= 0.95 * busiest.value,
+    marked: !even && !isLeader && load.value >= 0.95 * busiest.value,
   }));
   return {
     ...frame,
@@ -180,13 +196,13 @@ export function loadByNode({result}, service) {
     title: titled(
       even
         ? `Load on ${service} is even: about ${amount(mean)} requests/s on each of ${counted(loads.length, unit)}`
-        : `Load on ${service} is uneven: ${busiest.row} takes ${amount(busiest.value)} requests/s, ${imbalance.toFixed(1)} times the mean`,
-      `requests per second on each of ${counted(loads.length, unit)}${inPhase(phase)}${many ? '; the dashed line is the mean' : ''}`,
+        : skew,
+      `requests per second on each of ${counted(loads.length, unit)}${inPhase(phase)}${isLeader ? '; replication is not counted' : ''}${many ? '; the dashed line is the mean' : ''}`,
     ),
     ...(many
       ? ranking(sorted, mean, unit)
       : bars(labelled, {
-          title: 'requests per second',
+          title: 'load (requests/s)',
           scale: {domain: [0, 1.1 * busiest.value], nice: false},
           axis: {tickCount: 5},
         })),
@@ -218,6 +234,6 @@ export function queueLength(run) {
     result: run.result,
     values: placed(values, run, 0.5),
     names,
-    y: {title: 'queue length'},
+    y: {title: 'queue length (requests)'},
   });
 }

@@ -8,29 +8,38 @@ import {
   scaled,
   withoutInterval,
 } from '../metrics.mjs';
-import {configOf, schema, titled} from '../theme.mjs';
-import {inPhase, intervalName, listed, plusMinus, span} from '../words.mjs';
+import {configOf, schema, titled, wrapped} from '../theme.mjs';
+import {amount, failuresMark, inPhase, intervalName, listed, plusMinus, span} from '../words.mjs';
 import {byShape, intervals, lineOfEach, scaleOf, ticksOf, within} from './intervals.mjs';
 
 /** "bars are 95 % intervals over 20 trials" */
 export const overTrials = ({trials, confidence}, marks = 'bars') =>
   `${marks} are ${intervalName(confidence)}s over ${trials} trials`;
 
-/** From the least to the largest of {estimate, where}, as a sentence; where, only if it is sure. */
+/** An estimate for a title: the chart shows its interval. */
+export const briefly = (estimate, {unit, text}) =>
+  (unit === '' || unit === '/s' ? amount(estimate.value) + unit : text(estimate.value)) +
+  (estimate.hides_failures ? failuresMark : '');
+
+/** Whether the interval of an estimate lies above that of another. */
+export const isAbove = (a, b) => (a.low ?? a.value) > (b.high ?? b.value);
+
+/** From the least to the largest of {estimate, where}; where, only if it is sure and fits one line. */
 export function fromTo(metric, found) {
   const sorted = [...found].sort((a, b) => a.estimate.value - b.estimate.value);
   if (sorted.length === 0) return metric.subject;
-  const said = ({estimate}) => plusMinus(estimate, metric);
   const [least, most] = [sorted[0], sorted.at(-1)];
-  if (found.length === 1) return `${metric.subject} is ${said(least)}`;
-  if (said(least) === said(most)) return `${metric.subject} is ${said(least)} throughout`;
-  if ((least.estimate.high ?? -Infinity) >= (most.estimate.low ?? Infinity)) {
-    return `${metric.subject} does not differ significantly: from ${said(least)} to ${said(most)}`;
+  const [from, to] = [least, most].map(({estimate}) => briefly(estimate, metric));
+  if (from === to) return `${metric.subject} is ${from}${found.length > 1 ? ' throughout' : ''}`;
+  if (!sorted.some((a) => sorted.some((b) => isAbove(a.estimate, b.estimate)))) {
+    return `${metric.subject} does not differ significantly: from ${from} to ${to}`;
   }
-  return `${metric.subject}: from ${said(least)} (${least.where}) to ${said(most)} (${most.where})`;
+  const full = `${metric.subject} ranges from ${from} (${least.where}) to ${to} (${most.where})`;
+  const located = isAbove(most.estimate, least.estimate) && wrapped(full).length === 1;
+  return located ? full : `${metric.subject} ranges from ${from} to ${to}`;
 }
 
-export const spokenPhase = (phase) => (phase === 'all' ? 'over the whole run' : phase);
+export const spokenPhase = (phase) => inPhase(phase).trim() || 'over the whole run';
 
 function extremes(workload, phases, path) {
   const found = phases
@@ -213,7 +222,7 @@ export function throughputByPhase(trials, name) {
     values,
     rows: phases,
     names,
-    x: {title: 'operations per second', axis: {format: '~s'}},
+    x: {title: 'throughput (operations/s)', axis: {format: '~s'}},
   });
 }
 

@@ -19,7 +19,7 @@ import {
 } from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
 import {byShape, intervals, lineOfEach, scaleOf, ticksOf, within} from './intervals.mjs';
-import {fromTo, overTrials, spokenPhase, texts} from './phases.mjs';
+import {briefly, fromTo, isAbove, overTrials, spokenPhase, texts} from './phases.mjs';
 
 const mostLines = palette.length;
 
@@ -103,6 +103,23 @@ const titleOf = (sweep, subject, points, free) =>
       .filter(({estimate}) => estimate !== null),
   );
 
+/** "p99 latency rises with load, from 1 ms to 9 ms", of the steepest line; null if any line turns. */
+function trendOf(sweep, subject, {along, apart}, points) {
+  const at = (point) => numberOf(along, valueAt(sweep, point, along));
+  const lineOf = (point) => (apart ? ` (${spoken(sweep, point, [apart])})` : '');
+  const sorted = points.filter((point) => estimateOf(point, subject)).sort((a, b) => at(a) - at(b));
+  const all = [...new Set(sorted.map(lineOf))].map((name) => {
+    const line = sorted.filter((point) => lineOf(point) === name).map((point) => estimateOf(point, subject));
+    return {name, line, change: line.at(-1).value - line[0].value};
+  });
+  const {name, line, change} = all.reduce((a, b) => (Math.abs(b.change) > Math.abs(a.change) ? b : a));
+  const beyond = (a, b) => (change > 0 ? isAbove(a, b) : isAbove(b, a));
+  const turns = all.some((each) => each.line.some((a, i) => each.line.slice(i).some((b) => beyond(a, b))));
+  const [from, to] = [line[0], line.at(-1)].map((each) => briefly(each, subject.metric));
+  if (turns || from === to || !beyond(line.at(-1), line[0])) return null;
+  return `${subject.metric.subject} ${change > 0 ? 'rises' : 'falls'} with ${nameIn(sweep, along)}, from ${from} to ${to}${name}`;
+}
+
 /** A chart of one subject (see sweep.mjs), or null if no parameter moves it. */
 export function sweepLines(sweep, subject) {
   const choice = chosen(sweep, subject);
@@ -124,7 +141,7 @@ export function sweepLines(sweep, subject) {
   if (isNumeric(sweep, along)) {
     const line = cloud ? 'a dot' : 'a line';
     return lines(sweep, subject, {
-      title,
+      title: (!cloud && trendOf(sweep, subject, choice, points)) || title,
       subtitle: `${subtitle(sweep, subject, choice, line, every)}; ${cloud ? `each point has other values of the other parameters; ${spread(sweep, 'bars')}` : spread(sweep, 'bands')}`,
       values,
       names,

@@ -5,7 +5,7 @@ import {donePoints, estimateOf, nameIn, same, slice, valueAt, written} from '../
 import {config, palette, schema, titled} from '../theme.mjs';
 import {plusMinus} from '../words.mjs';
 import {scaleOf, ticksOf} from './intervals.mjs';
-import {overTrials, spokenPhase} from './phases.mjs';
+import {briefly, isAbove, overTrials, spokenPhase} from './phases.mjs';
 
 /**
  * For each parameter the points with its least and its largest figure, the widest swing first;
@@ -23,9 +23,7 @@ export function swings(sweep, subject) {
         .sort((a, b) => a.estimate.value - b.estimate.value);
       if (found.length < 2) return [];
       const [least, most] = [found[0], found.at(-1)];
-      const proven =
-        (most.estimate.low ?? most.estimate.value) >
-        (least.estimate.high ?? least.estimate.value);
+      const proven = isAbove(most.estimate, least.estimate);
       return {
         parameter,
         least,
@@ -51,12 +49,8 @@ function baseOf(sweep, subject) {
 function titleOf(sweep, {metric}, found) {
   const first = found.find(({proven}) => proven);
   if (first === undefined) return `${metric.subject}: no parameter has a significant effect`;
-  const end = ({at, estimate}) => `${plusMinus(estimate, metric)} (${at})`;
-  const idle = found.filter(({proven}) => !proven).length;
-  return (
-    `${metric.subject} depends most on ${nameIn(sweep, first.parameter)}: from ${end(first.least)} to ${end(first.most)}` +
-    (idle > 0 ? `; ${idle} of ${found.length} parameters have no significant effect` : '')
-  );
+  const end = ({at, estimate}) => `${briefly(estimate, metric)} (${at})`;
+  return `${metric.subject} depends most on ${nameIn(sweep, first.parameter)}: from ${end(first.least)} to ${end(first.most)}`;
 }
 
 /** A chart of one subject (see sweep.mjs), of a sweep that varies one parameter at a time. */
@@ -109,7 +103,7 @@ export function tornado(sweep, subject) {
       titleOf(sweep, subject, found),
       `${metric.name} ${spokenPhase(subject.phase)}, each parameter varied alone; labels are its values at both ends${base === null ? '' : `; the dashed line is the base scenario, ${plusMinus(base, metric)}`}; ` +
         (sweep.trials > 1
-          ? `${overTrials(sweep)}, hollow points are not significant`
+          ? `${overTrials(sweep)}, ${found.filter(({proven}) => !proven).length} of ${found.length} parameters have no significant effect (hollow bars)`
           : 'one trial per point'),
     ),
     width: 720,

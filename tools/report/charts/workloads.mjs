@@ -4,6 +4,7 @@ import {percent} from '../words.mjs';
 import {percentile} from '../metrics.mjs';
 import {
   axisOfLatencies,
+  axisOfShares,
   intervalOf,
   overTime,
   placed,
@@ -57,12 +58,12 @@ export function availabilityOfWorkloads(run) {
   const {names, points} = linesOf(run, workloads, 'availability', 1);
   if (points.length === 0) return null;
   return overTime({
-    title: `Availability ranges from ${percent(worst.all.availability)} (${worst.name}) to ${percent(best.all.availability)} (${best.name})`,
+    title: `Mean availability ranges from ${percent(worst.all.availability)} (${worst.name}) to ${percent(best.all.availability)} (${best.name})`,
     subtitle: 'share of operations that succeeded, by start time and workload',
     result: run.result,
     values: steps(points, run),
     names,
-    y: {title: 'availability', axis: {format: '.0%'}, scale: {domain: [0, 1]}},
+    y: axisOfShares('availability'),
     tooltipFormat: '.1%',
     mark: {interpolate: 'step-after'},
   });
@@ -78,7 +79,7 @@ export function latencyOfWorkloads(run) {
   );
   const {axis, about} = axisOfLatencies(points, 'p99 latency (ms)');
   return overTime({
-    title: `p99 latency ranges from ${fastest} to ${slowest}`,
+    title: `Overall p99 latency ranges from ${fastest} to ${slowest}`,
     subtitle: `p99 latency of successful operations, by workload${about}`,
     result: run.result,
     values: withGaps(placed(points, run, 0.5), intervalOf(run)),

@@ -1,6 +1,6 @@
 // The page of `faultline cap`: the stores side by side, then each one's timelines and table.
 import {guaranteeText, worst} from '../cap.mjs';
-import {capTimeline} from '../charts/cap_timeline.mjs';
+import {capOverview, capTimeline} from '../charts/cap_timeline.mjs';
 import {capTradeOff} from '../charts/cap_trade_off.mjs';
 import {page} from '../document.mjs';
 import {escape, figures, table} from '../html.mjs';
@@ -15,8 +15,9 @@ import {count, counted, listed, percent, roughAvailability, span, unbroken} from
 const idOf = ({name}, index) =>
   `${index + 1}-${name.toLowerCase().replace(/\W+/g, '-').slice(0, 60)}`;
 
-/** @type {(stores: Store[]) => Chart[]} The trade-off, then a timeline for each store. */
+/** @type {(stores: Store[]) => Chart[]} The overview, the trade-off, then a timeline for each store. */
 export const chartsOfCap = (stores) => [
+  {name: 'cap-timelines', spec: capOverview(stores)},
   {name: 'cap-trade-off', spec: capTradeOff(stores)},
   ...stores.map((store, i) => ({name: `cap-timeline-${idOf(store, i)}`, spec: capTimeline(store)})),
 ];
@@ -95,7 +96,7 @@ table:not(.cards) :is(td, th) { padding-inline: .4rem; }
 
 /** @type {(stores: Store[], charts: Chart[], runtime: string[]) => string} */
 export function capPage(stores, charts, runtime) {
-  const [tradeOff, ...timelines] = charts;
+  const [overview, tradeOff, ...timelines] = charts;
   const several = stores.length > 1;
   const names = stores.map(({name}) => name);
   const title = `${names.length > 3 ? counted(names.length, 'store') : listed(names)} in network partitions`;
@@ -104,7 +105,7 @@ export function capPage(stores, charts, runtime) {
     return heading + storeSection(store, timelines[i]);
   });
   const body = `<h1>${escape(title)}</h1>
-${several ? comparison(stores, tradeOff) : ''}
+${several ? figures([overview]) + comparison(stores, tradeOff) : ''}
 ${sections.join('\n')}
 <footer>Each partition links to its scenario, which <code>faultline run</code> and the lab open with the same numbers.</footer>`;
   return page(title, body, charts, runtime, {css});
