@@ -114,6 +114,8 @@ class Charts(ProgramCase):
         rows = table(f"{words} --x load=50/s,90/s --y p99")
         self.assertEqual(rows, table("s --x load --y p99"))
         self.assertLess(float(rows[0]["low"]), float(rows[0]["high"]))
+        call(*"plot s --x load --y p99 --log xy --out a.svg".split())
+        self.assertEqual(Path("a.svg").read_text().count("log scale"), 2)
 
     def test_a_stored_run_in_every_format(self):
         call(*f"run quorum --crash all@4s+4s {LIGHT} --no-report --out r".split())

@@ -42,7 +42,7 @@ class IncidentReader {
       } else if (is_one_of(word, {"leader", "leaders", "primary", "master", "follower", "followers",
                                   "replica", "secondary", "standby", "random", "all"})) {
         const std::string role = word == "all" ? "" : "/" + word;
-        found.push_back(main_service(written_, "{}" + role) + role);
+        found.push_back(main_service(written_, "{}" + role).append(role));
       } else {
         throw BadValue(fmt::format(
             "unknown target \"{}\" (write {}leader, follower, random, all, zone, region, a number "

@@ -37,6 +37,9 @@ std::vector<std::string> setup_of(const Scenario& scenario) {
                     with_count(settings.value("nodes", service.nodes_each()), "node")));
     if (service.is_cluster())
       phrases.back() += " on " + with_count(hosts_in_use(service, shards), "host");
+    if (settings.value("work", Json()) == "0s" && !settings.contains("write_work") &&
+        services.size() == 1)
+      phrases.emplace_back("no CPU time (work)");
     for (const auto& [name, key] :
          {std::pair{"N", "replicas"}, {"R", "read_quorum"}, {"W", "write_quorum"}}) {
       if (settings.contains(key) && settings[key].is_primitive())

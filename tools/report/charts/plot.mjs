@@ -62,7 +62,7 @@ function lineLayers(chart, rows, names) {
   const points = rows.map((row) => ({status: 'done', values: {[parameter.pointer]: row.x}}));
   /** @type {any} */
   const x = {field: 'x', ...parameterAxis({points, parameters: [parameter]}, parameter)};
-  if (log !== '') x.scale = {type: log.includes('x') ? 'log' : 'linear', nice: false, zero: false, padding: 16};
+  if (log !== '') x.scale = {...(log.includes('x') ? {type: 'log'} : {zero: false}), nice: false, padding: 16};
   x.title = settingTitle(chart) + (x.scale.type === 'log' ? ', log scale' : '');
   const {color, shape} = byShape(names);
   const encoding = {x, y: valueAxis(chart, values, true), color};
