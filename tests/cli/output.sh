@@ -98,7 +98,7 @@ kept comparison.json busy/trials.json busy-2/trials.json
 # Where there is no more room for what trials measure, those that have ended are what counts.
 mkdir temporary
 TMPDIR=$work/temporary "$faultline" run busy.json --set /duration=60s --trials 5 --out stopped \
-  --no-report > out 2> err &
+  -j 1 --no-report > out 2> err &
 running=$!
 until place=$(compgen -G "temporary/faultline-*") || ! kill -0 "$running"; do sleep 0.01; done
 mkdir "$place/3.faultline.partial"  # where its file is to be written

@@ -44,7 +44,8 @@ FILE_COMMANDS = {
     "export": "export history.jsonl --format edn",
     "hunt": "hunt store.json --seeds 1 --max-shrink-runs 1",
     "import": "import made/run/otlp.json --no-report",
-    "init": "init etcd"}
+    "init": "init etcd",
+    "plot": "plot made/run --y availability"}
 
 
 def attempt(words, program=(PROGRAM,)):

@@ -80,7 +80,7 @@ Outputs outputs_of_comparison(const std::vector<Scenario>& scenarios, bool repor
   add_report(outputs,
              fmt::format("architecture-[0-9]+|pacelc-(partition|else)|compare-metric-.+{0}|"
                          "(partition|phases-(availability|latency-p99|stale-fraction)|"
-                         "compare-(availability|latency|latency-p99|staleness|throughput)|"
+                         "compare-(availability|latency(-p99|-distribution)?|staleness|throughput)|"
                          "difference-(availability|cost-monthly|goodput|latency-p50|latency-p99|"
                          "lost-updates|outage-longest|stale-fraction)){0}?",
                          chart_subjects(all)));
@@ -105,7 +105,8 @@ Outputs outputs_of_resilience(bool report) {
 
 Outputs outputs_of_cap(bool report) {
   if (!report) return {{"cap.json"}, {"cap.json", "cap.html"}};
-  return {{"cap.json", "cap.html"}, {"cap.json", "cap.html"}, "cap-(timeline-.+|trade-off)"};
+  return {
+      {"cap.json", "cap.html"}, {"cap.json", "cap.html"}, "cap-(timelines|timeline-.+|trade-off)"};
 }
 
 Outputs outputs_of_sweep_report() {

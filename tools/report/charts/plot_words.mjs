@@ -99,7 +99,7 @@ function extremes(rows) {
 /** One statement that the marks show. @param {Chart} chart @param {Row[]} all */
 export function statementOf(chart, all) {
   const {name, text: ofValue} = quantityOf(chart);
-  const subject = name.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase());
+  const subject = /^p\d/.test(name) ? name : name[0].toUpperCase() + name.slice(1);
   const rows = all.filter(({value}) => value !== null);
   const lines = distinct(rows.map(({series}) => series)).map((line) =>
     rows.filter(({series}) => series === line),
