@@ -69,7 +69,7 @@ export function faultLayers(faults, end) {
 }
 
 /**
- * The episodes as tinted stretches; each has its symptom written in it, as far as there is room.
+ * The episodes as tinted stretches; each has its symptom written above it, as far as there is room.
  * @param {Record<string, any>} result
  * @param {string} [workload] only those of this one
  */
@@ -87,7 +87,9 @@ function episodeLayers(result, workload) {
     tooltip: [{field: 'episode'}, {field: 'from', title: 'from (s)'}, {field: 'to', title: 'to (s)'}],
   };
   const shade = {type: 'rect', fill: bad, fillOpacity: 0.08, stroke: bad, strokeOpacity: 0.3};
-  const text = {type: 'text', align: 'right', y: 16, dx: -4, fontSize: 11, color: bad};
+  // Above the plot and the names of faults, where no line crosses it.
+  const y = result.faults.length > 0 ? -21 : -8;
+  const text = {type: 'text', align: 'right', y, dx: -4, fontSize: 11, color: bad};
   /** @type {typeof values} */
   const labelled = [];
   for (const [i, each] of values.entries()) {
@@ -114,6 +116,22 @@ export function pointOf(row, series, factor = 1) {
   return 'low' in row ? {...point, low: scaled(row.low), high: scaled(row.high)} : point;
 }
 
+/**
+ * The lowest and the highest of a line's points after the warm-up, each with its `phase`; none if
+ * there is no such point. Titles quote them, since a line need never pass through a phase's mean.
+ * @param {Record<string, any>[]} points placed in the middle of their intervals
+ * @param {Record<string, any>} result
+ * @returns {Record<string, any>[]}
+ */
+export function extremesOf(points, {warmup, duration, phases}) {
+  const shown = points.filter(({time}) => time >= warmup && time < duration);
+  if (shown.length === 0) return [];
+  return [-1, 1].map((sign) => {
+    const point = shown.reduce((a, b) => (sign * b.value > sign * a.value ? b : a));
+    return {...point, phase: phases.findLast(({from}) => from <= point.time)?.name ?? 'all'};
+  });
+}
+
 /** Words for a title that says how large something is, where the points are of several trials. */
 export const inTheMean = (points) => (points.some((each) => 'low' in each) ? ' on average' : '');
 
@@ -135,14 +153,28 @@ export function axisOfLatencies(values, title = 'latency (ms)') {
   return {about, axis: {title, scale, axis: ticksOf(scale)}};
 }
 
+/**
+ * The axis of values from 0 to 1, in per cent.
+ * @param {string} name @param {object} [scale]
+ */
+export const axisOfShares = (name, scale = {domain: [0, 1]}) => ({
+  title: `${name} (%)`,
+  scale,
+  axis: {labelExpr: "format(100 * datum.value, '~f')"},
+});
+
 /** The intervals of points as bands, if there are any. */
 export function bands(values, {x, y, color}, interpolate) {
   if (!values.some(({low}) => typeof low === 'number')) return [];
+  const extent =
+    x.field === 'value'
+      ? {x: {...x, field: 'low'}, x2: {field: 'high'}, y}
+      : {x, y: {...y, field: 'low'}, y2: {field: 'high'}};
   return [
     {
       data: {values},
       mark: {type: 'area', opacity: 0.2, interpolate},
-      encoding: {x, y: {...y, field: 'low'}, y2: {field: 'high'}, color},
+      encoding: {...extent, color},
     },
   ];
 }

@@ -1,12 +1,13 @@
 // Latency over time (what changes when) and as a distribution (how bad the tail is).
-import {estimated, metricOf, percentile, scaled} from '../metrics.mjs';
-import {phaseOfMost} from '../phases.mjs';
+import {estimated, hidesFailures, metricOf, percentile, scaled} from '../metrics.mjs';
 import {rows} from '../read.mjs';
 import {bySeries, configOf, schema, titled} from '../theme.mjs';
-import {failuresMark, inPhase, kindName, plusMinus} from '../words.mjs';
+import {failuresMark, inPhase, kindName, plusMinus, span} from '../words.mjs';
 import {
   axisOfLatencies,
+  axisOfShares,
   bands,
+  extremesOf,
   intervalOf,
   overTime,
   placed,
@@ -16,6 +17,22 @@ import {
 
 const shown = {latency_p50: 'p50', latency_p99: 'p99', latency_max: 'max'};
 
+/** The peak of p99, if it is over twice that of the first phase. */
+function titleOverTime(result, workload, found) {
+  const {phases} = result.workloads[workload];
+  if (phases.all.latency.p50 === null) return 'No operation succeeded after the warm-up';
+  const usual = phases[result.phases[0].name];
+  const [, peak] = extremesOf(found.filter(({metric}) => metric === 'latency_p99'), result);
+  const [p50, p99] = ['p50', 'p99'].map((name) => percentile(phases.all, name));
+  if (!(peak?.value > 2 * (usual?.latency.p99 ?? Infinity))) {
+    return `Median latency is ${p50} and p99 is ${p99} over the whole run`;
+  }
+  const top = span(peak.value) + (hidesFailures(phases[peak.phase], 'latency.p99') ? failuresMark : '');
+  return phases[peak.phase] === usual
+    ? `p99 latency is ${p99} over the whole run, with a peak of ${top}`
+    : `p99 latency rises from ${percentile(usual, 'p99')} to a peak of ${top}${inPhase(peak.phase)}`;
+}
+
 export function latencyOverTime(run, workload) {
   const found = placed(rows(run, 'workload', Object.keys(shown), workload), run, 0.5);
   if (found.length === 0) return null;
@@ -23,19 +40,11 @@ export function latencyOverTime(run, workload) {
   const values = found
     .map((row) => pointOf(row, shown[row.metric], 1e3))
     .sort((a, b) => order.indexOf(a.series) - order.indexOf(b.series) || a.time - b.time);
-  const {phases} = run.result.workloads[workload];
-  const [{name: first}, ...later] = run.result.phases;
-  const worst = phaseOfMost(later, (phase) => phases[phase]?.latency.p99);
-  const p99 = (phase) => percentile(phases[phase], 'p99') + inPhase(phase);
-  const tail = [first, worst].filter((phase) => phase !== null).map(p99).join(', ');
-  const understated = tail.includes(failuresMark) ? '; † understated, since many requests failed' : '';
+  const title = titleOverTime(run.result, workload, found);
   const {axis, about} = axisOfLatencies(values);
   return overTime({
-    title:
-      phases.all.latency.p50 === null
-        ? 'No operation succeeded after the warm-up'
-        : `Median latency is ${percentile(phases.all, 'p50')}; p99 is ${tail}`,
-    subtitle: `latency of successful operations, from their intended start${about}${understated}`,
+    title,
+    subtitle: `latency of successful operations, from their intended start${about}`,
     result: run.result,
     of: workload,
     values: withGaps(values, intervalOf(run)),
@@ -69,17 +78,28 @@ function titleOf(all) {
   return `Tail latency at p99: ${said.join(', ')}`;
 }
 
-/** Latencies of a run, or of all its trials, from the fastest operation to the slowest. */
+/** Latencies of a run, or of all its trials, with a line for each kind of operation. */
 export function latencyDistribution(run, workload) {
   const {latency_distribution: distributions, phases} = run.result.workloads[workload];
-  const names = Object.keys(distributions ?? {}).filter(
-    (name) => name !== 'all' && distributions[name].length > 0,
-  );
+  const lines = Object.entries(distributions ?? {})
+    .filter(([kind]) => kind !== 'all')
+    .map(([kind, points]) => ({name: kindName(kind), points}));
+  const whose = run.trials ? 'of all trials together' : 'each line ends with its maximum';
+  return distributionChart(lines, {title: titleOf(phases.all), note: `; ${whose}`});
+}
+
+/**
+ * Latency distributions in one chart; null if all are empty. Percentiles run along an axis that
+ * gives the tail room, or with `cdf` upwards from 0 to 100 %.
+ * @param {{name: string, points?: [number, any][]}[]} lines each a latency_distribution of a result
+ * @param {{title: string, note?: string, cdf?: boolean}} options
+ */
+export function distributionChart(lines, {title, note = '', cdf = false}) {
   const metric = metricOf('latency.p99');
-  const values = names
-    .flatMap((kind) =>
-      distributions[kind].map(([quantile, figure], i, points) => ({
-        series: kindName(kind),
+  const values = lines
+    .flatMap(({name, points = []}) =>
+      points.map(([quantile, figure], i) => ({
+        series: name,
         quantile,
         nines: quantile < 1 ? nines(quantile) : beyond(points[i - 1]?.[0] ?? 0),
         text: plusMinus(estimated(figure), metric),
@@ -88,36 +108,29 @@ export function latencyDistribution(run, workload) {
     )
     .filter(({value}) => value > 0);
   if (values.length === 0) return null;
+  const names = [...new Set(values.map(({series}) => series))];
   const farthest = Math.max(...values.map((value) => value.nines));
   const ticks = Object.keys(tailLabels)
     .map(Number)
     .filter((tick) => tick <= farthest + 0.01);
   const {axis, about} = axisOfLatencies(values);
-  const encoding = {
-    x: {
-      field: 'nines',
-      type: 'quantitative',
-      title: 'percentile',
-      scale: {domain: [0, farthest], nice: false},
-      axis: {
-        values: ticks,
-        labelExpr: `(${JSON.stringify(Object.fromEntries(ticks.map((t) => [String(t), tailLabels[t]])))})[toString(datum.value)]`,
-      },
-    },
-    y: {field: 'value', type: 'quantitative', ...axis},
-    ...bySeries(names.map(kindName)),
+  const latency = {field: 'value', type: 'quantitative', ...axis};
+  const tail = {
+    field: 'nines',
+    type: 'quantitative',
+    title: 'percentile',
+    scale: {domain: [0, farthest], nice: false},
+    axis: {values: ticks, labelExpr: `(${JSON.stringify(tailLabels)})[toString(datum.value)]`},
   };
+  const share = {field: 'quantile', type: 'quantitative', ...axisOfShares('operations at least this fast')};
+  const encoding = {...(cdf ? {x: latency, y: share} : {x: tail, y: latency}), ...bySeries(names)};
   const interpolate = 'linear';
-  const whose = run.trials ? 'of all trials together' : 'each line ends with its maximum';
   return {
     $schema: schema,
     config: configOf(names),
-    title: titled(
-      titleOf(phases.all),
-      `latency of successful operations by percentile, over the whole run; ${whose}${about}`,
-    ),
+    title: titled(title, `latency distribution of successful operations over the whole run${note}${about}`),
     width: 720,
-    height: 200,
+    height: cdf ? 280 : 200,
     layer: [
       ...bands(values, encoding, interpolate),
       {

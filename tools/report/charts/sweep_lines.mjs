@@ -1,6 +1,7 @@
 // A figure against a parameter: a line with its band for each value of another parameter; dots with
 // intervals where the parameter is no number, and where every point has values of its own.
 import {axisTitle, scaled} from '../metrics.mjs';
+import {parameterTitle, parameterUnit} from '../parameters.mjs';
 import {
   byInfluence,
   donePoints,
@@ -8,6 +9,7 @@ import {
   heldAt,
   isNumeric,
   levels,
+  nameIn,
   numberOf,
   same,
   slice,
@@ -17,7 +19,7 @@ import {
 } from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
 import {byShape, intervals, lineOfEach, scaleOf, ticksOf, within} from './intervals.mjs';
-import {fromTo, overTrials, spokenPhase, texts} from './phases.mjs';
+import {briefly, fromTo, isAbove, overTrials, spokenPhase, texts} from './phases.mjs';
 
 const mostLines = palette.length;
 
@@ -44,36 +46,31 @@ function shownLevels(values) {
 function subtitle(sweep, subject, {along, apart}, line, every) {
   const free = [along, ...(apart === null ? [] : [apart])];
   const held = heldAt(sweep, free);
-  const each = apart === null ? '' : `, ${line} for ${every ? 'each' : 'some'} ${apart.name}`;
+  const each = apart === null ? '' : `, ${line} for ${every ? 'each' : 'some'} ${nameIn(sweep, apart)}`;
   const others = held === '' ? '' : `; with ${held}`;
-  return `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${along.name}${each}${others}`;
+  return `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${nameIn(sweep, along)}${each}${others}`;
 }
 
-/** The axis of a parameter: its values as the scenario has them, if they are few. */
+/** The axis of a parameter: a tick at each of its values, if they are few. */
 export function parameterAxis(sweep, parameter) {
   const values = levels(sweep, parameter);
   const numbers = values.map((value) => numberOf(parameter, value));
   const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
   const log = least > 0 && most / least > 30;
   const few = values.length <= 10;
-  const names = Object.fromEntries(
-    values.map((value, i) => [String(numbers[i]), written(value)]),
-  );
   const room = log ? 1.1 : (most - least || 1) * 0.03;
-  const unit = parameter.unit ? ` (${parameter.unit})` : '';
+  const scale = log
+    ? {type: 'log', domain: [least / room, most * room], nice: false}
+    : {domain: [least - room, most + room], nice: false, zero: false};
   return {
     type: 'quantitative',
-    title: few ? parameter.name : `${parameter.name}${unit}`,
-    scale: log
-      ? {type: 'log', domain: [least / room, most * room], nice: false}
-      : {domain: [least - room, most + room], nice: false, zero: false},
-    axis: few
-      ? {
-          values: [...new Set(numbers)],
-          labelExpr: `(${JSON.stringify(names)})[toString(datum.value)]`,
-          labelOverlap: true,
-        }
-      : {tickCount: 6, labelOverlap: true},
+    title: parameterTitle(parameter, sweep.parameters),
+    scale,
+    axis: {
+      ...(few ? {values: [...new Set(numbers)]} : log ? ticksOf(scale) : {tickCount: 6}),
+      labelExpr: `format(datum.value / ${parameterUnit(parameter).size}, ',.5~r')`,
+      labelOverlap: true,
+    },
   };
 }
 
@@ -106,6 +103,23 @@ const titleOf = (sweep, subject, points, free) =>
       .filter(({estimate}) => estimate !== null),
   );
 
+/** "p99 latency rises with load, from 1 ms to 9 ms", of the steepest line; null if any line turns. */
+function trendOf(sweep, subject, {along, apart}, points) {
+  const at = (point) => numberOf(along, valueAt(sweep, point, along));
+  const lineOf = (point) => (apart ? ` (${spoken(sweep, point, [apart])})` : '');
+  const sorted = points.filter((point) => estimateOf(point, subject)).sort((a, b) => at(a) - at(b));
+  const all = [...new Set(sorted.map(lineOf))].map((name) => {
+    const line = sorted.filter((point) => lineOf(point) === name).map((point) => estimateOf(point, subject));
+    return {name, line, change: line.at(-1).value - line[0].value};
+  });
+  const {name, line, change} = all.reduce((a, b) => (Math.abs(b.change) > Math.abs(a.change) ? b : a));
+  const beyond = (a, b) => (change > 0 ? isAbove(a, b) : isAbove(b, a));
+  const turns = all.some((each) => each.line.some((a, i) => each.line.slice(i).some((b) => beyond(a, b))));
+  const [from, to] = [line[0], line.at(-1)].map((each) => briefly(each, subject.metric));
+  if (turns || from === to || !beyond(line.at(-1), line[0])) return null;
+  return `${subject.metric.subject} ${change > 0 ? 'rises' : 'falls'} with ${nameIn(sweep, along)}, from ${from} to ${to}${name}`;
+}
+
 /** A chart of one subject (see sweep.mjs), or null if no parameter moves it. */
 export function sweepLines(sweep, subject) {
   const choice = chosen(sweep, subject);
@@ -127,7 +141,7 @@ export function sweepLines(sweep, subject) {
   if (isNumeric(sweep, along)) {
     const line = cloud ? 'a dot' : 'a line';
     return lines(sweep, subject, {
-      title,
+      title: (!cloud && trendOf(sweep, subject, choice, points)) || title,
       subtitle: `${subtitle(sweep, subject, choice, line, every)}; ${cloud ? `each point has other values of the other parameters; ${spread(sweep, 'bars')}` : spread(sweep, 'bands')}`,
       values,
       names,
@@ -141,6 +155,8 @@ export function sweepLines(sweep, subject) {
     subtitle: `${subtitle(sweep, subject, choice, 'a dot', every)}; ${spread(sweep, 'bars')}`,
     values,
     rows: levels(sweep, along, points).map(written),
+    rowTitle: nameIn(sweep, along),
+    seriesTitle: apart && nameIn(sweep, apart),
     names,
     x: {
       title: axisTitle(subject.metric),
@@ -166,9 +182,7 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
     scale,
     axis: ticksOf(scale),
   });
-  const {color, shape} = byShape(names);
-  const legend = apart === null ? {} : {legend: {title: apart.name, titleFontSize: 12}};
-  const named = {...color, ...legend};
+  const {color, shape} = byShape(names, {title: apart && nameIn(sweep, apart)});
   const told = drawn.filter(({low, high}) => low !== null && high !== null);
   const band = cloud
     ? {mark: {type: 'rule', strokeWidth: 2, opacity: 0.7}}
@@ -183,13 +197,13 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
       {
         data: {values: told},
         ...band,
-        encoding: {x, y: y('low'), y2: {field: 'high'}, color: named},
+        encoding: {x, y: y('low'), y2: {field: 'high'}, color},
       },
       ...(cloud
         ? []
         : lineOfEach(drawn, names, {
             strokeWidth: 1.8,
-            encoding: {x, y: y('value'), color: named},
+            encoding: {x, y: y('value'), color},
           })),
       {
         data: {values: drawn},
@@ -197,8 +211,8 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
         encoding: {
           x,
           y: y('value'),
-          color: named,
-          shape: {...shape, ...legend},
+          color,
+          shape,
           tooltip: [
             {field: 'point', title: 'at'},
             {field: 'text', title: metric.name},
