@@ -158,6 +158,8 @@ class EpisodeWording {
           " Requests are datagrams here; over TCP (\"transport\": \"tcp\" in \"network\"), most "
           "would only be slower.";
     }
+    if (member_at(trigger_, {"heavy_loss"}) == true)
+      first.caveats += " At such heavy loss, real clusters differed by tens of percentage points.";
     if (at_start) first.caveats += " \"warmup\" leaves the start out.";
     first.caveats += guess_caveat(result_, guesses_behind(episode_)) +
                      assumptions_caveat(episode_.value("assumes", std::vector<std::string>()));

@@ -251,6 +251,7 @@ class DiagnosisWriter {
     if (tcp != nullptr && tcp->statistics().on_lossy_paths > 0 &&
         !tcp->statistics().lost_datagrams) {
       if (!is_slower) trigger["retransmitted"] = true;
+      if (link->loss >= 0.2 && link->loss < 1) trigger["heavy_loss"] = true;
     } else if (episode.symptom.kind == Symptom::Kind::errors && link->loss < 0.5 &&
                run_.world().connections == 0) {
       trigger["datagrams"] = true;
