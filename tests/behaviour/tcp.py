@@ -49,6 +49,11 @@ class Loss(Case):
         self.play({**plain, "network": {"transport": "tcp"}})
         self.assertGreater(self.users["availability"], 0.999)
 
+    def test_the_diagram_of_a_stale_read_shows_the_retransmission(self):
+        self.play(store("redis", 10, 30, loss(0.3, other=["db/1", "db/2"]), read_from="followers",
+                        client={**MIXED, "keys": {"count": 1}}))
+        self.assertTrue(any("retransmitted" in each for each in read("spacetime.json")["messages"]))
+
     def test_a_run_is_the_same_until_its_first_loss(self):
         latencies = []
         for faults in ([], [{**loss(0.5), "at": "4s"}]):
@@ -64,7 +69,12 @@ class Heal(Case):
         self.between(22, read("result.json")["tcp"]["longest_stall"]["length"], 23.5)
         self.between(0.34, self.users["stale_fraction"], 0.45)  # half of the reads for 52 of 65 s
         self.assertRegex(self.said, "between db/[02] and db/[02] stayed silent")
-        self.assertTrue(any("retransmitted" in each for each in read("spacetime.json")["messages"]))
+
+    def test_a_blip_brings_no_failover_and_the_finding_says_so(self):
+        for seconds in (3, 40):
+            blip = {"at": "2s", "for": f"{seconds}s", "partition": [["db/0"], ["rest"]]}
+            self.play(store("mongodb", 50, 50, blip))
+            self.assertEqual("There was no failover" in self.said, seconds == 3)
 
     def test_a_system_that_has_reset_its_connection_catches_up_at_once(self):
         for preset, seconds in (("etcd", 30), ("mongodb", 30), ("postgres", 70)):

@@ -22,8 +22,10 @@ const TcpSettings* TcpLayer::settings_of(EndpointId endpoint) const {
 
 void TcpLayer::send(MessagePacket& message) {
   Endpoint& sender = world_.endpoint(message.sender);
-  if (!watches_paths_ && world_.endpoint(message.receiver).up())
+  if (!watches_paths_ && world_.endpoint(message.receiver).up()) {
+    if (!closed_.empty()) closed_.erase({message.sender, message.receiver});
     return world_.network.send(message, sender.delays());
+  }
   const TcpSettings* const own = settings_of(message.sender);
   const TcpSettings* const other = settings_of(message.receiver);
   const TcpSettings* const settings = other != nullptr ? other : own;
@@ -59,7 +61,7 @@ TcpStream* TcpLayer::find(EndpointId from, EndpointId to) const {
 }
 
 Transport* TcpLayer::connect(EndpointId client, EndpointId node) {
-  if (!watches_paths_) return nullptr;
+  if (!watches_paths_ && world_.endpoint(node).up()) return nullptr;
   const Duration timeout = TcpSettings().timeout;
   auto* const requests = static_cast<TcpStream*>(link(client, node, timeout).stream.get());
   requests->reply_by(link(node, client, timeout).stream);

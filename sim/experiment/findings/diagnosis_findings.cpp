@@ -152,7 +152,8 @@ class EpisodeWording {
                                   string_at(settings[0], {"of"}), string_at(settings[0], {"name"}));
     }
     const Json& limit = episode_.at("limit");
-    if (limit.is_null()) first.caveats = filled() + on_top() + remedy() + late_change();
+    if (limit.is_null())
+      first.caveats = no_failover() + filled() + on_top() + remedy() + late_change();
     if (member_at(trigger_, {"datagrams"}) == true) {
       first.caveats +=
           " Requests are datagrams here; over TCP (\"transport\": \"tcp\" in \"network\"), most "
@@ -189,6 +190,24 @@ class EpisodeWording {
     return fmt::format(" Waiting requests took up the {} of {}{}, which shut out others.",
                        string_at(pool, {"noun"}), string_at(pool, {"of"}),
                        settings.empty() ? "" : " (" + string_at(settings[0], {"name"}) + ")");
+  }
+
+  /// If requests waited for a failover that never came, since the old leader was back first.
+  std::string no_failover() const {
+    const Json& reasons = member_at(episode_, {"reasons"});
+    const double repaired = number_at(trigger_, {"to"});
+    if (reasons.empty() || reasons[0].at("reason") != "detection" || ongoing() ||
+        std::isnan(repaired) || number_at(result_, {"events_omitted"}) != 0 ||
+        episode_.contains("trials"))
+      return "";
+    Json leader;
+    for (const Json& event : member_at(result_, {"events"})) {
+      if (event.at("event") != "leader elected" || event.at("service") != reasons[0].at("service"))
+        continue;
+      if (number_at(event, {"at"}) < number_at(trigger_, {"from"})) leader = event.at("node");
+      if (event.at("node") != leader) return "";
+    }
+    return " There was no failover, since the fault ended first.";
   }
 
   /// A change of members that had to wait for the end of the outage.
@@ -362,7 +381,10 @@ class EpisodeWording {
                        !string_at(trigger_, {"kind"}).starts_with("change");
     const char* relation = lasts ? "during " : "after ";
     const double beyond = number_at(episode_, {"to"}) - number_at(trigger_, {"to"});
-    if (lasts && ((kind_ == "lag" && beyond > 0) || (kind_ == "staleness" && beyond > 1))) {
+    const bool began_during = !wording::is_change(fault) &&
+                              number_at(episode_, {"from"}) + 1 < number_at(trigger_, {"to"});
+    if ((lasts && kind_ == "lag" && beyond > 0) ||
+        ((lasts || began_during) && kind_ == "staleness" && beyond > 1)) {
       relation = "during and after ";
     }
     const std::string after = trigger.empty() ? "" : relation + trigger + ", ";

@@ -30,6 +30,11 @@ std::vector<Finding> findings_of_tcp(const Json& result) {
                      wording::counted(count, "packet")),
          Finding::Tone::plain, "latency", ""});
   }
+  if (const double count = number_at(result, {"tcp", "overflows"}); count > 0 && !found.empty()) {
+    found.back().caveats =
+        fmt::format(" A full send buffer dropped {}, where a real sender would block.",
+                    wording::counted(count, "message"));
+  }
   return found;
 }
 
