@@ -67,7 +67,8 @@ test('titles are about the worst phase, not about the first with a fault', () =>
         .filter(({spec}) => spec !== null)
         .map(({name, spec}) => [name, spec.title.text.join(' ')]),
     );
-  const at = (time, metric) => run.series.findLast((row) => row.time === time && row.metric === metric);
+  const at = (time, metric) =>
+    run.series.findLast((row) => row.time === time && row.metric === metric);
   assert.equal(titles().throughput, 'Goodput averages 9 operations/s', '5 instead of 9 is noise');
   phases.before.goodput = 100;
   at(4, 'goodput').value = 2;
@@ -80,7 +81,10 @@ test('titles are about the worst phase, not about the first with a fault', () =>
   assert.match(staleness, /^Stale reads average 40\.0\s% during cut, with a peak of 70\.0\s%$/);
 
   phases.all.regions.far.outage = {longest: 2.1};
-  assert.match(titles().availability, /^Availability in far falls to 0\s% in an outage of 2\.10\ss$/);
+  assert.match(
+    titles().availability,
+    /^Availability in far falls to 0\s% in an outage of 2\.10\ss$/,
+  );
   for (const time of [4, 5]) at(time, 'availability').value = 0.995;
   assert.equal(titles().availability, 'Availability in far falls as low as 99.5\u00a0% during cut');
 });

@@ -226,7 +226,9 @@ test('several scenarios are grouped below their whole names', () => {
 
 test('a negative difference keeps its interval in the title', () => {
   const comparison = comparisonOf(['one', 'other']);
-  for (const each of comparison.differences) Object.assign(each, {value: -0.05, low: -0.054, high: -0.046});
+  for (const each of comparison.differences) {
+    Object.assign(each, {value: -0.05, low: -0.054, high: -0.046});
+  }
   const charts = chartsOfComparison([madeUp('one'), madeUp('other')], comparison);
   assert.match(titleOf(named(charts, 'difference-latency-p99')), /is 50\sms\s±\s4 lower/);
 });

@@ -30,12 +30,16 @@ test('ticks are in the unit of their axis, and a line that turns has no trend', 
     return named(chartsOfSweep(sweepOf([timeout], points)), 'lines-latency-p99');
   };
   assert.match((await drawn(chart([1, 2, 3]))).svg, />20<.*>50<.*>100<.*>timeout \(ms\)</);
-  assert.match(titleOf(chart([1, 2, 3])), /^p99 latency rises with timeout, from 1.00\ss to 3.00\ss$/);
+  assert.match(
+    titleOf(chart([1, 2, 3])),
+    /^p99 latency rises with timeout, from 1.00\ss to 3.00\ss$/,
+  );
   assert.match(titleOf(chart([2, 1, 3])), /^p99 latency ranges from 1.00\ss \(timeout\s50ms\) to/);
 });
 
 test('one uncertain point does not hide that the others differ', () => {
-  const found = [[1, 1], [5, 5], [9, 0]].map(([value, low]) => ({estimate: {value, low, high: value}}));
+  const pairs = [[1, 1], [5, 5], [9, 0]];
+  const found = pairs.map(([value, low]) => ({estimate: {value, low, high: value}}));
   assert.equal(fromTo(metricOf('goodput'), found), 'Goodput ranges from 1/s to 9/s');
 });
 

@@ -1,6 +1,9 @@
 // The name and the unit of a swept parameter, as a chart shows them.
 
-/** @typedef {{pointer: string, name: string, unit?: string | null, numbers?: number[] | null}} Parameter */
+/**
+ * @typedef {{pointer: string, name: string, unit?: string | null,
+ *   numbers?: number[] | null}} Parameter
+ */
 
 /**
  * Settings whose keys say little by themselves: the end of the pointer, a name, and a unit.
@@ -31,7 +34,8 @@ const wordsOf = (path) => path.replace(/[/._]+/g, ' ').replaceAll('~1', '/').rep
 /** @param {Parameter} parameter */
 function describe({pointer, name}) {
   const [, owner = '', path = name] =
-    /^\/(?:(?:services|workloads)\/([^/]+)\/|(?:faults|changes|topology)\/)?(.+)/.exec(pointer) ?? [];
+    /^\/(?:(?:services|workloads)\/([^/]+)\/|(?:faults|changes|topology)\/)?(.+)/.exec(pointer) ??
+    [];
   const bare = path.replace(/(^|\/)(\d+|endpoints)(?=\/|$)/g, '');
   const [, words = wordsOf(bare || pointer), unit = ''] = known.find(([end]) => end.test(pointer)) ?? [];
   return {owner, words, unit};

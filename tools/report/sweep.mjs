@@ -72,8 +72,9 @@ export const spoken = (sweep, point, parameters = sweep.parameters, nameOf = nam
     .map((each) => `${nameOf(sweep, each)}\u00a0${written(valueAt(sweep, point, each))}`)
     .join(', ');
 
-/** The same with the keys of the scenario, for advice. @param {object} sweep @param {object} point */
-export const settingsOf = (sweep, point) => spoken(sweep, point, sweep.parameters, (_, {name}) => name);
+/** The same with scenario keys, for advice. @param {object} sweep @param {object} point */
+export const settingsOf = (sweep, point) =>
+  spoken(sweep, point, sweep.parameters, (_, {name}) => name);
 
 /** A figure of a workload in a phase: what a chart is about. */
 export const estimateOf = (point, {workload, phase, path}) =>

@@ -85,7 +85,10 @@ const behaviour = (partitions) =>
 export const capTimeline = ({name, partitions}) =>
   timelines(`In partitions, ${name} ${behaviour(partitions)}`, partitions);
 
-/** The first partition of every store, on one axis of time; null for one store. @param {Store[]} stores */
+/**
+ * The first partition of every store, on one axis of time; null for one store.
+ * @param {Store[]} stores
+ */
 export function capOverview(stores) {
   if (stores.length < 2) return null;
   const firsts = stores.map(({name, partitions: [first]}) => ({

@@ -106,7 +106,8 @@ export function compareAvailability(runs, workload) {
       when: 'during the partition',
       measured: 'worst_region_availability',
       whole: ({availability, regions = {}}) =>
-        availability && Math.min(availability, ...Object.values(regions).map((each) => each.availability ?? 1)),
+        availability &&
+        Math.min(availability, ...Object.values(regions).map((each) => each.availability ?? 1)),
     }),
     subtitle: `share of operations that succeeded, by start time${regional ? ', in the worst region' : ''}`,
     mark: {interpolate: 'step-after'},

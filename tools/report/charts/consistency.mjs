@@ -134,7 +134,9 @@ function titleOfVacancy(values) {
   const last = values.findLastIndex(({value}) => value > 0);
   if (last < 0) return 'There is never a leader';
   if (last === values.length - 1) {
-    const vacant = values.slice(0, -1).map(({time, value}, i) => (value > 0 ? 0 : values[i + 1].time - time));
+    const vacant = values
+      .slice(0, -1)
+      .map(({time, value}, i) => (value > 0 ? 0 : values[i + 1].time - time));
     return `There is no leader for about ${amount(vacant.reduce((a, b) => a + b, 0))} s in total`;
   }
   return `There is no leader from ${Number(values[last + 1].time.toFixed(1))} s to the end of the run`;

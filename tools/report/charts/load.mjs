@@ -168,7 +168,8 @@ function ranking(sorted, mean, unit) {
  * @type {(result: Json, node: string, phase: string) => boolean}
  */
 function leads({phases, events = []}, node, phase) {
-  const {from = 0, to = Infinity} = phases.find((/** @type {Json} */ {name}) => name === phase) ?? {};
+  const {from = 0, to = Infinity} =
+    phases.find((/** @type {Json} */ {name}) => name === phase) ?? {};
   const last = /** @type {Json[]} */ (events)
     .filter(({event}) => event === 'leader elected' || event === 'leader stepped down')
     .findLast((each) => each.node === node && each.at < to);

@@ -24,7 +24,7 @@ export const briefly = (estimate, {unit, text}) =>
 /** Whether the interval of an estimate lies above that of another. */
 export const isAbove = (a, b) => (a.low ?? a.value) > (b.high ?? b.value);
 
-/** From the least to the largest of {estimate, where}; where, only if it is sure and fits one line. */
+/** From the least to the largest of {estimate, where}; where, if it is sure and fits one line. */
 export function fromTo(metric, found) {
   const sorted = [...found].sort((a, b) => a.estimate.value - b.estimate.value);
   if (sorted.length === 0) return metric.subject;

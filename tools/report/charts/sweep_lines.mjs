@@ -103,18 +103,22 @@ const titleOf = (sweep, subject, points, free) =>
       .filter(({estimate}) => estimate !== null),
   );
 
-/** "p99 latency rises with load, from 1 ms to 9 ms", of the steepest line; null if any line turns. */
+/** "p99 latency rises with load, from 1 ms to 9 ms", of the steepest line; null if any turns. */
 function trendOf(sweep, subject, {along, apart}, points) {
   const at = (point) => numberOf(along, valueAt(sweep, point, along));
   const lineOf = (point) => (apart ? ` (${spoken(sweep, point, [apart])})` : '');
   const sorted = points.filter((point) => estimateOf(point, subject)).sort((a, b) => at(a) - at(b));
   const all = [...new Set(sorted.map(lineOf))].map((name) => {
-    const line = sorted.filter((point) => lineOf(point) === name).map((point) => estimateOf(point, subject));
+    const line = sorted
+      .filter((point) => lineOf(point) === name)
+      .map((point) => estimateOf(point, subject));
     return {name, line, change: line.at(-1).value - line[0].value};
   });
-  const {name, line, change} = all.reduce((a, b) => (Math.abs(b.change) > Math.abs(a.change) ? b : a));
+  const [{name, line, change}] = all.sort((a, b) => Math.abs(b.change) - Math.abs(a.change));
   const beyond = (a, b) => (change > 0 ? isAbove(a, b) : isAbove(b, a));
-  const turns = all.some((each) => each.line.some((a, i) => each.line.slice(i).some((b) => beyond(a, b))));
+  const turns = all.some((each) =>
+    each.line.some((a, i) => each.line.slice(i).some((b) => beyond(a, b))),
+  );
   const [from, to] = [line[0], line.at(-1)].map((each) => briefly(each, subject.metric));
   if (turns || from === to || !beyond(line.at(-1), line[0])) return null;
   return `${subject.metric.subject} ${change > 0 ? 'rises' : 'falls'} with ${nameIn(sweep, along)}, from ${from} to ${to}${name}`;

@@ -147,7 +147,8 @@ function heat(sweep, [across, up], data, empty, color, tooltip) {
     return tried.filter((value) => every.some((cell) => cell[field] === value));
   };
   // The labels of quantities have their own units.
-  const titleOf = (each) => (each.unit ? nameIn(sweep, each) : parameterTitle(each, sweep.parameters));
+  const titleOf = (each) =>
+    each.unit ? nameIn(sweep, each) : parameterTitle(each, sweep.parameters);
   const columns = present(across, 'x');
   const rows = present(up, 'y').reverse();
   const x = {

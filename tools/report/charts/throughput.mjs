@@ -9,7 +9,7 @@ const shown = {
   unknown: 'timed out',
 };
 
-/** A change is named only if it exceeds four standard deviations of Poisson arrivals, or is an outage. */
+/** Names only an outage, or a change above four standard deviations of Poisson arrivals. */
 function titleOf(run, workload, goodput) {
   const {phases} = run.result.workloads[workload];
   const [{name: first}] = run.result.phases;

@@ -72,7 +72,10 @@ export function tornado(sweep, subject) {
     text: `${plusMinus(least.estimate, metric)} with ${least.at}, ${plusMinus(most.estimate, metric)} with ${most.at}`,
   }));
   const ends = found.flatMap(({parameter, least, most}) =>
-    [least, most].map(({estimate}) => ({row: nameIn(sweep, parameter), ...scaled(estimate, metric)})),
+    [least, most].map(({estimate}) => ({
+      row: nameIn(sweep, parameter),
+      ...scaled(estimate, metric),
+    })),
   );
   const scale = roomy(scaleOf(ends, metric), ends, base ? scaled(base, metric).value : null);
   const x = (field) => ({

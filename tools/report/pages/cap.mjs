@@ -15,7 +15,7 @@ import {count, counted, listed, percent, roughAvailability, span, unbroken} from
 const idOf = ({name}, index) =>
   `${index + 1}-${name.toLowerCase().replace(/\W+/g, '-').slice(0, 60)}`;
 
-/** @type {(stores: Store[]) => Chart[]} The overview, the trade-off, then a timeline for each store. */
+/** @type {(stores: Store[]) => Chart[]} The overview, the trade-off, then the timelines. */
 export const chartsOfCap = (stores) => [
   {name: 'cap-timelines', spec: capOverview(stores)},
   {name: 'cap-trade-off', spec: capTradeOff(stores)},
