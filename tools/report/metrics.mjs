@@ -9,7 +9,7 @@ const {views, ...sections} = JSON.parse(
 const declared = new Map(Object.values(sections).flatMap(Object.entries));
 
 /** By the unit in files: `factor` turns a value into `unit`, and `text` writes it. */
-const units = {
+export const units = {
   none: {unit: '', factor: 1, text: count},
   fraction: {unit: '%', factor: 100, text: percent},
   duration: {unit: 'ms', factor: 1e3, text: span, logarithmic: true},

@@ -6,16 +6,16 @@
  */
 
 /**
- * Settings whose keys say little by themselves: the end of the pointer, a name, and a unit.
+ * Settings whose keys say little: the option or the end of the pointer, a name, and a unit.
  * @type {[RegExp, string, string?][]}
  */
 const known = [
-  [/\/arrivals(\/poisson|\/constant|\/bursts\/rate)?$/, 'load', 'requests/s'],
+  [/^load$|\/arrivals(\/poisson|\/constant|\/bursts\/rate)?$/, 'load', 'requests/s'],
   [/\/closed\/think$/, 'think time'],
   [/\/mix\/get$/, 'reads', 'weight in the mix'],
   [/\/mix\/put$/, 'writes', 'weight in the mix'],
   [/\/keys\/count$/, 'keys'],
-  [/\/keys\/(zipfian|latest)$/, 'key skew', 'Zipf exponent'],
+  [/^skew$|\/keys\/(zipfian|latest)$/, 'key skew', 'Zipf exponent'],
   [/\/read_quorum$/, 'read quorum', 'replicas'],
   [/\/write_quorum$/, 'write quorum', 'replicas'],
   [/\/copies$/, 'shards'],
@@ -25,6 +25,8 @@ const known = [
   [/^\/faults\/\d+\/for$/, 'fault duration'],
   [/^\/faults\/\d+\/every$/, 'time between faults'],
   [/^\/changes\/\d+\/at$/, 'time of the change'],
+  [/^crash$/, 'crashed nodes'],
+  [/^slow$/, 'slow nodes'],
   [/\/loss$/, 'packet loss', 'fraction'],
 ];
 

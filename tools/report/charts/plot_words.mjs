@@ -1,8 +1,8 @@
 // The names, the title and the subtitle of the chart of `faultline plot`.
-import {metricOf} from '../metrics.mjs';
+import {metricOf, units} from '../metrics.mjs';
 import {parameterName, parameterTitle} from '../parameters.mjs';
 import {numberOf, written} from '../sweep.mjs';
-import {amount, failuresMark, listed, percent, span} from '../words.mjs';
+import {amount, failuresMark, listed} from '../words.mjs';
 
 /** @typedef {import('./plot.mjs').Chart} Chart */
 /** @typedef {import('./plot.mjs').Part} Part */
@@ -43,14 +43,14 @@ export function quantityOf({parts}) {
   const name = sharedWords(parts).join(' ') || listed(metricsIn(parts));
   const reaches = (/** @type {number} */ least) =>
     parts.some(({rows}) => rows.some(({value}) => value >= least));
-  /** @type {Record<string, [string, number, ((value: number) => string)?]>} */
-  const units = {
-    duration: reaches(5) ? ['s', 1, span] : ['ms', 1e3, span],
-    fraction: ['%', 100, percent],
-    rate: ['requests/s', 1],
-    size: reaches(1e7) ? ['MB', 1e-6] : ['bytes', 1],
+  /** @type {Record<string, {unit: string, factor: number, text?: (value: number) => string}>} */
+  const fitting = {
+    duration: reaches(5) ? units.seconds : units.duration,
+    fraction: units.fraction,
+    rate: {unit: 'requests/s', factor: 1},
+    size: reaches(1e7) ? {unit: 'MB', factor: 1e-6} : {unit: 'bytes', factor: 1},
   };
-  const [base, factor, format] = units[parts[0].unit] ?? ['', 1];
+  const {unit: base = '', factor = 1, text: format} = fitting[parts[0].unit] ?? {};
   const unit = parts[0].per_second ? `${base} per second`.trim() : base;
   const text = (/** @type {Row} */ {value, understated}) =>
     (format?.(value) ?? `${amount(value * factor)} ${unit}`.trim()) + (understated ? failuresMark : '');
@@ -78,17 +78,8 @@ export function lineNames(parts) {
   );
 }
 
-/** @type {Record<string, string>} */
-const optionTitles = {
-  load: 'load (requests/s)',
-  crash: 'crashed nodes',
-  slow: 'slow nodes',
-  skew: 'key skew (Zipf exponent)',
-};
-
 /** @param {Chart} chart */
-export const settingTitle = ({parameter}) =>
-  optionTitles[parameter.name] ?? parameterTitle(parameter).replace(/^loss/, 'packet loss');
+export const settingTitle = ({parameter}) => parameterTitle(parameter).replace(/^loss/, 'packet loss');
 
 /** @param {Row[]} rows */
 function extremes(rows) {
@@ -96,9 +87,13 @@ function extremes(rows) {
   return [sorted[0], sorted[sorted.length - 1]];
 }
 
+/** A run without an anomaly does not rule it out. @param {Chart} chart @param {Row} row */
+const isUnseen = ({parts}, {value}) => value === 0 && /stale|lost/.test(parts[0].metric);
+
 /** One statement that the marks show. @param {Chart} chart @param {Row[]} all */
 export function statementOf(chart, all) {
-  const {name, text: ofValue} = quantityOf(chart);
+  const {name, text: ofNumber} = quantityOf(chart);
+  const ofValue = (/** @type {Row} */ row) => (isUnseen(chart, row) ? 'none seen' : ofNumber(row));
   const subject = /^p\d/.test(name) ? name : name[0].toUpperCase() + name.slice(1);
   const rows = all.filter(({value}) => value !== null);
   const lines = distinct(rows.map(({series}) => series)).map((line) =>
@@ -129,7 +124,7 @@ export function statementOf(chart, all) {
     const worst = lines.map((line) => extremes(line)[falls ? 0 : 1]);
     return `${falls ? 'Lowest' : 'Peak'} ${name}: ${contrast(worst)}`;
   }
-  const setting = optionTitles[chart.parameter.name]?.replace(/ \(.*/, '') ?? parameterName(chart.parameter);
+  const setting = parameterName(chart.parameter);
   const at = (/** @type {Row} */ {x}) => {
     if (setting === 'load') return `${amount(numberOf(chart.parameter, x) ?? parseFloat(x))}\u00a0requests/s`;
     if (!setting.endsWith('s') || !/^\d/.test(written(x))) return `${setting} ${written(x)}`;
@@ -158,7 +153,7 @@ export function captionOf(chart, rows) {
     trials.length > 0 ? `95 % confidence intervals of ${trials.join(' or ')} trials` : 'one trial',
     rows.some((row) => row.understated) && '† understated, since many requests failed',
     rows.some((row) => row.value === null) && 'some points have no value',
-    kind !== 'time' && /stale|lost/.test(parts[0].metric) && rows.some((row) => row.value === 0) &&
+    kind !== 'time' && rows.some((row) => isUnseen(chart, row)) &&
       '0 means none in these runs, and is no guarantee',
     parts.some((part) => part.cut_short) && 'some runs were cut short',
     parts.some((part) => part.scaled) && 'extrapolated from a smaller scale',
