@@ -5,6 +5,7 @@
 """
 import csv
 import json
+import shlex
 import struct
 import sys
 import unittest
@@ -21,7 +22,7 @@ SHOP = {"duration": "10s",
 
 
 def result(line):
-    return json.loads(output(*line.split(), "--json"))
+    return json.loads(output(*shlex.split(line), "--json"))
 
 
 def during(run):
@@ -70,6 +71,34 @@ class Questions(ProgramCase):
         self.assertEqual((run["faults"][0]["from"], run["faults"][0]["to"]), (20, 80))
         self.assertGreater(run["duration"], 80)
 
+    def test_a_resumed_sweep_takes_its_own_fault_but_no_other(self):
+        words = "--load 20 --no-report --out s --crash"
+        call(*f"sweep quorum --vary R=1,2 --trials 1 {words} 1".split())
+        for fault, status in ("1", 0), ("2", 2), ("1@5s", 2):
+            call(*f"sweep --resume {words} {fault}".split(), status=status)
+
+    def test_the_nodes_of_a_sharded_preset_are_hosts_in_a_sweep_too(self):
+        call(*"sweep cockroachdb --vary nodes=4,5 --no-run --out s".split())
+        self.assertEqual(list(read_json("s/plan.json")["scenario"]["sweep"]["vary"]),
+                         ["/services/db/hosts"])
+
+    def test_the_arguments_of_a_remedy_keep_the_schedule_whatever_the_warmup(self):
+        words = "etcd --load 50 --crash leader"
+        found = result(f"explain {words} --max-runs 4")
+        rerun = (found["remedies"] + found["no_help"])[0]
+        runs = result(f"run {words}"), result(f"run etcd {rerun['arguments']} --set /warmup=3s")
+        self.assertEqual(*[(run["as_run"]["faults"], run["duration"]) for run in runs])
+
+    def test_a_search_by_cost_says_its_assumptions_once(self):
+        line = f"frontier quorum --vary R=1,2 --minimize cost.monthly {LIGHT} --trials 2"
+        done = call(*line.split(), "--max-trials", "2", "--where", "availability > 9%", status=None)
+        self.assertIn(done.returncode, (0, 4), done.stderr)
+        self.assertEqual(done.stderr.count("assumes"), 1)
+
+    def test_commands_that_choose_their_faults_take_none_through_set(self):
+        for line in "hunt etcd --seeds 1 --set crash=leader", "resilience etcd --set loss=1%":
+            self.assertIn("its own faults", output(*line.split(), status=2))
+
     def test_bad_input_gets_one_message(self):
         write("shop.json", SHOP)
         for line, text in (("run postgress", "nearest: postgres,"),
@@ -103,6 +132,8 @@ class Charts(ProgramCase):
         rows = table(f"quorum:ap --regions 3 --keys 20 --x R=1,3 --series W=1,2 {LIGHT} "
                      "--y stale_reads")
         self.assertEqual([float(row["value"]) > 0 for row in rows], [True, False, True, False])
+        call(*f"plot quorum --x R=2,3 {LIGHT} --y stale_reads --out a.json".split())
+        self.assertIn("none seen", read_json("a.json")["title"]["text"][0])
 
     def test_availability_is_that_during_the_fault(self):
         rows = table(f"quorum --x crash=0..2 --y availability {LIGHT}")
@@ -116,6 +147,13 @@ class Charts(ProgramCase):
         self.assertLess(float(rows[0]["low"]), float(rows[0]["high"]))
         call(*"plot s --x load --y p99 --log xy --out a.svg".split())
         self.assertEqual(Path("a.svg").read_text().count("log scale"), 2)
+
+    def test_stored_results_do_not_hide_their_preset(self):
+        call(*f"run etcd {LIGHT} --no-report --out etcd".split())
+        [stored] = table("etcd --x scenario --y goodput")
+        self.assertAlmostEqual(float(stored["value"]), 100, delta=15)
+        self.assertEqual(len(table("etcd --x load=10,20 --y p99")), 2)
+        call(*"plot ./etcd --x load=10,20 --y p99".split(), status=2)
 
     def test_a_stored_run_in_every_format(self):
         call(*f"run quorum --crash all@4s+4s {LIGHT} --no-report --out r".split())

@@ -62,6 +62,7 @@
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/output_filter.hpp"
+#include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
@@ -385,6 +386,9 @@ void complete_names(CLI::App& app) {
     if (std::ranges::count(settings, each.name) == 0) settings.emplace_back(each.name);
   }
   for (std::string& name : settings) name += "=";
+  std::vector<std::string> partitions{"leader", "follower"};
+  partitions.insert(partitions.begin(), what_if::partition_kinds.begin(),
+                    what_if::partition_kinds.end());
   for (CLI::App* command : app.get_subcommands({})) {
     if (command->get_option_no_throw("--set") == nullptr) continue;
     for (CLI::Option* option : command->get_options()) {
@@ -394,9 +398,7 @@ void complete_names(CLI::App& app) {
       if (name == "SCENARIO" || name == "STORE") complete_with(option, starter_names());
       if (name == "crash" || name == "slow")
         complete_with(option, {"leader", "follower", "random", "all", "zone", "region"});
-      if (name == "partition")
-        complete_with(option, {"minority", "follower-minority", "no-majority", "partial", "one-way",
-                               "client", "leader", "follower"});
+      if (name == "partition") complete_with(option, partitions);
     }
   }
 }

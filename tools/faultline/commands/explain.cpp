@@ -28,6 +28,7 @@
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace explain {
@@ -117,9 +118,12 @@ int test_diagnosis(const ExplainOptions& options) {
   constexpr std::int64_t max_runs = 1'000;
   check_jobs(options.jobs);
   check_range("--max-runs", options.max_runs, max_runs);
-  std::vector<std::string> overrides = options.overrides;
+  what_if::Question question(options.scenario, options.overrides);
+  question.finish(question.timer(), options.seed);
+  say_assumptions(options.scenario, question, "assumes");
+  std::vector<std::string> overrides = question.pinned_overrides();
   if (options.seed) overrides.push_back(fmt::format("/seed={}", *options.seed));
-  Document document = scenario_named(options.scenario, options.overrides, options.seed);
+  Document document = question.document();
   const std::string folder = folder_of_scenario(options.scenario);
   std::vector<Scenario> base{read_scenario(document, registry(), folder)};
   std::optional<HeldFolder> held;

@@ -31,14 +31,10 @@ namespace faultline {
 
 namespace fs = std::filesystem;
 
-namespace {
-
 void say_assumptions(const std::string& word, const what_if::Question& question, const char* verb) {
-  if (question.assumptions().empty()) return;
+  if (verb == nullptr || question.assumptions().empty()) return;
   console().warn(fmt::format("{} {}: {}", word, verb, fmt::join(question.assumptions(), "; ")));
 }
-
-}  // namespace
 
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
                           std::optional<std::uint64_t>& seed) {
@@ -82,8 +78,14 @@ void add_override_options(CLI::App& command, std::vector<std::string>& overrides
 
 void remove_fault_options(CLI::App& command) {
   for (const what_if::Shorthand& each : what_if::shorthands) {
-    if (each.layer == what_if::Layer::incident)
-      command.remove_option(command.get_option(std::string("--") + each.name));
+    if (each.layer != what_if::Layer::incident) continue;
+    const std::string name = each.name;
+    command.remove_option(command.get_option("--" + name));
+    command.get_option("--set")->check([name](const std::string& text) -> std::string {
+      if (!text.starts_with(name + "=")) return "";
+      return fmt::format("this command chooses its own faults (remove {}, or use faultline run)",
+                         name);
+    });
   }
 }
 

@@ -24,7 +24,7 @@ class IncidentReader {
       : written_(written), scenario_(scenario) {}
 
   /// `others`: what else the option takes, for the message.
-  Targets targets(const std::string& list, const char* others = "") const {
+  Targets targets(const std::string& list, const std::string& others = "") const {
     Targets found;
     std::istringstream words(list + ",");
     for (std::string word; std::getline(words, word, ',');) {
@@ -56,14 +56,12 @@ class IncidentReader {
   Incident partition(const std::string& value) const {
     const std::size_t slash = value.find('/');
     const std::string kind = value.substr(slash + 1);
-    if (is_one_of(kind, {"minority", "follower-minority", "no-majority", "partial", "one-way",
-                         "client"})) {
+    if (std::ranges::count(partition_kinds, kind) > 0) {
       return partition_of(service(slash == std::string::npos ? main_service(written_, "{}/" + kind)
                                                              : value.substr(0, slash)),
                           kind);
     }
-    const Targets side =
-        targets(value, "minority, follower-minority, no-majority, partial, one-way, client, ");
+    const Targets side = targets(value, fmt::format("{}, ", fmt::join(partition_kinds, ", ")));
     return side.empty() ? Incident()
                         : described({{"partition", std::vector{side, Targets{"rest"}}}});
   }

@@ -1,11 +1,15 @@
 // What --crash, --partition, --slow, --loss and --change add to a scenario.
 #pragma once
 
+#include <array>
 #include <string>
 
 #include "sim/scenario/scenario.hpp"
 
 namespace faultline::what_if {
+
+inline constexpr std::array partition_kinds{"minority", "follower-minority", "no-majority",
+                                            "partial",  "one-way",           "client"};
 
 struct Incident {
   Json entry;  ///< of "faults" or "changes", without a schedule; null for a fault on 0 nodes

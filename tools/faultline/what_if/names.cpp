@@ -100,6 +100,13 @@ std::string nearest_three(const std::string& word, std::vector<std::string> cand
 
 std::string pointer_of(const Json& scenario, const std::string& name) {
   if (name.starts_with('/')) return name;
+  if (name == "nodes" || name == "shards") {
+    const std::string store = main_service(scenario, "--set {}." + name + "=5");
+    const Preset* preset =
+        find_preset(shown_value(member_at(scenario, {"services", store, "preset"})));
+    const bool counts_hosts = name == "nodes" && preset != nullptr && preset->sharding.shards > 0;
+    return pointer_of(scenario, store + "." + (counts_hosts ? "hosts" : name));
+  }
   std::vector<std::string> known;
   std::vector<std::string> matches;
   std::string pointer;

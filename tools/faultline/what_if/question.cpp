@@ -16,7 +16,6 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
-#include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/multiply_load.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -54,7 +53,8 @@ bool names_file(const std::string& word) {
   if (word.find_first_of("./") != std::string::npos || word == "-") return true;
   std::error_code error;
   // The results of `run etcd --out etcd` must not hide the preset.
-  if (std::filesystem::is_directory(word, error)) return !word_meant(word, starter_names());
+  if (std::filesystem::is_directory(word, error))
+    return !word_meant(word.substr(0, word.find(':')), starter_names());
   return std::filesystem::exists(word, error);
 }
 
@@ -82,7 +82,7 @@ std::vector<std::string> regions_named(const std::string& text) {
 
 Question::Question(std::string word, const std::vector<std::string>& overrides,
                    std::optional<Document> content)
-    : word_(std::move(word)) {
+    : word_(std::move(word)), pinned_(overrides), is_resumed_(content.has_value()) {
   for (const std::string& each : overrides) {
     const std::size_t equals = each.find('=');
     if (equals == std::string::npos)
@@ -264,12 +264,7 @@ void Question::set_cluster(const Given& option) {
                                          : own.front();
     return set("/topology/regions", regions);
   }
-  const std::string service = main_service(root, "--set {}." + option.name + "=" + option.value);
-  const Preset* preset = find_preset(shown_value(member_at(root, {"services", service, "preset"})));
-  const bool counts_hosts =
-      option.name == "nodes" && preset != nullptr && preset->sharding.shards > 0;
-  set(pointer_of(root, service + "." + (counts_hosts ? "hosts" : option.name)),
-      json_or_text(option.value));
+  set(pointer_of(root, option.name), json_or_text(option.value));
 }
 
 void Question::set_value(const Given& setting) {
@@ -294,22 +289,34 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   const double warmup = seconds(calm.warmup);
   std::string value = option.value;
   const auto given_length = is_change ? std::nullopt : take_time(value, '+');
-  const double at = take_time(value, '@')
-                        .value_or(warmup + (is_fixed ? std::min(8.0, (duration - warmup) / 4) : 8));
+  const auto given_start = take_time(value, '@');
+  const double at =
+      given_start.value_or(warmup + (is_fixed ? std::min(8.0, (duration - warmup) / 4) : 8));
   if (is_fixed && at >= duration) throw BadValue("starts after the run ends (raise --duration)");
   const double usual = 2 * timer_ + 10;
   const double length =
       given_length.value_or(is_fixed ? std::min(usual, (duration - at) / 2) : usual);
+  const Incident incident = incident_of(option.name, value, document_.root(), calm);
+  const std::string list = is_change ? "changes" : "faults";
+  const auto is_same = [&](const Json& stored) {
+    Json asked = stored;
+    if (!incident.entry.is_null()) asked.update(incident.entry);
+    if (given_start) asked["at"] = span_text(at);
+    if (given_length) asked["for"] = span_text(length);
+    return asked == stored;
+  };
+  if (is_resumed_ && std::ranges::any_of(document_.root().value(list, Json()), is_same)) return;
+  std::ranges::replace(pinned_, option.name + "=" + option.value,
+                       fmt::format("{}={}@{}{}", option.name, value, span_text(at),
+                                   is_change ? "" : "+" + span_text(length)));
   // After a silence, TCP may wait as long again before it retransmits.
   end_ = std::max(
       end_,
       at + length + std::max(timer_ + 20, option.name == "crash" || is_change ? 0 : length + 10));
-  const Incident incident = incident_of(option.name, value, document_.root(), calm);
   if (incident.entry.is_null()) return;
   Json entry = {{"at", span_text(at)}};
   if (!is_change) entry["for"] = span_text(length);
   entry.update(incident.entry);
-  const std::string list = is_change ? "changes" : "faults";
   if (!document_.root().contains(list)) document_.set("/" + list, "[]");
   set(pointer_to("/" + list, document_.root()[list].size()), entry);
   assumptions_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
@@ -332,6 +339,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
     if (!options_.contains("/duration") && end_ > duration)
       document_.set("/duration", span_text(end_));
     duration = seconds(read().duration);
+    if (!options_.contains("/duration")) pinned_.push_back("duration=" + span_text(duration));
     // The default interval of such a run is longer than an election.
     if (is_store_ && duration > 60 && duration < 300 && !options_.contains("/interval"))
       document_.set("/interval", "500ms");

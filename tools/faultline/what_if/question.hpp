@@ -30,7 +30,8 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
     {"keys", Layer::workload, "N", "the number of keys"},
     {"skew", Layer::workload, "EXPONENT",
      "the Zipf exponent of keys: 0 is uniform, 0.99 has hot keys"},
-    {"nodes", Layer::cluster, "N", "the nodes of the store, or of each of its shards"},
+    {"nodes", Layer::cluster, "N",
+     "the nodes of the store or of each shard; the hosts of a sharded preset"},
     {"shards", Layer::cluster, "N", "the shards of the store"},
     {"regions", Layer::cluster, "N", "1 to 5 regions, or their names with commas"},
     {"duration", Layer::cluster, "TIME", "how long clients send requests"},
@@ -60,8 +61,8 @@ std::vector<std::string> regions_named(const std::string& text);
 /// BadInput.
 class Question {
  public:
-  /// Applies the overrides, each "NAME=VALUE", except for faults. `content` is that of the file
-  /// `word`, if it has been read.
+  /// Applies the overrides, each "NAME=VALUE", except for faults. `content` is the scenario of a
+  /// resumed sweep, which does not get a fault again that it has.
   Question(std::string word, const std::vector<std::string>& overrides,
            std::optional<Document> content = {});
   /// The longest timer that its faults must outlast, in seconds.
@@ -72,6 +73,8 @@ class Question {
   const Document& document() const { return document_; }
   /// Phrases; none for a file with nothing but --set.
   const std::vector<std::string>& assumptions() const { return assumptions_; }
+  /// The overrides with the schedule written out, so that further settings cannot move it.
+  const std::vector<std::string>& pinned_overrides() const { return pinned_; }
 
  private:
   struct Given {
@@ -95,6 +98,8 @@ class Question {
   Scenario read() const;
 
   std::string word_;
+  std::vector<std::string> pinned_;
+  bool is_resumed_;
   std::vector<Given> given_;
   Document document_;
   bool is_store_ = false;  ///< its topology and its clients are generated

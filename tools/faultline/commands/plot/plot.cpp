@@ -149,12 +149,10 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
         const Json rows = rows_of(point, measure, options);
         has_values |=
             std::ranges::any_of(rows, [](const Json& row) { return row["value"].is_number(); });
-        const bool is_counted =
-            is_one_of(measure.column, {"operations", "failed", "unknown", "degraded"}) ||
-            member_at(run, {"services", measure.subject, "metrics", measure.path, "type"}) ==
-                "counter";
-        const bool by_column = options.x == "time" &&
-                               is_one_of(measure.path, {"", "throughput", "replication_lag_mean"});
+        const bool is_counted = (!measure.of_service && measure.unit == Unit::none) ||
+                                member_at(run, {"services", measure.subject, "metrics",
+                                                measure.path, "type"}) == "counter";
+        const bool by_column = options.x == "time" && measure.path.find('.') == std::string::npos;
         chart["parts"].push_back({{"scenario", point.source},
                                   {"series", point.series},
                                   {"of", measure.subject},

@@ -172,16 +172,18 @@ bool holds_results(const std::string& word) {
       [&](const char* file) { return std::filesystem::exists(word + file, error); });
 }
 
+bool needs_runs(const PlotOptions& options) {
+  return !options.run.overrides.empty() || options.run.seed || options.run.trials ||
+         (!options.series.empty() && options.series != "region") ||
+         (!options.cdf.empty() && !options.phase.empty());
+}
+
 void add_stored(PlotPoints& points, const std::string& folder, const PlotOptions& options) {
   if (!holds_results(folder))
     refuse(folder, "cannot be drawn beside stored results (run it with --out first)");
   const bool is_sweep = std::filesystem::exists(SweepFolder(folder).tables_file());
-  if (!options.run.overrides.empty() || options.run.seed || options.run.trials ||
-      (options.by_setting() && !is_sweep) ||
-      (!options.series.empty() && options.series != "region") ||
-      (!options.cdf.empty() && !options.phase.empty())) {
+  if (needs_runs(options) || (options.by_setting() && !is_sweep))
     refuse(folder, "holds stored results, but the options need new runs (name a scenario instead)");
-  }
   if (is_sweep) return add_stored_sweep(points, folder, options);
   if (!Manifest(folder).offers("comparison.json")) return add_stored_run(points, folder);
   for (const std::string& each : compared_in(folder)) add_stored_run(points, each);
@@ -211,7 +213,12 @@ PlotPoints points_of(const PlotOptions& options) {
     if (std::ranges::count(words, word) > 1)
       refuse(word, "is named twice (use --series to vary it)");
   }
-  if (std::ranges::any_of(words, holds_results)) {
+  // After `run etcd --out etcd`, the word means the results only if they can answer.
+  const bool can_answer = std::ranges::all_of(words, holds_results) && !needs_runs(options) &&
+                          options.x.find('=') == std::string::npos;
+  if (can_answer || std::ranges::any_of(words, [](const auto& word) {
+        return holds_results(word) && what_if::names_file(word);
+      })) {
     for (const std::string& folder : words) add_stored(points, folder, options);
   } else {
     add_new_points(points, options);

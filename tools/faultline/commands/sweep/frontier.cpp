@@ -236,7 +236,7 @@ int frontier_command(FrontierOptions options) {
                           std::ranges::any_of(options.where, is_cost_metric);
   if (about_cost && !plan.base().pricing) {
     planned.overrides.push_back(fmt::format("/prices={}", built_in_prices));
-    plan = plan_of(planned);
+    plan = plan_of(planned, /*quiet=*/true);
   }
   options.vary = planned.vary;
   FrontierQuestion question = read_question(options, plan);

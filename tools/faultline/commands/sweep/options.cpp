@@ -162,10 +162,10 @@ SweepPlan plan_from(Document document, const std::string& folder, SweepOptions& 
 
 }  // namespace
 
-SweepPlan plan_of(SweepOptions& options) {
+SweepPlan plan_of(SweepOptions& options, bool quiet) {
   if (options.scenario.empty()) refuse("SCENARIO", "is missing (name a scenario file)");
   return plan_from(scenario_named(options.scenario, options.overrides, options.seed,
-                                  "assumes, where nothing is varied"),
+                                  quiet ? nullptr : "assumes, where nothing is varied"),
                    folder_of_scenario(options.scenario), options);
 }
 

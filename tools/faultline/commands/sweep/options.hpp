@@ -33,7 +33,7 @@ void add_varying_options(CLI::App& command, SweepOptions& options);
 
 /// What to sweep, by the scenario and the options, whose `vary` gets pointers for names. Throws
 /// BadInput.
-SweepPlan plan_of(SweepOptions& options);
+SweepPlan plan_of(SweepOptions& options, bool quiet = false);
 /// The plan that --out holds, with what the options say: if that is something else, who resumes it
 /// finds out and refuses. Throws BadInput.
 SweepPlan plan_as_begun(SweepOptions& options);
