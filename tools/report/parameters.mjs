@@ -1,18 +1,21 @@
 // The name and the unit of a swept parameter, as a chart shows them.
 
-/** @typedef {{pointer: string, name: string, unit?: string | null, numbers?: number[] | null}} Parameter */
+/**
+ * @typedef {{pointer: string, name: string, unit?: string | null,
+ *   numbers?: number[] | null}} Parameter
+ */
 
 /**
- * Settings whose keys say little by themselves: the end of the pointer, a name, and a unit.
+ * Settings whose keys say little: the option or the end of the pointer, a name, and a unit.
  * @type {[RegExp, string, string?][]}
  */
 const known = [
-  [/\/arrivals(\/poisson|\/constant|\/bursts\/rate)?$/, 'load', 'requests/s'],
+  [/^load$|\/arrivals(\/poisson|\/constant|\/bursts\/rate)?$/, 'load', 'requests/s'],
   [/\/closed\/think$/, 'think time'],
   [/\/mix\/get$/, 'reads', 'weight in the mix'],
   [/\/mix\/put$/, 'writes', 'weight in the mix'],
   [/\/keys\/count$/, 'keys'],
-  [/\/keys\/(zipfian|latest)$/, 'key skew', 'Zipf exponent'],
+  [/^skew$|\/keys\/(zipfian|latest)$/, 'key skew', 'Zipf exponent'],
   [/\/read_quorum$/, 'read quorum', 'replicas'],
   [/\/write_quorum$/, 'write quorum', 'replicas'],
   [/\/copies$/, 'shards'],
@@ -22,6 +25,8 @@ const known = [
   [/^\/faults\/\d+\/for$/, 'fault duration'],
   [/^\/faults\/\d+\/every$/, 'time between faults'],
   [/^\/changes\/\d+\/at$/, 'time of the change'],
+  [/^crash$/, 'crashed nodes'],
+  [/^slow$/, 'slow nodes'],
   [/\/loss$/, 'packet loss', 'fraction'],
 ];
 
@@ -31,7 +36,8 @@ const wordsOf = (path) => path.replace(/[/._]+/g, ' ').replaceAll('~1', '/').rep
 /** @param {Parameter} parameter */
 function describe({pointer, name}) {
   const [, owner = '', path = name] =
-    /^\/(?:(?:services|workloads)\/([^/]+)\/|(?:faults|changes|topology)\/)?(.+)/.exec(pointer) ?? [];
+    /^\/(?:(?:services|workloads)\/([^/]+)\/|(?:faults|changes|topology)\/)?(.+)/.exec(pointer) ??
+    [];
   const bare = path.replace(/(^|\/)(\d+|endpoints)(?=\/|$)/g, '');
   const [, words = wordsOf(bare || pointer), unit = ''] = known.find(([end]) => end.test(pointer)) ?? [];
   return {owner, words, unit};
