@@ -1,6 +1,6 @@
 """The program that runs on a client's host.
 
-    client SYSTEM load ADDRESS,... ORIGIN TRACE    replays a trace from the Unix time ORIGIN
+    client SYSTEM load ADDRESS,... ORIGIN TRACE [TIMEOUT]  replays a trace from the Unix time ORIGIN
     client SYSTEM assemble ADDRESS,...             forms the cluster
     client SYSTEM ready|leader ADDRESS,...         prints the leader; `ready` waits for all nodes
     client SYSTEM keys|version ADDRESS,...         prints all keys, or the library's version
@@ -40,7 +40,8 @@ def replay(driver: Driver, origin: float, trace: str) -> None:
     driver.connect()
     with suppress(Exception):
         driver.has("warm-up")
-    pools = {kind: ThreadPoolExecutor(driver.threads) for kind in ("put", "get")}
+    threads = int(driver.threads * driver.timeout / DEADLINE)
+    pools = {kind: ThreadPoolExecutor(threads) for kind in ("put", "get")}
     with open(trace) as file:
         for row, request in enumerate(csv.DictReader(file)):
             due = origin + float(request["time"])
@@ -75,7 +76,8 @@ def answer_patiently(driver: Driver, question: str) -> str:
 
 def main(system: str, command: str, addresses: str, *arguments: str) -> None:
     if command == "load":
-        replay(DRIVERS[system](addresses.split(","), DEADLINE), float(arguments[0]), arguments[1])
+        timeout = int(arguments[2]) if arguments[2:] else DEADLINE
+        replay(DRIVERS[system](addresses.split(","), timeout), float(arguments[0]), arguments[1])
     else:
         driver = DRIVERS[system](addresses.split(","), ADMIN_TIMEOUT)
         print(answer_patiently(driver, command), flush=True)

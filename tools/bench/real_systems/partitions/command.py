@@ -2,6 +2,7 @@
 
 import argparse
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -12,7 +13,7 @@ from pathlib import Path
 
 from ..lab import BenchError
 from . import comparison, experiment, recorded
-from .cases import FAULTS, SYSTEMS, Fault, System, fault_time
+from .cases import FAULTS, GROUPS, HELD_OUT, SYSTEMS, Fault, System, fault_time, packet_loss
 from .clusters import MONGOD
 from .network import Interrupted
 from .recorded import Run
@@ -28,15 +29,26 @@ def positive(text: str) -> int:
     return int(text)
 
 
+def fault_named(name: str) -> Fault:
+    if name in FAULTS:
+        return FAULTS[name]
+    match = re.fullmatch(r"(follower-)?loss-(\d+(\.\d\d?)?)", name)
+    if not match or not 0 < float(match[2]) <= 100:
+        raise argparse.ArgumentTypeError(f"unknown fault {name} (choose from {', '.join(FAULTS)}; "
+                                         "a loss may be 0.01 to 100 per cent)")
+    fault = packet_loss("F" if match[1] else "L", float(match[2]))
+    return FAULTS.get(fault.name, fault)
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("network partitions")
     group.add_argument("--partitions", nargs="*", choices=list(SYSTEMS), metavar="SYSTEM",
                        help=f"compare these systems (default: all): {', '.join(SYSTEMS)}")
     usual, held_out = (", ".join(name for name, fault in FAULTS.items()
-                                 if bool(fault.held_out_on) == wanted) for wanted in (False, True))
-    group.add_argument("--faults", nargs="+", choices=list(FAULTS), metavar="FAULT",
+                                 if (fault.group == HELD_OUT) == held) for held in (False, True))
+    group.add_argument("--faults", nargs="+", type=fault_named, metavar="FAULT",
                        help=f"default: {usual}. Also, for etcd and sentinel unless systems are "
-                            f"named: {held_out}")
+                            f"named: {held_out}. A loss may have any percentage")
     source = group.add_mutually_exclusive_group()
     source.add_argument("--recorded", action="store_true",
                         help="compare with the recorded values; needs no servers and no root")
@@ -57,9 +69,8 @@ def chosen_cases(options: argparse.Namespace) -> list[Case]:
         print("real: skipping MongoDB, which tools/setup real installs only with micromamba",
               file=sys.stderr)
         systems = [each for each in systems if each.cluster != "mongo"]
-    faults = [each for each in FAULTS.values()
-              if (each.name in options.faults if options.faults else not each.held_out_on)]
-    cases = [(system, fault) for system in systems for fault in faults
+    faults = options.faults or [each for each in FAULTS.values() if each.group != HELD_OUT]
+    cases = [(fault.adapt(system), fault) for system in systems for fault in dict.fromkeys(faults)
              if fault.possible_on(system) and (options.partitions or fault.applies_to(system))]
     if not cases:
         raise BenchError("nothing to compare for these systems and faults (see --help)")
@@ -96,7 +107,7 @@ def measure(cases: list[Case], options: argparse.Namespace, out: Path) -> tuple[
         count = options.runs or (systems[0].failover_runs if fault.survivors else 1)
         plan += [(run, systems, fault, fault_time(run, count), f"{cluster}-{fault.name}-{run + 1}")
                  for run in range(count)]
-    plan.sort(key=lambda step: (step[0], list(FAULTS).index(step[2].name)))  # mixes the clusters
+    plan.sort(key=lambda step: (step[0], step[2].name))  # mixes the clusters
     runs, complete = [], True
     with ThreadPoolExecutor(options.jobs or 3) as pool:
         try:
@@ -126,8 +137,8 @@ def compare(cases: list[Case], runs: list[Run], options: argparse.Namespace, out
           "followers.\n", comparison.HEADING, *rows, "", sep="\n")
     if used:
         comparison.print_runs(used)
-    comparison.print_totals("Held-out faults", [row for row in rows if row.fault.held_out_on])
-    return comparison.print_totals("Partitions", [row for row in rows if not row.fault.held_out_on])
+    return all([comparison.print_totals(group, [row for row in rows if row.fault.group == group])
+                or group == HELD_OUT for group in GROUPS])
 
 
 def run(options: argparse.Namespace) -> int:

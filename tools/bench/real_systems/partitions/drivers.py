@@ -124,6 +124,17 @@ class MongoW1(Mongo):
     write_concern = 1
 
 
+class MongoSecondary(Mongo):
+    def connect(self) -> None:
+        super().connect()
+        self.collection = self.client.bench.read_from_secondaries
+        self.secondaries = self.collection.with_options(
+            read_preference=import_module("pymongo").ReadPreference.SECONDARY)
+
+    def has(self, key: str) -> bool:
+        return self.secondaries.find_one({"_id": key}) is not None
+
+
 class Redis(Driver):
     client: Any
     prefix = ""
@@ -139,7 +150,8 @@ class Redis(Driver):
         return self.client.get(self.prefix + key) is not None
 
     def keys(self) -> list[str]:
-        return [key.removeprefix(self.prefix) for key in self.node(self.leader()).keys()]
+        own = self.node(self.leader()).keys(f"{self.prefix}[0-9]*")
+        return [key.removeprefix(self.prefix) for key in own]
 
     @staticmethod
     def require_replicas(replicas: Iterable[Any]) -> None:
@@ -167,6 +179,17 @@ class Sentinel(Redis):
         views = [each.sentinel_master("bench") for each in self.sentinel.sentinels]
         require(all(view["num-other-sentinels"] == view["num-slaves"] == len(self.addresses) - 1
                     for view in views), "the sentinels")
+
+
+class SentinelReplica(Sentinel):
+    prefix = "replica:"
+
+    def connect(self) -> None:
+        super().connect()
+        self.replicas = self.sentinel.slave_for("bench", socket_timeout=self.timeout)
+
+    def has(self, key: str) -> bool:
+        return self.replicas.get(self.prefix + key) is not None
 
 
 class RedisCluster(Redis):
@@ -315,5 +338,6 @@ class ZooKeeper(Driver):
 
 DRIVERS: dict[str, type[Driver]] = {
     "etcd": Etcd, "mongo": Mongo, "mongo-w1": MongoW1, "sentinel": Sentinel,
+    "mongo-secondary": MongoSecondary, "sentinel-replica": SentinelReplica,
     "cluster": RedisCluster, "redis-cluster": RedisShards, "redis-masters": RedisMasters,
     "patroni": Patroni, "zookeeper": ZooKeeper, "patroni-zookeeper": Patroni}

@@ -5,6 +5,7 @@ import os
 import signal
 import threading
 import time
+from itertools import product
 from pathlib import Path
 
 from ..lab import BenchError
@@ -49,8 +50,8 @@ class Experiment:
     def inject(self) -> None:
         if self.fault.sides:
             first, second = ([self.host(place) for place in side] for side in self.fault.sides)
-            back = [(second, first)] if self.fault.action == "cut" else []
-            self.network.cut((first, second), *back)
+            back = [(second, first)] if self.fault.action != "cut one way" else []
+            self.network.cut((first, second), *back, percent=self.fault.loss)
         elif self.fault.action in SIGNALS:
             self.cluster.servers[self.node_at["L"]].send_signal(SIGNALS[self.fault.action])
         self.began = time.time()
@@ -73,14 +74,13 @@ class Experiment:
         network, timing = self.network, self.systems[0]
         seconds = fault_at + timing.fault_seconds + timing.recovery_seconds
         origin, processes = time.time() + CONNECT_SECONDS, []
-        for client in CLIENTS:
-            path, node = network.folder / f"{client}.csv", self.node_at[client]
-            write_trace(path, trace(timing, client, seconds))
+        timeout = [str(timing.timeout)] if self.fault.patient else []
+        for client, each in product(CLIENTS, self.systems):
+            path, node = network.folder / f"{each.name}-{client}.csv", self.node_at[client]
+            write_trace(path, trace(each, client, seconds))
             addresses = ",".join(self.cluster.addresses[node:] + self.cluster.addresses[:node])
-            processes += [
-                network.start(self.host(f"{client}/app"),
-                              [*self.cluster.load_program(each.name), addresses, str(origin), path],
-                              network.folder / f"{each.name}-{client}") for each in self.systems]
+            load = [*self.cluster.load_program(each.name), addresses, str(origin), path, *timeout]
+            processes.append(network.start(self.host(f"{client}/app"), load, path.with_suffix("")))
         network.sleep(origin + fault_at - time.time())
         self.inject()
         network.sleep(self.began + timing.fault_seconds - time.time())
@@ -88,7 +88,7 @@ class Experiment:
         if any([network.wait(process, timing.recovery_seconds + 30) for process in processes]):
             raise BenchError("a client has crashed")
         return {each.name: {client: read_operations(network.folder / f"{each.name}-{client}",
-                                                    trace(timing, client, seconds),
+                                                    trace(each, client, seconds),
                                                     self.began - origin)
                             for client in CLIENTS} for each in self.systems}
 
@@ -105,7 +105,7 @@ class Experiment:
         site, = (site for site, node in self.node_at.items() if node == leader)
         lines = [f"healed at {self.healed - self.began:.1f}; last leader at {site}"]
         runs = []
-        for system, clients in operations.items():
+        for measured, (system, clients) in zip(self.systems, operations.items()):
             kept = set(map(int, cluster.ask(system, "keys").split()))
             lost = sum(each.kind == "put" and not each.error and each.key not in kept
                        for client in clients.values() for each in client)
@@ -113,7 +113,7 @@ class Experiment:
             verdict = check.linearizable(faultline, history, kept, folder / f"{system}.json")
             runs.append(Run(system, self.fault.name, cluster.server_version(),
                             cluster.client_version(system), load_average, verdict,
-                            measure(history, self.fault, self.systems[0].sharded)))
+                            measure(history, self.fault, measured)))
             lines += [f"{system}: {runs[-1].values}, linearizable: {verdict}",
                       *timeline.of_clients(history)]
         lines += timeline.of_servers(self.log(), cluster.milestones)

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import NamedTuple
 
-from .cases import DEADLINE, Fault
+from .cases import DEADLINE, Fault, System
 
 Values = dict[str, float]  # a name ends with its unit, "%" or "s", unless it is a count
 SETTLED = 3  # seconds without a failure that end the recovery
@@ -62,18 +62,42 @@ def full_outage(history: History) -> float:
     return max(later - earlier for earlier, later in pairwise([0, *ends, history.healed]))
 
 
-def measure(history: History, fault: Fault, sharded: bool) -> Values:
+def delays(operations: list[Operation], healed: float, system: System) -> Values:
+    """How long writes stall, how long patient clients wait, and how stale replicas are."""
+    during = [each for each in operations if 0 <= each.start < healed - DEADLINE]
+    if system.timeout > DEADLINE:
+        waits = [each.end - each.start for each in during if not each.error]
+        return {"answered %": 100 * len(waits) / len(during),
+                "longest wait s": max(waits, default=0)}
+    acked = {each.key: each.end for each in operations if each.kind == "put" and each.available}
+    ends = sorted([0, healed, *(end for end in acked.values() if 0 < end < healed)])
+    values = {"longest write gap s": max(later - earlier for earlier, later in pairwise(ends))}
+    if system.reads_replicas:
+        reads = {each for each in operations
+                 if each.kind == "get" and acked.get(each.key, each.start) < each.start}
+        fresh = [each.available and each.found for each in during if each in reads]
+        stale = [each.start - healed for each in reads if not each.error and not each.found]
+        values["fresh reads %"] = 100 * sum(fresh) / max(1, len(fresh))
+        values["stale after repair s"] = max([0, *stale])
+    return values
+
+
+def measure(history: History, fault: Fault, system: System) -> Values:
     values: Values = {}
-    for client, operations in history.clients.items():
+    clients = history.clients
+    if fault.tests_tcp:  # one client has too few requests
+        clients = {"of all": [each for client in clients.values() for each in client]}
+        values = delays(clients["of all"], history.healed, system)
+    for client, operations in clients.items():
         for kind, name in ("put", "writes"), ("get", "reads"):
             during = [each.available for each in operations
                       if each.kind == kind and 0 <= each.start < history.healed - DEADLINE]
             values[f"{name} {client} %"] = 100 * sum(during) / len(during)
-    if sharded:
+    if system.sharded:
         values["all shards down s"] = full_outage(history)
     if fault.survivors:
         values["failover s"] = (
-            last_failed_write(history, fault.survivors) if sharded
+            last_failed_write(history, fault.survivors) if system.sharded
             else min(acknowledgements(history, fault.survivors), default=history.healed))
         if "L" not in fault.survivors:
             values["old leader acks s"] = max(acknowledgements(history, "L"), default=0)

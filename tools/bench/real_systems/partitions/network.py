@@ -113,13 +113,14 @@ class Network:
     def _rules(self, *lines: str) -> None:
         execute(*self._inside(SWITCH, [self._nft, ";".join(lines)]))
 
-    def cut(self, *directions: tuple[Iterable[str], Iterable[str]]) -> None:
-        """Silently drops the IP packets from some hosts to others, in all directions at once."""
+    def cut(self, *directions: tuple[Iterable[str], Iterable[str]], percent: float) -> None:
+        """Drops `percent` of the IP packets from some hosts to others, in all directions."""
         def group(hosts: Iterable[str]) -> str:
             return "{" + ",".join(self.addresses[host] for host in hosts) + "}"
 
+        drop = f"numgen random mod 10000 <= {round(100 * percent) - 1} drop"
         self._rules(*(f"add rule bridge faults cuts ip saddr {group(senders)} "
-                      f"ip daddr {group(receivers)} drop" for senders, receivers in directions))
+                      f"ip daddr {group(receivers)} {drop}" for senders, receivers in directions))
 
     def heal(self) -> None:
         self._rules("flush chain bridge faults cuts")

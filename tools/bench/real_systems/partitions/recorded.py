@@ -29,5 +29,6 @@ def replace(runs: list[Run]) -> None:
     """Keeps the recorded runs of other systems and faults."""
     measured = {(run.system, run.fault) for run in runs}
     runs = [run for run in read() if (run.system, run.fault) not in measured] + runs
-    runs.sort(key=lambda run: (list(SYSTEMS).index(run.system), list(FAULTS).index(run.fault)))
+    faults = [*FAULTS, *(run.fault for run in runs)]
+    runs.sort(key=lambda run: (list(SYSTEMS).index(run.system), faults.index(run.fault)))
     PATH.write_text("[\n" + ",\n".join(json.dumps(asdict(run)) for run in runs) + "\n]\n")

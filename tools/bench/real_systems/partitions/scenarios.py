@@ -1,7 +1,7 @@
 """The faultline scenario of each system and fault."""
 
 from ..lab import Json, regions
-from .cases import CLIENTS, DEADLINE, KEYS_PER_CLIENT, SITES, Fault, System
+from .cases import CLIENTS, KEYS_PER_CLIENT, SITES, Fault, System
 
 REDIS_CLUSTER: Json = {"preset": "redis-cluster", "shards": 3, "hosts": 3,
                        "on": ["L/db", "F/db", "O/db"]}
@@ -11,6 +11,8 @@ SERVICES: dict[str, Json] = {
     "mongo": {"db": {"preset": "mongodb"}},
     "mongo-w1": {"db": {"preset": "mongodb", "replication": "asynchronous"}},
     "sentinel": {"db": {"preset": "redis"}},
+    "mongo-secondary": {"db": {"preset": "mongodb", "read_from": "followers"}},
+    "sentinel-replica": {"db": {"preset": "redis", "read_from": "prefer_followers"}},
     "cluster": {"db": {"preset": "redis", "on_partition": "consistency",
                        "election_timeout_min": "22.5s", "loop_wait": "7.5s"}},
     "redis-cluster": {"db": REDIS_CLUSTER | {"nodes": 2}},
@@ -29,13 +31,15 @@ def topology(nodes: int) -> Json:
         "regions": {site: {"zones": {"app": 0, "db": 1}} for site in sites}}
 
 
-def workload(site: str, client: str | None) -> Json:
+def workload(site: str, client: str | None, timeout: int) -> Json:
     return {"target": "db", "from": f"{site}/app", "arrivals": {"trace": f"{site}.csv"},
             "keys": {"count": KEYS_PER_CLIENT * len(CLIENTS)}, "value_size": "10B",
-            "timeout": f"{DEADLINE}s", "client": client or "driver"}
+            "timeout": f"{timeout}s", "client": client or "driver"}
 
 
 def action(fault: Fault, leader: str) -> Json:
+    if fault.action == "loss":
+        return {"link": {"between": [*fault.sides[0], "rest"], "loss": fault.loss / 100}}
     if fault.action == "kill":
         return {"crash": leader}
     if fault.action == "pause":
@@ -58,6 +62,6 @@ def scenario(system: System, fault: Fault, fault_at: float, seed: int, client: s
         "seed": seed,
         "topology": topology(fault.nodes),
         "services": SERVICES[system.name],
-        "workloads": {site: workload(site, client) for site in CLIENTS},
+        "workloads": {site: workload(site, client, system.timeout) for site in CLIENTS},
         **schedule(system, fault, fault_at),
     }

@@ -19,7 +19,7 @@ def read_history(out: Path, fault_at: float, system: System) -> History:
         end = math.inf if each["completed"] is None else each["completed"] / 1e9
         clients[each["workload"]].append(
             Operation(each["kind"], each["key"], each["intended"] / 1e9 - fault_at, end - fault_at,
-                      "" if each["outcome"] == "ok" else each["outcome"]))
+                      "" if each["outcome"] == "ok" else each["outcome"], any(each["observed"])))
     result = json.loads((out / "result.json").read_text())
     prefix, leaders = ("db.0/", [(0, "L")]) if system.sharded else ("db/", [])
     leaders += [(event["at"], SITES[int(event["node"].removeprefix(prefix))])
@@ -34,7 +34,7 @@ def read_history(out: Path, fault_at: float, system: System) -> History:
 def simulate(system: System, fault: Fault, client: str | None, faultline: Path, out: Path
              ) -> list[Values]:
     """The values of each seed. A folder in `out` gets its scenario and its result."""
-    seeds, values = FAILOVER_SEEDS if fault.survivors else OTHER_SEEDS, []
+    seeds, values = FAILOVER_SEEDS if fault.survivors or fault.tests_tcp else OTHER_SEEDS, []
     for seed in range(1, seeds + 1):
         folder, fault_at = out / f"{system.name}-{fault.name}-{seed}", fault_time(seed - 1, seeds)
         folder.mkdir(parents=True, exist_ok=True)
@@ -49,5 +49,5 @@ def simulate(system: System, fault: Fault, client: str | None, faultline: Path, 
         if done.returncode != 0:
             raise BenchError(f"faultline failed on {folder.name}: {done.stderr.strip()}")
         history = read_history(folder / "result", fault_at, system)
-        values.append(measure(history, fault, system.sharded))
+        values.append(measure(history, fault, system))
     return values
