@@ -331,6 +331,10 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm);
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
+  for (const Given& each : given_) {
+    if (each.layer == Layer::setting && !each.name.starts_with('/'))
+      assumptions_.push_back(each.name + "=" + each.value);
+  }
   if (!calm.faults.empty()) assumptions_.emplace_back("the file's own faults");
   double duration = seconds(calm.duration);
   if (has(Layer::incident)) {
