@@ -200,7 +200,8 @@ class SessionReads(Case):
 
     def test_an_entry_that_cannot_commit_holds_up_no_read(self):
         """ZooKeeper 3.8 with 2 of 5 servers gave the old value to 49 of 49 reads, within 11 ms."""
-        minority = {"at": "10s", "for": "8s", "partition": [self.REGIONS[:2], ["rest"]]}
+        # TCP resumes within twice the length of the partition, and so before an election.
+        minority = {"at": "10s", "for": "4s", "partition": [self.REGIONS[:2], ["rest"]]}
         for preset, db in self.STORES:
             self.play_writes(preset, db, 3, 5, minority)
             self.assertNotIn("dirty_reads", self.service)

@@ -35,6 +35,7 @@ DECLARED = {
     "sim/run/metrics/service_series.cpp": "thread_utilisation",
     "sim/run/result/services_json.cpp": "dirty_reads stranded_writes unacknowledged_writes_applied",
     "sim/run/result/sharding_json.cpp": "fan_out hot_shard reshardings",
+    "sim/run/tcp.cpp": "healed longest_stall on_lossy_paths overflows",
     "sim/scenario/presets/read_preset.cpp": "per_region",
 }
 

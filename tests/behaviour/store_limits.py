@@ -211,6 +211,7 @@ class Concurrency(Case):
                          duration="6s", value_size="10KiB", **{"from": "us-east-1"})
         given["workloads"]["far"] = {**given["workloads"]["w"], "from": "eu-west-1",
                                      "arrivals": {"constant": "40/s"}}
+        given["network"] = {"transport": "datagram"}  # TCP needs both directions
         apart = {"at": "0s", "partition": [["us-east-1"], ["eu-west-1"]], "one_way": True}
         for fault in {"crash": "db/0"}, {"crash": "db/0", "for": "2s"}, {"pause": "db/0"}:
             with self.subTest(fault):

@@ -6,6 +6,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+from program import call, unwrapped  # noqa: E402
 from replica_set import Case  # noqa: E402
 from replication_costs import store  # noqa: E402
 
@@ -75,6 +76,9 @@ class Heal(Case):
             blip = {"at": "2s", "for": f"{seconds}s", "partition": [["db/0"], ["rest"]]}
             self.play(store("mongodb", 50, 50, blip))
             self.assertEqual("There was no failover" in self.said, seconds == 3)
+        said = call("run", "kafka", "--load", "20/s", "--partition", "leader", "--no-report").stdout
+        self.assertIn("outage", said)
+        self.assertNotIn("There was no failover", unwrapped(said))
 
     def test_a_system_that_has_reset_its_connection_catches_up_at_once(self):
         for preset, seconds in (("etcd", 30), ("mongodb", 30), ("postgres", 70)):

@@ -415,21 +415,21 @@ dump whole | cmp -s - whole.txt || complain "a query has changed the tables"
 bounds=(small.json --vary /services/store/read_quorum=1..3 --vary /services/store/write_quorum=1..3
         --where "latency.p99 > 1.2ms" --where "stale_reads < 3%" --trials 4 --max-trials 16 -j 2)
 cost="/services/store/read_quorum + /services/store/write_quorum"
-# Writes and reads must both wait for a second answer, or p99 is that of one round trip.
+# A write to two replicas asks for the version first. Everything cheaper takes one round trip.
 expect 0 frontier "${bounds[@]}" --minimise "$cost" --out cheapest
-says "read_quorum=2, write_quorum=2"
+says "read_quorum=1, write_quorum=2"
 says "more expensive points were not run"
 says "have 95 % confidence"
 node -e '
   const { answer, points } = JSON.parse(require("fs").readFileSync("cheapest/frontier.json"));
   const run = points.filter(({ trials }) => trials > 0);
-  if (answer.values["/services/store/read_quorum"] !== 2 || points.length !== 9) process.exit(1);
-  if (run.some(({ costs }) => Object.values(costs)[0] > 4)) process.exit(2);
+  if (answer.values["/services/store/read_quorum"] !== 1 || points.length !== 9) process.exit(1);
+  if (run.some(({ costs }) => Object.values(costs)[0] > 3)) process.exit(2);
 ' || complain "frontier.json: $(head -c 600 cheapest/frontier.json)"
 expect 0 frontier "${bounds[@]}" --minimise "$cost" --json
 cmp -s out cheapest/frontier.json || complain "--json prints something else than frontier.json"
 expect 0 frontier "${bounds[@]}" --minimise "$cost" --out cheapest --resume
-says "read_quorum=2, write_quorum=2"
+says "read_quorum=1, write_quorum=2"
 expect 2 sweep --resume --no-report --out cheapest
 warns "frontier --resume"
 searched=("${bounds[@]}" --minimise "$cost" --out searched)

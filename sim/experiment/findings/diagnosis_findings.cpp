@@ -196,9 +196,9 @@ class EpisodeWording {
   std::string no_failover() const {
     const Json& reasons = member_at(episode_, {"reasons"});
     const double repaired = number_at(trigger_, {"to"});
-    if (reasons.empty() || reasons[0].at("reason") != "detection" || ongoing() ||
-        std::isnan(repaired) || number_at(result_, {"events_omitted"}) != 0 ||
-        episode_.contains("trials"))
+    if (reasons.empty() || reasons[0].at("reason") != "detection" ||
+        !episode_.at("events").empty() || ongoing() || std::isnan(repaired) ||
+        number_at(result_, {"events_omitted"}) != 0 || episode_.contains("trials"))
       return "";
     Json leader;
     for (const Json& event : member_at(result_, {"events"})) {
@@ -207,7 +207,9 @@ class EpisodeWording {
       if (number_at(event, {"at"}) < number_at(trigger_, {"from"})) leader = event.at("node");
       if (event.at("node") != leader) return "";
     }
-    return " There was no failover, since the fault ended first.";
+    const bool lasted = number_at(episode_, {"to"}) + 2 > repaired;
+    return lasted && !leader.is_null() ? " There was no failover, since the fault ended first."
+                                       : "";
   }
 
   /// A change of members that had to wait for the end of the outage.
@@ -356,7 +358,10 @@ class EpisodeWording {
       count += ", mostly" + std::string(whom[0] == ' ' ? "" : " ") + whom;
     // A share of a moment says nothing.
     if (number_at(episode_, {"length"}) < 0.1 || failures < 3) {
-      return fmt::format("{}{}{}{}", trigger.empty() ? "" : "after " + trigger + ", ", count,
+      const bool lasts = string_at(trigger_, {"kind"}) == "link" &&
+                         number_at(episode_, {"to"}) < number_at(trigger_, {"to"});
+      const char* const relation = lasts ? "during " : "after ";
+      return fmt::format("{}{}{}{}", trigger.empty() ? "" : relation + trigger + ", ", count,
                          workload_, when());
     }
     const std::string availability = wording::percent(1 - number_at(symptom_, {"value"}));
