@@ -69,7 +69,9 @@ class EveryNode final : public ClientLibrary {
       }
       if (connection.leads()) newest_term_ = std::max(newest_term_, connection.role->term);
       wake_requests();
-      co_await Sleep(client_, connection.role ? poll_interval : reconnect_delay(failures));
+      // Outside the co_await, where g++ 12 evaluates both branches and other compilers one.
+      const Duration backoff = reconnect_delay(failures);
+      co_await Sleep(client_, connection.role ? poll_interval : backoff);
     }
   }
 
