@@ -10,8 +10,8 @@ set(FAULTLINE_COMMON_HEADERS
     <algorithm> <array> <chrono> <cmath> <coroutine> <deque> <functional> <map> <memory> <optional>
     <set> <span> <string> <unordered_map> <variant> <vector> <fmt/format.h> <tsl/robin_map.h>)
 
-# Code that runs once a run, and not once an event, is optimised less.
-set(FAULTLINE_COLD $<IF:$<CONFIG:Debug>,-O0,-Og>)
+# Code that runs once a run, and not once an event, is not optimised.
+set(FAULTLINE_COLD -O0)
 
 #   faultline_precompiled(NAME HEADERS HEADER... [OPTIONS OPTION...])
 function(faultline_precompiled name)

@@ -3,10 +3,9 @@
 #include <cstdio>
 #include <cstdlib>
 
-#if !defined(__clang__)
 namespace faultline::detail {
 
-[[gnu::noipa]] void FrameCheck::warn() noexcept {}
+[[gnu::noinline]] void FrameCheck::warn() noexcept { asm volatile(""); }  // keeps its calls
 
 void FrameCheck::fail(const char* coroutine, const char* file) noexcept {
   std::fprintf(stderr,
@@ -18,4 +17,3 @@ void FrameCheck::fail(const char* coroutine, const char* file) noexcept {
 }
 
 }  // namespace faultline::detail
-#endif

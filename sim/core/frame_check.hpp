@@ -10,14 +10,12 @@
 
 namespace faultline::detail {
 
-#if defined(__clang__)  // it has no such bug, and may not allocate a frame at all
-struct FrameCheck {
-  static void* allocated(void* frame) { return frame; }
-  static void verify(const void*, const char*, const char*) {}
-};
-#else
 class FrameCheck {
  public:
+#if defined(__clang__)  // it has no such bug, and may not allocate a frame at all
+  static void* allocated(void* frame) { return frame; }
+  static void verify(const void*, const char*, const char*) {}
+#else
   /// Returns `frame`, which the next verify() refers to.
   [[gnu::always_inline]] static void* allocated(void* frame) {
     return newest_ = __builtin_assume_aligned(frame, alignment);
@@ -31,8 +29,10 @@ class FrameCheck {
     if (__builtin_constant_p(misaligned) && misaligned) warn();
     if (handle != newest_) fail(coroutine, file);
   }
+#endif
 
  private:
+  // Every program defines these two, since g++ may build its plug-ins.
   [[gnu::warning("g++ miscompiles this coroutine: move co_await out of the condition")]]  //
   static void
   warn() noexcept;
@@ -41,6 +41,5 @@ class FrameCheck {
   static constexpr std::size_t alignment = __STDCPP_DEFAULT_NEW_ALIGNMENT__;
   static inline constinit void* newest_ = nullptr;
 };
-#endif
 
 }  // namespace faultline::detail

@@ -16,9 +16,10 @@
 //
 //   interface   plugin_interface, below
 //   headers     a digest of the contents of all headers that are installed
-//   compiler    its name and major version; so the layout of classes and coroutines
 //   library     libstdc++'s version, and whether its debug mode changes its containers
-//   sanitizer   whether AddressSanitizer watches, which changes who allocates what
+//   sanitizer   whose AddressSanitizer watches, if any, which changes who allocates what
+//
+// The compilers may differ: g++ and clang++ lay out our classes and coroutines alike.
 //
 // robin-map, whose tables are part of ours, says nothing of its version to a program; the CMake
 // package asks for the same.
@@ -61,11 +62,11 @@
 #define FAULTLINE_SANITIZER "none"
 #if defined(__SANITIZE_ADDRESS__)
 #undef FAULTLINE_SANITIZER
-#define FAULTLINE_SANITIZER "address"
+#define FAULTLINE_SANITIZER "address of " FAULTLINE_COMPILER
 #elif defined(__has_feature)
 #if __has_feature(address_sanitizer)
 #undef FAULTLINE_SANITIZER
-#define FAULTLINE_SANITIZER "address"
+#define FAULTLINE_SANITIZER "address of " FAULTLINE_COMPILER
 #endif
 #endif
 
@@ -77,7 +78,6 @@
   FAULTLINE_STAMP_MARK         \
   "interface: " FAULTLINE_TEXT(FAULTLINE_PLUGIN_INTERFACE) "\n" \
   "headers: " FAULTLINE_HEADERS_DIGEST "\n"                     \
-  "compiler: " FAULTLINE_COMPILER "\n"                          \
   "library: " FAULTLINE_LIBRARY "\n"                            \
   "sanitizer: " FAULTLINE_SANITIZER "\n"
 
