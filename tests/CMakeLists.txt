@@ -1,5 +1,6 @@
-# One executable per family or group; doctest cases become CTest cases, one process each, because
-# SimGrid allows one Engine in a process.
+# Unit tests. Their doctest cases become CTest cases, one process each, because SimGrid allows one
+# Engine in a process.
+include(tiers.cmake)
 find_package(doctest 2.4 REQUIRED)
 include(doctest)
 
@@ -48,47 +49,51 @@ if(FAULTLINE_FUZZ)
   endforeach()
 endif()
 
-# The tests of a group of sim/, of a family of models/ or of another folder are the program
-# test_LABEL. Its cases have that label, and the name of their folder before theirs.
-function(faultline_tests label)
-  list(TRANSFORM ARGN APPEND /*_test.cpp OUTPUT_VARIABLE patterns)
-  file(GLOB sources ${patterns})
-  add_executable(test_${label} ${sources})
-  if(label MATCHES "^(core|engine|check|model)$")
-    set(tested faultline_${label})
-    faultline_compile_as(test_${label} unit_tests)
+# The unit tests of one tier, of a group of sim/, a family of models/ or another folder, are one
+# program. Its cases have the name of their folder before theirs.
+function(faultline_tests group tier)
+  set(program test_${group}_${tier})
+  add_executable(${program} ${ARGN})
+  if(group MATCHES "^(core|engine|check|model)$")
+    set(tested faultline_${group})
+    faultline_compile_as(${program} unit_tests)
   else()
-    set(tested faultline_experiment faultline_models ${also_tested_${label}})
-    faultline_compile_as(test_${label} run_tests)
+    set(tested faultline_experiment faultline_models ${also_tested_${group}})
+    faultline_compile_as(${program} run_tests)
   endif()
-  target_link_libraries(test_${label} PRIVATE faultline_test_main ${tested})
-  target_compile_definitions(test_${label} PRIVATE FAULTLINE_SOURCE_DIR=".")
-  foreach(folder IN LISTS ARGN)
+  target_link_libraries(${program} PRIVATE faultline_test_main ${tested})
+  target_compile_definitions(${program} PRIVATE FAULTLINE_SOURCE_DIR=".")
+  list(TRANSFORM ARGN REPLACE "/[^/]+$" "" OUTPUT_VARIABLE folders)
+  list(REMOVE_DUPLICATES folders)
+  foreach(folder IN LISTS folders)
     get_filename_component(name ${folder} NAME)
     set(in_folder --source-file=*tests/${folder}/* --source-file-exclude=*tests/${folder}/*/*)
     # See support/references.hpp for what is skipped.
-    doctest_discover_tests(test_${label} TEST_PREFIX "${name}: "
+    doctest_discover_tests(${program} TEST_PREFIX "${name}: "
                            TEST_SPEC * ${in_folder} EXTRA_ARGS ${in_folder}
-                           PROPERTIES LABELS ${label} SKIP_REGULAR_EXPRESSION SKIPPED:
+                           PROPERTIES LABELS ${tier}:${folder}/ SKIP_REGULAR_EXPRESSION SKIPPED:
                            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+    faultline_needed_by(${tier} ${folder} ${program})
   endforeach()
 endfunction()
 set(also_tested_fuzz faultline_fuzzed)
 set(also_tested_import faultline_import_formats)
 
 set(FAULTLINE_TEST_FOLDERS . CACHE STRING "Build the unit tests of the folders that match this")
-file(GLOB_RECURSE folders CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)
-list(TRANSFORM folders REPLACE "/[^/]+$" "")
-list(REMOVE_DUPLICATES folders)
-list(FILTER folders INCLUDE REGEX "${FAULTLINE_TEST_FOLDERS}")
-foreach(folder IN LISTS folders)
-  string(REGEX REPLACE "^(sim/|models/)?([^/]+).*" "\\2" label ${folder})
-  list(APPEND labels ${label})
-  list(APPEND folders_of_${label} ${folder})
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)
+foreach(source IN LISTS sources)
+  get_filename_component(folder ${source} DIRECTORY)
+  if(folder MATCHES "${FAULTLINE_TEST_FOLDERS}")
+    string(REGEX REPLACE "^(sim/|models/|tools/)?([^/]+).*" "\\2" group ${folder})
+    faultline_tier(${source} tier)
+    list(APPEND programs ${group}-${tier})
+    list(APPEND sources_of_${group}-${tier} ${source})
+  endif()
 endforeach()
-list(REMOVE_DUPLICATES labels)
-foreach(label IN LISTS labels)
-  faultline_tests(${label} ${folders_of_${label}})
+list(REMOVE_DUPLICATES programs)
+foreach(program IN LISTS programs)
+  string(REPLACE - ";" group_and_tier ${program})
+  faultline_tests(${group_and_tier} ${sources_of_${program}})
 endforeach()
 
 include(scripts.cmake)

@@ -88,7 +88,7 @@ done
 
 cmake -S tree -B whole -G Ninja -DCMAKE_CXX_COMPILER="$compiler" > log 2>&1 ||
   give_up "the tree cannot be configured"
-ninja -C whole -t commands test_transactions > log
+ninja -C whole -t commands tests.models.transactions > log
 grep -q "tests/$model/conversations_test.cpp" log || complain "the tree has no test of $name"
 grep -q "register_accounting(families)" whole/models/catalog.cpp || complain "no new family"
 

@@ -112,8 +112,8 @@ altered version.so 's/^interface: 1$/interface: 9/'
 refuses "version.so: was built for another faultline: interface 9 (here 1) (build" version.so
 altered headers.so 's/^headers: ..../headers: zzzz/'
 refuses "another faultline: headers zzzz" headers.so
-altered compiler.so 's/^compiler: \(.\)/compiler: z/'
-refuses "another faultline: compiler z" compiler.so
+altered library.so 's/^library: ./library: z/'
+refuses "another faultline: library z" library.so
 altered name.so 's/\x00read_one_write_all\x00/\x00read_one_Write_all\x00/g'
 refuses 'name.so: defines a model "read_one_Write_all" (a name is' name.so
 head -c $(($(stat -c %s "$plugin") / 2)) "$plugin" > half.so

@@ -107,7 +107,7 @@ root/usr/bin/faultline run root$scenario --out result > log 2>&1 ||
 [[ -s result/report.html ]] || complain "its program draws no report"
 root/usr/bin/faultline report result --chart architecture > log 2>&1 ||
   complain "its program exports no image: $(< log)"
-FAULTLINE=root/usr/bin/faultline node "$tests/lab/installed.mjs" > log 2>&1 ||
+FAULTLINE=root/usr/bin/faultline node "$tests/tools/lab/installed.mjs" > log 2>&1 ||
   complain "its lab fails: $(< log)"
 if grep -m1 playwright files; then complain "has a library that only tests need"; fi
 

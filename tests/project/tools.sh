@@ -19,7 +19,8 @@ expect() {
   problems=$((problems + 1))
 }
 
-expect 2 'no tests named "nothing".* core .* replication ' "$tree/tools/test" nothing
+expect 2 'no tests for "nothing".* such as sim/core,' "$tree/tools/test" nothing
+expect 2 'such as models/replication/raft,' "$tree/tools/test" models/replication/raft/systems/
 
 # Sixteen cores, with 7 GB free, then 70 GB, then in containers of 4 GB and 1 GB.
 mkdir -p machine/{proc,sys/fs/cgroup}
@@ -56,7 +57,7 @@ mkdir bin
 printf '#!/bin/sh\necho 99.0.0\n' > bin/clang++-99
 printf '#!/bin/sh\necho "$@"\n' > bin/cmake
 chmod +x bin/*
-PATH=$work/bin:$PATH expect 0 'CXX_COMPILER=/usr/bin/clang\+\+(-16)? ' \
+PATH=$work/bin:$PATH expect 0 'CXX_COMPILER=/usr/bin/clang\+\+(-22)? ' \
   "$tree/tools/configure" "$work/clang" --clang
 
 # A warning is kept beside the object until its source is mended. An error is still an error.

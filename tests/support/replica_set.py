@@ -12,6 +12,14 @@ def cluster(preset, *faults, zones="abc", client=None, **db):
             "faults": list(faults)}
 
 
+def store(preset, rate, seconds, *faults, client=None, **db):
+    return {"duration": f"{seconds}s", "services": {"db": {"preset": preset, **db}},
+            "workloads": {"users": {"target": "db", "mix": {"put": 1},
+                                    "keys": {"count": 100000, "uniform": True},
+                                    "arrivals": {"constant": f"{rate}/s"}, **(client or {})}},
+            "faults": list(faults)}
+
+
 def cut(*zones, **schedule):
     return {"at": "10s", "partition": [[f"dc/{zone}" for zone in zones], ["rest"]], **schedule}
 

@@ -8,7 +8,7 @@ import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 
-import {closeBrowser, openPage, program, root, startLab} from '../../tests/lab/lab.mjs';
+import {closeBrowser, openPage, program, root, startLab} from '../../tests/tools/lab/lab.mjs';
 
 const rounds = Number(process.argv[2] ?? 5);
 if (!Number.isInteger(rounds) || rounds < 1) {

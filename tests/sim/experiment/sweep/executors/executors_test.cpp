@@ -1,5 +1,5 @@
 // Sweeps and searches on each executor. Shell scripts stand in for Slurm and Open MPI;
-// tests/commands/executors.sh runs the real ones.
+// tests/sim/experiment/sweep/executors/executors.sh runs the real ones.
 #include <cstdlib>
 #include <filesystem>
 

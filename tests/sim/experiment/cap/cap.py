@@ -1,0 +1,199 @@
+#!/usr/bin/python3
+"""`faultline cap` against the theorem, Abadi's classes and real clusters. Usage: cap.py PROGRAM"""
+import functools
+import json
+import statistics
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
+from program import ROOT, ProgramCase, output, read_json, simulate, unwrapped, write  # noqa: E402
+
+KINDS = "reads", "writes"
+SHOP = {"services": {"api": {"model": "application",
+                             "endpoints": {"view": [{"get": "db"}], "buy": [{"put": "db"}],
+                                           "ping": [{"work": "empirical(times.csv, time_ms)"}]}},
+                     "db": {"preset": "postgres", "upstream": "etcd"}, "etcd": {"preset": "etcd"}},
+        "workloads": {"users": {"target": "api", "mix": {"view": 99, "buy": 1, "ping": 5}}},
+        "faults": [{"at": "5s", "crash": "db/0"}]}
+
+
+@functools.cache
+def cap(*words):
+    return {each["name"]: each for each in json.loads(output("cap", "--json", *words))["stores"]}
+
+
+def all_stores():
+    names = unwrapped(output("cap", "nothing", status=2)).split("choose from ")[1].strip(")")
+    return cap(*names.split(", "), "--variants", "--seeds", "1")
+
+
+def named(items, name):
+    return next(each for each in items if each["name"] == name)
+
+
+class Classes(ProgramCase):
+    def test_each_quorum_stops_the_writes_of_every_side(self):
+        store, = cap("cassandra:EACH_QUORUM", "--regions", "3", "--seeds", "1").values()
+        self.assertIn("clients on any side could not write", store["findings"][0])
+
+    def test_no_store_is_linearizable_and_available_on_both_sides(self):
+        available = 0
+        for store in all_stores().values():
+            for row in store["partitions"]:
+                if row["full"] and all(side[kind] and side[kind]["steady"] > 0.9
+                                       for side in row["sides"] for kind in KINDS):
+                    available += 1
+                    self.assertEqual(row["verdicts"]["linearizable"], "invalid", store["name"])
+        self.assertGreater(available, 5)
+
+    def test_classes(self):
+        for name, classes in {"cassandra": "AP PA/EL", "mongodb:w:1": "neither PA/EC",
+                              "multi_paxos": "CP PC/EC", "spanner": "CP PC/EC",
+                              "zookeeper": "neither PC/EL", "dynamodb": "neither PC/EL",
+                              "mongodb": "neither PA/EC", "mongodb:linearizable": "CP PC/EC",
+                              "redis": "neither PA/EC"}.items():
+            self.assertEqual("{cap} {pacelc}".format(**all_stores()[name]), classes, name)
+
+    def test_a_global_quorum_costs_a_round_trip_and_the_minority(self):
+        wide, local = cap("cassandra:QUORUM", "cassandra:local_quorum", "--regions", "3",
+                          "--seeds", "1").values()
+        self.assertEqual((wide["cap"], local["cap"]), ("CP", "AP"))
+        self.assertAlmostEqual(wide["calm"]["write_latency"], 0.072, delta=0.006)
+        self.assertAlmostEqual(local["calm"]["write_latency"], 0.0027, delta=0.0003)
+        self.assertIn("clocks", wide["findings"][0])
+
+    def test_the_class_does_not_depend_on_the_cluster(self):
+        for name, *words in (("redis", "--nodes", "4"), ("mongodb:w:1", "--regions", "2"),
+                             ("zookeeper", "--regions", "3"), ("postgres", "--nodes", "2")):
+            for key in "cap", "pacelc":
+                self.assertEqual(cap(name, "--seeds", "1", *words)[name][key],
+                                 all_stores()[name][key], name)
+
+    def test_cockroachdb_proxies_around_a_partial_partition(self):
+        for side in named(all_stores()["cockroachdb"]["partitions"], "partial")["sides"]:
+            self.assertEqual(side["writes"]["steady"], 1)
+
+    def test_no_class_without_evidence(self):
+        for name, *words in (("redis", "--for", "10s"), ("redis", "--nodes", "2"),
+                             ("postgres", "--nodes", "2", "--regions", "2"),
+                             ("zookeeper", "--set", '/workloads/clients/mix={"put": 1}'),
+                             ("raft", "--set", "/workloads/clients/timeout=1us")):
+            self.assertEqual(cap(name, "--seeds", "1", *words)[name]["cap"], "undecided", name)
+
+    def test_the_partition_outlasts_a_timer_that_was_set(self):
+        store = cap("raft", "--seeds", "1", "--set", "/services/db/election_timeout_min=100s",
+                    "--set", "/services/db/election_timeout_max=120s")["raft"]
+        majority = named(named(store["partitions"], "leader in minority")["sides"], "majority")
+        self.assertAlmostEqual(majority["writes"]["after"], 110, delta=11)
+
+
+class Verdicts(ProgramCase):
+    def design(self, name, **scenario):
+        [store] = cap(write(f"{name}.json", scenario), "--seeds", "1").values()
+        return store
+
+    def test_stale_reads_of_a_cache_are_not_those_of_its_store(self):
+        view = [{"get": "memo", "on_miss": [{"get": "db"}, {"put": "memo"}]}]
+        api = {"model": "application",
+               "endpoints": {"view": view, "save": [{"put": "db"}, {"delete": "memo"}]}}
+        store = self.design("aside", workloads={"users": {"target": "api"}}, services={
+            "db": {"preset": "etcd"}, "memo": {"model": "cache"}, "api": api})
+        self.assertEqual((store["cap"], store["pacelc"]), ("CP", "PC/EC"))
+        self.assertGreater(store["partitions"][0]["stale_reads"], 0)
+        self.assertIn("from the cache memo", store["findings"][1])
+        self.assertIsNone(store["guaranteed"])
+
+    def test_a_split_loses_no_write_if_one_region_writes(self):
+        store = self.design(
+            "home", topology={"regions": {"us-east-1": 3, "eu-west-1": 3}},
+            services={"db": {"preset": "cassandra", "write_quorum": "LOCAL_QUORUM"}},
+            workloads={"w": {"from": "us-east-1", "mix": {"put": 1}},
+                       "r": {"from": "eu-west-1", "mix": {"get": 1}}})
+        self.assertEqual(store["cap"], "AP")
+        self.assertEqual(named(store["partitions"], "no majority")["lost_writes"], 0)
+        self.assertGreater(named(store["by_itself"]["partitions"], "no majority")["lost_writes"], 0)
+
+    def test_users_stay_in_a_region_without_nodes(self):
+        regions = {"us-east-1": {"zones": 3}, "eu-west-1": 1}
+        store = self.design("far", topology={"regions": regions},
+                            services={"db": {"preset": "etcd", "on": "us-east-1"}},
+                            workloads={"users": {"from": "eu-west-1"}})
+        self.assertEqual(store["cap"], "CP")
+        self.assertGreater(store["calm"]["write_latency"], 0.06)  # across the Atlantic and back
+
+    def test_neither_names_the_configuration_with_a_class_and_its_price(self):
+        etcd, redis = cap("etcd:serializable", "redis", "--seeds", "1").values()
+        self.assertIn("PC means only", etcd["findings"][0])
+        self.assertRegex(etcd["findings"][1], "^etcd is CP, but worse in .*read latency")
+        self.assertIn("PA means only", redis["findings"][0])
+        self.assertEqual(redis["alternatives"], {})  # not even with WAIT
+
+    def test_luck_is_no_guarantee(self):
+        text = output("cap", "cassandra", "etcd", "--seeds", "1")
+        self.assertRegex(text, r"not violated +read your writes +linearizable \(guaranteed\)")
+
+
+class RealClusters(ProgramCase):
+    def test_availability_is_within_ten_points(self):
+        recorded = read_json(ROOT / "tools/bench/real_systems/partitions/recorded.json")
+        rows = {"isolated-leader": ("leader in minority", "L", "FO"),
+                "isolated-follower": ("follower in minority", "F", "LO"),
+                "partial": ("partial", "L", "F", "O"),
+                "client-from-leader": ("client cut from leader", "F")}
+        for system, name, length in (("etcd", "etcd", "20s"), ("mongo-w1", "mongodb:w:1", "40s"),
+                                     ("sentinel", "redis", "60s"), ("patroni", "postgres", "60s"),
+                                     ("zookeeper", "zookeeper", "40s"),
+                                     ("mongo", "mongodb", "40s")):
+            for fault, (row, *clients) in rows.items():
+                runs = [each["values"] for each in recorded
+                        if (each["system"], each["fault"]) == (system, fault)]
+                # One kazoo client in five misses a short election by chance, and recovers early.
+                seeds = ["--seeds", "9"] if name == "zookeeper" else []
+                sides = named(cap(name, "--for", length, *seeds)[name]["partitions"], row)["sides"]
+                for side, letters in zip(sides, clients, strict=True):
+                    for kind in KINDS:
+                        real = statistics.median(run[f"{kind} {letter} %"]
+                                                 for run in runs for letter in letters)
+                        with self.subTest(name=name, row=row, side=side["name"], kind=kind):
+                            self.assertAlmostEqual(100 * side[kind]["availability"], real, delta=10)
+
+
+class Rows(ProgramCase):
+    def test_one_screen(self):
+        for words in ["mongodb"], ["mongodb", "cassandra"]:
+            self.assertLessEqual(len(output("cap", *words).splitlines()), 30)
+
+    def test_the_rows_of_a_design_run_elsewhere_with_the_same_numbers(self):
+        write("times.csv", "time_ms\n1\n2\n")
+        output("cap", write("shop.json", SHOP), "--out", "rows", "--no-report", "--seeds", "2")
+        [store] = read_json("rows/cap.json")["stores"]  # etcd only holds the lock
+        self.assertGreater(store["partitions"][0]["lost_writes"], 0)
+        self.assertLess(store["calm"]["read_latency"], store["calm"]["write_latency"])
+        cut_off = named(store["partitions"], "follower in minority")["sides"][0]
+        self.assertEqual([cut_off[kind]["text"] for kind in KINDS], ["no", "no"])
+        for row in store["partitions"]:
+            _, result = simulate(f"rows/{row['file']}")
+            self.assertEqual(result["services"]["db"]["phases"]["all"]["lost_writes"],
+                             row["lost_writes"])
+            self.assertEqual(sum(each["phases"]["all"]["stale_reads"]
+                                 for each in result["workloads"].values()), row["stale_reads"])
+
+    def test_jobs_change_nothing(self):
+        self.assertEqual(cap("quorum"), cap("quorum", "-j", "2"))
+
+
+class BadInput(ProgramCase):
+    def test_one_message_with_a_remedy(self):
+        write("web.json", {"services": {"web": {"model": "microservice"}}, "workloads": {"a": {}}})
+        for words, text in (("nginx", "choose from cassandra"), ("web.json", "one of cassandra"),
+                            ("mongodb:w2", "mongodb:w:1"), ("etcd --nodes 1", "from 2 to"),
+                            ("web.json --regions 2", "use --set"), ("etcd --for 1s", "from 5s"),
+                            ("etcd --set /duration=5s", "use --for")):
+            [message] = output("cap", *words.split(), status=2).splitlines()
+            self.assertIn(text, message)
+
+
+if __name__ == "__main__":
+    unittest.main()

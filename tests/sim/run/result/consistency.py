@@ -1,0 +1,137 @@
+#!/usr/bin/python3
+"""What a run says of stale reads, verdicts and its own end. Usage: consistency.py PROGRAM"""
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
+from program import ProgramCase, simulate, unwrapped, write  # noqa: E402
+
+SITES = {"regions": {"a": 1, "b": 1, "c": 1},
+         "links": [{"between": pair, "latency": "1ms"} for pair in (["a", "b"], ["a", "c"],
+                                                                    ["b", "c"])]}
+CUT = {"at": "5s", "for": "45s", "partition": [["a"], ["b", "c"]]}
+
+
+def clients(site, **more):
+    return {"target": "db", "from": site, "arrivals": {"constant": "20/s"},
+            "keys": {"count": 20, "uniform": True}, **more}
+
+
+class Case(ProgramCase):
+    def play(self, services, workloads, *faults, **more):
+        scenario = {"duration": "70s", "topology": SITES, "services": services,
+                    "workloads": workloads, "faults": list(faults), **more}
+        summary, self.result = simulate(write("s.json", scenario))
+        self.said = unwrapped(summary)
+
+    def whole(self, name):
+        group = "workloads" if name in self.result["workloads"] else "services"
+        return self.result[group][name]["phases"]["all"]
+
+    def sources(self):
+        diagnosis = self.result["diagnosis"]
+        found = {each["of"]: each["stale"] for each in diagnosis["episodes"] if each["stale"]}
+        return {name: stale["source"] for name, stale in {**diagnosis.get("stale", {}),
+                                                          **found}.items()}
+
+
+class Sources(Case):
+    def test_a_rollback_after_one_leader_has_stopped(self):
+        self.play({"db": {"preset": "mongodb", "replication": "asynchronous"}},
+                  {"near": clients("a")}, CUT)
+        self.assertEqual(self.sources(), {"near": "lost_writes"})
+        self.assertNotIn("split brain", str(self.result["diagnosis"]))
+
+    def test_a_deposed_leader_answers_beside_its_successor(self):
+        self.play({"db": {"preset": "redis"}},
+                  {"near": clients("a", mix={"get": 1}), "far": clients("b")}, CUT)
+        self.assertEqual(self.sources()["near"], "deposed_leader")
+        self.assertIn("split brain", str(self.result["diagnosis"]))
+        self.assertEqual(self.whole("db")["lost_writes"], 0)
+
+    def test_a_clock_that_is_behind(self):
+        self.play({"db": {"model": "multi_leader", "clock": "wall"}},
+                  {"slow": clients("a"), "right": clients("b")},
+                  {"at": "5s", "for": "45s", "clock": {"target": "db/0", "step": "-20s"}})
+        self.assertEqual(set(self.sources().values()), {"clock"})
+        self.assertGreater(self.whole("slow")["rolled_back_writes"], 300)  # of 450
+        self.assertEqual(self.whole("right")["rolled_back_writes"], 0)
+
+
+class Verdicts(Case):
+    def test_nobody_writes(self):
+        self.play({"db": {"preset": "cassandra"}}, {"readers": clients("a", mix={"get": 1})},
+                  duration="3s")
+        self.assertEqual({check["verdict"] for check in self.result["checks"].values()},
+                         {"unknown"})
+
+    def test_writes_that_only_a_dead_node_has(self):
+        """The leader is cut off at 5 s and dies at 10 s, after 100 writes, and none replaces it."""
+        for disk, text in (("kept", "but 100 of them are only on nodes of db that are"),
+                           ("lost", "no read met a lost write")):
+            self.play({"db": {"preset": "postgres", "failover": "none"}},
+                      {"writers": clients("a", mix={"put": 1}, start="10ms", stop="9.98s"),
+                       "readers": clients("a", mix={"get": 1}, stop="9s")},
+                      CUT, {"at": "10s", "crash": {"target": "db/0", "disk": disk}}, duration="12s")
+            self.assertIn(text, self.said)
+
+    def test_transactions_that_wait_for_each_other_lose_no_update(self):
+        busy = clients("a", arrivals={"poisson": "200/s"}, mix={"transaction": 1},
+                       transaction={"keys": 2, "writes": 2})
+        for model in ("atomic_commit", "calvin", "percolator", "spanner"):
+            self.play({"db": {"model": model}}, {"users": busy},
+                      {"at": "3s", "for": "1s", "partition": [["b"], ["a", "c"]]}, duration="6s")
+            self.assertGreater(self.whole("users")["ok"], 100)
+            self.assertEqual((self.whole("users")["lost_updates"], self.whole("db")["lost_writes"]),
+                             (0, 0), model)
+
+    def test_luck_is_no_guarantee(self):
+        one = {"one": clients("a", sessions=1)}
+        self.play({"db": {"preset": "cassandra"}}, one, duration="3s")
+        self.assertIn("linearizable in this run (60 operations checked), but", self.said)
+        self.play({"db": {"preset": "etcd"}}, {"one": {**one["one"], "start": "3s"}}, duration="6s")
+        self.assertIn("linearizable (60 operations checked).", self.said)
+
+
+class Ends(Case):
+    def test_the_run_waits_for_its_clients(self):
+        for settle in ("0s", "1s", "60s"):
+            self.play({"db": {"model": "microservice", "wait": "8s", "threads": 500}},
+                      {"users": clients("a", timeout="20s")}, duration="10s", settle=settle)
+            self.assertEqual((self.whole("users")["ok"], self.whole("users")["unknown"]), (200, 0))
+
+    def test_a_node_that_is_back_is_not_suspected_of_old_silence(self):
+        self.play({"db": {"preset": "cassandra", "replicas": 3, "write_quorum": "QUORUM"}},
+                  {"users": clients("b")}, {"at": "5s", "for": "10s", "crash": "db/0"},
+                  duration="25s")
+        self.assertGreater(self.whole("db")["suspicions"], 0)
+        self.assertEqual(self.whole("db")["false_suspicions"], 0)
+
+    def test_a_dead_node_is_not_idle(self):
+        self.play({"db": {"model": "microservice", "nodes": 3, "wait": "1s", "threads": 4}},
+                  {"users": clients("a", timeout="3s", contact="random")},
+                  {"at": "0s", "crash": "db/2"}, duration="20s")
+        self.assertIn("on 2 of 2 nodes", self.said)
+
+    def test_the_end_of_a_delay_is_no_outage(self):
+        sparse = clients("a", arrivals={"poisson": "3/s"}, timeout="5s")
+        for seed in range(1, 6):
+            self.play({"db": {"model": "microservice"}}, {"users": sparse},
+                      {"at": "10s", "for": "20s", "delay": {"target": "db", "latency": "1s"}},
+                      seed=seed)
+            after = self.result["workloads"]["users"]["phases"]["after delay db"]
+            self.assertEqual(after["outage"]["total"], 0)
+
+    def test_records_that_are_stuck(self):
+        self.play({"db": {"model": "log"}, "reader": {"model": "worker", "upstream": "db"}},
+                  {"events": {"target": "db", "from": "a", "produce": {},
+                              "arrivals": {"constant": "20/s"}}},
+                  {"at": "10s", "crash": "reader/rest"}, duration="20s")
+        self.assertNotIn("took effect exactly once", self.said)
+        self.assertIn("had not been processed", self.said)
+        self.assertIsNone(self.result["workloads"]["events"]["recoveries"][0]["recovered_after"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,44 @@
+# Which tier of tools/test runs a test. The entries are regular expressions for the beginning of a
+# path in tests/. A test that no entry names runs in --ci.
+
+# The main job, in a few minutes. A script is listed by its whole name.
+set(default_tier
+    "sim/(core|engine|check)/.*_test.cpp"
+    "models/replication/(leader_follower|quorum|raft)/.*_test.cpp"
+    )
+
+# Slow, or in need of Slurm or of root.
+set(full_tier
+    project/package_archive.sh properties/planted.py sim/engine/platform_examples.sh
+    sim/experiment/sweep/executors/executors.sh sim/experiment/sweep/sweep.sh
+    "tools/faultline/(limits.sh|other_tools.sh|own_files.py|usability.sh)"
+    "tools/import/(public_traces|round_trip).py")
+
+# Sets RESULT to default, ci or full. A test has the CTest label TIER:PATH.
+function(faultline_tier path result)
+  set(${result} ci PARENT_SCOPE)
+  foreach(tier default full)
+    foreach(entry IN LISTS ${tier}_tier)
+      if(path MATCHES "^${entry}")
+        set(${result} ${tier} PARENT_SCOPE)
+      endif()
+    endforeach()
+  endforeach()
+endfunction()
+
+# The target tests.default builds what the default tier needs, and one such as tests.sim.core what
+# the tests in and below that folder need.
+function(faultline_needed_by tier folder)
+  set(target tests)
+  string(REPLACE / ";" names ${folder})
+  foreach(name IN LISTS names)
+    string(APPEND target .${name})
+    list(APPEND targets ${target})
+  endforeach()
+  foreach(target IN LISTS targets ITEMS tests.${tier})
+    if(NOT TARGET ${target})
+      add_custom_target(${target})
+    endif()
+    add_dependencies(${target} ${ARGN})
+  endforeach()
+endfunction()

@@ -1,0 +1,201 @@
+#!/bin/bash
+# Findings, the summaries of run and compare, and `faultline draw`.
+#
+#   tests/tools/faultline/summaries.sh FAULTLINE       FAULTLINE: the program
+set -uo pipefail
+faultline=$(readlink -f "${1:?usage: tests/tools/faultline/summaries.sh FAULTLINE}")
+tests=$(readlink -f "$(dirname "$0")/../..")
+scenarios=$tests/../scenarios
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 2
+export LC_ALL=C.UTF-8
+# shellcheck source=tests/support/asking.sh
+source "$tests/support/asking.sh"
+
+fits() { ! grep -E '.{101}' out > wide || complain "more than 100 columns: $(< wide)"; }
+never_says() { ! grep -qF -- "$1" out || complain "\"$1\" in: $(head -c 600 out)"; }
+
+# The comparison of tools/quickstart, which adds a line before it and the report's path after it.
+expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json
+fits
+(( $(wc -l < out) <= 28 )) || complain "the quickstart's comparison has $(wc -l < out) lines"
+says "store.on_partition"
+says "quorum-cp and leader-follower-cp stayed linearizable"
+[[ $(tail -2 out) == "- Median latency without faults: 0.5"*"also differ in"*" lag"* ]] ||
+  complain "ends: $(tail -2 out)"
+never_says "monotonic reads"
+expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
+says "monotonic reads"
+says "after partition"
+
+# The terminal and the report open with the same findings, which `report` derives again.
+expect 0 run "$scenarios/systems/postgres.json" --out postgres
+fits
+finding=$(sed -n '3s/^- //p' out)
+[[ $finding == "The crash of pg/primary caused an outage that lasted 2"* ]] || complain "$finding"
+never_says "P?/"
+never_says "lost updates"
+rm postgres/{findings.json,report.html}
+expect 0 report postgres
+grep -qF "${finding%% s. *}" postgres/report.html || complain "the report lacks: $finding"
+expect 0 run "$scenarios/systems/postgres.json" --trials 2
+says "lost writes: 10"
+
+# A table that is too wide continues in a second block.
+expect 0 run "$scenarios/cap/quorum-ap.json" --verbose
+fits
+(( $(grep -c '^shoppers -> store' out) == 2 )) || complain "no second block: $(head -c 1500 out)"
+
+# A worker that takes 10 ms a record and acknowledges early loses the one that it has at its crash:
+# records come every 20 ms, and it crashes 8 ms after one.
+cat > early.json <<'END'
+{
+  "duration": "3s", "settle": "3s",
+  "topology": {"regions": {"here": 2}},
+  "services": {
+    "mq": {"model": "queue", "on": "here/0", "x-max-length": 10000},
+    "billing": {"model": "worker", "on": "here/1", "upstream": "mq", "work": "10ms", "ack": "early"}
+  },
+  "workloads": {"shop": {"target": "mq", "arrivals": {"constant": "50/s"}}},
+  "faults": [{"at": "1008ms", "for": "100ms", "crash": "billing/0"}]
+}
+END
+sed 's/"early"/"late"/' early.json > late.json
+sed '/"faults"/d; s/}}},$/}}}/; s/"10ms"/"40ms"/' late.json > slow.json
+expect 0 run early.json --out early
+fits
+[[ $(sed -n 3p out) == "- billing missed 1 of the acknowledged records"* ]] || complain "$(< out)"
+says "delivery: measured at-most-once"
+node -e 'const {services} = require("./early/result.json");
+  process.exit(services.billing.phases.before.lost_records)' ||
+  complain "the loss counts before its fault"
+says "violated: no lost records (1 of"
+says "counterexample: The publisher of record"
+says "end to end p99"
+never_says "dead letters"
+never_says "The checks"
+never_says "timeouts and backoff"
+grep -qF "billing missed 1 of" early/report.html || complain "the report lacks the lost record"
+expect 0 run slow.json
+[[ $(sed -n 3p out) == "- The consumer lag of billing was high"* ]] || complain "$(< out)"
+says "The backlog of billing grows by 25 records/s"
+says "The bottleneck is billing"
+expect 0 run early.json --trials 2
+says "no lost records (in 2 of 2 trials)"
+expect 0 compare early.json late.json
+says "Lost records of billing: 0 for late (better); 1 for early."
+says "End to end p99 of billing: "  # the redelivered record is one of 150
+expect 0 compare early.json late.json --trials 2
+grep -qE "lost records +1.0+ ± 0 +-1.0+ ± 0" out || complain "no difference: $(< out)"
+expect 0 sweep early.json --vary /services/billing/ack=early,late --trials 2 --out swept \
+  --no-report
+says "lost records"
+expect 0 frontier slow.json --vary /services/billing/concurrency=1,4 --trials 2 \
+  --where "end_to_end_p99 < 500ms" --minimize /services/billing/concurrency
+says "point 2, concurrency=4"
+
+# Without its fault, a hunt finds one that loses a record, and none with late acknowledgement.
+sed 's/"late"/"early"/; s/"40ms"/"15ms"/' slow.json > hunted.json
+expect 1 hunt hunted.json --seeds 20 --faults crash --max-shrink-runs 20 --out found.json
+says "no_lost_records is violated"
+says "has 1 fault"
+expect 1 run found.json
+says "billing missed 1 of"
+expect 1 hunt early.json --check exactly_once --seeds 1 --faults clock --max-shrink-runs 1
+expect 0 hunt late.json --seeds 3 --faults crash
+says "no violation found"
+says "checked: no_lost_records"
+
+# The names that parameters have in real systems.
+cat > kafka.json <<'END'
+{"duration": "1s", "topology": {"regions": {"here": 3}},
+ "services": {"k": {"preset": "kafka", "linger.ms": 2}},
+ "workloads": {"shop": {"target": "k", "arrivals": {"constant": "10/s"}}}}
+END
+sed 's/"linger.ms": 2/"linger": "3ms"/' kafka.json > ours.json
+lingers() {
+  local span=$1
+  shift
+  expect 0 run "$@" --json
+  grep -qE "\"linger\": ?\"$span\"" out || complain "$*: linger is not $span"
+}
+lingers 2ms kafka.json
+lingers 7ms kafka.json --set /services/k/linger=7ms
+lingers 8ms kafka.json --set /services/k/linger.ms=8
+lingers 9ms ours.json --set /services/k/linger.ms=9
+expect 0 sweep ours.json --vary /services/k/linger.ms=0,40 --trials 1 --out lingering --no-report
+grep -qE "point 2 +40 .* 4[0-9.]+ ms" out || complain "linger.ms is not varied: $(< out)"
+expect 2 sweep ours.json --vary /services/k/linger.ms=0,1 --vary /services/k/linger=2ms,3ms --out no
+warns "which is also varied"
+sed 's/"linger.ms": 2/&, "linger": "3ms"/' kafka.json > both.json
+expect 2 validate both.json
+warns '"linger.ms" means "linger", which is also set'
+(( $(wc -l < err) == 1 )) || complain "more than one message: $(< err)"
+expect 2 run kafka.json --set /services/k/lingr.ms=1
+warns 'did you mean "linger.ms"'
+expect 2 models flink
+warns "see the model stream_processor"
+expect 0 models log
+says "also as linger.ms"
+expect 0 schema
+says '"linger.ms"'
+# A core that serves 100 of 200 requests a second fails before any fault does.
+cat > overloaded.json <<'END'
+{"duration": "6s", "topology": {"regions": {"here": 1}, "host": {"cores": 1}},
+ "services": {"app": {"model": "microservice", "work": "10ms"}},
+ "workloads": {"users": {"arrivals": {"constant": "200/s"}}},
+ "faults": [{"at": "4s", "for": "1s", "crash": "app/0"}]}
+END
+expect 0 run overloaded.json --no-report
+[[ $(sed -n 3p out) == "- Even without faults, availability was "* ]] ||
+  complain "failures before the fault do not come first: $(head -c 600 out)"
+expect 0 run overloaded.json --no-report --set /workloads/users/arrivals/constant=50/s
+never_says "ven without faults"
+never_says "No fault occurred"
+rare='{"mtbf": "8760h", "mttr": "1s", "crash": "app/0", "label": "rare"}'
+expect 0 run overloaded.json --no-report --set "/faults=[$rare]"
+says "- No fault occurred within the run"
+expect 0 run overloaded.json --no-report \
+  --set "/faults=[$rare, {\"at\": \"1s\", \"for\": \"1s\", \"pause\": \"app/0\"}]"
+says "- The fault rare did not occur within the run"
+
+# 13 of 10,000 requests fail, and 3 in 10 s are not none a second.
+cat > nines.json <<'END'
+{"duration": "10s", "topology": {"regions": {"here": 1}},
+ "services": {"app": {"model": "application", "endpoints": {"ok": [{"work": "1us"}],
+                                                            "bad": [{"fail": "unavailable"}]}}},
+ "workloads": {"users": {"arrivals": {"trace": "nines.csv"}},
+               "few": {"arrivals": {"constant": "0.3/s"}, "mix": {"ok": 1}}}}
+END
+awk 'BEGIN { print "time,kind"
+  for (i = 0; i < 10000; i++) print i / 1000 "," (i % 770 == 385 ? "bad" : "ok") }' > nines.csv
+expect 0 run nines.json --no-report
+says "was 99.87 %"
+grep -qE '^ +few +3 +100 % +0.3 ' out || complain "0.3 requests a second are rounded: $(< out)"
+
+# Node 0, in the first region, leads at first; only the other region can replace it.
+cat > regions.json <<'END'
+{"duration": "8s", "topology": {"regions": {"westeurope": 1, "northeurope": 2}},
+ "services": {"etcd": {"preset": "etcd"}},
+ "workloads": {"users": {"arrivals": {"constant": "10/s"}}}}
+END
+expect 0 run regions.json --no-report
+says "leader in westeurope;"
+says "median error 15 % on AWS and Google Cloud"
+expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]'
+says "first leader in westeurope, later leaders in northeurope;"
+expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}'
+never_says "leader in"
+
+expect 0 draw "$scenarios/request_path/all-the-way.json"
+says "diagram architecture.svg"
+for name in clients edge balancer gateway cache store; do
+  grep -qF ">$name<" architecture.svg || complain "the diagram lacks $name"
+done
+expect 2 draw "$scenarios/cap/quorum-ap.json" --out diagram.png
+warns "ends in .svg"
+expect 2 draw nowhere.json
+
+(( problems == 0 )) || exit 1
+echo "summaries: no problems"

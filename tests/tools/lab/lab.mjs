@@ -1,0 +1,88 @@
+// Starts the real lab, and opens it in Chromium. $FAULTLINE and $CHROMIUM override the programs.
+import assert from 'node:assert/strict';
+import {spawn} from 'node:child_process';
+import {once} from 'node:events';
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {createRequire} from 'node:module';
+import {tmpdir} from 'node:os';
+import {dirname, join, resolve} from 'node:path';
+import {fileURLToPath} from 'node:url';
+
+export const root = fileURLToPath(new URL('../../..', import.meta.url));
+export const program = resolve(
+  process.env.FAULTLINE ?? join(root, 'build/tools/faultline/faultline'),
+);
+
+/**
+ * Starts the lab in a new working folder that holds `files`.
+ * @param {{files?: Record<string, string>, args?: string[], env?: Record<string, string>,
+ *   open?: boolean}} [options]
+ */
+export async function startLab({files = {}, args = [], env = {}, open = false} = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'lab-test-'));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), {recursive: true});
+    writeFileSync(join(folder, name), text);
+  }
+  const child = spawn(program, ['lab', ...args, ...(open ? [] : ['--no-open'])], {
+    cwd: folder,
+    env: {...process.env, ...env},
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exited = once(child, 'exit');
+  async function stop() {
+    process.off('exit', stop);
+    child.kill();
+    rmSync(folder, {recursive: true, force: true});
+    await exited;
+  }
+  process.on('exit', stop);
+  const [output] = await Promise.race([once(child.stdout, 'data'), exited]);
+  const url = /http:\S+/.exec(output)?.[0];
+  assert.ok(url, `the lab did not start: ${output}`);
+  return {url, folder, process: child, stop};
+}
+
+/** A POST to the lab's API, as its page sends it. */
+export function post(lab, path, body, options = {}) {
+  return fetch(`${lab.url}api/${path}`, {
+    method: 'POST',
+    headers: {'Content-Type': 'application/json', Origin: new URL(lab.url).origin},
+    body: JSON.stringify(body),
+    ...options,
+  });
+}
+
+let browser;
+const pageErrors = [];
+
+/**
+ * A Playwright page. Its uncaught errors make closeBrowser() fail.
+ * With `bare`, it has the lab's policy and import map, but does not start the lab's own code.
+ * @param {string} url @param {{dark?: boolean, bare?: boolean}} [options]
+ */
+export async function openPage(url, {dark = false, bare = false} = {}) {
+  const {chromium} = createRequire(join(root, 'tools/lab/'))('playwright-core');
+  browser ??= chromium.launch({executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium'});
+  const options = {viewport: {width: 1366, height: 768}, colorScheme: dark ? 'dark' : 'light'};
+  const page = await (await browser).newPage(options);
+  page.setDefaultTimeout(60e3);
+  const fail = (message) => {
+    console.error(`page error: ${message}`);
+    pageErrors.push(message);
+  };
+  page.on('pageerror', (error) => fail(error.stack || error.message));
+  page.on('response', (response) => {
+    const isCode = ['script', 'stylesheet'].includes(response.request().resourceType());
+    if (isCode && response.status() >= 400) fail(`${response.status()} ${response.url()}`);
+  });
+  if (bare) await page.route('**/page/main.mjs', (route) => route.abort(), {times: 1});
+  await page.goto(url);
+  return page;
+}
+
+export async function closeBrowser() {
+  await (await browser)?.close();
+  browser = undefined;
+  assert.deepEqual(pageErrors.splice(0), [], 'the page had errors');
+}

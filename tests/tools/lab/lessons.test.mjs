@@ -1,0 +1,201 @@
+// The course in the lab: what it reads from a lesson, and an entry in Chromium.
+import assert from 'node:assert/strict';
+import {execFileSync} from 'node:child_process';
+import {cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {after, before, describe, it, test} from 'node:test';
+
+import {readSections} from '../../../tools/course/sections.mjs';
+import {withAssignments} from '../../../tools/lab/page/panels/edits.mjs';
+import {readCourse} from '../../../tools/lab/server/course.mjs';
+import {closeBrowser, openPage, program, root, startLab} from './lab.mjs';
+
+const course = readCourse();
+const sections = course.lessons.flatMap((lesson) => lesson.sections);
+const sectionOf = (id) => sections.find((each) => each.id === id);
+
+function temporaryFolder(t) {
+  const folder = mkdtempSync(join(tmpdir(), 'lab-course-'));
+  t.after(() => rmSync(folder, {recursive: true}));
+  return folder;
+}
+
+test('each first entry has a question, a table, charts and two changes', () => {
+  const topics = course.start.map(({topic}) => topic);
+  assert.deepEqual(topics, ['CAP', 'PACELC', 'Quorums', 'Replication', 'Sharding']);
+  for (const id of course.start.flatMap(({ids}) => ids)) {
+    const {question, cases, charts, changes} = sectionOf(id);
+    assert.ok(question && cases.length > 1 && charts.length > 0 && changes.length === 2, id);
+    assert.ok(changes.every(({expected}) => expected.length > 0), `${id}: add expectations`);
+  }
+});
+
+test('every button has a label in words', () => {
+  assert.deepEqual(course.problems, []);
+  for (const {id, changes} of sections) {
+    for (const {label} of changes) assert.match(label, /^[A-Z][^_=]+$/, `${id}: ${label}`);
+  }
+});
+
+test('every entry and every button gives a valid scenario', (t) => {
+  const cwd = temporaryFolder(t);
+  cpSync(join(root, 'scenarios'), cwd, {recursive: true});
+  const runs = sections.flatMap(({runs: own, changes}) => [
+    ...own,
+    ...changes.map(({run, set}) => [...run, ...set]),
+  ]);
+  const files = runs.map(([file, ...words], i) => {
+    const set = words.filter((word) => word.startsWith('/'));
+    const copy = file.replace(/json$/, `${i}.json`);
+    writeFileSync(join(cwd, copy), withAssignments(readFileSync(join(cwd, file), 'utf8'), set));
+    return copy;
+  });
+  execFileSync(program, ['validate', ...files], {cwd, stdio: ['ignore', 'ignore', 'pipe']});
+});
+
+test('a wrong lab comment is refused with its place', (t) => {
+  const folder = temporaryFolder(t);
+  for (const [comment, message] of [
+    ['veiw: key', /README.md:3: "veiw: key" must begin with open:/],
+    ['at: soon', /README.md:3: write: at: 12.5s/],
+    ['open: none.json', /README.md:3: there is no file none.json/],
+  ]) {
+    writeFileSync(join(folder, 'README.md'), `# A\n\n## B\n<!-- lab ${comment} -->\n`);
+    assert.throws(() => readSections(folder, 'README.md'), message);
+  }
+});
+
+describe('in the browser', () => {
+  let lab;
+  let page;
+  const done = () => page.waitForSelector('body[data-state=done]');
+  const click = (name) => page.getByRole('button', {name}).first().click();
+  const row = (label) => page.locator('.cases tr', {hasText: label}).locator('b').allInnerTexts();
+  const {id, question, cases} = sectionOf('quorum#r--w--n');
+  const printed = (i) => cases[i].cells.map(({text}) => text);
+
+  before(async () => {
+    lab = await startLab();
+    page = await openPage(lab.url);
+    await page.emulateMedia({reducedMotion: 'reduce'});
+  });
+  after(() => closeBrowser().finally(lab.stop));
+
+  it('a search finds terms, titles and text', async () => {
+    await page.getByRole('searchbox').fill('PACELC');
+    assert.match(await page.getByLabel('Glossary').innerText(), /^PACELC: /);
+    assert.match(await page.locator('.gallery-card').first().innerText(), /^PACELC/);
+    await page.getByRole('searchbox').fill('gifford');
+    await page.locator(`[data-id="${id}"]`).click();
+  });
+
+  it("an entry's run gives the lesson's values, and its button those of R = W = 2", async () => {
+    await page.getByRole('heading', {name: question}).waitFor();
+    await page.getByRole('tab', {name: 'One key', selected: true}).waitFor();
+    assert.deepEqual(await row(cases[0].label), printed(0));
+    await click(/Read from two and write to two/);
+    await done();
+    assert.deepEqual(await row('with your change'), printed(3));
+  });
+
+  it('a reload keeps the entry, the change, the playhead and the chart', async () => {
+    const metric = page.getByLabel('Metric', {exact: true}).first();
+    const time = page.getByRole('slider', {name: 'Time'});
+    await metric.selectOption({label: 'Diverged keys'});
+    await time.fill('17');
+    await page.reload();
+    await done();
+    await page.locator('[aria-label="Diverged keys over time"] .mark-line path').first().waitFor();
+    assert.deepEqual(await row('with your change'), printed(3));
+    assert.equal(await time.inputValue(), '17');
+  });
+
+  it("another case's stale reads open its space-time diagram; Back is the gallery", async () => {
+    await click(printed(2)[0]);
+    await page.getByRole('tab', {name: 'Space-time', selected: true}).waitFor();
+    assert.deepEqual(await row('below'), printed(2));
+    await page.goBack();
+    await page.locator('.gallery').waitFor();
+  });
+
+  it('a case runs with its seed, and a row of trials follows an edit', async () => {
+    const section = sectionOf('experiments#confidence-intervals');
+    const [, seeded, , trials] = section.cases;
+    const choose = async ({label}) => {
+      await click(label);
+      await page.locator('.cases tr', {hasText: label}).getByText('below').waitFor();
+      await done();
+    };
+    await page.goto(`${lab.url}#${new URLSearchParams({open: section.id})}`);
+    const state = await page.evaluateHandle(() => import('./lab/page/state.mjs'));
+    const values = seeded.cells.map(({text}) => text);
+    await choose(seeded);
+    assert.equal(await state.evaluate((its) => its.scenario.value.seed), 2);
+    assert.deepEqual(await row('below'), values);
+    await choose(trials);
+    await state.evaluate((its) => its.edit(['seed'], 2));
+    await done();
+    assert.deepEqual(await row('with your change'), values);
+    await click('Undo');
+    await click('Gallery');
+    await page.locator('.gallery').waitFor();
+  });
+
+  const visit = async (open) => {
+    await page.goto(`${lab.url}#${new URLSearchParams({open})}`);
+    await page.getByRole('heading', {name: sectionOf(open).question}).waitFor();
+    await done();
+  };
+
+  it('a seventh shard takes 1/7 of some 3,000 values of 10 kB at 5 MB/s', async () => {
+    await visit('sharded#consistent-hashing');
+    await click('Add a shard');
+    await page.locator('.cases tr', {hasText: /with your change.*\d+ was/}).waitFor();
+    await done();
+    const seconds = parseFloat((await row('with your change'))[1]);
+    assert.ok(seconds > 0.6 && seconds < 1.3, `${seconds} s`);
+    await click('Undo');
+  });
+
+  it('a button marks the rows that it changes, or shows the metrics of its own run', async () => {
+    await visit('quorum#read-repair-and-anti-entropy');
+    await click(/Give the first store anti-entropy/);
+    await page.getByRole('button', {name: 'none (changed)'}).waitFor();
+    assert.equal(await page.getByText('(changed)').count(), 1);
+    await visit('scalability#latency-vs-throughput');
+    await click(/Limit the queue/);
+    await page.locator('.cases').waitFor({state: 'detached'});
+    await click(/Limit the queue/);
+    await page.locator('.cases').waitFor();
+    await click('Gallery');
+    await page.locator('.gallery').waitFor();
+  });
+
+  it('a large design pans and zooms, and no label is under 11 px', async () => {
+    await page.goto(`${lab.url}#open=sharded/celebrity.json`);
+    await done();
+    const room = page.locator('.canvas > div');
+    const hidden = () =>
+      room.evaluate((e) => e.scrollWidth * e.scrollHeight > e.offsetWidth * e.offsetHeight);
+    const smallest = () =>
+      page.locator('svg text:visible').evaluateAll((all) =>
+        Math.min(...all.map((e) => parseFloat(e.computedStyleMap().get('font-size')) * e.getScreenCTM().a)),
+      );
+    assert.equal(await hidden(), true);
+    assert.equal((await smallest()).toFixed(1), '11.0');
+    await click('Fit');
+    assert.equal(await hidden(), false);
+    assert.equal((await smallest()).toFixed(1), '11.0');
+    await page.mouse.move(500, 350);
+    await page.keyboard.down('Control');
+    await page.mouse.wheel(0, -500);
+    await page.keyboard.up('Control');
+    await page.waitForSelector('svg.scene:not(.far)');
+    const top = await room.evaluate(({scrollTop}) => scrollTop);
+    await page.mouse.down({button: 'middle'});
+    await page.mouse.move(500, 320);
+    await page.mouse.up({button: 'middle'});
+    assert.equal(await room.evaluate(({scrollTop}) => scrollTop), top + 30);
+  });
+});

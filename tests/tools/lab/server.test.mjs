@@ -1,0 +1,40 @@
+// The lab without a browser: its server starts, serves the page and runs a scenario.
+import assert from 'node:assert/strict';
+import {execFileSync} from 'node:child_process';
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {test} from 'node:test';
+
+import {readCourse} from '../../../tools/lab/server/course.mjs';
+import {post, program, startLab} from './lab.mjs';
+
+test('a bad lesson comment is reported with its place, and the course is still read', (t) => {
+  const course = mkdtempSync(join(tmpdir(), 'course-'));
+  t.after(() => rmSync(course, {recursive: true}));
+  mkdirSync(join(course, 'a'));
+  writeFileSync(join(course, 'README.md'), '[A](a/README.md)');
+  writeFileSync(join(course, 'a/README.md'), '# A\n\nText.\n\n## B\n<!-- lab nonsense: 1 -->\n');
+  const {lessons, problems} = readCourse(course);
+  assert.equal(lessons[0].title, 'A');
+  assert.match(problems[0], /a\/README.md:5: /);
+  assert.deepEqual(readCourse().problems, []);
+});
+
+test('serves its page, and gives the numbers of faultline run', async (t) => {
+  const text = JSON.stringify({
+    duration: '4s',
+    warmup: '0s',
+    services: {db: {model: 'raft'}},
+    workloads: {users: {target: 'db', arrivals: {poisson: '50/s'}}},
+  });
+  const lab = await startLab({files: {'a.json': text}, args: ['a.json']});
+  t.after(lab.stop);
+  assert.match(await (await fetch(lab.url)).text(), /page\/main\.mjs/);
+
+  const answer = await (await post(lab, 'jobs/run', {id: 'file:a.json', text})).text();
+  const lines = answer.trim().split('\n').map((line) => JSON.parse(line));
+  const direct = JSON.parse(execFileSync(program, ['run', join(lab.folder, 'a.json'), '--json']));
+  assert.deepEqual(lines.find(({type}) => type === 'result').result.workloads, direct.workloads);
+  assert.equal(lines.at(-1).type, 'done');
+});
