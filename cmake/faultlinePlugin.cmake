@@ -3,15 +3,9 @@
 #   faultline_add_plugin(NAME SOURCES...)
 #
 # makes libNAME.so, to be loaded with `faultline run ... --plugin libNAME.so`. One of the sources
-# says FAULTLINE_PLUGIN(...), as <faultline/model/plugin.hpp> explains. Compiled as faultline
-# itself was; a build type is yours to choose (RelWithDebInfo, if figures are to come fast).
+# says FAULTLINE_PLUGIN(...), as <faultline/model/plugin.hpp> explains. The compiler and the build
+# type are yours to choose (RelWithDebInfo, if figures are to come fast).
 function(faultline_add_plugin name)
-  set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
-  string(REGEX MATCH "^[A-Za-z]+ [0-9]+" compiler "${compiler}")
-  if(NOT compiler STREQUAL faultline_COMPILER)
-    message(WARNING "faultline was built by ${faultline_COMPILER} and will refuse ${name}, "
-                    "which ${compiler} builds (set CMAKE_CXX_COMPILER)")
-  endif()
   add_library(${name} MODULE ${ARGN})
   target_link_libraries(${name} PRIVATE faultline::plugin)
   find_package(fmt QUIET)  # built-in models write their messages with it

@@ -57,8 +57,6 @@ endif()
 install(TARGETS faultline_plugin_package EXPORT faultline)
 
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/faultline)
-string(REGEX MATCH "^[A-Za-z]+ [0-9]+" faultline_COMPILER
-       "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
 install(EXPORT faultline NAMESPACE faultline:: FILE faultlineTargets.cmake
         DESTINATION ${package})
 configure_package_config_file(cmake/faultlineConfig.cmake.in faultlineConfig.cmake

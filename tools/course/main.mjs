@@ -27,6 +27,7 @@ ask for them. A folder named reference gets the pages of the reference.
                   the checks of --expectations
   --expectations  only checks the expectations of the lessons' scenarios and buttons, and that
                   the cases of each table differ only as its comment says
+  --sample        only checks the expectations of one scenario of each lesson
   --slow          includes the runs that are marked --slow
   --program PATH  the faultline program (default: build/tools/faultline/faultline)
   --jobs N        simulations at the same time (default: one per core)`;
@@ -144,6 +145,17 @@ function unmetExpectations(scenario, outcomes) {
   return expectations.filter(({met}) => !met).map(({text}) => `${scenario}: unmet: ${text}`);
 }
 
+/** @type {(lessons: Page[], program: string, jobs: number) => Promise<string[]>} */
+async function unmetInSample(lessons, program, jobs) {
+  const scenarios = lessons.flatMap(
+    (lesson) =>
+      quickScenarios(lesson).find((file) => readFileSync(file, 'utf8').includes('"expect"')) ?? [],
+  );
+  const requests = scenarios.map((scenario) => ({run: [scenario], withFolder: false}));
+  const outcomes = await simulateAll(program, requests, jobs);
+  return scenarios.flatMap((scenario) => unmetExpectations(scenario, outcomes));
+}
+
 /** @type {(pages: Page[], checked: Page[], program: string, jobs: number) => Promise<Update>} */
 async function regenerate(pages, checked, program, jobs) {
   const scenarios = checked.flatMap(quickScenarios);
@@ -202,6 +214,7 @@ async function main() {
     options: {
       check: {type: 'boolean'},
       expectations: {type: 'boolean'},
+      sample: {type: 'boolean'},
       slow: {type: 'boolean'},
       program: {type: 'string'},
       jobs: {type: 'string'},
@@ -230,8 +243,10 @@ async function main() {
   );
   for (const {file} of lessons) readSections(dirname(file), 'README.md'); // checks lab comments
   const checked = values.check || values.expectations ? lessons : [];
-  if (values.expectations) {
-    const {unmet} = await regenerate([], checked, program, jobs);
+  if (values.expectations || values.sample) {
+    const unmet = values.sample
+      ? await unmetInSample(lessons, program, jobs)
+      : (await regenerate([], checked, program, jobs)).unmet;
     for (const line of unmet) console.log(line);
     console.log(`lessons: ${lessons.length} lessons, ${unmet.length} unmet expectations`);
     return unmet.length > 0 ? 1 : 0;
