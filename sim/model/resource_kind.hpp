@@ -25,6 +25,7 @@ struct ResourceKind {
   /// The parameter whose increase enlarges it; empty if there is none.
   std::string_view setting{};
   bool sized_by_peer = false;  ///< `setting` belongs to the service that is called
+  bool background = false;     ///< held by background work, not by requests
 };
 
 namespace resources {

@@ -288,7 +288,7 @@ std::vector<std::uint32_t> ChargeLedger::holding_spans(const ResourceKey& pool,
 std::map<RequestGroup, ChargeLedger::Use> ChargeLedger::users(
     const ResourceKey& resource, std::span<const TimeWindow> windows) const {
   std::map<RequestGroup, Use> uses;
-  if (resource.kind->name == "apply_threads") return uses;  // held by log entries, not by requests
+  if (resource.kind->background) return uses;
   const auto add = [&](const RequestSpan& span, Duration time) {
     if (time <= Duration::zero()) return;
     Use& use = uses[group_of(span)];
