@@ -20,7 +20,6 @@
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/experiment/jobs/process_limits.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
@@ -583,12 +582,11 @@ int parse_and_run(int argc, char** argv) {
   CLI::App* sweep_worker = add_sweep_worker_command(app, worker)->group(internal_commands);
   CLI::App* sweep_collect = add_sweep_collect_command(app, piece)->group(internal_commands);
 
-  std::vector<std::string> plugins;
   for (CLI::App* command :
        {run,        compare,      validate,      draw,     hunt,     reproduce,   sweep,
         sweep_task, sweep_worker, sweep_collect, frontier, capacity, explanation, cap,
         survey,     init,         models,        schema,   lab,      plots}) {
-    add_plugin_option(*command, plugins);
+    add_plugin_option(*command, named_plugins());
   }
   check_values(app);
   options.jobs = explaining.jobs = partitioning.run.jobs = reproducing.jobs = plotting.run.jobs =
@@ -606,8 +604,7 @@ int parse_and_run(int argc, char** argv) {
     return app.exit(error) == 0 ? exit_ok : exit_bad_input;
   }
   check_sandbox_variable();
-  load_plugins(plugins);
-  for (const std::string& plugin : plugins) plugin_options() += " --plugin " + shell_word(plugin);
+  load_plugins(named_plugins());
   try {
     if (lab->parsed()) lab_command(serving);
     if (trace_window->count() > 0) return trace_window_command(options, window);

@@ -77,6 +77,17 @@ void become_command(std::vector<std::string> words) {
 
 std::string own_program() { return std::filesystem::read_symlink("/proc/self/exe"); }
 
+std::vector<std::string>& named_plugins() {
+  static std::vector<std::string> paths;
+  return paths;
+}
+
+std::string plugin_options() {
+  std::string options;
+  for (const std::string& path : named_plugins()) options += " --plugin " + shell_word(path);
+  return options;
+}
+
 std::string installed_file(const std::string& name) {
   return std::filesystem::path(own_program()).parent_path().parent_path() / "share/faultline" /
          name;

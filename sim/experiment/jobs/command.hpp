@@ -31,6 +31,10 @@ void become_command(std::vector<std::string> words);
 
 /// The path of this program.
 std::string own_program();
+/// The plug-ins that its command line names.
+std::vector<std::string>& named_plugins();
+/// " --plugin FILE" for each of them, quoted for a shell. Every suggested command ends with it.
+std::string plugin_options();
 
 /// The path of a file in PREFIX/share/faultline, if this program is in PREFIX/bin. A build tree has
 /// the same layout.

@@ -11,8 +11,8 @@
 
 #include "sim/engine/platform_file.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/run/run.hpp"
 
@@ -105,7 +105,7 @@ void on_model_failure(std::function<void(const ModelFailure&)> listener) {
 }
 
 int fork_with_failure_record() {
-  if (plugin_options().empty()) return fork();
+  if (named_plugins().empty()) return fork();
   auto record = std::make_unique<AmongProcesses<FailureRecord>>();
   const pid_t child = fork();
   if (child == 0) {

@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/plain_text.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 
@@ -58,7 +58,7 @@ Outputs outputs_of_run(const Scenario& scenario, const OptionalFiles& optional) 
   std::vector<std::string>& files = outputs.files;
   if (optional.history) files.emplace_back("history.jsonl");
   if (optional.trace) files.insert(files.end(), {"messages.jsonl", "trace.json", "otlp.json"});
-  if (optional.trace && !plugin_options().empty()) files.emplace_back("log.jsonl");
+  if (optional.trace && !named_plugins().empty()) files.emplace_back("log.jsonl");
   if (optional.trials || optional.report) files.emplace_back("trials.json");  // the report reads it
   if (optional.trials) files.emplace_back("trials_timeseries.csv");
   if (!optional.report) return outputs;

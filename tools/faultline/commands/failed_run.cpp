@@ -6,7 +6,6 @@
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/folders.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"

@@ -13,7 +13,6 @@
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"

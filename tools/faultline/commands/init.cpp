@@ -15,7 +15,6 @@
 #include "sim/core/text.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/schema/schema.hpp"

@@ -13,8 +13,8 @@
 #include "sim/components/transactions/partitioning.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/workload/workload.hpp"
 

@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 
 #include "models/catalog.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
-#include "sim/experiment/jobs/plugin_options.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/results.hpp"
 #include "sim/experiment/sweep/sweep.hpp"
