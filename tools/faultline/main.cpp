@@ -131,8 +131,9 @@ int run_command(const RunOptions& options) {
     for (const std::string& folder : folders) {
       fmt::print("\n{} {}/{}\n", drawn ? "report" : "results", folder,
                  drawn ? "report.html" : "result.json");
+      if (!drawn || named_plugins().empty()) continue;  // only a plug-in's run has a sequence
       std::ifstream diagram(folder + "/spacetime.json");
-      if (drawn && Json::parse(diagram, nullptr, false).contains("sequence"))
+      if (Json::parse(diagram, nullptr, false).contains("sequence"))
         fmt::print("diagram {}/spacetime.svg\n", folder);
     }
   }
