@@ -129,7 +129,7 @@ int test_diagnosis(const ExplainOptions& options) {
   check_range("--max-runs", options.max_runs, max_runs);
   what_if::Question question(options.scenario, options.overrides);
   question.finish(question.timer(), options.seed);
-  say_assumptions(options.scenario, question, "assumes");
+  say_assumptions(options.scenario, question.assumptions(), "assumes");
   std::vector<std::string> overrides = question.pinned_overrides();
   if (options.seed) overrides.push_back(fmt::format("/seed={}", *options.seed));
   Document document = question.document();

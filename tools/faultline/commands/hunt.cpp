@@ -147,8 +147,7 @@ int hunt_command(const HuntCommandOptions& options) {
   if (!options.out.empty()) check_hunt_can_write(options.out);
   std::vector<std::string> assumed = question.assumptions();
   leave_to_seeds(settled, scenario, assumed);
-  if (!assumed.empty())
-    console().warn(fmt::format("{} assumes: {}", options.scenario, fmt::join(assumed, "; ")));
+  say_assumptions(options.scenario, assumed, "assumes");
   return run_hunt(settled);
 }
 

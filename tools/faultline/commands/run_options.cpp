@@ -31,9 +31,10 @@ namespace faultline {
 
 namespace fs = std::filesystem;
 
-void say_assumptions(const std::string& word, const what_if::Question& question, const char* verb) {
-  if (verb == nullptr || question.assumptions().empty()) return;
-  console().warn(fmt::format("{} {}: {}", word, verb, fmt::join(question.assumptions(), "; ")));
+void say_assumptions(const std::string& word, const std::vector<std::string>& assumed,
+                     const char* verb) {
+  if (verb == nullptr || assumed.empty()) return;
+  console().warn(fmt::format("{} {}: {}", word, verb, fmt::join(assumed, "; ")));
 }
 
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
@@ -95,7 +96,7 @@ Document scenario_named(const std::string& word, const std::vector<std::string>&
                         const std::optional<std::uint64_t>& seed, const char* verb) {
   what_if::Question question(word, overrides);
   question.finish(question.timer(), seed);
-  say_assumptions(word, question, verb);
+  say_assumptions(word, question.assumptions(), verb);
   return question.document();
 }
 
@@ -151,7 +152,7 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run) {
   }
   if (!problems.empty()) throw BadInput(std::move(problems));
   for (const auto& [word, question] : questions) {
-    if (!options.quiet) say_assumptions(word, question, "assumes");
+    if (!options.quiet) say_assumptions(word, question.assumptions(), "assumes");
   }
   return scenarios;
 }

@@ -18,9 +18,6 @@ class App;
 }
 
 namespace faultline {
-namespace what_if {
-class Question;
-}
 
 struct RunOptions {
   std::vector<std::string> scenarios;
@@ -68,7 +65,8 @@ void add_override_options(CLI::App& command, std::vector<std::string>& overrides
 /// For a command that injects faults of its own.
 void remove_fault_options(CLI::App& command);
 /// Prints nothing if `verb` is null.
-void say_assumptions(const std::string& word, const what_if::Question& question, const char* verb);
+void say_assumptions(const std::string& word, const std::vector<std::string>& assumed,
+                     const char* verb);
 /// The scenario that a word and those options name. Says what it assumes. Throws BadInput.
 Document scenario_named(const std::string& word, const std::vector<std::string>& overrides,
                         const std::optional<std::uint64_t>& seed, const char* verb = "assumes");
