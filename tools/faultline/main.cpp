@@ -48,6 +48,7 @@
 #include "tools/faultline/commands/reproduce.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/run_options.hpp"
+#include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/commands/stream.hpp"
 #include "tools/faultline/commands/sweep/frontier.hpp"
 #include "tools/faultline/commands/sweep/query.hpp"

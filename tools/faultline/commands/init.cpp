@@ -12,7 +12,6 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/core/text.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -119,30 +118,6 @@ void write_model_starter(const std::filesystem::path& path) {
 }
 
 }  // namespace
-
-std::vector<std::string> starter_names() {
-  std::vector<std::string> names;
-  for (const auto& files : {system_starters(), design_starters()}) {
-    for (const StarterFile& file : files) names.emplace_back(file.name);
-  }
-  for (const Model* model : catalog()) names.emplace_back(model->name());
-  return names;
-}
-
-Json starter_named(const std::string& name) {
-  for (const auto& files : {system_starters(), design_starters()}) {
-    for (const StarterFile& file : files) {
-      if (file.name == name) return Json::parse(file.json);
-    }
-  }
-  for (const Model* model : catalog()) {
-    if (model->name() == name) return starter_of(*model);
-  }
-  const auto similar = nearest(name, starter_names());
-  refuse(name, fmt::format("unknown preset, design or model ({})",
-                           similar ? fmt::format("did you mean \"{}\"?", *similar)
-                                   : "faultline init lists them"));
-}
 
 std::string provide_scenario(const InitOptions& options) {
   std::string path = what_if::stem_of(options.name) + ".json";

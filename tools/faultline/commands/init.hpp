@@ -1,11 +1,10 @@
 // `faultline init`: writes a scenario to start from.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
-
-#include "sim/scenario/json/json.hpp"
 
 namespace faultline {
 
@@ -15,11 +14,6 @@ struct InitOptions {
   std::vector<std::string> overrides;
   std::optional<std::uint64_t> seed;
 };
-
-/// Presets, designs and models.
-std::vector<std::string> starter_names();
-/// The example of one of them. Throws BadInput.
-Json starter_named(const std::string& name);
 
 /// Writes what `run` simulates for the words, unless its file has that already. Returns the path.
 /// Throws BadInput.

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/model/catalog.hpp"
+#include "models/catalog.hpp"
+#include "sim/core/text.hpp"
+#include "sim/experiment/refuse.hpp"
 
 namespace faultline {
 namespace {
@@ -149,6 +151,30 @@ Json starter_of(const Model& model) {
   const std::string victim = upstream.empty() ? name : upstream.begin().key();
   scenario["faults"].push_back({{"at", "10s"}, {"for", "5s"}, {"crash", victim + "/random"}});
   return scenario;
+}
+
+std::vector<std::string> starter_names() {
+  std::vector<std::string> names;
+  for (const auto& files : {system_starters(), design_starters()}) {
+    for (const StarterFile& file : files) names.emplace_back(file.name);
+  }
+  for (const Model* model : catalog()) names.emplace_back(model->name());
+  return names;
+}
+
+Json starter_named(const std::string& name) {
+  for (const auto& files : {system_starters(), design_starters()}) {
+    for (const StarterFile& file : files) {
+      if (file.name == name) return Json::parse(file.json);
+    }
+  }
+  for (const Model* model : catalog()) {
+    if (model->name() == name) return starter_of(*model);
+  }
+  const auto similar = nearest(name, starter_names());
+  refuse(name, fmt::format("unknown preset, design or model ({})",
+                           similar ? fmt::format("did you mean \"{}\"?", *similar)
+                                   : "faultline init lists them"));
 }
 
 std::string readable_json(const Json& json) { return indented_json(json, 0, 0) + "\n"; }

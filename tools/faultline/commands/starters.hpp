@@ -22,6 +22,11 @@ std::vector<StarterFile> design_starters();
 /// One service of this model, what it needs behind it, and clients.
 Json starter_of(const Model& model);
 
+/// Presets, designs and models.
+std::vector<std::string> starter_names();
+/// The example of one of them. Throws BadInput.
+Json starter_named(const std::string& name);
+
 /// JSON as people write it: whatever fits in a line of 100 columns stays on one line.
 std::string readable_json(const Json& json);
 

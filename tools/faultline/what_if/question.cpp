@@ -22,7 +22,6 @@
 #include "sim/scenario/scaling/multiply_load.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
-#include "tools/faultline/commands/init.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
