@@ -8,14 +8,12 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/core/text.hpp"
 #include "sim/engine/platform_file.hpp"
-#include "sim/experiment/hunt/hunt.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
@@ -195,103 +193,6 @@ void add_report_options(CLI::App& command, ReportOptions& options) {
       ->excludes(format)
       ->excludes(chart);
   command.footer("example: faultline report result --format pdf --chart availability");
-}
-
-void add_initial_option(CLI::App& command, std::string& initial) {
-  command.add_option("--initial", initial, "the initial value of each object, in EDN")
-      ->type_name("VALUE")
-      ->capture_default_str();
-}
-
-void add_check_options(CLI::App& command, JudgeOptions& options) {
-  command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
-      ->required();
-  const std::vector<std::string> models = checked_object_names();
-  complete_with(
-      command
-          .add_option(
-              "--model", options.model,
-              fmt::format("the type of object, by default the one that fits the operations: {}",
-                          fmt::join(models, ", ")))
-          ->type_name("TYPE"),
-      models);
-  add_initial_option(command, options.initial);
-  complete_with(command
-                    .add_option("--level", options.level,
-                                "the consistency model: linearizable (default), sequential, "
-                                "causal, ... or all; with --model txn the isolation level: "
-                                "serializable (default), snapshot-isolation, ... or all")
-                    ->type_name("LEVEL"),
-                checked_level_names());
-  command.add_option("--workload", options.workloads, "check only this workload (repeatable)")
-      ->type_name("NAME")
-      ->allow_extra_args(false);
-  command.add_option("--max-states,--bound", options.bound,
-                     "give up on an object after searching this many states");
-  command.add_option("--out", options.out, "write verdict.json and witness.svg into this folder")
-      ->type_name("DIR");
-  command.add_flag("--open", options.open, "open the picture of a violation in a browser");
-  command.add_flag("--json", options.json, "print verdict.json instead of text");
-  command.footer(
-      "exit status: 0 the guarantee holds, 1 violated, 2 bad input, 4 unknown\n"
-      "--model kafka and total-queue look for lost, duplicated and other anomalous messages.\n"
-      "example: faultline check history.edn --model cas-register --initial 0");
-}
-
-void add_export_options(CLI::App& command, ExportOptions& options) {
-  command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
-      ->required();
-  complete_with(command.add_option("--format,--as", options.notation, "edn or porcupine")
-                    ->type_name("FORMAT")
-                    ->required(),
-                {"edn", "porcupine"});
-  add_initial_option(command, options.initial);
-  command.add_option("--out", options.out, "write this file instead of standard output")
-      ->type_name("FILE");
-  command.footer("example: faultline export result/history.jsonl --format edn --out history.edn");
-}
-
-void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
-  command.add_option("SCENARIO", options.scenario, scenario_help)->required();
-  std::optional<std::uint64_t> no_seed;  // a hunt has a --seed of its own
-  add_override_options(command, options.overrides, no_seed);
-  command.remove_option(command.get_option("--seed"));
-  remove_fault_options(command);
-  options.claim.clear();
-  complete_with(command
-                    .add_option("--check,--claim", options.claim,
-                                "the guarantee to test (default linearizable; no_lost_records for "
-                                "brokers and workers)")
-                    ->type_name("NAME"),
-                all_checks(registry()));
-  command
-      .add_option("--seeds", options.seeds,
-                  "how many random fault schedules to try (default 100, or 500 short ones for a "
-                  "store's name)")
-      ->each([&options](const std::string&) { options.seeds_given = true; });
-  command.add_option("--seed", options.first_seed, "the first seed")->capture_default_str();
-  complete_with(command
-                    .add_option("--faults", options.hazards,
-                                "the kinds of faults to inject: crash, partition, pause, loss, "
-                                "power_loss, restart, delay, duplicate, retry (by default those "
-                                "that the settings claim to survive), clock, lost_disk")
-                    ->type_name("KIND,...")
-                    ->delimiter(',')
-                    ->allow_extra_args(false),
-                hazard_names());
-  command.add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
-  command
-      .add_option("--max-shrink-runs,--shrinking", options.shrinking,
-                  "the maximum number of runs spent on shrinking a failing scenario")
-      ->capture_default_str();
-  command
-      .add_option("--out", options.out,
-                  "write the smallest failing scenario here (default NAME-broken.json, next to "
-                  "the scenario)")
-      ->type_name("FILE");
-  command.footer(
-      "exit status: 0 no violation found, 1 violated, 2 bad input, 4 unknown\n"
-      "example: faultline hunt scenarios/replication/failover.json --check linearizable -j 2");
 }
 
 void add_run_options(CLI::App& command, RunOptions& options) {

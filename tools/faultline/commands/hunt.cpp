@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
@@ -17,6 +18,7 @@
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/schema/metric_names.hpp"
 
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/commands/run_options.hpp"
@@ -126,6 +128,49 @@ void check_hunt_can_write(const std::filesystem::path& out) {
 }
 
 }  // namespace
+
+void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
+  command.add_option("SCENARIO", options.scenario, scenario_help)->required();
+  std::optional<std::uint64_t> no_seed;  // a hunt has a --seed of its own
+  add_override_options(command, options.overrides, no_seed);
+  command.remove_option(command.get_option("--seed"));
+  remove_fault_options(command);
+  options.claim.clear();
+  complete_with(command
+                    .add_option("--check,--claim", options.claim,
+                                "the guarantee to test (default linearizable; no_lost_records for "
+                                "brokers and workers)")
+                    ->type_name("NAME"),
+                all_checks(registry()));
+  command
+      .add_option("--seeds", options.seeds,
+                  "how many random fault schedules to try (default 100, or 500 short ones for a "
+                  "store's name)")
+      ->each([&options](const std::string&) { options.seeds_given = true; });
+  command.add_option("--seed", options.first_seed, "the first seed")->capture_default_str();
+  complete_with(command
+                    .add_option("--faults", options.hazards,
+                                "the kinds of faults to inject: crash, partition, pause, loss, "
+                                "power_loss, restart, delay, duplicate, retry (by default those "
+                                "that the settings claim to survive), clock, lost_disk")
+                    ->type_name("KIND,...")
+                    ->delimiter(',')
+                    ->allow_extra_args(false),
+                hazard_names());
+  command.add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
+  command
+      .add_option("--max-shrink-runs,--shrinking", options.shrinking,
+                  "the maximum number of runs spent on shrinking a failing scenario")
+      ->capture_default_str();
+  command
+      .add_option("--out", options.out,
+                  "write the smallest failing scenario here (default NAME-broken.json, next to "
+                  "the scenario)")
+      ->type_name("FILE");
+  command.footer(
+      "exit status: 0 no violation found, 1 violated, 2 bad input, 4 unknown\n"
+      "example: faultline hunt scenarios/replication/failover.json --check linearizable -j 2");
+}
 
 int hunt_command(const HuntCommandOptions& options) {
   if (options.seeds == 0) refuse("--seeds 0", "must be at least 1");

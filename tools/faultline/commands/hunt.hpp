@@ -6,6 +6,8 @@
 
 #include "sim/experiment/hunt/search.hpp"
 
+#include "tools/faultline/help/help.hpp"
+
 namespace faultline {
 
 struct HuntCommandOptions : HuntOptions {
@@ -13,6 +15,8 @@ struct HuntCommandOptions : HuntOptions {
   bool seeds_given = false;
   std::string out;  ///< the file for what was found
 };
+
+void add_hunt_options(CLI::App& command, HuntCommandOptions& options);
 
 /// The exit status: ok if the claim held throughout, unmet if it broke (the smallest scenario found
 /// is then in options.out), undecided if some runs could not be judged and none broke it. The same

@@ -8,6 +8,7 @@
 #include <optional>
 #include <sstream>
 
+#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -58,6 +59,14 @@ std::string names_of(std::span<const Named> all) {
 
 constexpr std::string_view transactions = "txn";
 constexpr std::string_view all_levels = "all";
+
+std::vector<std::string> checked_object_names() {
+  std::vector<std::string> names;
+  for (const ObjectKind& kind : object_kinds()) names.emplace_back(kind.name);
+  names.emplace_back(transactions);
+  names.insert(names.end(), messaging_models.begin(), messaging_models.end());
+  return names;
+}
 
 const ObjectKind& object_kind(const JudgeOptions& options) {
   const ObjectKind* kind = find_object_kind(options.model);
@@ -622,16 +631,6 @@ int export_history(const ExportOptions& options) {
   return exit_ok;
 }
 
-}  // namespace
-
-std::vector<std::string> checked_object_names() {
-  std::vector<std::string> names;
-  for (const ObjectKind& kind : object_kinds()) names.emplace_back(kind.name);
-  names.emplace_back(transactions);
-  names.insert(names.end(), messaging_models.begin(), messaging_models.end());
-  return names;
-}
-
 std::vector<std::string> checked_level_names() {
   std::vector<std::string> names{std::string(all_levels)};
   for (const HistoryCheck& check : history_checks()) names.emplace_back(check.name);
@@ -639,6 +638,62 @@ std::vector<std::string> checked_level_names() {
     names.emplace_back(name_of(static_cast<IsolationLevel>(i)));
   }
   return names;
+}
+
+void add_initial_option(CLI::App& command, std::string& initial) {
+  command.add_option("--initial", initial, "the initial value of each object, in EDN")
+      ->type_name("VALUE")
+      ->capture_default_str();
+}
+
+}  // namespace
+
+void add_check_options(CLI::App& command, JudgeOptions& options) {
+  command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
+      ->required();
+  const std::vector<std::string> models = checked_object_names();
+  complete_with(
+      command
+          .add_option(
+              "--model", options.model,
+              fmt::format("the type of object, by default the one that fits the operations: {}",
+                          fmt::join(models, ", ")))
+          ->type_name("TYPE"),
+      models);
+  add_initial_option(command, options.initial);
+  complete_with(command
+                    .add_option("--level", options.level,
+                                "the consistency model: linearizable (default), sequential, "
+                                "causal, ... or all; with --model txn the isolation level: "
+                                "serializable (default), snapshot-isolation, ... or all")
+                    ->type_name("LEVEL"),
+                checked_level_names());
+  command.add_option("--workload", options.workloads, "check only this workload (repeatable)")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
+  command.add_option("--max-states,--bound", options.bound,
+                     "give up on an object after searching this many states");
+  command.add_option("--out", options.out, "write verdict.json and witness.svg into this folder")
+      ->type_name("DIR");
+  command.add_flag("--open", options.open, "open the picture of a violation in a browser");
+  command.add_flag("--json", options.json, "print verdict.json instead of text");
+  command.footer(
+      "exit status: 0 the guarantee holds, 1 violated, 2 bad input, 4 unknown\n"
+      "--model kafka and total-queue look for lost, duplicated and other anomalous messages.\n"
+      "example: faultline check history.edn --model cas-register --initial 0");
+}
+
+void add_export_options(CLI::App& command, ExportOptions& options) {
+  command.add_option("HISTORY", options.history, "a history.jsonl, an EDN file or a Jepsen log")
+      ->required();
+  complete_with(command.add_option("--format,--as", options.notation, "edn or porcupine")
+                    ->type_name("FORMAT")
+                    ->required(),
+                {"edn", "porcupine"});
+  add_initial_option(command, options.initial);
+  command.add_option("--out", options.out, "write this file instead of standard output")
+      ->type_name("FILE");
+  command.footer("example: faultline export result/history.jsonl --format edn --out history.edn");
 }
 
 int check_command(JudgeOptions options) {

@@ -6,11 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "tools/faultline/help/help.hpp"
+
 namespace faultline {
 
 struct JudgeOptions {
   std::string history;  ///< a file
-  std::string model;    ///< one of checked_object_names(); empty: the one that fits the history
+  std::string model;    ///< the type of object; empty: the one that fits the history
   std::string initial = "nil";         ///< what objects hold at the beginning, in EDN
   std::string level;                   ///< linearizable or serializable, unless told otherwise
   std::vector<std::string> workloads;  ///< whose operations; empty = everybody's
@@ -20,10 +22,7 @@ struct JudgeOptions {
   bool open = false;
 };
 
-/// The values of --model and of --level.
-std::vector<std::string> checked_object_names();
-std::vector<std::string> checked_level_names();
-
+void add_check_options(CLI::App& command, JudgeOptions& options);
 /// The exit status: ok if valid, unmet if invalid, undecided if unknown. Throws BadInput.
 int check_command(JudgeOptions options);
 
@@ -34,6 +33,7 @@ struct ExportOptions {
   std::string out;  ///< a file; empty: standard output
 };
 
+void add_export_options(CLI::App& command, ExportOptions& options);
 /// Writes a history for other judges. The exit status. Throws BadInput.
 int export_command(const ExportOptions& options);
 
