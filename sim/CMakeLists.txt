@@ -1,5 +1,16 @@
 # The groups, lowest first. Each is one library or a few.
-faultline_library(core SOURCES core/*.cpp core/*/*.cpp)
+
+# cold_sources(RESULT NAME...): sources of this folder, as globs without ".cpp".
+function(cold_sources result)
+  list(TRANSFORM ARGN APPEND .cpp)
+  file(GLOB sources CONFIGURE_DEPENDS ${ARGN})
+  set(${result} ${sources} PARENT_SCOPE)
+endfunction()
+
+cold_sources(cold core/distribution_parser core/exports/* core/parameters core/same_word
+             core/sandbox core/standard_names core/total_rows core/unit_spellings core/units)
+faultline_library(core SOURCES core/*.cpp core/*/*.cpp EXCEPT ${cold} LINKS faultline_parsers)
+faultline_library(parsers COLD SOURCES ${cold} LINKS faultline_core)
 
 faultline_library(engine SOURCES engine/*.cpp engine/simgrid/*.cpp
                   LINKS faultline_core SimGrid::SimGrid EXPAT::EXPAT)
@@ -12,21 +23,28 @@ faultline_library(model SOURCES model/*.cpp LINKS faultline_engine faultline_che
 
 faultline_library(components SOURCES components/*/*.cpp components/*/*/*.cpp LINKS faultline_model)
 
-faultline_library(workload SOURCES scenario/workload/*.cpp scenario/fault/*.cpp
-                  LINKS faultline_components)
+cold_sources(cold scenario/workload/load_columns scenario/workload/load_headings
+             scenario/workload/trace_layout scenario/workload/trace_routes
+             scenario/workload/trace_series scenario/workload/trace_shape)
+faultline_library(workload SOURCES scenario/workload/*.cpp scenario/fault/*.cpp EXCEPT ${cold}
+                  LINKS faultline_components faultline_scenario)
 set(reading changes cluster json presets prices reader scaling schema settings topology)
 list(TRANSFORM reading REPLACE "(.+)" "scenario/\\1/*.cpp")
-faultline_library(scenario COLD SOURCES ${reading} LINKS faultline_workload)
+faultline_library(scenario COLD SOURCES ${reading} ${cold} LINKS faultline_workload)
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
-# The parts of a result that take no longer for a run with more operations.
-set(cold cost/bill result/architecture result/caveats result/diagnosis_json result/expectations
-         result/extrapolation result/manifest result/services_json result/signatures
-         result/usage_figures tracing/replay_views)
-list(TRANSFORM cold REPLACE "(.+)" "${CMAKE_CURRENT_SOURCE_DIR}/run/\\1.cpp")
+# What takes no longer, or hardly longer, for a run with more operations.
+set(hot digest write consistency outage_figures)
+list(JOIN hot | hot)
+cold_sources(cold run/cost/bill run/result/* run/tracing/chrome_trace run/tracing/otlp
+             run/tracing/replay_plan run/tracing/replay_views run/tracing/sequence
+             run/tracing/spacetime run/diagnosis/blockages run/diagnosis/diagnose
+             run/diagnosis/limits run/diagnosis/loss_cause run/diagnosis/reasons
+             run/diagnosis/reigns run/diagnosis/staged_surge run/diagnosis/symptoms
+             run/diagnosis/triggers run/metrics/pacelc)
+list(FILTER cold EXCLUDE REGEX "result/(${hot}).cpp")
 faultline_library(run SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
-faultline_split_unit(faultline_run "sim/run/(result|tracing)/")
 faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)
 
 faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp

@@ -77,7 +77,7 @@ function(faultline_tests group tier)
   endforeach()
 endfunction()
 set(also_tested_fuzz faultline_fuzzed)
-set(also_tested_import faultline_import_formats)
+set(also_tested_import faultline_import)
 
 set(FAULTLINE_TEST_FOLDERS . CACHE STRING "Build the unit tests of the folders that match this")
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)

@@ -1,1 +1,1 @@
-faultline_family(COLD divided_services.cpp)
+faultline_family(COLD divided_services.cpp */parameters.cpp)

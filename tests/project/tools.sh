@@ -57,7 +57,7 @@ mkdir bin
 printf '#!/bin/sh\necho 99.0.0\n' > bin/clang++-99
 printf '#!/bin/sh\necho "$@"\n' > bin/cmake
 chmod +x bin/*
-PATH=$work/bin:$PATH expect 0 'CXX_COMPILER=/usr/bin/clang\+\+(-22)? ' \
+PATH=$work/bin:$PATH expect 0 'CXX_COMPILER=/usr/bin/clang\+\+(-19)? ' \
   "$tree/tools/configure" "$work/clang" --clang
 
 # A warning is kept beside the object until its source is mended. An error is still an error.

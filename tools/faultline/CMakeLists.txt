@@ -18,7 +18,9 @@ set(objects ${hot} ${cold})
 list(TRANSFORM objects REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
 add_executable(faultline ${objects})
 target_link_libraries(faultline PRIVATE command_line)
-set_target_properties(faultline PROPERTIES ENABLE_EXPORTS ON)
+set(exports ${CMAKE_SOURCE_DIR}/cmake/exports.map)
+set_target_properties(faultline PROPERTIES ENABLE_EXPORTS ON LINK_DEPENDS ${exports})
+target_link_options(faultline PRIVATE LINKER:--version-script=${exports})
 
 # The program writes its own man page and completion scripts.
 add_custom_command(TARGET faultline POST_BUILD
