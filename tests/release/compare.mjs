@@ -2,6 +2,7 @@
 // there. Prints what is missing, and fails if anything is.
 //
 //   compare.mjs keys OLD NEW...            files, keys and columns, for each pair of results
+//   compare.mjs values OLD NEW...          the points of plot's CSV, or the scenario of `run --json`
 //   compare.mjs schema OLD NEW             properties and choices of two JSON schemas
 //   compare.mjs flags PROGRAM              prints every command with its arguments and options
 //   compare.mjs store-defaults PROGRAM DIR writes each scenario as run beside it (for make.sh)
@@ -50,7 +51,7 @@ function namesIn(path) {
   if (path.endsWith('.vl.json')) return []; // how a chart is drawn may change
   if (path.endsWith('.json')) return keyPaths(JSON.parse(read(path)));
   if (path.endsWith('.stream')) return streamKeys(read(path));
-  if (path.endsWith('slides.txt')) return read(path).split('\n');
+  if (path.endsWith('.txt')) return read(path).split('\n');
   if (!/\.(jsonl|csv)$/.test(path)) return [];
   const lines = read(path).trim().split('\n');
   if (path.endsWith('.jsonl')) return lines.flatMap((line) => keyPaths(JSON.parse(line)));
@@ -68,12 +69,34 @@ function lost(before, now) {
   return [...new Set(before)].filter((name) => !kept.has(name));
 }
 
-/** @param {string} before @param {string} now @returns {string[]} */
-function missingKeys(before, now) {
+/** @param {any} value @param {string} at @returns {string[]} such as /seed=1 */
+const leaves = (value, at) =>
+  isObject(value)
+    ? Object.entries(value).flatMap(([key, member]) => leaves(member, `${at}/${key}`))
+    : [`${at}=${value}`];
+
+/** @param {string} path @returns {string[]} without the labels, which are meant for people */
+function valuesIn(path) {
+  if (path.endsWith('.json')) {
+    const scenario = JSON.parse(read(path)).as_run;
+    const isLabel = /^\/(\$schema|name|description)=|\/label=/;
+    return leaves(scenario, '').filter((leaf) => !isLabel.test(leaf));
+  }
+  const round = (/** @type {string} */ cell) =>
+    cell === '' || isNaN(Number(cell)) ? cell : Number(cell).toPrecision(6);
+  const rows = read(path).trim().split('\n');
+  return rows.map((row) => row.split(',').slice(2, 10).map(round).join());
+}
+
+/**
+ * @param {string} before @param {string} now @param {(path: string) => string[]} contents
+ * @returns {string[]}
+ */
+function missingFrom(before, now, contents) {
   return (statSync(before).isDirectory() ? filesIn(before) : [before]).flatMap((old) => {
     const path = now + old.slice(before.length);
     if (!existsSync(path)) return [path];
-    return lost(namesIn(old), namesIn(path)).map((name) => `${path}: ${name}`);
+    return lost(contents(old), contents(path)).map((name) => `${path}: ${name}`);
   });
 }
 
@@ -151,10 +174,11 @@ if (command === 'flags') {
 } else if (command === 'store-defaults') {
   storeDefaults(first, second);
 } else {
-  const missing =
-    command === 'keys'
-      ? paths.flatMap((path, i) => (i % 2 === 0 ? missingKeys(path, paths[i + 1]) : []))
-      : lost(schemaNames(first), schemaNames(second));
+  const contents = {keys: namesIn, values: valuesIn, schema: schemaNames}[command];
+  if (contents === undefined) throw new Error(`unknown command ${command}`);
+  const missing = paths.flatMap((path, i) =>
+    i % 2 === 0 ? missingFrom(path, paths[i + 1], contents) : [],
+  );
   for (const name of missing.slice(0, 20)) console.log(`missing: ${name}`);
   process.exitCode = missing.length > 0 ? 1 : 0;
 }

@@ -22,10 +22,16 @@ source "$here/results.sh"
 mkdir results
 cp "$here/store.json" "$swept"
 write_results results "$swept"
-# Without the libraries that each page embeds: they are nine tenths of it, and not this project's.
-perl -0pi -e 's|<script>!function.*?</script>\n||gs' results/*/*.html
+# One folder keeps its page and charts, and drawn.txt has the names of the others.
+find results ! -path 'results/what-if/*' \
+  '(' -name '*.html' -o -name '*.svg' -o -name '*.vl.json' ')' -delete
+# These have the keys of the history in run/.
+rm results/{cluster,driver,trials,web,what-if,comparison/*,versus/*}/history.jsonl
+# Without the page's styles, and the libraries that it embeds, which are not this project's.
+perl -0pi -e 's|<script>!function.*?</script>\n||gs; s|<style>.*?</style>||gs' results/*/*.html
 
 # A run that would take hours, interrupted early. It has few requests, and many heartbeats.
+touch progress
 FAULTLINE_PROGRESS_INTERVAL=1ms "$faultline" run web.json --out results/partial --no-report \
   --set /duration=10000000s --set /interval=1000s --set /workloads/users/max_operations=50 \
   > out 2> progress &
@@ -43,6 +49,9 @@ node "$here/compare.mjs" store-defaults "$faultline" scenarios
 (( problems == 0 )) || exit 1
 mkdir "$fixtures"
 node "$here/compare.mjs" flags "$faultline" > "$fixtures/flags.txt"
-pack() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -c "$@" | xz; }
+pack() {
+  tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -c "$@" |
+    xz --lzma2=preset=9e,pb=0,dict=16MiB
+}
 pack -C results . > "$fixtures/results.tar.xz"
 pack scenarios > "$fixtures/scenarios.tar.xz"

@@ -36,6 +36,13 @@ for plugin in "$here"/plugin/*; do
   grep UNMET out
   # shellcheck source=/dev/null
   source "$plugin/checks.sh"
+  [[ -e $plugin/python.sh ]] || continue
+  if [[ -e $build/tools/lib/faultline/python_bridge.so ]]; then
+    # shellcheck source=/dev/null
+    source "$plugin/python.sh"
+  else
+    echo "skipped the Python model of $release: this build has no Python"
+  fi
 done
 
 (( problems == 0 )) || exit 1

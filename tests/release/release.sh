@@ -16,9 +16,11 @@ source "$here/../support/asking.sh"
 source "$here/results.sh"
 
 # By the commit of each release: how many scenarios it has, and how its sweeps name their program.
-declare -A scenario_count=([5dcfb85]=158 [59d1e52]=233 [7cc195e3]=255 [46eafd3d]=276)
+declare -A scenario_count=([5dcfb85]=158 [59d1e52]=233 [7cc195e3]=255 [46eafd3d]=276
+                           [717e6c6c]=278)
 declare -A sweep_version=([5dcfb85]="0.1.0" [59d1e52]="0.1.0, revision 4"
-                          [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22")
+                          [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22"
+                          [717e6c6c]="0.5.0, revision 27")
 # The stored results whose metrics a later correction has changed.
 corrected='^5dcfb85/|^(59d1e52|7cc195e3)/(run|printed.json|trials|large|comparison|design|sweep)$'
 corrected+='|^46eafd3d/(cluster|design|driver|sweep)$'
@@ -48,7 +50,8 @@ check_keys_and_columns() {
   local name services age pairs=()
   for name in run web printed.json verdict.json trials comparison sweep frontier design capacity \
               large explanation resilience nines.json web.stream window changed progress.jsonl \
-              lab.json cap cluster driver slides.txt; do
+              lab.json cap cluster driver slides.txt what-if versus backlog.json plots charts \
+              drawn.txt; do
     [[ ! -e $1/$name ]] || pairs+=("$1/$name" "new/$name")
   done
   while read -r services; do  # the metrics of each model
@@ -84,7 +87,8 @@ reproduces() {
 
 check_reproduce() {
   local name
-  for name in run web printed.json trials comparison design large partial changed cluster driver; do
+  for name in run web printed.json trials comparison design large partial changed cluster driver \
+              what-if versus; do
     [[ ! -e $1/$name ]] || reproduces "$1/$name"
   done
   reproduces "$1/sweep" --run 3
@@ -124,7 +128,7 @@ check_sweeps() {
 check_reports() {
   local page
   [[ -d $1/explanation ]] || return
-  rm "$1"/{explanation,resilience}/*.html
+  rm -f "$1"/{explanation,resilience}/*.html
   expect 0 report "$1"/{explanation,resilience}
   for page in explanation/explain resilience/resilience; do
     [[ -s $1/$page.html ]] || complain "no $1/$page.html"
@@ -134,7 +138,7 @@ check_reports() {
 # The folder of `cap` gets its page again, and its scenarios still run.
 check_cap() {
   [[ -d $1/cap ]] || return
-  rm "$1/cap/cap.html"
+  rm -f "$1/cap/cap.html"
   expect 0 report "$1/cap"
   [[ -s $1/cap/cap.html ]] || complain "no $1/cap/cap.html"
   expect 0 validate "$1"/cap/etcd-*.json
@@ -159,6 +163,52 @@ check_import() {
   runs_with_overlay "$1/imported/shop.json"
 }
 
+# The words of each question still mean the scenario that `init` wrote for them. Today's program
+# runs both, so a default may change.
+check_questions() {
+  local file words
+  [[ -d $1/questions ]] || return
+  mkdir "$1"/{written,asked}
+  for file in "$1"/questions/*.json; do
+    file=${file##*/}
+    read -ra words < <(sed -n "${file%.json}p" "$here/questions.txt")
+    expect 0 run "$1/questions/$file" --json --no-reruns
+    mv out "$1/written/$file"
+    expect 0 run "${words[@]}" --json --no-reruns
+    mv out "$1/asked/$file"
+  done
+  kept values "$1"/{written,asked} "$1"/{asked,written}
+}
+
+# Stored folders give the same points, and get their pages and findings again.
+check_plots() {
+  expect 0 plot "$1/run" --y p99 --out "$1/run.csv"
+  [[ -d $1/plots ]] || return
+  plot_stored "$1" "$1/replotted"
+  kept values "$1"/{plots,replotted}
+  mkdir "$1/redrawn"
+  cp -r "$1"/{what-if,versus} "$1/redrawn"
+  find "$1/redrawn" '(' -name report.html -o -name findings.json ')' -delete
+  expect 0 report "$1"/redrawn/*
+  kept keys "$1"/{,redrawn/}what-if "$1"/{,redrawn/}versus
+  [[ -s $1/redrawn/versus/report.html ]] || complain "no $1/redrawn/versus/report.html"
+}
+
+# A hunt's scenarios still run, though a correction may remove the violation. A new hunt injects the
+# same kind of fault, and replaces the old file.
+check_hunts() {
+  local file kind
+  [[ -d $1/hunts ]] || return
+  for file in "$1"/hunts/*.json; do
+    "$faultline" run "$file" --no-reruns > out 2> err || (( $? == 1 )) ||
+      complain "$file: $(head -c 300 err)"
+  done
+  for kind in power_loss=unsynced_lost restart=crash delay=link duplicate=duplication; do
+    grep -qF "\"${kind#*=}\"" "new/hunts/${kind%=*}.json" || complain "hunt injects no ${kind%=*}"
+  done
+  hunt_with restart "$1/hunts/restart.json"
+}
+
 mkdir new
 write_results new store.json
 node "$here/compare.mjs" flags "$faultline" > flags.txt
@@ -168,6 +218,9 @@ for release in "${!scenario_count[@]}"; do
   check_scenarios_and_flags "$release"
   check_keys_and_columns "$release"
   check_reproduce "$release"
+  check_questions "$release"
+  check_plots "$release"
+  check_hunts "$release"
   check_sweeps "$release"
   check_reports "$release"
   check_cap "$release"

@@ -16,6 +16,39 @@ answer_guess() {
   grep -qE "^ *\"$2\": $3," "$1" || complain "$1 has no line for $2"
 }
 
+# plot_stored FROM TO: plots the results in FROM, without new runs, into CSV files in TO.
+plot_stored() {
+  local metric
+  mkdir "$2"
+  expect 0 plot "$1/what-if" --y availability --out "$2/time.csv"
+  expect 0 plot "$1/what-if" --cdf read_latency,write_latency --out "$2/cdf.csv"
+  expect 0 plot "$1/versus" --y availability --series region --out "$2/regions.csv"
+  expect 0 plot "$1/cluster" --x shard --y load --out "$2/shards.csv"
+  expect 0 plot "$1/cluster" --x node --out "$2/nodes.csv"
+  expect 0 plot "$1/sweep" --x read_quorum --y p99 --phase during --of clients --out "$2/sweep.csv"
+  for metric in capacity cost; do
+    expect 0 plot "$1/design" --y "$metric" --out "$2/$metric.csv"
+  done
+  for metric in imbalance keys_moved moved_bytes; do
+    expect 0 plot "$1/cluster" --x scenario --y "$metric" --out "$2/$metric.csv"
+  done
+  for metric in diverged_keys leaders; do
+    expect 0 plot "$1/what-if" --y "$metric" --out "$2/$metric.csv"
+  done
+  for metric in p50,p90,p99,p999,max,latency,read_p99,write_p50 availability,write_availability \
+                outage,recovery_time leader_changes stale_reads lost_writes,lost_updates lag \
+                goodput cpu messages_per_operation staleness.time_max; do
+    expect 0 plot "$1/versus" --x scenario --y "$metric" --out "$2/${metric%%,*}.csv"
+  done
+}
+
+# hunt_with KINDS FILE: the store has stale reads anyway, and nothing is shrunk, so FILE keeps the
+# whole schedule of the seed.
+hunt_with() {
+  expect 1 hunt quorum:ap --regions 3 --keys 1 --load 50/s --duration 6s --faults "$1" --seed 3 \
+    --max-shrink-runs 0 --out "$2"
+}
+
 # write_results FOLDER SWEPT: SWEPT is the path of a copy of store.json, for the sweeps.
 write_results() {
   local to=$1 swept=$2 task format
@@ -75,4 +108,29 @@ write_results() {
   cp -r "$to/run" slides
   for format in png pdf; do expect 0 report slides --format "$format"; done
   find slides -name '*.png' -o -name '*.pdf' | sort > "$to/slides.txt"
+
+  # New in 717e6c6c.
+  local kind words line=0 light=(--load 10/s --duration 8s --keys 3)
+  mkdir "$to"/{questions,charts,hunts}
+  while read -ra words; do
+    expect 0 init "${words[@]}" --out "$to/questions/$((++line)).json"
+  done < "$here/questions.txt"
+  rm "$to/questions/.faultline-schema.json"
+  expect 0 run leader_follower:ap --crash leader@3s+3s "${light[@]}" --out "$to/what-if"
+  expect 0 compare leader_follower:{cp,ap} --regions 3 --partition minority@3s+3s "${light[@]}" \
+    --out "$to/versus"
+  expect 0 run queue --load 20/s --duration 10s --pause worker@3s+4s --out backlog
+  mv backlog/findings.json "$to/backlog.json"  # a finding about lag names its metric
+  plot_stored "$to" "$to/plots"
+  expect 0 plot quorum:ap --x R=1..3 --series N=2,3 --skip-invalid --y stale_reads --trials 2 \
+    "${light[@]}" --out "$to/charts/grid.csv"
+  for format in svg json png pdf; do
+    expect 0 plot "$to/what-if" --y p99 --log y --title Frozen --size 4:3 --out "chart.$format"
+    [[ -s chart.$format ]] || complain "plot writes no .$format"
+  done
+  for kind in power_loss restart delay duplicate crash,retry; do
+    hunt_with "$kind" "$to/hunts/${kind#*,}.json"
+  done
+  (cd "$to" && find . -name '*.html' -o -name '*.svg' -o -name '*.vl.json') | sort > drawn.txt
+  mv drawn.txt "$to"
 }
