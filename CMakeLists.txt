@@ -20,8 +20,10 @@ option(FAULTLINE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 # The same scenario must give the same bytes whatever the compiler: no fused multiply-add behind our
 # back, no reordering of floating-point arithmetic.
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -ffp-contract=off)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # it warns of what libstdc++ 12's stable_sort calls
-  add_compile_options(-Wno-deprecated-declarations)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options(-Wno-deprecated-declarations)  # libstdc++ 12's stable_sort calls one
+  # Less inlining compiles a sixth faster. The path of events asks for what it needs by attributes.
+  add_compile_options("SHELL:-mllvm -inline-threshold=40" "SHELL:-mllvm -inlinehint-threshold=80")
 endif()
 if(FAULTLINE_UNITY)
   set(CMAKE_UNITY_BUILD ON)

@@ -24,7 +24,8 @@ function(faultline_precompiled name)
 endfunction()
 faultline_precompiled(hot)
 faultline_precompiled(cold HEADERS <filesystem> <fstream> <nlohmann/json.hpp>
-                                   <sim/scenario/json/json.hpp> <sim/scenario/scenario.hpp>
+                                   <sim/model/registry.hpp> <sim/run/result/result.hpp>
+                                   <sim/scenario/reader/reader.hpp>
                       OPTIONS ${FAULTLINE_COLD})
 # Models are much code, and a small part of a run's time. Without tail calls, each coroutine that
 # hands over to another at the same instant would deepen the stack.

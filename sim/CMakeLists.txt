@@ -33,16 +33,13 @@ list(TRANSFORM reading REPLACE "(.+)" "scenario/\\1/*.cpp")
 faultline_library(scenario COLD SOURCES ${reading} ${cold} LINKS faultline_workload)
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
-# What takes no longer, or hardly longer, for a run with more operations.
-set(hot digest write consistency outage_figures)
+# These take no longer for a run with more operations, or do little for each.
+cold_sources(cold run/run run/tcp run/cost/bill run/diagnosis/* run/metrics/pacelc run/result/*
+             run/tracing/*)
+set(hot baseline charges episodes stale_source digest outage_figures write film peers
+        replay_tracer shard_sampler spans)
 list(JOIN hot | hot)
-cold_sources(cold run/cost/bill run/result/* run/tracing/chrome_trace run/tracing/otlp
-             run/tracing/replay_plan run/tracing/replay_views run/tracing/sequence
-             run/tracing/spacetime run/diagnosis/blockages run/diagnosis/diagnose
-             run/diagnosis/limits run/diagnosis/loss_cause run/diagnosis/reasons
-             run/diagnosis/reigns run/diagnosis/staged_surge run/diagnosis/symptoms
-             run/diagnosis/triggers run/metrics/pacelc)
-list(FILTER cold EXCLUDE REGEX "result/(${hot}).cpp")
+list(FILTER cold EXCLUDE REGEX "/(${hot})[.]cpp$")
 faultline_library(run SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
 faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)

@@ -1,1 +1,1 @@
-faultline_family(faultline_replication)  # the groups of spanner are Raft groups
+faultline_family(faultline_replication COLD */parameters.cpp)  # spanner has Raft groups

@@ -17,7 +17,7 @@ constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; }
-bool is_one_of(char c, std::string_view characters) {
+bool is_among(char c, std::string_view characters) {
   return characters.find(c) != characters.npos;
 }
 
@@ -105,8 +105,8 @@ class Parser {
   /// Skips comments, too.
   void skip_space() {
     for (;;) {
-      while (at_ < text_.size() && is_one_of(text_[at_], " \t\r\n")) ++at_;
-      if (!is_one_of(peek(), "/#")) return;
+      while (at_ < text_.size() && is_among(text_[at_], " \t\r\n")) ++at_;
+      if (!is_among(peek(), "/#")) return;
       const std::string_view rest = text_.substr(at_);
       const bool several_lines = rest.starts_with("/*");
       if (!several_lines && !rest.starts_with("//") && !rest.starts_with('#')) return;
@@ -174,7 +174,7 @@ class Parser {
       if (peek() == '"') {
         quoted();
       } else {
-        is_one_of(text_[at_++], "[{") ? ++open : --open;
+        is_among(text_[at_++], "[{") ? ++open : --open;
       }
     } while (open > 0);
   }
@@ -188,12 +188,12 @@ class Parser {
       ++at_;
       skip_space();
       expect_more();
-      if (is_one_of(peek(), "]}")) parsed_.strict = false;
-    } else if (!first && !is_one_of(peek(), "]}")) {
+      if (is_among(peek(), "]}")) parsed_.strict = false;
+    } else if (!first && !is_among(peek(), "]}")) {
       const Open& in = open_.back();
       std::string message =
           fmt::format("expected a comma or the closing {} of the {}", in.close, in.what);
-      if (!is_one_of(peek(), "\"[{")) give_up(at_, std::move(message));
+      if (!is_among(peek(), "\"[{")) give_up(at_, std::move(message));
       note(at_, std::move(message));
     }
     return !closes();
@@ -201,7 +201,7 @@ class Parser {
 
   /// Whether the closing bracket stands here; reads it.
   bool closes() {
-    if (!is_one_of(peek(), "]}")) return false;
+    if (!is_among(peek(), "]}")) return false;
     const Open& in = open_.back();
     if (peek() != in.close) {
       give_up(at_, fmt::format("{} cannot close the {} opened at {} (close that with {})", peek(),
@@ -316,7 +316,7 @@ class Parser {
     for (std::size_t i = at_; i < text_.size() && text_[i] != '\n'; ++i) {
       const char c = text_[i];
       const bool divides = c == '/' && i + 1 < text_.size() && is_letter(text_[i + 1]);  // "9/s"
-      if (is_letter(c) || (end == i && (is_digit(c) || is_one_of(c, "+-.%") || divides))) {
+      if (is_letter(c) || (end == i && (is_digit(c) || is_among(c, "+-.%") || divides))) {
         end = i + 1;
       } else if (c != ' ') {
         break;
@@ -335,7 +335,7 @@ class Parser {
     if (!word.empty()) return strange_word(word, begin);
     if (peek() == '\'') {
       give_up(begin, "strings need double quotes");
-    } else if (!open_.empty() && is_one_of(peek(), ",]}")) {
+    } else if (!open_.empty() && is_among(peek(), ",]}")) {
       note(begin, "expected a value");
     } else {
       give_up(begin, "expected a value");
