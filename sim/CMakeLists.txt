@@ -8,7 +8,7 @@ function(cold_sources result)
 endfunction()
 
 cold_sources(cold core/distribution_parser core/exports/* core/parameters core/same_word
-             core/sandbox core/standard_names core/total_rows core/unit_spellings core/units)
+             core/sandbox core/total_rows core/unit_spellings core/units)
 faultline_library(core SOURCES core/*.cpp core/*/*.cpp EXCEPT ${cold} LINKS faultline_parsers)
 faultline_library(parsers COLD SOURCES ${cold} LINKS faultline_core)
 
@@ -30,14 +30,16 @@ faultline_library(workload SOURCES scenario/workload/*.cpp scenario/fault/*.cpp 
                   LINKS faultline_components faultline_scenario)
 set(reading changes cluster json presets prices reader scaling schema settings topology)
 list(TRANSFORM reading REPLACE "(.+)" "scenario/\\1/*.cpp")
-faultline_library(scenario COLD SOURCES ${reading} ${cold} LINKS faultline_workload)
+file(GLOB strict_json scenario/json/strict.cpp)
+faultline_library(json SOURCES ${strict_json})
+faultline_library(scenario COLD SOURCES ${reading} ${cold} EXCEPT ${strict_json}
+                  LINKS faultline_json faultline_workload)
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
 # These take no longer for a run with more operations, or do little for each.
-cold_sources(cold run/run run/tcp run/cost/bill run/diagnosis/* run/metrics/pacelc run/result/*
-             run/tracing/*)
-set(hot baseline charges episodes stale_source digest outage_figures write film peers
-        replay_tracer shard_sampler spans)
+cold_sources(cold run/cost/bill run/diagnosis/* run/metrics/pacelc run/result/* run/tracing/*)
+set(hot baseline blockages charges episodes stale_source symptoms digest measured_class
+        outage_figures write film peers replay_plan replay_tracer shard_sampler spans)
 list(JOIN hot | hot)
 list(FILTER cold EXCLUDE REGEX "/(${hot})[.]cpp$")
 faultline_library(run SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}

@@ -3,9 +3,19 @@
 
 # The main job, in a few minutes. A script is listed by its whole name.
 set(default_tier
-    "sim/(core|engine|check)/.*_test.cpp"
-    "models/replication/(leader_follower|quorum|raft)/.*_test.cpp"
-    )
+    # the engine and the checkers
+    "sim/(core|engine|check/[a-z]+)/[^/]+_test.cpp"
+    # leader-follower, quorums, CAP and PACELC, sharding
+    "models/replication/(leader_follower|quorum)/[^/]+_test.cpp"
+    models/replication/leader_follower/failover.py
+    sim/experiment/cap/cap.py sim/run/result/consistency.py sim/run/result/guarantees.py
+    "models/partitioning/sharded/(course|problems|queries|redirects|routing|shard_map)_test.cpp"
+    # the command line
+    tools/faultline/cli.sh tools/faultline/summaries.sh tools/faultline/what_if/what_if.py
+    tools/faultline/commands/plot/plot.py
+    # the report and the lab
+    "tools/report/(cap|charts|pages|files).test.mjs" tools/lab/server.test.mjs
+    project/style.sh)
 
 # Slow, or in need of Slurm or of root.
 set(full_tier

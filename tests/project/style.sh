@@ -101,7 +101,7 @@ search 'TO BE WRITTEN' "${written[@]}" | complain "not written yet"
 
 # What people read: links between pages break when files and headings are renamed.
 mapfile -t pages < <(all_files | sort -u |
-  grep -E '^((models|scenarios)/.*)?README[.]md$|^docs/|^CONTRIBUTING' |
+  grep -E '^((models|scenarios)/.*|tools/)?README[.]md$|^docs/|^CONTRIBUTING' |
   while read -r file; do if [[ -f $file && $file == *.md ]]; then echo "$file"; fi; done)
 node tests/project/links.mjs "${pages[@]}" | complain "link leads nowhere"
 for page in "${pages[@]}"; do

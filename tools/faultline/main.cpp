@@ -22,6 +22,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/idle_faults.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
@@ -132,7 +133,7 @@ int run_command(const RunOptions& options) {
                  drawn ? "report.html" : "result.json");
       if (!drawn || named_plugins().empty()) continue;  // only a plug-in's run has a sequence
       std::ifstream diagram(folder + "/spacetime.json");
-      if (Json::parse(diagram, nullptr, false).contains("sequence"))
+      if (parse_or_discard(diagram).contains("sequence"))
         fmt::print("diagram {}/spacetime.svg\n", folder);
     }
   }

@@ -10,6 +10,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/trimmed.hpp"
 #include "sim/run/result/digest.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline::traces {
 namespace {
@@ -143,7 +144,7 @@ std::string with_entries_replaced(const std::string& text, const Json& entries,
     if (depth != 1 || token.find_first_of(":/ \t\r\n") == 0) continue;
     const std::size_t key_end = token_end(text, *key_start);
     const std::string literal = part(*key_start, key_end);
-    const auto key = Json::parse(literal).get<std::string>();
+    const auto key = parse_strict(literal).get<std::string>();
     std::vector<std::string> lines;
     for (const auto& [pointer, value] : replacements.at(key).items()) {
       lines.push_back((pointer == key ? literal : Json(pointer).dump()) +

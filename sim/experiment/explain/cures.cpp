@@ -7,6 +7,7 @@
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/model/key_layout.hpp"
 #include "sim/scenario/json/json_parser.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 extern const std::string_view cure_table;  // by the name of each file's folder
@@ -18,7 +19,7 @@ namespace {
 constexpr const char* all_models = "models";
 
 const Json& declared(std::string_view model, const char* key) {
-  static const Json table = Json::parse(cure_table);
+  static const Json table = parse_strict(cure_table);
   return member_at(table, {std::string(model), key});
 }
 

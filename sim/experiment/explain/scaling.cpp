@@ -13,6 +13,7 @@
 #include "sim/model/resource_kind.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/json/json_parser.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/scaling/scale_load.hpp"
@@ -289,7 +290,7 @@ std::optional<Json> multiplied(const Json& value, double factor) {
 }
 
 std::string value_text(const Json& value) {
-  const bool bare = value.is_string() && !Json::accept(value.get<std::string>());
+  const bool bare = value.is_string() && parse_or_discard(value.get<std::string>()).is_discarded();
   return bare ? value.get<std::string>() : value.dump();
 }
 

@@ -22,6 +22,7 @@
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/json/spelling.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/scaling/multiply_load.hpp"
 #include "sim/scenario/steering.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
@@ -126,7 +127,8 @@ class SuspectSetting {
     if (factor > 0) {
       if (const auto value = multiplied(value_, factor)) all.push_back(*value);
     } else if (!remedy.empty()) {
-      all.push_back(Json::accept(remedy) ? Json::parse(remedy) : Json(remedy));
+      const Json value = parse_or_discard(remedy);
+      all.push_back(value.is_discarded() ? Json(remedy) : value);
     } else if (value_.is_boolean()) {
       all.emplace_back(!value_.get<bool>());
     } else if (info_ != nullptr) {
@@ -249,7 +251,7 @@ class Prescription {
 
  private:
   static Json rewritten(const Json& json, const std::string& pattern, const std::string& with) {
-    return Json::parse(std::regex_replace(json.dump(), std::regex(pattern), with));
+    return parse_strict(std::regex_replace(json.dump(), std::regex(pattern), with));
   }
   SuspectSetting setting(const std::string& name) const {
     return {{{"group", "services"}, {"of", service_.name}}, name, scenario_};

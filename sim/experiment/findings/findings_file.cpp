@@ -9,13 +9,14 @@
 #include "sim/experiment/findings/significance.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
 
 Json stored_json(const std::string& path) {
   std::ifstream in(path);
-  return Json::parse(in);
+  return parse_strict(in);
 }
 
 Json stored_metrics(const std::string& folder) {

@@ -15,6 +15,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 
@@ -38,7 +39,7 @@ void remove_half_written(const fs::path& folder, int depth = 2) {
 
 bool holds_complete_run(const std::string& folder) {
   std::ifstream in(folder + "/result.json");
-  return in && !Json::parse(in, nullptr, false).contains("partial");
+  return in && !parse_or_discard(in).contains("partial");
 }
 
 bool holds_only_our_files(const std::string& folder) {
@@ -65,7 +66,7 @@ Json read_result(const std::string& folder) {
   if (!in) {
     refuse(folder, "contains no result.json (name the --out folder of a run)");
   }
-  Json result = Json::parse(in, nullptr, false);
+  Json result = parse_or_discard(in);
   if (result.is_discarded()) {
     refuse(folder + "/result.json", "is not valid JSON (run the scenario again)");
   }

@@ -10,6 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/scenario/json/strict.hpp"
+
 namespace faultline {
 namespace {
 
@@ -31,7 +33,7 @@ Json receive_json_line(int socket) {
     if (count == 0 || (count < 0 && errno != EINTR)) return nullptr;
     if (count > 0) line.append(buffer.data(), static_cast<std::size_t>(count));
   }
-  return Json::parse(line);
+  return parse_strict(line);
 }
 
 pid_t fork_to(const std::function<void()>& work) {

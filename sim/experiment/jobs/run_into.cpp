@@ -27,6 +27,7 @@
 #include "sim/run/tracing/sequence.hpp"
 #include "sim/run/tracing/spacetime.hpp"
 #include "sim/run/tracing/trace_files.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
@@ -141,7 +142,7 @@ int film_unexplained(const Scenario& scenario, const std::vector<AnomalyExample>
                      const std::string& folder, Progress& progress) {
   std::ifstream in(folder + "/result.json");
   if (!in || interrupted()) return exit_ok;
-  Json result = Json::parse(in);
+  Json result = parse_strict(in);
   for (const AnomalyExample& example : examples) {
     if (result["consistency"].size() < 2) return exit_ok;
     const std::string suffix = " of " + scenario.services[example.subject.service].name;
@@ -193,7 +194,7 @@ int add_sequence(const Scenario& scenario, const std::string& folder, Progress& 
     WatchedRun watched(scenario, film_for_sequence(violation->film.from, violation->film.to));
     const Run& run = watched.simulate(violation->film.to + film_overrun);
     const std::string path = folder + "/spacetime.json";
-    Json diagram = Json::parse(std::ifstream(path));
+    Json diagram = parse_strict(std::ifstream(path));
     diagram["sequence"] = sequence_of_violation(run, violation->witness);
     try_to_write([&] { write_json(path, diagram); }, progress);
   });

@@ -13,6 +13,7 @@
 #include "sim/core/escape.hpp"
 #include "sim/run/metrics/series_file.hpp"
 #include "sim/scenario/json/document.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
@@ -200,8 +201,7 @@ Changes changes_in_history(const std::string& stored, const std::string& now) {
     const bool has_now = static_cast<bool>(std::getline(file, b));
     if (!has_stored && !has_now) return {};
     if (has_stored && has_now &&
-        (a == b || changes_in_json(Json::parse(a, nullptr, false), Json::parse(b, nullptr, false))
-                       .lines.empty())) {
+        (a == b || changes_in_json(parse_or_discard(a), parse_or_discard(b)).lines.empty())) {
       continue;
     }
     return changed_line(number, has_stored ? a : "the end", has_now ? b : "the end");

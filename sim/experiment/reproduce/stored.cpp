@@ -13,6 +13,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
 namespace faultline {
@@ -64,7 +65,7 @@ void add_scenario(Original& original, Scenario scenario, Json stored, const Json
 }
 
 Json json_in(const std::string& path) {
-  Json json = Json::parse(content_of(path), nullptr, false);
+  Json json = parse_or_discard(content_of(path));
   if (json.is_discarded()) refuse(path, "is not valid JSON (run the scenario again)");
   return json;
 }
@@ -76,7 +77,7 @@ void add_folder(Original& original, const std::string& folder, const Registry& r
   const std::string path = folder + "/scenario.json";
   Scenario scenario =
       read_stored_scenario(Document::read(path), registry, folder_of_scenario(path));
-  add_scenario(original, std::move(scenario), Json::parse(content_of(path), nullptr, false),
+  add_scenario(original, std::move(scenario), parse_or_discard(content_of(path)),
                original.results.runs.back().result, path);
 }
 

@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/trials/pilots.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/file_notes.hpp"
 
 namespace faultline {
@@ -77,7 +78,7 @@ class Handover {
   Json take() const {
     if (!memory_) return Json::value_t::discarded;
     std::rewind(memory_.get());
-    return Json::parse(memory_.get(), nullptr, false);
+    return parse_or_discard(memory_.get());
   }
 
  private:

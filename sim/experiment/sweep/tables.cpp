@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/refuse.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
@@ -171,7 +172,7 @@ SweepTables SweepTables::resume(const std::string& path, const SweepPlan& plan) 
   Json before;
   try {
     Statement ask = tables.database_.prepare("SELECT value FROM sweep WHERE name = 'plan'");
-    if (ask.step()) before = Json::parse(ask.text(0), nullptr, false);
+    if (ask.step()) before = parse_or_discard(ask.text(0));
   } catch (const DatabaseError& error) {
     refuse_to_resume(path, error.what());
   }
@@ -330,7 +331,7 @@ void SweepTables::each_point(const std::function<void(const SweepPoint&)>& hear)
   Statement ask = database_.prepare("SELECT point, status, summary FROM points ORDER BY point");
   while (ask.step()) {
     SweepPoint point{ask.whole(0), ask.text(1), nullptr};
-    if (const std::string text = ask.text(2); !text.empty()) point.summary = Json::parse(text);
+    if (const std::string text = ask.text(2); !text.empty()) point.summary = parse_strict(text);
     hear(point);
   }
 }

@@ -10,6 +10,7 @@
 #include "sim/run/metrics/series_file.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
@@ -173,7 +174,7 @@ Trial read_trial(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
   std::string line;
   if (!std::getline(in, line)) unreadable(path);
-  Json head = Json::parse(line, nullptr, false);
+  Json head = parse_or_discard(line);
   if (head.is_discarded()) unreadable(path);
   std::map<std::string, LatencyPlace> places;
   std::uint64_t offset = line.size() + 1;

@@ -9,6 +9,7 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
@@ -17,9 +18,7 @@ constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; }
-bool is_among(char c, std::string_view characters) {
-  return characters.find(c) != characters.npos;
-}
+bool is_among(char c, std::string_view characters) { return characters.find(c) != characters.npos; }
 
 /// In place of a value that could not be read.
 Json unread() { return Json::value_t::discarded; }
@@ -298,7 +297,7 @@ class Parser {
     }
     if (plain) return std::string(token.substr(1, token.size() - 2));
     try {
-      return Json::parse(token).get<std::string>();
+      return parse_strict(token).get<std::string>();
     } catch (const Json::parse_error& error) {
       const std::string_view why = error.what();
       note(begin + std::max<std::size_t>(error.byte, 1) - 1,
@@ -353,7 +352,7 @@ class Parser {
     }
     if (lower == "true" || lower == "false" || lower == "null") {
       note(begin, fmt::format("{} must be lower case ({})", word, lower));
-      return Json::parse(lower);
+      return parse_strict(lower);
     }
     const std::size_t first = std::min(word.find_first_not_of("+-."), word.size() - 1);
     if (is_letter(word[first])) {
@@ -373,7 +372,7 @@ class Parser {
     const auto [stop, error] = std::from_chars(word.data(), end, whole);
     if (error == std::errc{} && stop == end) return whole;
     try {
-      return Json::parse(word);
+      return parse_strict(word);
     } catch (const Json::exception&) {
       note(begin, fmt::format("{} is too large for a number", shown(word)));
       return unread();

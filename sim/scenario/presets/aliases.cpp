@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/json/strict.hpp"
+
 namespace faultline {
 
 std::string unit_of_alias(const ParameterInfo& info) {
@@ -17,7 +19,7 @@ void read_aliases(Reading& reading, const ParameterList& list, ObjectReader& obj
     if (!given) continue;
     // Configuration files often have numbers as strings.
     const Json value = given->value->is_string()
-                           ? Json::parse(given->value->get<std::string>(), nullptr, false)
+                           ? parse_or_discard(given->value->get<std::string>())
                            : *given->value;
     if (const std::string unit = unit_of_alias(info); !unit.empty() && value.is_number()) {
       reading.respellings.push_back({given->pointer, value.dump() + unit, false});

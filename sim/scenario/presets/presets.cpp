@@ -3,6 +3,7 @@
 #include <map>
 
 #include "sim/core/units.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/presets/preset_files.hpp"
 
 namespace faultline {
@@ -94,7 +95,7 @@ const std::vector<Preset>& presets() {
   static const std::vector<Preset> all = [] {
     std::vector<Preset> parsed;
     for (const PresetFile& file : preset_files()) {
-      parsed.push_back(parse_preset(file.name, Json::parse(file.json)));
+      parsed.push_back(parse_preset(file.name, parse_strict(file.json)));
     }
     return parsed;
   }();

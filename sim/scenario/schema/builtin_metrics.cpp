@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "sim/scenario/json/json.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 
@@ -12,7 +13,7 @@ extern const std::string_view builtin_metric_table;  // cmake/embedded_data.cmak
 namespace {
 
 const Json& metric_table() {
-  static const Json table = Json::parse(builtin_metric_table);
+  static const Json table = parse_strict(builtin_metric_table);
   return table;
 }
 

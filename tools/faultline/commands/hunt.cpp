@@ -17,6 +17,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 
@@ -36,7 +37,7 @@ std::string faults_in_words(const Json& scenario) {
 
 /// The description that a hunt gives its scenario, in any version.
 bool is_result_of_hunt(const std::string& path) {
-  const Json scenario = Json::parse(head_of_file(path), nullptr, false);
+  const Json scenario = parse_or_discard(head_of_file(path));
   if (!scenario.contains("description") || !scenario["description"].is_string()) return false;
   const auto description = scenario["description"].get<std::string>();
   return description.starts_with("The smallest scenario found by faultline hunt ") ||

@@ -15,6 +15,7 @@
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/schema/schema.hpp"
 
@@ -33,7 +34,7 @@ void list_starter_files(const char* title, const std::vector<StarterFile>& files
   constexpr std::size_t column = 21;
   if (!files.empty()) fmt::print("{}", layout::heading(title));
   for (const StarterFile& file : files) {
-    const std::string about = Json::parse(file.json).value("name", "");
+    const std::string about = parse_strict(file.json).value("name", "");
     fmt::print("{}", layout::definition(std::string(file.name), about, column));
   }
 }

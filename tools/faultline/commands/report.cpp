@@ -12,6 +12,7 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/manifest.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
@@ -57,7 +58,7 @@ DrawingRequest drawing_request(const ReportOptions& options) {
 std::vector<std::string> compared_in(const std::string& folder) {
   const std::string path = folder + "/comparison.json";
   std::ifstream in(path);
-  const Json comparison = Json::parse(in, nullptr, false);
+  const Json comparison = parse_or_discard(in);
   std::vector<std::string> all;
   if (comparison.is_object() && comparison.value("folders", Json()).is_array()) {
     for (const Json& name : comparison["folders"]) {

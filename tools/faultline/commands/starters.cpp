@@ -5,6 +5,7 @@
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
 namespace {
@@ -136,8 +137,8 @@ Json starter_of(const Model& model) {
     if (special.model == name) variant = special;
   }
   Json scenario = {{"name", name}};
-  scenario.update(Json::parse(starter_base));
-  const Json upstream = Json::parse(variant.upstream);
+  scenario.update(parse_strict(starter_base));
+  const Json upstream = parse_strict(variant.upstream);
   scenario["services"][name]["model"] = name;
   if (!upstream.empty()) scenario["services"][name]["upstream"] = upstream.begin().key();
   scenario["services"].update(upstream);
@@ -147,7 +148,7 @@ Json starter_of(const Model& model) {
       model.serves(model.make_parameters().get(), OperationKind::transaction)) {
     clients["mix"] = {{"transaction", 1}};
   }
-  scenario.merge_patch(Json::parse(variant.patch));
+  scenario.merge_patch(parse_strict(variant.patch));
   const std::string victim = upstream.empty() ? name : upstream.begin().key();
   scenario["faults"].push_back({{"at", "10s"}, {"for", "5s"}, {"crash", victim + "/random"}});
   return scenario;
@@ -165,7 +166,7 @@ std::vector<std::string> starter_names() {
 Json starter_named(const std::string& name) {
   for (const auto& files : {system_starters(), design_starters()}) {
     for (const StarterFile& file : files) {
-      if (file.name == name) return Json::parse(file.json);
+      if (file.name == name) return parse_strict(file.json);
     }
   }
   for (const Model* model : catalog()) {

@@ -13,6 +13,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/manifest.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/progress_line.hpp"
@@ -58,7 +59,7 @@ void print_frame(const Json& frame) {
 void print_streamed_result(Json result, const std::string& folder) {
   const Json findings = findings_json(findings_of_run(result));
   if (Manifest(folder).owns("lost_writes.json")) {
-    result["lost_writes"] = Json::parse(std::ifstream(folder + "/lost_writes.json"));
+    result["lost_writes"] = parse_strict(std::ifstream(folder + "/lost_writes.json"));
     constexpr std::ptrdiff_t max_listed = 10;
     for (Json& lost : result["lost_writes"]) {
       if (std::ssize(lost) > max_listed) lost.erase(lost.begin() + max_listed, lost.end());

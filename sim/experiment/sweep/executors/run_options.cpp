@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/scenario/json/strict.hpp"
+
 namespace faultline {
 namespace {
 
@@ -22,7 +24,7 @@ void recall_executor(SweepRunOptions& options) {
   struct stat file {};
   // What somebody else has written there would be a command that nobody here has chosen.
   if (stat(path.c_str(), &file) != 0 || file.st_uid != geteuid()) return;
-  Json before = Json::parse(std::ifstream(path), nullptr, false);
+  Json before = parse_or_discard(std::ifstream(path));
   // A power failure may have cut it short, and no result depends on it.
   if (!before.is_object() || !before["executor"].is_string() || !before["options"].is_string())
     return;

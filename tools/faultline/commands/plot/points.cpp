@@ -21,6 +21,7 @@
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/scenario/fault/timeline.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
 #include "tools/faultline/commands/report.hpp"
@@ -117,7 +118,7 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
 }
 
 Json stored_json(const std::string& text, const std::string& path) {
-  Json json = Json::parse(text, nullptr, false);
+  Json json = parse_or_discard(text);
   if (!json.contains("workloads")) refuse(path, "is not a result (run the scenario again)");
   return json;
 }

@@ -8,6 +8,7 @@
 #include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/scenario/json/strict.hpp"
 
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/layout.hpp"
@@ -83,7 +84,7 @@ class SweepTable {
     std::vector<std::string> row{
         fmt::format("  point {}{}", point, status == "done" ? "" : ", " + status)};
     values_.bind(1, point);
-    while (values_.step()) row.push_back(shown_value(Json::parse(values_.text(0))));
+    while (values_.step()) row.push_back(shown_value(parse_strict(values_.text(0))));
     values_.reset();
     return row;
   }
@@ -93,7 +94,7 @@ class SweepTable {
     Statement first = tables_.prepare(
         "SELECT coalesce(json_extract(summary, '$.first_trial.services'), '{}') FROM points WHERE "
         "status = 'done' ORDER BY point LIMIT 1");
-    return first.step() ? Json::parse(first.text(0)) : Json::object();
+    return first.step() ? parse_strict(first.text(0)) : Json::object();
   }
 
   /// Lists, for each harm, the points in which it is clearly worse than in the best one shown.
@@ -102,7 +103,7 @@ class SweepTable {
     Json best;
     for (Statement points = first_points(most_points); points.step();) {
       if (points.text(1) != "done") continue;
-      const Json& own = harms[points.text(0)] = measure_harms(Json::parse(points.text(2)));
+      const Json& own = harms[points.text(0)] = measure_harms(parse_strict(points.text(2)));
       keep_least_harms(best, own, points.text(0));
     }
     Json worse;
