@@ -22,6 +22,8 @@ option(FAULTLINE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -ffp-contract=off)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wno-deprecated-declarations)  # libstdc++ 12's stable_sort calls one
+  # Without this, an upgrade of the C library's package stops the build, even if no header changes.
+  add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
   # Less inlining compiles a sixth faster. The path of events asks for what it needs by attributes.
   add_compile_options("SHELL:-mllvm -inline-threshold=40" "SHELL:-mllvm -inlinehint-threshold=80")
 endif()

@@ -11,7 +11,6 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/trials/pilots.hpp"
-#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/file_notes.hpp"
 
 namespace faultline {
@@ -78,7 +77,7 @@ class Handover {
   Json take() const {
     if (!memory_) return Json::value_t::discarded;
     std::rewind(memory_.get());
-    return parse_or_discard(memory_.get());
+    return Json::parse(memory_.get(), nullptr, false);
   }
 
  private:
