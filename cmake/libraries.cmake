@@ -59,7 +59,11 @@ function(faultline_library name)
 endfunction()
 
 # For a target whose one unit would take over 2 GB: the sources that match REGEX are a second unit.
+#   faultline_split_unit(TARGET REGEX [COMPILER-ID])      COMPILER-ID: only this one needs it
 function(faultline_split_unit target regex)
+  if(ARGN AND NOT CMAKE_CXX_COMPILER_ID STREQUAL ARGN)
+    return()
+  endif()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${target} SOURCES)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP first)

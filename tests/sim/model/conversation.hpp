@@ -188,6 +188,7 @@ class Conversation : public Cluster, public MessageObserver {
                  : ""));
     return 0;
   }
+  using Observer::received;
   void received(Time, std::uint64_t) override {}
   bool is_client(EndpointId id) const { return index_of(id) >= service->size(); }
 

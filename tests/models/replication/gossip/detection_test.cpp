@@ -49,6 +49,7 @@ class Group final : public testing::Cluster, public MessageObserver {
     ++messages[message.what];
     return 0;
   }
+  using Observer::received;
   void received(Time, std::uint64_t) override {}
 };
 

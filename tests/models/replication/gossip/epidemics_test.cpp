@@ -70,6 +70,7 @@ class Epidemic final : public testing::Cluster, public MessageObserver {
     if (message.what == Rumors::name) ++rumors;
     return 0;
   }
+  using Observer::received;
   void received(Time, std::uint64_t) override {}
 
   std::size_t susceptible_;  ///< that do not know of the write

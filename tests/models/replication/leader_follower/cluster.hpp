@@ -129,6 +129,7 @@ class Cluster final : public testing::Cluster, public MessageObserver {
     transcript->push_back(line + (lost ? "  (cut)" : ""));
     return 0;
   }
+  using Observer::received;
   void received(Time, std::uint64_t) override {}
 
   std::map<std::size_t, Token> tokens_;  ///< by client

@@ -11,6 +11,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/models/replication/leader_follower/cluster.hpp"
+#include "tests/support/beside_test.hpp"
 
 namespace faultline::leader_follower {
 namespace {
