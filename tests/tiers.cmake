@@ -9,12 +9,14 @@ set(default_tier
     "models/replication/(leader_follower|quorum)/[^/]+_test.cpp"
     models/replication/leader_follower/failover.py
     sim/experiment/cap/cap.py sim/run/result/consistency.py sim/run/result/guarantees.py
-    "models/partitioning/sharded/(course|problems|queries|redirects|routing|shard_map)_test.cpp"
+    "models/partitioning/sharded/(course|moving|problems|queries|redirects|routing)_test.cpp"
+    models/partitioning/sharded/shard_map_test.cpp
     # the command line
     tools/faultline/cli.sh tools/faultline/summaries.sh tools/faultline/what_if/what_if.py
     tools/faultline/commands/plot/plot.py
     # the report and the lab
-    "tools/report/(cap|charts|pages|files).test.mjs" tools/lab/server.test.mjs
+    "tools/report/(architecture|cap|charts|diagnosis|files|pages|relevance|wording).test.mjs"
+    tools/lab/server.test.mjs
     project/style.sh)
 
 # Slow, or in need of Slurm or of root.
