@@ -25,7 +25,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # Without this, an upgrade of the C library's package stops the build, even if no header changes.
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
   # Less inlining compiles a sixth faster. The path of events asks for what it needs by attributes.
-  add_compile_options("SHELL:-mllvm -inline-threshold=40" "SHELL:-mllvm -inlinehint-threshold=80")
+  if(NOT CMAKE_BUILD_TYPE STREQUAL Release)
+    add_compile_options("SHELL:-mllvm -inline-threshold=40" "SHELL:-mllvm -inlinehint-threshold=80")
+  endif()
 endif()
 if(FAULTLINE_UNITY)
   set(CMAKE_UNITY_BUILD ON)

@@ -27,9 +27,9 @@ faultline_precompiled(cold HEADERS <filesystem> <fstream> <nlohmann/json.hpp>
                                    <sim/model/registry.hpp> <sim/run/result/result.hpp>
                                    <sim/scenario/reader/reader.hpp>
                       OPTIONS ${FAULTLINE_COLD})
-# Models are much code, and a small part of a run's time. Without tail calls, each coroutine that
-# hands over to another at the same instant would deepen the stack.
-faultline_precompiled(models HEADERS <sim/components/rpc/caller.hpp> <sim/model/registry.hpp>
+# Models and metrics are much code, and a small part of a run's time. Without tail calls, each
+# coroutine that hands over to another at the same instant would deepen the stack.
+faultline_precompiled(warm HEADERS <sim/components/rpc/caller.hpp> <sim/model/registry.hpp>
                       OPTIONS $<$<CONFIG:RelWithDebInfo>:-O1> -foptimize-sibling-calls)
 
 # Compiles TARGET with the precompiled headers of that NAME, and with their options.
@@ -38,9 +38,9 @@ function(faultline_compile_as target name)
   target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:precompiled_${name},COMPILE_OPTIONS>)
 endfunction()
 
-#   faultline_library(NAME [COLD|MODELS] SOURCES GLOB... [EXCEPT PATH...] [LINKS LIBRARY...])
+#   faultline_library(NAME [COLD|WARM] SOURCES GLOB... [EXCEPT PATH...] [LINKS LIBRARY...])
 function(faultline_library name)
-  cmake_parse_arguments(arg "COLD;MODELS" "" "SOURCES;EXCEPT;LINKS" ${ARGN})
+  cmake_parse_arguments(arg "COLD;WARM" "" "SOURCES;EXCEPT;LINKS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${arg_SOURCES})
   list(REMOVE_ITEM sources ${arg_EXCEPT})
   add_library(faultline_${name} STATIC ${sources})
@@ -50,8 +50,8 @@ function(faultline_library name)
     # Cold and hot halves call each other, and GNU ld reads an archive only where it is named.
     set_target_properties(faultline_${name} PROPERTIES LINK_INTERFACE_MULTIPLICITY 6)
     set_property(GLOBAL APPEND PROPERTY FAULTLINE_COLD_LIBRARIES faultline_${name})
-  elseif(arg_MODELS)
-    faultline_compile_as(faultline_${name} models)
+  elseif(arg_WARM)
+    faultline_compile_as(faultline_${name} warm)
   else()
     faultline_compile_as(faultline_${name} hot)
   endif()
@@ -83,6 +83,6 @@ function(faultline_family)
     file(GLOB cold CONFIGURE_DEPENDS ${arg_COLD})
   endif()
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_COLD_MODEL_SOURCES ${cold})
-  faultline_library(${family} MODELS SOURCES *.cpp */*.cpp */*/*.cpp */*/*/*.cpp EXCEPT ${cold}
+  faultline_library(${family} WARM SOURCES *.cpp */*.cpp */*/*.cpp */*/*/*.cpp EXCEPT ${cold}
                     LINKS faultline_components faultline_model_setup ${arg_UNPARSED_ARGUMENTS})
 endfunction()

@@ -17,7 +17,7 @@ faultline_library(engine SOURCES engine/*.cpp engine/simgrid/*.cpp
 
 faultline_library(history SOURCES check/history/*.cpp LINKS faultline_core)
 faultline_library(consistency SOURCES check/consistency/*.cpp LINKS faultline_history)
-faultline_library(check SOURCES check/isolation/*.cpp LINKS faultline_consistency)
+faultline_library(check WARM SOURCES check/isolation/*.cpp LINKS faultline_consistency)
 
 faultline_library(model SOURCES model/*.cpp LINKS faultline_engine faultline_check)
 
@@ -37,12 +37,15 @@ faultline_library(scenario COLD SOURCES ${reading} ${cold} EXCEPT ${strict_json}
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
 # These take no longer for a run with more operations, or do little for each.
-cold_sources(cold run/cost/bill run/diagnosis/* run/metrics/pacelc run/result/* run/tracing/*)
-set(hot baseline blockages charges episodes stale_source symptoms digest measured_class
-        outage_figures write film peers replay_plan replay_tracer shard_sampler spans)
-list(JOIN hot | hot)
-list(FILTER cold EXCLUDE REGEX "/(${hot})[.]cpp$")
-faultline_library(run SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
+set(diagnosis diagnose limits loss_cause reasons reigns staged_surge triggers)
+set(result architecture bottleneck caveats consistency diagnosis_json expectations extrapolation
+           frames guarantees manifest monitor_json partial query_figures replica_views result
+           service_usage services_json sharding_json signatures usage_figures)
+list(TRANSFORM diagnosis PREPEND run/diagnosis/)
+list(TRANSFORM result PREPEND run/result/)
+cold_sources(cold ${diagnosis} ${result} run/cost/bill run/metrics/pacelc run/tracing/replay_views
+             run/tracing/sequence run/tracing/spacetime)
+faultline_library(run WARM SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
 faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)
 

@@ -1,7 +1,7 @@
 # Which tier of tools/test runs a test. The entries are regular expressions for the beginning of a
 # path in tests/. A test that no entry names runs in --ci.
 
-# The main job, in a few minutes. A script is listed by its whole name.
+# Keep it to a few minutes, and name each script.
 set(default_tier
     # the engine and the checkers
     "sim/(core|engine|check/[a-z]+)/[^/]+_test.cpp"
@@ -25,6 +25,13 @@ set(full_tier
     sim/experiment/sweep/executors/executors.sh sim/experiment/sweep/sweep.sh
     "tools/faultline/(limits.sh|other_tools.sh|own_files.py|usability.sh)"
     "tools/import/(public_traces|round_trip).py")
+
+file(GLOB_RECURSE files RELATIVE ${CMAKE_CURRENT_LIST_DIR} *.cpp *.mjs *.py *.sh)
+foreach(entry IN LISTS default_tier full_tier)
+  if(NOT ";${files}" MATCHES ";${entry}")
+    message(FATAL_ERROR "tests/tiers.cmake: no test matches ${entry}")
+  endif()
+endforeach()
 
 # Sets RESULT to default, ci or full. A test has the CTest label TIER:PATH.
 function(faultline_tier path result)

@@ -145,15 +145,18 @@ function unmetExpectations(scenario, outcomes) {
   return expectations.filter(({met}) => !met).map(({text}) => `${scenario}: unmet: ${text}`);
 }
 
-/** @type {(lessons: Page[], program: string, jobs: number) => Promise<string[]>} */
-async function unmetInSample(lessons, program, jobs) {
-  const scenarios = lessons.flatMap(
-    (lesson) =>
-      quickScenarios(lesson).find((file) => readFileSync(file, 'utf8').includes('"expect"')) ?? [],
-  );
+/** @type {(lessons: Page[], program: string, jobs: number) => Promise<number>} The exit status. */
+async function checkSample(lessons, program, jobs) {
+  const scenarios = lessons.flatMap((lesson) => {
+    const files = quickScenarios(lesson);
+    return files.find((file) => readFileSync(file, 'utf8').includes('"expect"')) ?? files[0] ?? [];
+  });
   const requests = scenarios.map((scenario) => ({run: [scenario], withFolder: false}));
   const outcomes = await simulateAll(program, requests, jobs);
-  return scenarios.flatMap((scenario) => unmetExpectations(scenario, outcomes));
+  const unmet = scenarios.flatMap((scenario) => unmetExpectations(scenario, outcomes));
+  for (const line of unmet) console.log(line);
+  console.log(`lessons: ${scenarios.length} scenarios, ${unmet.length} unmet expectations`);
+  return unmet.length > 0 ? 1 : 0;
 }
 
 /** @type {(pages: Page[], checked: Page[], program: string, jobs: number) => Promise<Update>} */
@@ -243,10 +246,9 @@ async function main() {
   );
   for (const {file} of lessons) readSections(dirname(file), 'README.md'); // checks lab comments
   const checked = values.check || values.expectations ? lessons : [];
-  if (values.expectations || values.sample) {
-    const unmet = values.sample
-      ? await unmetInSample(lessons, program, jobs)
-      : (await regenerate([], checked, program, jobs)).unmet;
+  if (values.sample) return checkSample(lessons, program, jobs);
+  if (values.expectations) {
+    const {unmet} = await regenerate([], checked, program, jobs);
     for (const line of unmet) console.log(line);
     console.log(`lessons: ${lessons.length} lessons, ${unmet.length} unmet expectations`);
     return unmet.length > 0 ? 1 : 0;

@@ -1,7 +1,8 @@
-# Traces are large. Deployment files are not.
-file(GLOB cold CONFIGURE_DEPENDS formats/compose.cpp formats/deployment_*.cpp formats/dotenv.cpp
-     formats/kubernetes.cpp formats/yaml_tree.cpp)
-faultline_library(import_formats SOURCES formats/*.cpp EXCEPT ${cold}
-                  LINKS faultline_scenario ZLIB::ZLIB)
-faultline_library(import COLD SOURCES *.cpp ${cold}
-                  LINKS faultline_import_formats faultline_experiment yaml-cpp)
+# What reads each span is optimised. Deployment files are small.
+file(GLOB deployments CONFIGURE_DEPENDS formats/compose.cpp formats/deployment_*.cpp
+     formats/dotenv.cpp formats/kubernetes.cpp formats/yaml_tree.cpp)
+file(GLOB per_span conventions.cpp estimates.cpp recording.cpp)
+faultline_library(import_spans WARM SOURCES formats/*.cpp ${per_span} EXCEPT ${deployments}
+                  LINKS faultline_import ZLIB::ZLIB)
+faultline_library(import COLD SOURCES *.cpp ${deployments} EXCEPT ${per_span}
+                  LINKS faultline_import_spans faultline_experiment yaml-cpp)

@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/trials/pilots.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/file_notes.hpp"
 
 namespace faultline {
@@ -76,8 +77,11 @@ class Handover {
   /// Discarded if nothing was left, or not all of it.
   Json take() const {
     if (!memory_) return Json::value_t::discarded;
+    std::fseek(memory_.get(), 0, SEEK_END);
+    std::string text(static_cast<std::size_t>(std::max(0L, std::ftell(memory_.get()))), '\0');
     std::rewind(memory_.get());
-    return Json::parse(memory_.get(), nullptr, false);
+    text.resize(std::fread(text.data(), 1, text.size(), memory_.get()));
+    return parse_or_discard(text);
   }
 
  private:
