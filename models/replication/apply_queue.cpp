@@ -10,9 +10,9 @@
 namespace faultline::replication {
 namespace {
 
-constexpr ResourceKind apply_thread{"apply_threads", "apply thread", resources::pool,
+constexpr ResourceKind apply_thread{"apply_threads", "apply thread",          resources::pool,
                                     "apply_threads", /*sized_by_peer=*/false, /*background=*/true};
-constexpr ResourceKind apply_pool{"apply_threads", "apply thread pool", resources::pool,
+constexpr ResourceKind apply_pool{"apply_threads", "apply thread pool",     resources::pool,
                                   "apply_threads", /*sized_by_peer=*/false, /*background=*/true};
 
 /// A thread gives up its core after this much work, so that reads get their turn.

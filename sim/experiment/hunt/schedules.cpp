@@ -1,5 +1,3 @@
-#include "sim/experiment/hunt/hunt.hpp"
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -10,6 +8,7 @@
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/random.hpp"
+#include "sim/experiment/hunt/hunt.hpp"
 
 namespace faultline {
 namespace {

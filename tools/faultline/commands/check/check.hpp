@@ -11,8 +11,8 @@
 namespace faultline {
 
 struct JudgeOptions {
-  std::string history;  ///< a file
-  std::string model;    ///< the type of object; empty: the one that fits the history
+  std::string history;                 ///< a file
+  std::string model;                   ///< the type of object; empty: the one that fits the history
   std::string initial = "nil";         ///< what objects hold at the beginning, in EDN
   std::string level;                   ///< linearizable or serializable, unless told otherwise
   std::vector<std::string> workloads;  ///< whose operations; empty = everybody's
