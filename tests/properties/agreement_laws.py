@@ -1,0 +1,250 @@
+"""The laws of agreement. They read fields and recount histories, and never look at wording.
+
+A law with independent parts has a function for each, so that one broken part hides no other.
+Each function yields (whether a claim holds, the evidence), or nothing if it does not apply.
+"""
+import functools
+import json
+import re
+from collections import namedtuple
+from math import isclose
+from statistics import fmean
+
+from agreement_runs import longest_unserved, read_requests, sent_in, share_ok
+from program import read_json
+
+Law = namedtuple("Law", "text claims")
+LAWS = {}
+OUTAGE = 1.5  # seconds without an answer that are an outage by any definition
+# Reasons that state the fault itself, and so end with it.
+FAULT_STATES = {"no_majority", "minority_side", "all_down", "all_cut_off", "leader_unreachable"}
+
+
+def law(number, text):
+    return lambda function: LAWS.setdefault(number, Law(text, function))
+
+
+def differences(one, other, path=""):
+    if isinstance(one, list) and isinstance(other, list):
+        one, other = dict(enumerate(one)), dict(enumerate(other))
+    if isinstance(one, dict) and isinstance(other, dict):
+        for key in {**one, **other}:
+            yield from differences(one.get(key), other.get(key), f"{path}/{key}")
+    elif one != other:
+        yield f"{path}: {one!r:.80} against {other!r:.80}"
+
+
+def same(what, one, other):
+    difference = next(differences(one, other), None)
+    return difference is None, f"{what}{difference}"
+
+
+@law("1a", "commands give one history the same availability and outage")
+def same_numbers(it):
+    whole = it.workload["phases"]["all"]
+    yield (isclose(whole["availability"], share_ok(it.requests)),
+           f"run has availability {whole['availability']}, the history {share_ok(it.requests)}")
+    compared = json.loads(it.ask("compare", it.store, "--json"))[0]
+    for key in "workloads", "measured", "diagnosis":
+        yield same(f"run and compare differ in {key}", it.result[key], compared[key])
+    for metric in "availability", "outage":
+        row = it.plotted(metric, "all")
+        value = functools.reduce(dict.get, row["metric"].split("."), whole)
+        yield isclose(float(row["value"]), value), f"{metric}: run {value}, plot {row['value']}"
+    if it.episodes:
+        episode = json.loads(it.ask("explain", "--json", "--max-runs", "2"))["episode"]
+        if episode["symptom"]["kind"] != "loss":  # run lists lost writes apart from its episodes
+            yield episode in it.episodes, "explain has an episode that run does not have"
+    for row in (it.cap() or {}).get("partitions", []):
+        outage = fmean(each["phases"]["all"]["outage"]["longest"]
+                       for each in row["run"]["workloads"].values())
+        said = row["harms"]["longest outage"]["value"]
+        yield isclose(said, outage), f"{row['name']}: outage of {said} s in cap, {outage} s in run"
+        # cap leaves out the requests that could wait for the partition to heal.
+        timeout, = {each["timeout"] for each in row["scenario"]["workloads"].values()}
+        end = row["to"] - float(timeout.removesuffix("s"))
+        share = share_ok(sent_in(row["requests"], row["from"], end))
+        yield (isclose(row["availability"], share),
+               f"{row['name']}: availability {row['availability']} in cap, {share} in the history")
+
+
+@law("1b", "cap and run give one history the same class")
+def same_class(it):
+    if not (cap := it.cap()):
+        return
+    for said, key, rows in zip(cap["pacelc"].split("/"), ["partition", "else"],
+                               [cap["partitions"], [cap["calm"]]]):
+        # cap sums up several runs, so its letter must be that of one of them.
+        letters = {row["run"]["measured"][cap["service"]][key] for row in rows} - {None}
+        if letters and "?" not in said:
+            yield said[1] in letters, f"cap says {said}, and run gives its rows {sorted(letters)}"
+
+
+@law("2", "clients who were not served had an outage")
+def outages_are_reported(it):
+    for place, requests in {"all places": it.requests, **it.places}.items():
+        for kind in None, *sorted({each["kind"] for each in requests}):
+            length = longest_unserved([each for each in requests if kind in (None, each["kind"])])
+            if length > OUTAGE:
+                said = max((each["longest"] for each in it.workload["outages"]), default=0)
+                yield said >= 0.9 * length, (f"no {kind or 'request'} from {place} was served for "
+                                             f"{length:.1f} s; the longest outage is {said:.1f} s")
+
+
+def can_write(who, requests, fault):
+    """Looks at the last quarter of the partition, which leaves time for a failover."""
+    late = sent_in(requests, (fault["from"] + 3 * fault["to"]) / 4, fault["to"])
+    writes = [each for each in late if each["kind"] == "put"]
+    if len(writes) >= 10:
+        yield (any(each["ok"] and each["ended"] < fault["to"] for each in writes),
+               f"{who}: none of the last {len(writes)} writes in the partition was served")
+
+
+@law("3a", "a store is not available while connected clients cannot write")
+def available_means_writable(it):
+    if it.result["measured"].get(it.service, {}).get("partition") == "A":
+        nodes = read_json("run/architecture.json")["services"][it.service]["nodes"]
+        for place, requests in it.places.items():
+            if any(place in (each["region"], f"{each['region']}/{each['zone']}") for each in nodes):
+                yield from can_write(f"run says PA, but in {place}", requests, it.fault)
+    if (cap := it.cap()) and cap["cap"] == "AP":
+        for row in cap["partitions"]:
+            for name in row["run"]["workloads"]:
+                own = [each for each in row["requests"] if each["workload"] == name]
+                yield from can_write(f"cap says AP, but {name} in {row['name']}", own, row)
+
+
+@law("3b", "a phase with almost no answers is not available")
+def available_means_answered(it):
+    for phase in it.result["phases"]:
+        sent = len(sent_in(it.requests, phase["from"], phase["to"]))
+        answers = sum(each["ok"] and phase["from"] <= each["ended"] < phase["to"]
+                      for each in it.requests)
+        if answers < sent / 10:
+            said = float(it.plotted("availability", phase["name"])["value"])
+            yield said < 0.5, (f"{phase['name']}: availability {said:.2f}, "
+                               f"with {answers} answers to {sent} requests")
+
+
+@law("4a", "the stages of an outage add up to it")
+def stages_add_up(it):
+    for episode in it.episodes:
+        stages = [each["length"] for each in episode["reasons"] if each["length"] is not None]
+        if stages and episode["symptom"]["outages"] == 1:
+            outage = episode["symptom"]["outage"]
+            yield (isclose(sum(stages), outage, rel_tol=0.02, abs_tol=0.1),
+                   f"an outage of {outage:.1f} s has stages of {sum(stages):.1f} s")
+
+
+@law("4b", "a cause was in force for the requests that it explains")
+def causes_were_in_force(it):
+    start, end = it.fault["from"], it.fault["to"]
+    exposed = [each for each in it.requests if each["ended"] >= start]
+    for episode in it.episodes:
+        if episode["trigger"]:
+            first = min(each["sent"] for each in exposed)
+            yield (episode["from"] >= min(first, start) - 1e-6,
+                   f"a fault at {start} s explains requests from {episode['from']:.2f} s on")
+        for each in episode["reasons"]:
+            if each["reason"] in FAULT_STATES:
+                most = len(sent_in(exposed, 0, end))
+                yield each["affected"] <= most, (f"{each['reason']} explains {each['affected']} "
+                                                 f"requests, but the fault met only {most}")
+
+
+@law("5a", "the causes of an episode add up to its failures")
+def causes_add_up(it):
+    for episode in it.episodes:
+        if episode["symptom"]["kind"] == "errors" and episode["reasons"]:
+            failures = episode["symptom"]["affected"]
+            explained = sum(each["affected"] for each in episode["reasons"])
+            yield (abs(explained - failures) <= len(episode["reasons"]),  # each may be rounded
+                   f"{failures} requests failed, and their causes add up to {explained}")
+
+
+@law("5b", "the largest cause is named first")
+def largest_cause_first(it):
+    for episode in it.episodes:
+        # The stages of an outage are in order of time.
+        sizes = [each["affected"] for each in episode["reasons"] if each["length"] is None]
+        if len(sizes) == len(episode["reasons"]) > 1:
+            yield sizes[0] == max(sizes), f"the causes explain {sizes} requests, in this order"
+
+
+@law("6a", "harm that is blamed on no fault happens in the run without faults")
+def harm_without_faults(it):
+    calm = it.rerun(faults=[])
+    whole, = (each["phases"]["all"] for each in calm["workloads"].values())
+    seen = {each["symptom"]["kind"] for each in calm["diagnosis"]["episodes"]}
+    seen |= {"errors"} if whole["availability"] < 1 else set()
+    seen |= {"staleness"} if whole.get("stale_reads") else set()
+    said = {each["symptom"]["kind"] for each in it.episodes if not each["trigger"]}
+    if it.result["measured"].get(it.service, {}).get("stale_fraction_otherwise"):
+        said.add("staleness")
+    for kind in sorted(said):
+        yield kind in seen, f"no fault is blamed for the {kind}, which the run without it lacks"
+
+
+@law("6b", "the bottleneck and latency without faults are those of the run without them")
+def load_without_faults(it):
+    calm = it.rerun(faults=[])
+    if limit := it.result["diagnosis"]["bottleneck"]:
+        other = calm["diagnosis"]["bottleneck"] or {}
+        yield (all(limit[key] == other.get(key) for key in ("resource", "of")),
+               f"the {limit['resource']} of {limit['of']} is a bottleneck only with the fault")
+    before = sent_in(read_requests("out"), calm["warmup"], it.fault["from"])
+    latencies = sorted(each["ended"] - each["sent"] for each in before if each["ok"])
+    low, high = latencies[len(latencies) * 45 // 100], latencies[len(latencies) * 55 // 100]
+    median = it.workload["phases"]["before"]["latency"]["p50"]
+    yield 0.99 * low <= median <= 1.01 * high, f"a median of {median} s, not {low} to {high} s"
+
+
+@law("7a", "a mean over time does not depend on the sampling interval")
+def means_ignore_interval(it):
+    one, other = (each["services"][it.service]["phases"]["all"]
+                  for each in (it.result, it.rerun(interval="130ms")))
+    floors = {"replication_lag_mean": 0.01, "divergence_mean": 0.01, "cpu_utilisation": 0}
+    for key, floor in floors.items():
+        if one.get(key) or other.get(key):
+            yield (isclose(one[key] or 0, other[key] or 0, rel_tol=0.2, abs_tol=floor),
+                   f"{key} is {one[key]} every {it.scenario['interval']}, {other[key]} every 130ms")
+
+
+@law("7b", "a time to converge does not depend on the length of the run")
+def convergence_ignores_duration(it):
+    longer = it.rerun(duration=f"{it.result['duration'] + 30}s")
+    for one, other in zip(*((each["services"][it.service].get("convergence") or {}).get("after", [])
+                            for each in (it.result, longer))):
+        short, long = one["converged_after"], other["converged_after"]
+        if short is not None:
+            yield (long is not None and isclose(short, long, rel_tol=0.05, abs_tol=0.1),
+                   f"converged after {short} s, but after {long} s in a run that is 30 s longer")
+
+
+def named_back(result, name):
+    return json.loads(json.dumps(result).replace("zebra", name))
+
+
+@law("8a", "renaming a fault changes only its name")
+def rename_fault(it):
+    if it.fault["targets"] == [[f"{it.service}/follower"]]:
+        return  # the label names the random stream that picks the follower
+    original = it.rerun()
+    renamed = it.rerun(faults=[{**it.scenario["faults"][0], "label": "zebra"}])
+    renamed = named_back(renamed, it.fault["label"])
+    for key in sorted(original.keys() - {"digests", "engine"}):
+        yield same(key, original[key], renamed.get(key))
+
+
+@law("8b", "renaming a service changes only its name")
+def rename_service(it):
+    """Random streams are keyed by name, so this leaves out whatever chance decides."""
+    def settled(result):
+        service = result["services"][it.service]
+        keys = "model", "nodes", "notes", "claims", "risks", "guaranteed", "not_guaranteed"
+        return {"phases": result["phases"], "faults": result["faults"],
+                "checks": sorted(result["checks"]), **{key: service.get(key) for key in keys}}
+
+    scenario = json.loads(re.sub(f'"{it.service}(?=["/])', '"zebra', json.dumps(it.scenario)))
+    scenario["services"]["zebra"] = it.scenario["services"][it.service]  # kafka is a preset too
+    yield same("", settled(it.rerun()), settled(named_back(it.rerun(**scenario), it.service)))
