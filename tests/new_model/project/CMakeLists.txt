@@ -6,7 +6,8 @@ cmake_minimum_required(VERSION 3.25)
 project(new_model LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_EXTENSIONS OFF)
-add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror -ffp-contract=off)
+add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror -ffp-contract=off
+                    $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)  # as in the tree
 
 find_package(doctest REQUIRED)
 find_package(fmt REQUIRED)

@@ -90,6 +90,18 @@ int run_hunt(const HuntCommandOptions& options) {
   return exit_unmet;
 }
 
+/// Whether `name` stands in `text` as a whole word: "retry_writes=true" does not name "writes=".
+bool names_setting(std::string_view text, std::string_view name) {
+  const auto in_word = [&](std::size_t at) {
+    return at < text.size() && (text[at] == '_' || (text[at] >= 'a' && text[at] <= 'z'));
+  };
+  for (auto at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
+    const bool ends = name.ends_with('=') || !in_word(at + name.size());
+    if (ends && (at == 0 || !in_word(at - 1))) return true;
+  }
+  return false;
+}
+
 /// Lets each seed choose what the user has left open, and strikes that from the `assumed` phrases.
 void leave_to_seeds(HuntCommandOptions& options, const Scenario& scenario,
                     std::vector<std::string>& assumed) {
@@ -105,8 +117,7 @@ void leave_to_seeds(HuntCommandOptions& options, const Scenario& scenario,
   const std::string given =
       fmt::format("{} {}", options.scenario, fmt::join(options.overrides, " "));
   const auto leave = [&](const char* key, const char* option, const char* phrase) {
-    if (given.find(key) != std::string::npos || given.find(option) != std::string::npos)
-      return false;
+    if (names_setting(given, key) || names_setting(given, option)) return false;
     options.drawn.emplace_back(key);
     std::erase_if(assumed,
                   [&](const auto& each) { return each.find(phrase) != std::string::npos; });
