@@ -56,7 +56,10 @@ class Abi(unittest.TestCase):
     def test_functions_have_the_same_names(self):
         names = exported(GCC, "TDBR")
         self.assertGreater(len(names), 1000)
-        self.assertEqual(names - exported(CLANG, "TDBRWVu"), set())
+        # For an abstract class, clang++ emits only the constructor that derived classes call (C2).
+        others = exported(CLANG, "TDBRWVu")
+        self.assertEqual({name for name in names - others
+                          if name.replace("C1E", "C2E") not in others}, set())
 
     def test_shared_variables_have_the_same_names(self):
         names, others = list(exported(GCC, "uV")), exported(CLANG, "uV")
