@@ -13,7 +13,7 @@ set(default_tier
     models/partitioning/sharded/shard_map_test.cpp
     # the command line
     tools/faultline/cli.sh tools/faultline/summaries.sh tools/faultline/what_if/what_if.py
-    tools/faultline/commands/plot/plot.py
+    tools/faultline/commands/plot/plot.py tools/faultline/screens.py
     # the report and the lab
     "tools/report/(architecture|cap|charts|diagnosis|files|pages|relevance|wording).test.mjs"
     tools/lab/server.test.mjs

@@ -76,6 +76,13 @@ class PythonModels(ProgramCase):
                 faults=[{"at": "1s", "for": "1s", "crash": {"target": "db/0", "disk": disk}}])
             self.assertEqual(logged(), ["None []", f"{kept} []"])
 
+    def test_a_setting_that_ends_in_writes_leaves_the_mix_to_the_seeds(self):
+        write("mine.py", SCRIPT.format("refused()", "pass").replace("lease", "hold_writes"))
+        for words, drawn in (("--set", "hold_writes=1s"), True), (("--writes", "10%"), False):
+            done = call("hunt", "mine", "--plugin", "mine.py", "--seeds", "1", *words, status=None)
+            self.assertIn("each seed draws its own", done.stdout + done.stderr)
+            self.assertEqual("keys, mix" in done.stdout + done.stderr, drawn)
+
     def test_waits_and_parameters(self):
         run("async def later(): await self.sleep(self.lease); seen.append(1)",
             "self.spawn(later())",
