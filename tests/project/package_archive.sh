@@ -27,7 +27,7 @@ for tool in /bin/{sh,readlink,cp,mv,rm}; do
   patchelf --set-interpreter /host/ld.so "root$tool"
 done
 tar -C root/home/first --strip-components=1 -xf "$archive"
-cp "$tests"/lab/{installed,lab}.mjs root/home
+cp "$tests"/tools/lab/{installed,lab}.mjs root/home
 top='/home/moved here'
 as_user() {
   unshare --mount --pid --fork --mount-proc=root/proc \

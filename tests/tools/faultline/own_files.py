@@ -201,7 +201,7 @@ class OwnFiles(unittest.TestCase):
                     elif (folder / "plan.json").exists():
                         self.works(f"sweep --resume --no-report --out {folder}")
                         self.assertEqual(os.listdir(folder / "tasks"), ["todo.md"])
-                    elif folder.name == "comparison":
+                    elif folder.name in ("comparison", "versus"):
                         self.works(f"compare store.json strict.json --no-report --out {folder}")
                         self.assertEqual(list(folder.rglob("trials*")), [])
                     elif folder.name == "capacity":
@@ -211,7 +211,8 @@ class OwnFiles(unittest.TestCase):
                         command = "explain" if folder.name == "explanation" else folder.name
                         self.works(f"{FOLDER_COMMANDS[command]} --no-report --out {folder}")
                         self.assertEqual(list(folder.glob("*.html")), [])
-                    elif folder.name != "imported":  # scenarios, not results
+                    # These hold scenarios and charts, not results.
+                    elif folder.name not in ("imported", "questions", "hunts", "charts", "plots"):
                         if folder.name == "design":
                             shutil.copytree(folder, f"{old}-drawn")
                             self.works(f"report {old}-drawn")
