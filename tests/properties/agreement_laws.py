@@ -245,6 +245,6 @@ def rename_service(it):
         return {"phases": result["phases"], "faults": result["faults"],
                 "checks": sorted(result["checks"]), **{key: service.get(key) for key in keys}}
 
-    scenario = json.loads(re.sub(f'"{it.service}(?=["/])', '"zebra', json.dumps(it.scenario)))
+    scenario = json.loads(re.sub(f'"{it.service}(?=["/.])', '"zebra', json.dumps(it.scenario)))
     scenario["services"]["zebra"] = it.scenario["services"][it.service]  # kafka is a preset too
     yield same("", settled(it.rerun()), settled(named_back(it.rerun(**scenario), it.service)))
