@@ -41,3 +41,15 @@ class Design:
 
     def caught_up(self):
         return max(each["at"] for each in self.result["events"] if each["event"] == "caught up")
+
+
+def for_each_preset(design_class, presets):
+    """A decorator: the test runs on one drawn design of each preset."""
+    def law(check):
+        def test(self):
+            for preset in presets:
+                design = design_class(preset, check.__name__)
+                with self.subTest(**vars(design)):
+                    check(self, design)
+        return test
+    return law

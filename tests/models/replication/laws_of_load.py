@@ -8,18 +8,10 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from drawn_store import Design  # noqa: E402
+from drawn_store import Design, for_each_preset  # noqa: E402
 
 PRESETS = ["postgres", "mysql", "mongodb", "redis", "zookeeper", "etcd"]
-
-
-def law(check):
-    def test(self):
-        for preset in PRESETS:
-            design = Design(preset, check.__name__)
-            with self.subTest(**vars(design)):
-                check(self, design)
-    return test
+law = for_each_preset(Design, PRESETS)
 
 
 class LawsOfLoad(unittest.TestCase):

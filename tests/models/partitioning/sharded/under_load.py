@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from drawn_store import CORES, WORK, Design  # noqa: E402
+from drawn_store import CORES, WORK, Design, for_each_preset  # noqa: E402
 from program import (  # noqa: E402
     ROOT,
     ProgramCase,
@@ -40,13 +40,7 @@ class Cluster(Design):
         return self.result["bottlenecks"]["all"][0]["saturates_at"]
 
 
-def law(check):
-    def test(self):
-        for preset in PRESETS:
-            design = Cluster(preset, check.__name__)
-            with self.subTest(**vars(design)):
-                check(self, design)
-    return test
+law = for_each_preset(Cluster, PRESETS)
 
 
 class LawsOfLoad(unittest.TestCase):
