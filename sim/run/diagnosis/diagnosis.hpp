@@ -32,6 +32,7 @@ struct Symptom {
   // Those affected, unless all were alike:
   std::vector<OperationKind> kinds{};
   std::vector<std::uint16_t> regions{};
+  std::vector<std::string> sides{};  ///< of a partition, where no region stands for them
   Time outage_from{};  ///< the start of the last outage
 };
 

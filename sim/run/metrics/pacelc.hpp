@@ -46,6 +46,21 @@ inline constexpr double served = 0.9;
 /// And at least this share of its writes, some of which may fail until it has a leader of its own.
 inline constexpr double writable = 0.5;
 
+/// What a store did in partitions, in one run or in several.
+struct PartitionBehaviour {
+  bool served_every_side = false;  ///< with reads and with writes
+  bool consistent = false;         ///< linearizable, and no acknowledged write was lost
+  /// It lost writes, or showed an anomaly that it does not show without a partition.
+  bool weakened = false;
+
+  /// 'A', 'C', '-' for neither, or '?' if the partitions forced no choice.
+  char measured() const {
+    return served_every_side ? (consistent ? '?' : 'A') : (consistent ? 'C' : '-');
+  }
+  /// Abadi also calls a store PA that refuses requests, if a partition weakens its consistency.
+  char by_abadi() const { return measured() != '-' ? measured() : (weakened ? 'A' : 'C'); }
+};
+
 PacelcClass classify(const PacelcEvidence& evidence);
 
 }  // namespace faultline

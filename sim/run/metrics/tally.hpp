@@ -105,6 +105,14 @@ inline bool was_served(const Operation& operation) {
          operation.error == Error::mismatch;
 }
 
+/// An answer that comes later than this does not count as served, however long the client waits.
+inline constexpr Duration default_deadline = std::chrono::seconds(5);
+
+/// The definition of "served" for every command.
+inline bool is_served(const Operation& operation, Duration deadline = default_deadline) {
+  return was_served(operation) && operation.latency() <= deadline;
+}
+
 /// Whether the service said yes or no. Its host's refusal of a connection is no reply.
 inline bool got_reply(const Operation& operation) {
   return operation.outcome != Outcome::unknown && operation.error != Error::connection_refused;

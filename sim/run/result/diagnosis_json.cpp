@@ -342,6 +342,7 @@ class DiagnosisWriter {
                  {"full_outage", seconds(of.full_outage)},
                  {"kinds", Json::array()},
                  {"regions", Json::array()}};
+    if (!of.sides.empty()) json["sides"] = of.sides;
     if (of.outages == 1) json["outage_from"] = seconds(of.outage_from);
     if (of.regional_outage > Duration::zero())
       json["regional_outage"] = seconds(of.regional_outage);
