@@ -8,31 +8,21 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from drawn_store import Design, for_each_preset  # noqa: E402
+from drawn_store import Design, LawCase, for_each_preset  # noqa: E402
 
 PRESETS = ["postgres", "mysql", "mongodb", "redis", "zookeeper", "etcd"]
 law = for_each_preset(Design, PRESETS)
 
 
-class LawsOfLoad(unittest.TestCase):
+class LawsOfLoad(LawCase):
     @law
     def test_half_the_capacity_does_no_harm(self, design):
-        idle = design.run(20, 10)
-        busy = design.run(design.capacity / 2, 10)
-        self.assertEqual(busy["availability"], 1)
-        self.assertLess(busy["latency"]["p99"], 5 * idle["latency"]["p99"])
+        self.assert_half_the_capacity_is_harmless(design)
 
     @law
     def test_a_restart_leaves_no_trace(self, design):
-        mark = {"label": "later", "at": "25s", "slow": {"target": "db/1", "factor": 0.999}}
-        design.run(design.capacity / 3, 35, {"at": "10s", "for": "3s", "crash": "db/2"}, mark)
-        before, after = design.phases["before"], design.phases["during later"]
-        self.assertEqual(after["availability"], 1)
-        self.assertAlmostEqual(after["latency"]["mean"] / before["latency"]["mean"], 1, delta=0.15)
+        self.assert_restart_leaves_no_trace(design, design.capacity / 3, crash=10, later=25, end=35)
         self.assertLess(design.db["phases"]["during later"]["replication_lag_max"], 0.05)
-        rates = design.db["request_rate_by_node"]
-        for was, now in zip(rates["before"], rates["during later"]):
-            self.assertAlmostEqual(was, now, delta=0.1 * design.capacity / 3)
 
     @law
     def test_a_backlog_drains_at_the_apply_rate_less_the_write_rate(self, design):
@@ -57,15 +47,12 @@ class LawsOfLoad(unittest.TestCase):
     @law
     def test_a_longer_fault_brings_no_new_harm(self, design):
         for seconds in 4, 40:
-            design.run(100, seconds + 20, {"at": "2s", "for": f"{seconds}s", "crash": "db/2"})
+            self.assert_crash_is_harmless(design, "db/2", seconds)
             self.assertLess(design.caught_up(), seconds + 12)
-            self.assertGreater(design.phases["all"]["availability"], 0.998)
-            self.assertEqual(design.db["phases"]["all"]["lost_writes"], 0)
 
     @law
     def test_only_a_timeout_that_was_set_ends_a_slow_request(self, design):
-        client = {"timeout": "20s", "arrivals": {"constant": "0.2/s"}}
-        self.assertEqual(design.run(1, 40, client=client, work="3s")["availability"], 1)
+        self.assert_slow_requests_succeed(design)
 
     @law
     def test_waiting_for_more_replicas_is_never_faster(self, design):
@@ -78,11 +65,7 @@ class LawsOfLoad(unittest.TestCase):
 
     @law
     def test_the_projected_bottleneck_holds_in_a_long_run(self, design):
-        design.run(design.capacity / 4, 10)
-        limit = design.result["bottlenecks"]["all"][0]["saturates_at"]
-        self.assertEqual(design.run(0.8 * limit, 10)["availability"], 1)
-        overloaded = design.run(1.25 * limit, 10, client={"timeout": "1s"})
-        self.assertLess(overloaded["availability"], 0.95)
+        self.assert_projected_bottleneck_holds(design)
 
 
 if __name__ == "__main__":

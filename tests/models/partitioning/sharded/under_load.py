@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from drawn_store import CORES, WORK, Design, for_each_preset  # noqa: E402
+from drawn_store import CORES, WORK, Design, LawCase, for_each_preset  # noqa: E402
 from program import (  # noqa: E402
     ROOT,
     ProgramCase,
@@ -35,35 +35,21 @@ class Cluster(Design):
     def run(self, *load, **more):
         return super().run(*load, **{"shards": 3, "hosts": 3, **more})
 
-    def limit(self, **db):
-        self.run(self.capacity / 4, 5, **db)
-        return self.result["bottlenecks"]["all"][0]["saturates_at"]
-
 
 law = for_each_preset(Cluster, PRESETS)
 
 
-class LawsOfLoad(unittest.TestCase):
+class LawsOfLoad(LawCase):
     @law
     def test_half_the_capacity_does_no_harm(self, design):
-        idle = design.run(20, 10)
-        busy = design.run(design.capacity / 2, 5)
-        self.assertEqual(busy["availability"], 1)
-        self.assertLess(busy["latency"]["p99"], 5 * idle["latency"]["p99"])
+        self.assert_half_the_capacity_is_harmless(design, duration=5)
 
     @law
     def test_a_restart_leaves_no_trace(self, design):
-        mark = {"label": "later", "at": "50s", "slow": {"target": "db/1", "factor": 0.999}}
-        design.run(design.capacity / 10, 55, {"at": "5s", "for": "3s", "crash": "db/2"}, mark)
-        before, after = design.phases["before"], design.phases["during later"]
-        self.assertEqual(after["availability"], 1)
-        self.assertAlmostEqual(after["latency"]["mean"] / before["latency"]["mean"], 1, delta=0.15)
+        # Without priorities, MongoDB keeps a new primary.
+        self.assert_restart_leaves_no_trace(design, design.capacity / 10, crash=5, later=50, end=55,
+                                            order=sorted if design.preset == "mongodb" else list)
         self.assertLess(design.db["phases"]["during later"]["replication_lag_max"], 0.05)
-        rates = design.db["request_rate_by_node"]
-        if design.preset == "mongodb":  # without priorities, a new primary stays
-            rates = {phase: sorted(each) for phase, each in rates.items()}
-        for was, now in zip(rates["before"], rates["during later"]):
-            self.assertAlmostEqual(was, now, delta=0.1 * design.capacity / 10)
 
     @law
     def test_a_backlog_drains_at_the_apply_rate_less_the_write_rate(self, design):
@@ -92,9 +78,7 @@ class LawsOfLoad(unittest.TestCase):
     @law
     def test_a_longer_fault_brings_no_new_harm(self, design):
         for seconds in 4, 40:
-            design.run(100, seconds + 20, {"at": "2s", "for": f"{seconds}s", "crash": "db.0/2"})
-            self.assertGreater(design.phases["all"]["availability"], 0.998)
-            self.assertEqual(design.db["phases"]["all"]["lost_writes"], 0)
+            self.assert_crash_is_harmless(design, "db.0/2", seconds)
 
     @law
     def test_one_shard_is_no_sharding_but_for_a_hop(self, design):
@@ -113,18 +97,16 @@ class LawsOfLoad(unittest.TestCase):
 
     @law
     def test_twice_the_shards_and_hosts_carry_twice_the_load(self, design):
-        self.assertAlmostEqual(design.limit(shards=6, hosts=6) / design.limit(), 2, delta=0.25)
+        few, many = (design.limit(design.capacity / 4, 5, shards=n, hosts=n) for n in (3, 6))
+        self.assertAlmostEqual(many / few, 2, delta=0.25)
 
     @law
     def test_only_a_timeout_that_was_set_ends_a_slow_request(self, design):
-        client = {"timeout": "20s", "arrivals": {"constant": "0.2/s"}}
-        self.assertEqual(design.run(1, 40, client=client, work="3s")["availability"], 1)
+        self.assert_slow_requests_succeed(design)
 
     @law
     def test_the_projected_bottleneck_holds_in_a_long_run(self, design):
-        limit = design.limit()
-        self.assertEqual(design.run(0.8 * limit, 5)["availability"], 1)
-        self.assertLess(design.run(1.25 * limit, 8, client={"timeout": "1s"})["availability"], 0.95)
+        self.assert_projected_bottleneck_holds(design, duration=5, overload_duration=8)
 
 
 def store(db, rate, load=None, **more):

@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from drawn_store import CORES, WORK, Design  # noqa: E402
+from drawn_store import CORES, WORK, Design, LawCase  # noqa: E402
 from program import result_of, summary_of  # noqa: E402
 
 LEVELS = "ONE", "QUORUM", "ALL"
@@ -153,28 +153,20 @@ class Hints(unittest.TestCase):
                    "expect": [{"check": "convergence"}]})
 
 
-class LawsOfLoad(unittest.TestCase):
+class LawsOfLoad(LawCase):
     """Those of laws_of_load.py. Hints stand for the log."""
 
     def setUp(self):
         self.design = Design("cassandra", self.id().split(".")[-1])
         # The coordinator works, and then one replica for a read and three for a write.
-        self.capacity = self.design.nodes * CORES / WORK / (2 + 2 * self.design.writes)
+        self.design.capacity = self.design.nodes * CORES / WORK / (2 + 2 * self.design.writes)
 
     def test_half_the_capacity_does_no_harm(self):
-        idle, busy = (self.design.run(rate, 10) for rate in (20, self.capacity / 2))
-        self.assertEqual(busy["availability"], 1)
-        self.assertLess(busy["latency"]["p99"], 5 * idle["latency"]["p99"])
+        self.assert_half_the_capacity_is_harmless(self.design)
 
     def test_a_restart_leaves_no_trace(self):
-        mark = {"label": "later", "at": "30s", "slow": {"target": "db/1", "factor": 0.999}}
-        self.design.run(self.capacity / 3, 40, {"at": "10s", "for": "3s", "crash": "db/2"}, mark)
-        before, after = self.design.phases["before"], self.design.phases["during later"]
-        self.assertEqual(after["availability"], 1)
-        self.assertAlmostEqual(after["latency"]["mean"] / before["latency"]["mean"], 1, delta=0.15)
-        rates = self.design.db["request_rate_by_node"]
-        for was, now in zip(rates["before"], rates["during later"]):
-            self.assertAlmostEqual(was, now, delta=0.1 * self.capacity / 3)
+        rate = self.design.capacity / 3
+        self.assert_restart_leaves_no_trace(self.design, rate, crash=10, later=30, end=40)
 
     def test_a_replica_spends_time_on_each_write_that_it_missed(self):
         """1,000 hints of 2 ms in 20 s, on two cores."""
@@ -198,18 +190,15 @@ class LawsOfLoad(unittest.TestCase):
     def test_a_longer_fault_brings_no_new_harm(self):
         """At 2 ms a write, a replay at the default rate would take all of a node's CPU."""
         for seconds in 4, 40:
-            crash = {"at": "2s", "for": f"{seconds}s", "crash": "db/2"}
             client = {"start": "2.1s"}  # a coordinator that dies in a write stores no hint for it
-            found = self.design.run(100, seconds + 20, crash, client=client, hint_rate="250kBps")
-            self.assertGreater(found["availability"], 0.998)
-            self.assertEqual(self.design.db["phases"]["all"]["lost_writes"], 0)
+            self.assert_crash_is_harmless(self.design, "db/2", seconds, client=client,
+                                          hint_rate="250kBps")
             self.assertEqual(self.design.db["convergence"]["diverged_keys_at_end"], 0)
 
     def test_twice_the_nodes_carry_twice_the_load(self):
         limits = []
         for self.design.nodes in 6, 12:
-            self.design.run(500, 10)
-            limits.append(self.design.result["bottlenecks"]["all"][0]["saturates_at"])
+            limits.append(self.design.limit(500, 10))
         self.assertAlmostEqual(limits[1] / limits[0], 2, delta=0.2)
 
     def test_only_the_real_timeouts_end_a_slow_request(self):
@@ -224,11 +213,7 @@ class LawsOfLoad(unittest.TestCase):
         self.assertEqual(means, sorted(means))
 
     def test_the_projected_bottleneck_holds_in_a_long_run(self):
-        self.design.run(self.capacity / 4, 10)
-        limit = self.design.result["bottlenecks"]["all"][0]["saturates_at"]
-        self.assertEqual(self.design.run(0.8 * limit, 10)["availability"], 1)
-        overloaded = self.design.run(1.25 * limit, 10, client={"timeout": "1s"})
-        self.assertLess(overloaded["availability"], 0.95)
+        self.assert_projected_bottleneck_holds(self.design)
 
 
 if __name__ == "__main__":
