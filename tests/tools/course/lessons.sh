@@ -187,7 +187,11 @@ rm runs
 expect 1 --expectations --program counted lesson
 says 'lesson/strict.json: unmet: latency.p50'
 [[ $(wc -l < runs) == 2 ]] || complain "--expectations runs more than each scenario once"
-rm lesson/strict.json
+mv lesson/strict.json lesson/earlier.json  # the sample is the first scenario with expectations
+expect 1 --sample --program counted lesson
+says 'lesson/earlier.json: unmet: latency.p50'
+rm lesson/earlier.json
+expect 0 --sample --program counted lesson
 expect 0 --expectations --program counted lesson
 
 echo >> lesson/bars.svg
