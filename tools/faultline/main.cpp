@@ -31,6 +31,7 @@
 #include "tools/faultline/commands/cap.hpp"
 #include "tools/faultline/commands/capacity.hpp"
 #include "tools/faultline/commands/check/check.hpp"
+#include "tools/faultline/commands/check/export.hpp"
 #include "tools/faultline/commands/compare.hpp"
 #include "tools/faultline/commands/draw.hpp"
 #include "tools/faultline/commands/explain.hpp"

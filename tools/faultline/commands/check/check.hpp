@@ -1,5 +1,4 @@
-// `faultline check`: judges a history by itself, whoever recorded it. `faultline export`: writes
-// one for other judges.
+// `faultline check`: judges a history by itself, whoever recorded it.
 #pragma once
 
 #include <cstddef>
@@ -25,16 +24,5 @@ struct JudgeOptions {
 void add_check_options(CLI::App& command, JudgeOptions& options);
 /// The exit status: ok if valid, unmet if invalid, undecided if unknown. Throws BadInput.
 int check_command(JudgeOptions options);
-
-struct ExportOptions {
-  std::string history;   ///< a file
-  std::string notation;  ///< edn or porcupine
-  std::string initial = "nil";
-  std::string out;  ///< a file; empty: standard output
-};
-
-void add_export_options(CLI::App& command, ExportOptions& options);
-/// Writes a history for other judges. The exit status. Throws BadInput.
-int export_command(const ExportOptions& options);
 
 }  // namespace faultline

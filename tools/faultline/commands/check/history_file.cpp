@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -125,6 +126,21 @@ Json ignored_json(const ReadingNotes& notes) {
           {"unknown_events", total_count(notes.unknown_functions)},
           {"lines", notes.other_lines},
           {"nil_reads", notes.nil_reads}};
+}
+
+int history_within_memory(const std::string& path, const std::function<int()>& command) {
+  try {
+    return command();
+  } catch (const std::bad_alloc&) {
+    refuse(path,
+           "needs more memory than there is (split the history by key, or lower --max-states)");
+  }
+}
+
+void add_initial_option(CLI::App& command, std::string& initial) {
+  command.add_option("--initial", initial, "the initial value of each object, in EDN")
+      ->type_name("VALUE")
+      ->capture_default_str();
 }
 
 }  // namespace faultline
