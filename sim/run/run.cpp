@@ -210,7 +210,7 @@ void Run::finish() {
     const bool directly = std::ranges::all_of(workloads[i], [&](std::uint16_t workload) {
       return workload < scenario_.workloads.size() && target_of(scenario_, workload) == i;
     });
-    recorder_->count_losses(i, workloads[i], directly, spans_);
+    recorder_->count_losses(i, workloads[i], directly, spans_, *injector_);
   }
 }
 

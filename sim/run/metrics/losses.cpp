@@ -264,7 +264,10 @@ class LossFinder {
       drop.by = final_value(key);
       if (!accounted_[drop.write] && !has_merged(key)) judge(drop, heads);
     }
-    if (!ledger_.has_leaders()) excuse_what_was_read(heads);
+    if (!ledger_.has_leaders()) {
+      excuse_what_no_partition_hid(heads);
+      excuse_what_was_read(heads);
+    }
     follow_open_overwrites();
     return heads;
   }
@@ -326,6 +329,50 @@ class LossFinder {
     lost.at = std::min(latest, ledger_.next_failure(lost.node, write.invoked));
   }
 
+  /// A write that begins after another's acknowledgement replaces it on a single server, too. It
+  /// does not matter that its replica was slow or down, and so had missed the earlier write.
+  void excuse_what_no_partition_hid(std::vector<LostWrite>& heads) {
+    FlatMap<Value, EndpointId> origins;
+    for (const LostWrite& head : heads) {
+      if (head.how != Loss::discarded) continue;
+      for (const Value value : {head.value, head.instead}) origins[value] = head.node;
+    }
+    if (origins.empty()) return;
+    for (const WriteLedger::Origin& origin : ledger_.origins()) {
+      const Value value = Value{origin.write} + 1;
+      if (origins.contains(value)) origins[value] = origin.node;
+    }
+    excuse(heads, [&](const LostWrite& head) {
+      return !were_kept_apart(head, origins[head.value], origins[head.instead]);
+    });
+  }
+
+  /// `from` was the first to have the discarded write, and `to` the first to have the winner.
+  bool were_kept_apart(const LostWrite& head, EndpointId from, EndpointId to) const {
+    const Operation write = operation(head.write);
+    const auto was_cut = [&](EndpointId sender, EndpointId receiver) {
+      return end_.was_cut(sender, receiver, write.invoked, write_of(head.instead).completed);
+    };
+    // In a ring or a star, writes wait for a relay. They then meet only after the partition.
+    const auto waited = [&](EndpointId sender, EndpointId receiver) {
+      return was_cut(sender, receiver) && !end_.was_cut(sender, receiver, head.at, head.at);
+    };
+    return was_cut(from, to) ||
+           std::ranges::any_of(end_.replicas_of(write.key, head.node), [&](EndpointId relay) {
+             return waited(from, relay) || waited(relay, to);
+           });
+  }
+
+  /// Turns the conflicts that `is_ordinary` accepts into overwrites.
+  template <class Predicate>
+  void excuse(std::vector<LostWrite>& heads, Predicate is_ordinary) {
+    std::erase_if(heads, [&](const LostWrite& head) {
+      if (head.how != Loss::discarded || !is_ordinary(head)) return false;
+      open_.push_back({writer_of(history_, head.instead), head.write});
+      return true;
+    });
+  }
+
   /// A client that has read a write replaces it in the ordinary way, whichever node it asks.
   void excuse_what_was_read(std::vector<LostWrite>& heads) {
     std::map<std::pair<std::uint32_t, Value>, Time> first_read;
@@ -341,12 +388,9 @@ class LossFinder {
         if (found != first_read.end()) found->second = std::min(found->second, read.completed);
       });
     }
-    std::erase_if(heads, [&](const LostWrite& head) {
-      if (head.how != Loss::discarded) return false;
+    excuse(heads, [&](const LostWrite& head) {
       const Operation next = write_of(head.instead);
-      if (first_read[{next.session, head.value}] > next.invoked) return false;
-      open_.push_back({writer_of(history_, head.instead), head.write});
-      return true;
+      return first_read[{next.session, head.value}] <= next.invoked;
     });
   }
 

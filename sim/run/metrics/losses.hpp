@@ -14,7 +14,7 @@ namespace faultline {
 
 enum class Loss : std::uint8_t {
   rolled_back,  ///< it gave way to an older value, or to none
-  discarded     ///< it lost a conflict with a write that did not know of it
+  discarded     ///< it lost a conflict with a write that a partition had kept from it
 };
 
 struct LostWrite {
@@ -54,6 +54,9 @@ struct FinalState {
   bool healed = true;         ///< no fault is active, so hints have had their chance
   /// What the log of each node has, which it may not have applied yet; the oldest write first.
   std::vector<std::pair<EndpointId, std::vector<Value>>> logs{};
+  /// Whether a partition dropped messages from one node to the other at some time in a span.
+  std::function<bool(EndpointId from, EndpointId to, Time since, Time until)> was_cut =
+      [](EndpointId, EndpointId, Time, Time) { return false; };
 };
 
 /// Closes the ledger.

@@ -12,6 +12,7 @@
 #include "sim/run/history_queries.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/metrics/tally.hpp"
+#include "sim/scenario/fault/injector.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
@@ -62,6 +63,7 @@ Recorder::Recorder(Simulation& simulation, std::vector<Service*> services,
     leaders_.emplace_back(*service);
     charted_.emplace_back(figures_.back());
     loads_.emplace_back(*service);
+    lags_.emplace_back(simulation.queue(), *service);
     for (std::uint32_t copy = 0; copy < service->copies(); ++copy) {
       const ServiceView& view = service->view(copy);
       for (std::size_t number = 0; number < view.nodes.size(); ++number) {
@@ -341,7 +343,11 @@ void Recorder::enter_phase(std::size_t phase) {
       }
     }
     const auto divergence = replicas_[service].take_divergence(simulation_.queue().now());
-    if (ServiceTally* tally = current(service)) tally->divergence = divergence;
+    const LagTally lag = lags_[service].take();
+    if (ServiceTally* tally = current(service)) {
+      tally->divergence = divergence;
+      tally->lag.add(lag);
+    }
     traffic_at_edge_[service] = std::move(now);
   }
   usage_.close_phase(phase_);
@@ -353,6 +359,20 @@ void Recorder::enter_phase(std::size_t phase) {
   }
   phase_ = phase;
   std::ranges::fill(routes_, Routes{});
+  if (phase_ < phases_.size()) start_lag_samplers();
+}
+
+void Recorder::start_lag_samplers() {
+  constexpr int samples_per_run = 100;
+  constexpr int samples_per_phase = 8;
+  const Phase& phase = phases_[phase_];
+  const Duration max_step = std::min((phases_.back().to - phases_.front().from) / samples_per_run,
+                                     (phase.to - phase.from) / samples_per_phase);
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    const Service::Settings& settings = services_[i]->settings();
+    if (services_[i]->has_gauges() && has_replicas(*settings.model, settings.parameters.get()))
+      lags_[i].start(phase.to, max_step);
+  }
 }
 
 void Recorder::stop(std::vector<Phase> phases) {
@@ -413,7 +433,8 @@ void Recorder::watch_writes(const RunHistory& history, std::size_t max_in_memory
 }
 
 void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> workloads,
-                            bool directly, const std::vector<FaultSpan>& faults) {
+                            bool directly, const std::vector<FaultSpan>& faults,
+                            const FaultInjector& injector) {
   const std::unique_ptr<WriteLedger> ledger = std::move(write_ledgers_[service]);
   if (ledger == nullptr) return;
   const Service& of = *services_[service];
@@ -452,6 +473,13 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
       },
       stopped_ || kind == DataKind::transactional,
       std::ranges::all_of(faults, [&](const FaultSpan& fault) { return fault.to < now; })};
+  end.was_cut = [&](EndpointId from, EndpointId to, Time since, Time until) {
+    const auto host_of = [&](EndpointId node) { return of.world().endpoint(node).host(); };
+    return std::ranges::any_of(faults, [&](const FaultSpan& fault) {
+      return fault.from <= until && since < fault.to &&
+             injector.was_cut(host_of(from), host_of(to), std::max(since, fault.from));
+    });
+  };
   for (std::size_t node = 0; node < of.size() && has_crashed; ++node) {
     const auto* const log = dynamic_cast<const LogsWrites*>(&of.durable(node));
     if (log != nullptr && (of.up(node) || !in_memory))
@@ -531,13 +559,7 @@ void Recorder::sample() {
         static_cast<double>(replicas_[i].diverged_keys()));
     add(at, "service", service.name(), "leaders", static_cast<double>(leaders));
     if (lag >= 0) add(at, "service", service.name(), "replication_lag", lag);
-    if (ServiceTally* tally = current(i)) {
-      if (lag >= 0) {
-        tally->lag_total += lag;
-        tally->lag_max = std::max(tally->lag_max, lag);
-        ++tally->lag_samples;
-      }
-    }
+    if (ServiceTally* tally = current(i)) tally->lag.max = std::max(tally->lag.max, lag);
   }
   sample_hosts();
   resource_series_.close_interval();

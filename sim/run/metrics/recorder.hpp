@@ -19,6 +19,7 @@
 #include "sim/run/metrics/backlog_tracker.hpp"
 #include "sim/run/metrics/charted_counters.hpp"
 #include "sim/run/metrics/connection_use.hpp"
+#include "sim/run/metrics/lag_sampler.hpp"
 #include "sim/run/metrics/leader_tracker.hpp"
 #include "sim/run/metrics/losses.hpp"
 #include "sim/run/metrics/part_series.hpp"
@@ -33,6 +34,8 @@
 #include "sim/scenario/fault/settings.hpp"
 
 namespace faultline {
+
+class FaultInjector;
 
 struct NodeEvent {
   Time at{};
@@ -88,7 +91,7 @@ class Recorder : public Observer {
   /// a write that no node ever had is not laid to the service. One that a failure has lost counts
   /// in the phase of the latest fault before that, any other where it was dropped.
   void count_losses(std::size_t service, std::span<const std::uint16_t> workloads, bool directly,
-                    const std::vector<FaultSpan>& faults);
+                    const std::vector<FaultSpan>& faults, const FaultInjector& injector);
 
   struct Healing {
     std::size_t service = 0;
@@ -155,6 +158,7 @@ class Recorder : public Observer {
   void count_unfinished(std::size_t service, const MonitorReport::Event& work, Time now);
   void count_lost_write(std::size_t service, const LostWrite& lost);
   void enter_phase(std::size_t phase);
+  void start_lag_samplers();
   void account_leaderless(std::size_t service, Time now);
   void judge_detector(Place accuser, Time now, const EventKind& kind, std::uint64_t number);
   void settle_ledgers();
@@ -201,6 +205,7 @@ class Recorder : public Observer {
   std::vector<Routes> routes_;                               ///< by service
   std::vector<PartSeries> parts_;                            ///< by service
   std::vector<ServiceLoadSeries> loads_;                     ///< by service
+  std::vector<LagSampler> lags_;                             ///< by service
   std::vector<BacklogTracker> backlogs_{services_.size()};   ///< by service
 };
 

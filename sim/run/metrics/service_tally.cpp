@@ -60,6 +60,12 @@ void Detection::add(const Detection& other) {
   last = std::max(last, other.last);
 }
 
+void LagTally::add(const LagTally& other) {
+  integral += other.integral;
+  time += other.time;
+  max = std::max(max, other.max);
+}
+
 void ServiceTally::add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces) {
   const std::size_t bucket =
       log_bucket(static_cast<std::uint64_t>(so_far.count()), unfinished_bits);
@@ -95,9 +101,7 @@ void ServiceTally::add_phase(const ServiceTally& phase) {
   add(phase);
   for (const auto& [region, tally] : phase.regions) regions.at(region).add(tally);
   leaderless += phase.leaderless;
-  lag_total += phase.lag_total;
-  lag_max = std::max(lag_max, phase.lag_max);
-  lag_samples += phase.lag_samples;
+  lag.add(phase.lag);
   divergence.add(phase.divergence);
   detection.add(phase.detection);
 }

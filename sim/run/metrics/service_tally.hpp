@@ -24,6 +24,15 @@ struct Detection {
   void add(const Detection& other);
 };
 
+/// The replication lag of the slowest follower.
+struct LagTally {
+  double integral = 0;  ///< of the lag over `time`, in seconds squared
+  Duration time{0};     ///< in which some node followed another
+  double max = 0;       ///< seconds
+
+  void add(const LagTally& other);
+};
+
 /// An amount of `kind` in the base unit of results.
 double in_base_unit(const EventKind& kind, std::uint64_t amount);
 
@@ -64,9 +73,7 @@ struct ServiceTally : EventTally {
   std::vector<std::uint64_t> requests;
   std::vector<std::uint64_t> by_node;  ///< the same, by node also where there are copies
   Duration leaderless{0};              ///< time in which some key had no leader
-  double lag_total = 0;                ///< seconds, over lag_samples
-  double lag_max = 0;
-  std::uint64_t lag_samples = 0;
+  LagTally lag;
   ReplicaLedger::Divergence divergence;
   Detection detection;
   std::uint64_t rolled_back_writes = 0;  ///< the two parts of EventKind::lost_write

@@ -8,7 +8,8 @@ namespace faultline {
 WriteLedger::WriteLedger(const RunHistory& history, std::size_t max_in_memory)
     : history_(history),
       overwrites_(recent_overwrites_, max_in_memory, SpillVector<Overwrite>::unlimited, ""),
-      drops_(recent_drops_, max_in_memory, SpillVector<Drop>::unlimited, "") {}
+      drops_(recent_drops_, max_in_memory, SpillVector<Drop>::unlimited, ""),
+      origins_(recent_origins_, max_in_memory, SpillVector<Origin>::unlimited, "") {}
 
 // Workloads write the number of the operation, from 1.
 std::optional<Operation> WriteLedger::find_write(Value value) const {
@@ -59,6 +60,7 @@ void WriteLedger::holds(Time at, EndpointId node, Key key, Value value) {
   bool first = false;
   if (write && now != no_write) {
     first = add(held_, now) && !has(hinted_, now);
+    if (first) origins_.push_back({now, node});
     holder.progress = std::max(holder.progress, write->invoked);
     has_updates_ = has_updates_ || write->part;
   } else if (value != nil) {
@@ -87,6 +89,7 @@ void WriteLedger::holds(Time at, EndpointId node, Key key, Value value) {
 void WriteLedger::received(Time at, EndpointId node, Key key, Value value) {
   if (!find_write(value)) return;
   const auto write = static_cast<OperationId>(value - 1);
+  if (!seen(write)) origins_.push_back({write, node});
   const Copy& copy = copy_of(keys_[key], node);
   if (copy.write == no_write) {
     add(hinted_, write);

@@ -28,6 +28,11 @@ class WriteLedger {
     EndpointId node;
     bool knew;  ///< `by` was first held here, so it was written in knowledge of `write`
   };
+  /// The first node that had a write.
+  struct Origin {
+    OperationId write;
+    EndpointId node;
+  };
   /// A `lost_write` event.
   struct Report {
     Time at;
@@ -75,6 +80,7 @@ class WriteLedger {
   const RunHistory& history() const { return history_; }
   const SpillVector<Overwrite>& overwrites() const { return overwrites_; }
   const SpillVector<Drop>& drops() const { return drops_; }
+  const SpillVector<Origin>& origins() const { return origins_; }
   const std::vector<Report>& reports() const { return reports_; }
   const FlatMap<Key, KeyRecord>& keys() const { return keys_; }
   /// Whether a replica has held it, or passed it over.
@@ -140,6 +146,8 @@ class WriteLedger {
   SpillVector<Overwrite> overwrites_;
   std::vector<Drop> recent_drops_;
   SpillVector<Drop> drops_;
+  std::vector<Origin> recent_origins_;
+  SpillVector<Origin> origins_;
   std::vector<Report> reports_;
   bool has_leaders_ = false;
   bool some_prevail_ = false;

@@ -323,7 +323,7 @@ class ServiceAnalyst {
 
   Json figures_of_replicas(std::size_t index, const ServiceTally& tally) const {
     const bool led = run_.recorder().led(index);
-    const bool lags = tally.lag_samples > 0;
+    const bool lags = tally.lag.time > Duration::zero();
     const auto mean = [](Duration total, std::uint64_t number) {
       return number == 0 ? Json(nullptr) : Json(seconds(total) / static_cast<double>(number));
     };
@@ -332,8 +332,8 @@ class ServiceAnalyst {
     return {{"leader_changes", led ? Json(tally.count(EventKind::leader_elected)) : Json(nullptr)},
             {"time_without_leader", led ? Json(seconds(tally.leaderless)) : Json(nullptr)},
             {"replication_lag_mean",
-             lags ? Json(tally.lag_total / static_cast<double>(tally.lag_samples)) : Json(nullptr)},
-            {"replication_lag_max", lags ? Json(tally.lag_max) : Json(nullptr)},
+             lags ? Json(tally.lag.integral / seconds(tally.lag.time)) : Json(nullptr)},
+            {"replication_lag_max", lags ? Json(tally.lag.max) : Json(nullptr)},
             {"divergence_mean", mean(divergence.total, divergence.spans)},
             {"divergence_max", divergence.spans == 0 && divergence.longest == Duration::zero()
                                    ? Json(nullptr)

@@ -37,7 +37,11 @@ class Store {
 
   Losses close() {
     const auto both = [](Key, EndpointId) { return std::vector{east, west}; };
-    return find_losses(ledger, {now, {true}, both, [](Key, EndpointId, Value) { return false; }});
+    FinalState end{now, {true}, both, [](Key, EndpointId, Value) { return false; }};
+    end.was_cut = [this](EndpointId from, EndpointId to, Time since, Time) {
+      return from != to && since < healed;
+    };
+    return find_losses(ledger, end);
   }
   Fates fates() {
     Fates found;
@@ -48,6 +52,7 @@ class Store {
   RunHistory history{empty()};
   WriteLedger ledger{history, 2};
   Time now{};
+  Time healed = never;  ///< a partition separates the nodes until then
   std::uint32_t session = 0;
 
  private:
@@ -87,6 +92,16 @@ TEST_CASE("of a side that loses a conflict, the last write is discarded") {
   SUBCASE("by a later write of the other side") {
     store.copy(east, store.put(west));
     CHECK(store.fates() == Fates{{last, Loss::discarded}});
+  }
+  SUBCASE("though the partition healed between the two") {
+    store.healed = store.now + 5ms;
+    store.copy(east, store.put(west));
+    CHECK(store.fates() == Fates{{last, Loss::discarded}});
+  }
+  SUBCASE("but not if it healed before both") {
+    store.healed = store.now - 5ms;
+    store.copy(east, store.put(west));
+    CHECK(store.fates().empty());
   }
   SUBCASE("unless the other writer had read it") {
     store.get(last, false);

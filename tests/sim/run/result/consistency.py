@@ -59,6 +59,55 @@ class Sources(Case):
         self.assertEqual(self.whole("right")["rolled_back_writes"], 0)
 
 
+class Conflicts(Case):
+    def discarded(self, *faults, **db):
+        """b writes the key at 2 s and c at 2.001 s, before it can have heard of b's write."""
+        writers = {site: clients(site, mix={"put": 1}, keys={"count": 1}, start=start, stop="2.01s")
+                   for site, start in (("b", "2s"), ("c", "2.001s"))}
+        self.play({"db": {"model": "multi_leader", "clock": "wall", **db}}, writers,
+                  *({"at": "1s", "for": "2s", **fault} for fault in faults), duration="6s")
+        self.assertGreater(self.whole("db")["conflicts"], 0)
+        self.assertEqual(self.whole("db")["lost_writes"], self.whole("b")["discarded_writes"])
+        return self.whole("db")["lost_writes"]
+
+    def test_a_later_write_discards_only_what_a_partition_kept_from_it(self):
+        self.assertEqual(self.discarded(), 0)
+        self.assertEqual(self.discarded({"partition": [["a"], ["b", "c"]]}), 0)
+        self.assertEqual(self.discarded({"partition": [["b"], ["a", "c"]]}), 1)
+        self.assertEqual(self.discarded({"partition": [["b"], ["c"]]}), 1)
+
+    def test_a_partition_of_the_hub_keeps_the_spokes_apart(self):
+        self.assertEqual(self.discarded({"partition": [["a"], ["b", "c"]]}, topology="star"), 1)
+
+    def test_a_replica_that_was_down_loses_no_write_by_overwriting_it(self):
+        self.play({"db": {"preset": "cassandra"}},
+                  {site: clients(site, mix={"put": 1}, keys={"count": 100}) for site in "ab"},
+                  {"at": "1s", "for": "5s", "crash": "db/0"}, duration="20s")
+        self.assertGreater(self.whole("db")["conflicts"], 0)
+        self.assertEqual(self.whole("db")["lost_writes"], 0)
+
+
+class Lag(Case):
+    def lag(self, fault, **more):
+        self.play({"db": {"model": "raft"}}, {"w": clients("a", mix={"put": 1})},
+                  {"at": "5s", **fault}, duration="25s", **more)
+        return self.whole("db")["replication_lag_mean"], self.whole("db")["replication_lag_max"]
+
+    def test_a_growing_lag_has_half_its_peak_as_its_mean(self):
+        self.lag({"label": "pause", "pause": "db/follower"})
+        paused = self.result["services"]["db"]["phases"]["during pause"]
+        self.assertAlmostEqual(paused["replication_lag_mean"], 10, delta=0.1)
+        self.assertAlmostEqual(paused["replication_lag_max"], 20, delta=0.1)
+
+    def test_the_interval_does_not_weigh_the_moment_of_a_restart(self):
+        """The follower is 10 s behind until a heartbeat and two round trips have passed."""
+        crash = {"for": "10s", "crash": "db/follower"}
+        (mean, peak), (other_mean, _) = (self.lag(crash, interval=each) for each in ("5s", "130ms"))
+        self.assertEqual(mean, other_mean)
+        self.assertLess(mean, 10 * 0.3 / 25)
+        self.assertAlmostEqual(peak, 10.15, delta=0.2)
+
+
 class Verdicts(Case):
     def test_nobody_writes(self):
         self.play({"db": {"preset": "cassandra"}}, {"readers": clients("a", mix={"get": 1})},
