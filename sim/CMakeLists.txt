@@ -49,6 +49,10 @@ faultline_library(run WARM SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
 faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)
 
+faultline_library(summary COLD SOURCES summary/*.cpp LINKS faultline_run)
+
 faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp
-                  LINKS faultline_run SQLite::SQLite3)
+                  LINKS faultline_summary SQLite::SQLite3)
 faultline_split_unit(faultline_experiment "sim/experiment/(cap|explain|findings|resilience)/")
+
+faultline_library(findings COLD SOURCES findings/*.cpp LINKS faultline_experiment)

@@ -6,7 +6,7 @@ faultline_split_unit(command_line "tools/faultline/(what_if/|commands/plot/(meas
                      GNU)
 target_include_directories(command_line PRIVATE ${CMAKE_BINARY_DIR}/include)
 add_dependencies(command_line faultline_plugin_headers)
-target_link_libraries(command_line PUBLIC faultline_experiment faultline_models faultline_import
+target_link_libraries(command_line PUBLIC faultline_findings faultline_models faultline_import
                                           CLI11::CLI11 ${CMAKE_DL_LIBS})
 
 # Plug-ins find in the program itself what their models stand on: all of its libraries, and by name.

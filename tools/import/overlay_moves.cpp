@@ -9,8 +9,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/plain_text.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/scenario/json/overlay.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/import/estimates.hpp"
 #include "tools/import/file_text.hpp"

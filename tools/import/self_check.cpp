@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/import/estimates.hpp"
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "sim/core/plain_text.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/import/names.hpp"
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/cold_sort.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::traces {
 namespace {

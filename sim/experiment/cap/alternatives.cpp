@@ -7,7 +7,7 @@
 
 #include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::cap {
 namespace {

@@ -10,10 +10,10 @@
 #include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/history_queries.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::cap {
 namespace {

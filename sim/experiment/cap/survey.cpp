@@ -7,9 +7,9 @@
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/experiment/cap/observation.hpp"
 #include "sim/experiment/cap/verdict.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::cap {
 namespace {

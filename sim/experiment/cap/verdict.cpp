@@ -9,8 +9,8 @@
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/run/metrics/pacelc.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::cap {
 namespace {

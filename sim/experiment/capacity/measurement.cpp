@@ -7,9 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/guesses.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
@@ -18,6 +16,8 @@
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/service_usage.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
+#include "sim/summary/guesses.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::capacity {
 namespace {

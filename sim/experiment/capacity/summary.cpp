@@ -13,11 +13,11 @@
 #include "sim/experiment/findings/guess_caveats.hpp"
 #include "sim/experiment/findings/no_cost.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::capacity {
 namespace {

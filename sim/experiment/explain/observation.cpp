@@ -13,14 +13,14 @@
 #include "sim/experiment/attribution/attribution.hpp"
 #include "sim/experiment/explain/cures.hpp"
 #include "sim/experiment/findings/findings.hpp"
-#include "sim/experiment/findings/guesses.hpp"
 #include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/findings/no_cost.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/metrics/latency.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/summary/guesses.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::explain {
 namespace {

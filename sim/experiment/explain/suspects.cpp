@@ -16,7 +16,6 @@
 #include "sim/experiment/explain/replication.hpp"
 #include "sim/experiment/explain/scaling.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/model/registry.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
@@ -27,6 +26,7 @@
 #include "sim/scenario/steering.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::explain {
 namespace {

@@ -9,8 +9,8 @@
 #include "sim/experiment/findings/diagnosis_findings.hpp"
 #include "sim/experiment/findings/guess_caveats.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

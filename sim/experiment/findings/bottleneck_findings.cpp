@@ -12,7 +12,7 @@
 #include "sim/experiment/findings/no_cost.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

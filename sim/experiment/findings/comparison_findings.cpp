@@ -11,8 +11,8 @@
 #include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

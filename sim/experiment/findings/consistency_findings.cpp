@@ -12,8 +12,8 @@
 #include "sim/experiment/findings/diagnosis_view.hpp"
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

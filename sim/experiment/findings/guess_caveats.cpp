@@ -8,8 +8,8 @@
 #include "sim/core/escape.hpp"
 #include "sim/experiment/findings/diagnosis_view.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/json/document.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

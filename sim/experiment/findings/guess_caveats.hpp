@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/experiment/findings/guesses.hpp"
+#include "sim/summary/guesses.hpp"
 
 namespace faultline {
 

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "sim/experiment/findings/diagnosis_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

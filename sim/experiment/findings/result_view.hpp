@@ -9,16 +9,9 @@
 #include <vector>
 
 #include "sim/core/cold_sort.hpp"
-#include "sim/scenario/json/json.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline {
-
-/// The member at the end of `keys`; null if there is none.
-const Json& member_at(const Json& json, std::initializer_list<std::string> keys);
-/// Empty if there is none.
-std::string string_at(const Json& json, std::initializer_list<std::string> keys);
-/// The same as a number; NaN if there is none, so that every comparison with it is false.
-double number_at(const Json& json, std::initializer_list<std::string> keys);
 
 /// trials.json in the shape of result.json: each estimate is its value, and a check that any trial
 /// violated is invalid. Bottlenecks are those of the first trial.

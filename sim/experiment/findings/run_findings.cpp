@@ -22,7 +22,7 @@
 #include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
 #include "sim/experiment/findings/tcp_findings.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

@@ -11,8 +11,8 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/experiment/findings/guess_caveats.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

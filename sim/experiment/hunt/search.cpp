@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/hunt/candidates.hpp"
 #include "sim/experiment/hunt/counted_faults.hpp"
 #include "sim/experiment/hunt/recovery.hpp"
@@ -22,6 +21,7 @@
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

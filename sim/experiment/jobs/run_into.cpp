@@ -13,7 +13,6 @@
 #include <sys/wait.h>
 
 #include "sim/experiment/attribution/attribution.hpp"
-#include "sim/experiment/findings/guesses.hpp"
 #include "sim/experiment/jobs/among_processes.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
@@ -28,6 +27,7 @@
 #include "sim/run/tracing/spacetime.hpp"
 #include "sim/run/tracing/trace_files.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/guesses.hpp"
 
 namespace faultline {
 namespace {

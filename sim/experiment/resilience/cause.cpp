@@ -5,7 +5,7 @@
 
 #include "sim/experiment/findings/diagnosis_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::resilience {
 namespace {

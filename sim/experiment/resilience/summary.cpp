@@ -13,8 +13,8 @@
 #include "sim/experiment/findings/guess_caveats.hpp"
 #include "sim/experiment/findings/no_cost.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::resilience {
 namespace {

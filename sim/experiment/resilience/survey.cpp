@@ -10,7 +10,6 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/resilience/drill.hpp"
@@ -20,6 +19,7 @@
 #include "sim/run/result/result.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline::resilience {
 namespace {

@@ -5,11 +5,11 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

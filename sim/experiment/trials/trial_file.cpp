@@ -5,12 +5,12 @@
 #include <stdexcept>
 
 #include "sim/experiment/attribution/attribution.hpp"
-#include "sim/experiment/findings/guesses.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/metrics/series_file.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/guesses.hpp"
 
 namespace faultline {
 namespace {

@@ -14,7 +14,6 @@
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/cap/survey.hpp"
 #include "sim/experiment/jobs/batch.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -22,6 +21,7 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/overlay.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/summaries/cap_summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"

@@ -15,8 +15,6 @@
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/capacity/summary.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -26,7 +24,9 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/topology/shared_hosts.hpp"
+#include "sim/summary/wording.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/import_check.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/run_options.hpp"

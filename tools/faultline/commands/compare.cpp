@@ -12,7 +12,6 @@
 
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/significance.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -22,6 +21,7 @@
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/summaries/comparison_summary.hpp"

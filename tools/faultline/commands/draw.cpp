@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -12,6 +11,7 @@
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 

@@ -4,7 +4,6 @@
 
 #include "models/catalog.hpp"
 #include "sim/experiment/jobs/command.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/manifest.hpp"
@@ -12,6 +11,7 @@
 #include "sim/run/tracing/sequence.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 

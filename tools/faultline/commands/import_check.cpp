@@ -9,10 +9,10 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"

@@ -7,13 +7,13 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/scenario/json/strict.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 

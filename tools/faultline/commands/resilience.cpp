@@ -12,8 +12,6 @@
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -21,7 +19,9 @@
 #include "sim/experiment/resilience/survey.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/summary/wording.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/import_check.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"

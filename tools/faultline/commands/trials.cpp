@@ -9,7 +9,6 @@
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
 #include "sim/core/units.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
@@ -19,6 +18,7 @@
 #include "sim/scenario/reader/file_notes.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"

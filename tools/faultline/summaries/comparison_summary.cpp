@@ -10,10 +10,10 @@
 
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/cost_summary.hpp"
 #include "tools/faultline/summaries/service_summary.hpp"

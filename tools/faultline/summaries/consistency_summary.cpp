@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
 

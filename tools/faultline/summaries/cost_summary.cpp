@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"

@@ -10,8 +10,8 @@
 #include "sim/experiment/findings/diagnosis_view.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
 

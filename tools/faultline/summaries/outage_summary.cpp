@@ -8,7 +8,7 @@
 
 #include "sim/experiment/findings/loss_findings.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
 

@@ -9,8 +9,8 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/summary.hpp"
 #include "tools/faultline/summaries/trial_summary.hpp"

@@ -13,12 +13,12 @@
 #include "sim/experiment/findings/guess_caveats.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/consistency_summary.hpp"
 #include "tools/faultline/summaries/cost_summary.hpp"

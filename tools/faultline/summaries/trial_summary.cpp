@@ -10,10 +10,10 @@
 #include "sim/experiment/findings/guess_caveats.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/cost_summary.hpp"
 #include "tools/faultline/summaries/extrapolation_summary.hpp"

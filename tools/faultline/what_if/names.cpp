@@ -11,10 +11,10 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/standard_names.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/schema/tables.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline::what_if {
 namespace {

@@ -13,7 +13,6 @@
 #include "sim/core/same_word.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/cap/partitions.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
@@ -21,6 +20,7 @@
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/multiply_load.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/what_if/faults.hpp"

@@ -10,7 +10,6 @@
 #include "sim/core/escape.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/results.hpp"
@@ -18,6 +17,7 @@
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/plot/measures.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"

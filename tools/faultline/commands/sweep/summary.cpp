@@ -5,10 +5,10 @@
 #include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/experiment/findings/wording.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/layout.hpp"

@@ -8,7 +8,6 @@
 
 #include "models/catalog.hpp"
 #include "sim/experiment/jobs/command.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -19,6 +18,7 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/sweep/summary.hpp"

@@ -20,6 +20,8 @@ std::string rounded(double number, int digits = 3);
 std::string number(double value);
 /// "512 B", "16.4 kB", "1.2 GB"
 std::string bytes(double size);
+/// In a unit of result.json: "1,000/s", "2.63 ms", "16.4 kB"; "-" if it is unknown.
+std::string quantity(double value, const std::string& unit);
 /// "1 write", "70 writes"; a mean of trials may be "2.5 writes".
 std::string counted(double number, const std::string& noun);
 /// "a", "a and b", "a, b and c", "a, b, c and 4 more"

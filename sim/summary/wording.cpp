@@ -1,4 +1,4 @@
-#include "sim/experiment/findings/wording.hpp"
+#include "sim/summary/wording.hpp"
 
 #include <algorithm>
 #include <array>
@@ -59,6 +59,15 @@ std::string bytes(double size) {
     size /= 1e3;
   }
   return rounded(size) + " TB";
+}
+
+std::string quantity(double value, const std::string& unit) {
+  if (std::isnan(value)) return "-";
+  if (unit == "duration") return value == 0 ? "0 s" : duration(value);
+  if (unit == "fraction") return percent(value);
+  if (unit == "size") return bytes(value);
+  if (unit == "bandwidth") return bytes(value) + "/s";
+  return number(value) + (unit == "rate" ? "/s" : "");
 }
 
 std::string counted(double number, const std::string& noun) {

@@ -1,4 +1,4 @@
-#include "sim/experiment/jobs/drawing.hpp"
+#include "tools/faultline/commands/drawing.hpp"
 
 #include <cstdlib>
 #include <filesystem>

@@ -1,12 +1,12 @@
-#include "sim/experiment/findings/guesses.hpp"
+#include "sim/summary/guesses.hpp"
 
 #include <algorithm>
 
 #include "sim/components/storage/conditional_write.hpp"
 #include "sim/core/cold_sort.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/spelling.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {

@@ -1,0 +1,83 @@
+// A finding is an ID with typed fields, and the sentences that those fields alone give:
+//
+//   struct StoppedEarly {
+//     std::string workload;
+//     Measured at;
+//     FAULTLINE_FINDING("stopped_early", workload, at)
+//     Finding text() const { return {fmt::format("{} stopped at ...", workload), Tone::bad}; }
+//   };
+//   findings.push_back(finding(StoppedEarly{name, at}));
+//
+// Findings read a Summary or an experiment's answer, and never a file or another finding's text.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/summary/harms.hpp"
+#include "sim/summary/record_json.hpp"
+#include "sim/summary/summary.hpp"
+#include "sim/summary/wording.hpp"
+
+#define FAULTLINE_FINDING(name, ...)           \
+  static constexpr std::string_view id = name; \
+  FAULTLINE_FIELDS(__VA_ARGS__)
+
+namespace faultline::findings {
+
+using summary::Basis, summary::Delay, summary::Episode, summary::Guesses, summary::Limit,
+    summary::Measured, summary::Names, summary::Requests, summary::Service, summary::Summary,
+    summary::SymptomKind, summary::Tone, summary::Workload;
+
+inline constexpr std::size_t max_findings = 5;
+
+struct Finding {
+  /// The order of a run's findings. A `caveat` has no place of its own, but joins another.
+  enum class Rank : std::uint8_t {
+    incomplete,
+    anomaly,
+    overload,
+    data,
+    episode,
+    side_effect,
+    harm,
+    further_harm,
+    remark,
+    overview,
+    detail,
+    caveat
+  };
+
+  std::string harm;  ///< or what else was found; whole sentences, as are `cause` and `caveats`
+  Tone tone = Tone::plain;
+  std::string chart{};   ///< the topic of the chart that shows it: "availability", "load", ...
+  std::string of{};      ///< a workload or a service, if it is about one
+  std::string metric{};  ///< of that service, if the topic is "metrics"
+  std::optional<std::pair<double, double>> time{};  ///< of an episode: from and to, in seconds
+  std::string cause{};
+  std::string setting{};  ///< the likeliest to decide it, as a JSON pointer into the scenario
+  std::string caveats{};  ///< each with a leading blank
+  Rank rank = Rank::detail;
+  std::string_view id{};
+  decltype(summary::json_of(true)) fields{};  ///< only to be written
+
+  std::string text() const { return harm + (cause.empty() ? "" : " ") + cause + caveats; }
+};
+
+using Findings = std::vector<Finding>;
+
+template <class Facts>
+Finding finding(const Facts& facts) {
+  Finding found = facts.text();
+  found.id = Facts::id;
+  found.fields = summary::json_of(facts);
+  return found;
+}
+
+/// What a run has shown, the worst harm first.
+Findings findings_of_run(const Summary& run);
+
+}  // namespace faultline::findings

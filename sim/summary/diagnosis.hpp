@@ -1,0 +1,260 @@
+// The diagnosis of a run as its result records it (docs/reference/output/results.md). Members
+// marked "derived" are not in that file: read_summary() takes them from other parts of the result,
+// so that a limit or an episode can be told without it.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/summary/record.hpp"
+
+namespace faultline::summary {
+
+/// A setting of an imported scenario that nobody has confirmed.
+struct Guess {
+  std::string pointer;
+  std::string value;
+  bool is_wait = false;  ///< it is a step that waits
+  Measured utilisation;  ///< of the resource that it sizes, if that is among the busiest
+  FAULTLINE_FIELDS(pointer, value, is_wait, utilisation)
+};
+
+struct Guesses {
+  std::string overlay;  ///< the file in which to answer them
+  std::vector<Guess> open;
+  FAULTLINE_FIELDS(overlay, open)
+
+  /// Those at these pointers, in their order.
+  Guesses among(const Names& pointers) const;
+  /// `pointers` and those of the guessed arrival rates.
+  Names with_load(Names pointers) const;
+  /// The busiest guessed limits that are not at `pointers`.
+  Guesses other_limits(const Names& pointers) const;
+};
+
+/// What a statement about a limit takes for granted.
+struct Basis {
+  Names no_cpu{};        ///< services whose requests cost nothing
+  std::string preset{};  ///< what a preset assumes of the setting that sizes it, as a clause
+  Guesses guesses;       ///< of its size and of the load
+  Guesses other_limits;
+  FAULTLINE_FIELDS(no_cpu, preset, guesses, other_limits)
+};
+
+struct SettingRef {
+  std::string group, of, name, role, remedy;
+  FAULTLINE_FIELDS(group, of, name, role, remedy)
+};
+
+struct HotShard {
+  std::string shard, reason;
+  Measured shards, requests, keys, shards_with_new_keys, key, key_requests;
+  FAULTLINE_FIELDS(shard, reason, shards, requests, keys, shards_with_new_keys, key, key_requests)
+};
+
+/// A resource over some time, which may be the limit of an episode.
+struct Limit {
+  struct User {
+    std::string workload, kind;
+    Measured share, share_of_requests;
+    FAULTLINE_FIELDS(workload, kind, share, share_of_requests)
+  };
+  std::string resource, noun, of, to;
+  Measured capacity, utilisation, on, out_of, elsewhere, waiting, refused, cold_factor;
+  Measured load, from, until, saturates_at;
+  bool saturated = false, resized = false;
+  Names shared_with, rests_on;
+  std::optional<User> user;
+  std::vector<SettingRef> settings;
+  Basis basis;                        ///< derived
+  std::optional<HotShard> hot_shard;  ///< derived
+  FAULTLINE_FIELDS(resource, noun, of, to, capacity, utilisation, on, out_of, elsewhere, waiting,
+                   refused, cold_factor, load, from, until, saturates_at, saturated, resized,
+                   shared_with, rests_on, user, settings, basis, hot_shard)
+
+  bool is_same(const Limit& other) const {
+    return of == other.of && resource == other.resource && to == other.to;
+  }
+  /// The service or workload that has it; empty for a link.
+  std::string owner() const { return resource == "link" ? "" : of; }
+};
+
+/// A fault or a change. Lists of faults name it by `label`, and episodes by `fault`.
+struct Fault {
+  std::string label, fault, kind, what;
+  std::vector<Names> targets;
+  Names services, hosts;
+  Measured from, to;
+  FAULTLINE_FIELDS(label, fault, kind, what, targets, services, hosts, from, to)
+
+  std::string first_target() const;
+};
+
+/// Its `kind` is empty if nothing set the episode off, and may be "start" or "surge".
+struct Trigger : Fault {
+  std::vector<Fault> faults;
+  std::string blame;
+  Measured load, usual_load;
+  bool together = false, deploys_errors = false;
+  bool retransmitted = false, heavy_loss = false, datagrams = false;
+  FAULTLINE_FIELDS(fault, kind, what, targets, services, from, to, faults, blame, load, usual_load,
+                   together, deploys_errors, retransmitted, heavy_loss, datagrams)
+};
+
+enum class SymptomKind : std::uint8_t { errors, latency, staleness, lag };
+constexpr auto names_of(SymptomKind) { return std::array{"errors", "latency", "staleness", "lag"}; }
+
+struct Symptom {
+  struct Partial {
+    Measured length, share;
+    FAULTLINE_FIELDS(length, share)
+  };
+  SymptomKind kind{};
+  std::string metric, text;
+  Measured operations, affected, timed_out, value, usual;
+  Measured outage, outages, outage_from, full_outage, regional_outage;
+  Partial partial_before;
+  Names kinds, regions, sides;
+  FAULTLINE_FIELDS(kind, metric, text, operations, affected, timed_out, value, usual, outage,
+                   outages, outage_from, full_outage, regional_outage, partial_before, kinds,
+                   regions, sides)
+};
+
+/// Why some requests of an episode were not served. Its `text` is the model's own.
+struct Cause {
+  std::string service, reason, text, setting;
+  Measured affected, share;
+  Measured length;  ///< if it is a stage of an outage
+  FAULTLINE_FIELDS(service, reason, text, setting, affected, share, length)
+};
+
+/// Where time went, or who said no. Its `kind` is empty if that is not known.
+struct Delay {
+  std::string kind, of, noun, error;
+  Measured share, seconds;
+  bool at_target = false;
+  Names rests_on;
+  FAULTLINE_FIELDS(kind, of, noun, error, share, seconds, at_target, rests_on)
+};
+
+struct Event {
+  std::string service, text, setting;
+  Measured at, times;
+  FAULTLINE_FIELDS(service, text, setting, at, times)
+};
+
+struct StaleSource {
+  std::string of, source, node, filled_from, because, guarantee;
+  Measured share, lag;
+  bool unacknowledged = false;
+  FAULTLINE_FIELDS(of, source, node, filled_from, because, guarantee, share, lag, unacknowledged)
+};
+
+struct BlockedShards {
+  std::string service;
+  Measured blocked, of, keys, requests;
+  bool could_serve = false, without_leader = false;
+  FAULTLINE_FIELDS(service, blocked, of, keys, requests, could_serve, without_leader)
+};
+
+struct StoppedNodes {
+  std::string of, setting;
+  bool all = false;
+  FAULTLINE_FIELDS(of, setting, all)
+};
+
+struct Episode {
+  struct Amplifier {
+    std::string text, of;
+    Measured factor;
+    FAULTLINE_FIELDS(text, of, factor)
+  };
+  /// A partition of a log that alone gets more records than one consumer processes.
+  struct HotPartition {
+    std::string name;
+    Measured rate, consumer_rate;
+    FAULTLINE_FIELDS(name, rate, consumer_rate)
+  };
+  std::string of;
+  Measured from, to, times, length, in_trials, trials;
+  bool ongoing = false, metastable = false, no_failover = false;
+  Symptom symptom;
+  Trigger trigger;
+  std::vector<Cause> reasons;
+  std::optional<Limit> limit, filled;
+  Delay delay;
+  std::optional<Amplifier> amplifier;
+  std::vector<Event> events;
+  std::optional<StaleSource> stale;
+  std::optional<BlockedShards> shards;
+  std::optional<StoppedNodes> stopped_nodes;
+  std::optional<Fault> remedy;
+  std::vector<SettingRef> settings;
+  Names assumes, rests_on;
+  Guesses guesses;                            ///< derived
+  std::optional<HotPartition> hot_partition;  ///< derived
+  bool run_has_faults = false;                ///< derived
+  FAULTLINE_FIELDS(of, from, to, times, length, in_trials, trials, ongoing, metastable, no_failover,
+                   symptom, trigger, reasons, limit, filled, delay, amplifier, events, stale,
+                   shards, stopped_nodes, remedy, settings, assumes, rests_on, guesses,
+                   hot_partition, run_has_faults)
+
+  bool is(SymptomKind kind) const { return symptom.kind == kind; }
+};
+
+/// Why a service lost acknowledged writes.
+struct LossCause {
+  std::string cause, because;
+  bool split_brain = false;  ///< derived
+  FAULTLINE_FIELDS(cause, because, split_brain)
+};
+
+struct Conflicts {
+  std::string of;
+  Measured affected;
+  Delay verdict;
+  FAULTLINE_FIELDS(of, affected, verdict)
+};
+
+struct Resharding {
+  struct State {
+    Measured size, capacity, p99, failed;
+    bool saturated = false;
+    FAULTLINE_FIELDS(size, capacity, p99, failed, saturated)
+  };
+  std::string unit;
+  Measured from, to, moved;
+  bool interrupted = false;
+  State before, during, after;
+  FAULTLINE_FIELDS(unit, from, to, moved, interrupted, before, during, after)
+};
+
+struct FanOut {
+  std::string slowest;
+  Measured requests, shards, median_of_one, median_of_all, slowest_in;
+  FAULTLINE_FIELDS(slowest, requests, shards, median_of_one, median_of_all, slowest_in)
+};
+
+struct Sharding {
+  std::string name;
+  std::optional<HotShard> hot_shard;
+  std::vector<Resharding> reshardings;
+  std::optional<FanOut> fan_out;
+  FAULTLINE_FIELDS(hot_shard, reshardings, fan_out)
+};
+
+struct Diagnosis {
+  std::optional<Limit> bottleneck, busiest;
+  std::vector<Episode> episodes;  ///< the worst first
+  std::vector<Conflicts> conflicts;
+  Keyed<StaleSource> stale;  ///< by workload
+  Keyed<LossCause> losses;   ///< by service
+  Names split_brain;
+  Named<Sharding> sharding;
+  FAULTLINE_FIELDS(bottleneck, busiest, episodes, conflicts, stale, losses, split_brain, sharding)
+};
+
+}  // namespace faultline::summary

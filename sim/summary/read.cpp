@@ -1,0 +1,189 @@
+#include "sim/summary/read.hpp"
+
+#include <algorithm>
+
+#include "sim/scenario/json/document.hpp"
+#include "sim/scenario/presets/note_tags.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/record_json.hpp"
+
+namespace faultline::summary {
+namespace {
+
+/// The first note "assuming that ..." with this ending.
+std::string assumption_of(const Service& service, const std::string& ending) {
+  for (const std::string& note : service.notes) {
+    if (note.starts_with(assumption_note_tag) && note.ends_with(ending)) return note;
+  }
+  return "";
+}
+
+/// trials.json has no list of outages, only those of each phase.
+std::vector<OutageGroup> outages_of_trials(const Requests& all) {
+  std::vector<OutageGroup> groups;
+  const auto add = [&](const Requests& of, OutageGroup group) {
+    group.longest = of.outage.longest;
+    if (group.longest > 0) groups.push_back(group);
+  };
+  add(all, {});
+  for (const Requests& each : all.kinds) add(each, {.kind = each.name});
+  for (const Requests& each : all.regions) add(each, {.region = each.name});
+  for (const Requests& each : all.sides) add(each, {.side = each.name});
+  return groups;
+}
+
+/// Estimates are the trials' own. All else is the first trial's, but for what monitors found.
+void read_trials(const Json& trials, Summary& run) {
+  Json merged = trials;
+  for (const auto& [key, value] : member_at(trials, {"first_trial"}).items())
+    merged[key].merge_patch(value);
+  if (trials.contains("monitors")) merged["services"].merge_patch(trials["monitors"]);
+  read_into(merged, run);
+  for (Workload& each : run.workloads) each.outages = outages_of_trials(each.all());
+  for (Pacelc& each : run.measured) {
+    const Json& classes = member_at(trials, {"measured", each.name, "classes"});  // "PA/EL": 20
+    if (classes.size() == 1) each.partition = classes.begin().key().substr(1, 1);
+  }
+  for (Check& check : run.checks) {
+    const Json& counts = member_at(trials, {"checks", check.name});
+    if (number_at(counts, {"unknown"}) == 0)
+      check.verdict =
+          counts.contains("valid_in_sample") ? Verdict::valid_in_sample : Verdict::valid;
+    if (check.invalid > 0) check.verdict = Verdict::invalid;
+  }
+}
+
+void complete_service(Service& service, const Summary& run, const Json& json) {
+  for (const std::string& name : service.upstream) {
+    if (run.services[name].parts && member_at(json, {"calls", "all", name}).is_null())
+      service.untraced.push_back(name);
+  }
+  service.preset_assumes = assumption_of(service, "");
+  // A preset that uses no CPU time is a managed service, whose limits are quotas.
+  const auto names_preset = [](const std::string& note) {
+    return note.starts_with(preset_note_tag);
+  };
+  const ServicePhase& all = service.all();
+  service.needs_no_cpu = all.request_rate > 0 && !(all.cpu_utilisation > 0) &&
+                         !(all.thread_utilisation > 0) &&
+                         std::ranges::none_of(service.notes, names_preset);
+  for (MonitorFinding& finding : service.findings) {
+    finding.caveat |= finding.text.starts_with("Caveat: ");  // all that older results have
+    if (!finding.quotes.empty()) continue;
+    for (std::size_t at = 0; (at = finding.text.find('{', at)) != std::string::npos;) {
+      ++at;
+      const std::string name = finding.text.substr(at, finding.text.find('}', at) - at);
+      if (std::ranges::count(service.figures, name) > 0) finding.quotes.push_back(name);
+    }
+  }
+}
+
+/// If a disk or an uplink is the limit of a service that costs no CPU time, its CPU might have
+/// saturated first.
+template <class Resource>
+void add_basis(Resource& limit, const Summary& run) {
+  limit.basis = run.basis_of(limit.rests_on, limit.saturated);
+  if ((limit.resource == "disk" || limit.resource == "network") &&
+      run.services[limit.of].needs_no_cpu)
+    limit.basis.no_cpu = {limit.of};
+}
+
+void complete_limit(Limit& limit, const Summary& run) {
+  add_basis(limit, run);
+  limit.hot_shard = run.diagnosis.sharding[limit.of].hot_shard;
+  for (const SettingRef& setting : limit.settings) {
+    const std::string ending = " (" + setting.name + ")";
+    const std::string note = assumption_of(run.services[setting.of], ending);
+    if (!note.empty() && limit.basis.preset.empty())
+      limit.basis.preset = note.substr(0, note.size() - ending.size());
+  }
+}
+
+std::optional<Episode::HotPartition> hot_partition_of(const Episode& lag, const Summary& run) {
+  const Service& group = run.services[lag.of];
+  if (!lag.limit || lag.limit->resource != "concurrency" || lag.limit->of != lag.of ||
+      !lag.trigger.kind.empty() || !lag.ongoing || !group.parts)
+    return std::nullopt;
+  std::vector<Episode::HotPartition> hot;
+  for (const Service::Part& part : *group.parts) {
+    const double rate =
+        (part.at_end("consumer_lag") + part.at_end("committed_offset")) / run.duration;
+    if (rate > group.all().request_rate_max)
+      hot.push_back({part.name, rate, group.all().request_rate_max});
+  }
+  return hot.size() == 1 ? std::optional(hot.front()) : std::nullopt;
+}
+
+void complete_diagnosis(Summary& run) {
+  Diagnosis& diagnosis = run.diagnosis;
+  for (auto* limit : {&diagnosis.bottleneck, &diagnosis.busiest}) {
+    if (*limit) complete_limit(**limit, run);
+  }
+  for (Episode& episode : diagnosis.episodes) {
+    if (episode.limit) complete_limit(*episode.limit, run);
+    episode.guesses = run.guesses.among(episode.rests_on);
+    episode.hot_partition = hot_partition_of(episode, run);
+    episode.run_has_faults = !run.faults.empty();
+    for (const Event& event : episode.events) {  // older results have split brain only here
+      if (!event.at.known()) diagnosis.split_brain.push_back(event.service);
+    }
+  }
+  for (const std::string& service : diagnosis.split_brain) {
+    if (run.services[service].all().lost_writes > 0) diagnosis.losses[service].split_brain = true;
+  }
+  for (auto& [phase, resources] : run.resources) {
+    for (Limit& each : resources) complete_limit(each, run);
+  }
+  for (auto& [phase, busiest] : run.bottlenecks) {
+    for (Busiest& each : busiest) add_basis(each, run);
+  }
+}
+
+Summary read_whole(const Json& result) {
+  Summary run;
+  const bool of_trials = result.contains("seeds");
+  of_trials ? read_trials(result, run) : read_into(result, run);
+  const Json& guesses =
+      member_at(of_trials ? member_at(result, {"first_trial"}) : result, {"guesses"});
+  run.guesses = read_guesses(guesses);
+  read_member(member_at(guesses, {"on_failure"}), "guesses/on_failure", run.on_failure);
+  for (Workload& each : run.workloads) {
+    read_member(member_at(result, {"workloads", each.name, "side_outages"}),
+                "workloads/" + each.name + "/side_outages", each.outages);
+  }
+  for (Service& each : run.services)
+    complete_service(each, run, member_at(result, {"services", each.name}));
+  for (Check& check : run.checks) {
+    check.guaranteed =
+        check.passed() && std::ranges::any_of(run.services, [&](const Service& each) {
+          return check.name == each.guaranteed + " of " + each.name ||
+                 (check.name == each.guaranteed && run.measured.contains(each.name));
+        });
+  }
+  complete_diagnosis(run);
+  return run;
+}
+
+}  // namespace
+
+Summary read_summary(const Json& result, const std::string& file) {
+  try {
+    return read_whole(result);
+  } catch (const Damaged& damage) {
+    throw BadInput(
+        {Problem{file, 0, 0, "",
+                 fmt::format("is damaged: {} should be {} (run the scenario again)",
+                             damage.pointer.empty() ? "it" : damage.pointer, damage.expected)}});
+  }
+}
+
+Guesses read_guesses(const Json& guesses) {
+  Guesses all{string_at(guesses, {"overlay"}), {}};
+  for (const auto& [pointer, value] : member_at(guesses, {"open"}).items()) {
+    all.open.push_back(
+        {pointer, value.dump(), value.contains("delay"), number_at(guesses, {"busiest", pointer})});
+  }
+  return all;
+}
+
+}  // namespace faultline::summary

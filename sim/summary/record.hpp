@@ -1,0 +1,99 @@
+// What the typed records of a summary are made of. record_json.hpp reads and writes them.
+#pragma once
+
+#include <cmath>
+#include <limits>
+#include <map>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include <fmt/format.h>
+
+/// Lists the members of a record that files hold, under the same names.
+#define FAULTLINE_FIELDS(...)                                   \
+  static constexpr std::string_view field_names = #__VA_ARGS__; \
+  auto fields() { return std::tie(__VA_ARGS__); }               \
+  auto fields() const { return std::tie(__VA_ARGS__); }
+
+namespace faultline::summary {
+
+using Names = std::vector<std::string>;
+
+/// A number, or unknown: nothing was observed, or an older release did not record it. An unknown
+/// number is neither less than, equal to nor greater than any other.
+struct Measured {
+  static constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
+
+  double value = unknown;
+  /// The confidence interval of a mean of trials. Those of a single run equal the value.
+  double low = value;
+  double high = value;
+
+  Measured() = default;
+  Measured(double exact) : value(exact) {}  // NOLINT(google-explicit-constructor)
+  Measured(double mean, double from, double to) : value(mean), low(from), high(to) {}
+
+  bool known() const { return !std::isnan(value); }
+  double value_or(double otherwise) const { return known() ? value : otherwise; }
+  operator double() const { return value; }  // NOLINT(google-explicit-constructor)
+  explicit operator bool() const = delete;
+};
+
+/// What a look-up gives for a name that is missing: a record in which everything is unknown.
+template <class T>
+const T& nothing() {
+  static const T empty{};
+  return empty;
+}
+
+/// Records that have a `name`, in the order of their file.
+template <class T>
+class Named {
+ public:
+  T& add(T record) {
+    const auto [place, is_new] = places_.emplace(record.name, all_.size());
+    return is_new ? all_.emplace_back(std::move(record)) : all_[place->second] = std::move(record);
+  }
+  bool contains(const std::string& name) const { return places_.contains(name); }
+  const T& operator[](const std::string& name) const {
+    return contains(name) ? all_[places_.at(name)] : nothing<T>();
+  }
+  const T& front() const { return empty() ? nothing<T>() : all_.front(); }
+  std::size_t size() const { return all_.size(); }
+  bool empty() const { return all_.empty(); }
+  auto begin() const { return all_.begin(); }
+  auto end() const { return all_.end(); }
+  auto begin() { return all_.begin(); }
+  auto end() { return all_.end(); }
+
+ private:
+  std::vector<T> all_;
+  std::map<std::string, std::size_t> places_;
+};
+
+/// Values by name, in no particular order.
+template <class T>
+struct Keyed : std::map<std::string, T> {
+  const T& operator()(const std::string& name) const {
+    return this->contains(name) ? this->at(name) : nothing<T>();
+  }
+};
+
+/// Calls `visit(name, member)` for each of the FAULTLINE_FIELDS of a record.
+template <class Record, class Visitor>
+void for_each_field(Record& record, Visitor visit) {
+  std::string_view names = Record::field_names;
+  const auto next_name = [&] {
+    const std::string_view name = names.substr(0, names.find(','));
+    names.remove_prefix(std::min(names.size(), name.size() + 2));
+    return name == "otherwise" ? "else" : name;  // PACELC's E is a keyword
+  };
+  std::apply([&](auto&... members) { (visit(next_name(), members), ...); }, record.fields());
+}
+
+}  // namespace faultline::summary
+
+template <>
+struct fmt::formatter<faultline::summary::Measured> : fmt::formatter<double> {};

@@ -1,0 +1,284 @@
+#include "sim/summary/summary.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "sim/core/cold_sort.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
+#include "sim/scenario/json/spelling.hpp"
+#include "sim/summary/wording.hpp"
+
+namespace faultline::summary {
+namespace {
+
+/// The phase in which `value_of` is highest; the whole run if it has only one.
+const Requests& highest_phase(const Workload& workload,
+                              const std::function<double(const Requests&)>& value_of) {
+  const Requests* found = &workload.all();
+  double highest = -1;
+  for (const Requests& phase : workload.phases) {
+    const double value = value_of(phase);
+    // Of phases that are level, one with a fault says more.
+    const bool wins = value > highest || (value == highest && found->name == "before");
+    if (phase.name == "all" || workload.phases.size() <= 2 || !wins) continue;
+    highest = value;
+    found = &phase;
+  }
+  return *found;
+}
+
+/// Results have none for a kind within a place, so that is the place's.
+Measured outage_in(const Requests& phase, const OutageGroup& group) {
+  if (!group.side.empty()) return phase.sides[group.side].outage.longest;
+  if (!group.region.empty()) return phase.regions[group.region].outage.longest;
+  return (group.kind.empty() ? phase : phase.kinds[group.kind]).outage.longest;
+}
+
+/// The phase with a fault, or after one, in which the group was out for longest, and how long.
+std::pair<std::string, Measured> longest_by_fault(const Workload& workload,
+                                                  const OutageGroup& group) {
+  std::pair<std::string, Measured> found{
+      outage_in(workload.before(), group) > 0 ? "before" : workload.worst_phase().name, 0.0};
+  for (const Requests& phase : workload.phases) {
+    if (is_during_or_after_fault(phase.name) && outage_in(phase, group) > found.second)
+      found = {phase.name, outage_in(phase, group)};
+  }
+  return found;
+}
+
+/// Its longest outage but for that of the start-up, such as a first election.
+Measured length_after_start(const Workload& workload, const OutageGroup& group) {
+  const bool at_start = group.longest_from.known()
+                            ? group.longest_from < 0.05 && !group.ongoing
+                            : outage_in(workload.before(), group) >= group.longest;
+  return at_start ? longest_by_fault(workload, group).second : group.longest;
+}
+
+/// The seconds that a phase and an episode have in common; negative if they are apart.
+double overlap_of(const Summary::Phase& phase, const Episode& episode) {
+  return std::fmin(phase.to, episode.to) - std::fmax(phase.from, episode.from);
+}
+
+}  // namespace
+
+Guesses Guesses::among(const Names& pointers) const {
+  Guesses found{overlay, {}};
+  for (const std::string& pointer : pointers) {
+    for (const Guess& each : open) {
+      if (same_pointer(each.pointer, pointer) &&
+          std::ranges::count(found.open, each.pointer, &Guess::pointer) == 0)
+        found.open.push_back(each);
+    }
+  }
+  return found;
+}
+
+Names Guesses::with_load(Names pointers) const {
+  for (const Guess& each : open) {
+    if (each.pointer.starts_with("/workloads/") &&
+        each.pointer.find("/arrivals/") != std::string::npos)
+      pointers.push_back(each.pointer);
+  }
+  return pointers;
+}
+
+Guesses Guesses::other_limits(const Names& pointers) const {
+  Guesses found = *this;
+  std::erase_if(found.open, [&](const Guess& each) {
+    return !each.utilisation.known() || std::ranges::count(pointers, each.pointer) > 0;
+  });
+  cold_sort(found.open, std::greater{}, &Guess::utilisation);
+  found.open.resize(std::min<std::size_t>(found.open.size(), 2));
+  return found;
+}
+
+std::string Fault::first_target() const {
+  if (!targets.empty()) return targets[0].empty() ? "" : targets[0][0];
+  // Results of earlier releases have only the description.
+  std::string name = what;
+  for (const char* separator : {": ", ", ", " | ", " > ", " (", " from "})
+    name.resize(std::min(name.find(separator), name.size()));
+  return name;
+}
+
+const Requests& Requests::least_served() const {
+  const Requests* least = this;
+  for (const auto* groups : {&regions, &sides}) {
+    for (const Requests& each : *groups) least = each.served() < least->served() ? &each : least;
+  }
+  return *least;
+}
+
+const Requests& Workload::worst_phase() const {
+  // A long phase with a trickle of failures does not outweigh a bad one.
+  return highest_phase(*this, [](const Requests& phase) {
+    return phase.served() < 0.999 ? phase.operations * (1 - phase.served()) : 0;
+  });
+}
+
+const Requests& Workload::stalest_phase() const {
+  const Requests& highest = highest_phase(*this, &Requests::stale_fraction);
+  const double near = 0.9 * highest.stale_fraction;
+  const double age = all().staleness.time_max;
+  const bool is_steady = before().stale_fraction > near && all().stale_fraction > near &&
+                         age < 1.5 * before().staleness.time_max;
+  // The time before a fault may be too short to show the usual trickle.
+  const double seen = before().stale_reads;
+  const bool is_chance =
+      highest.stale_fraction * before().operations < seen + 2 * std::sqrt(seen) + 3 &&
+      age < 2 * before().latency.max;
+  return is_steady || is_chance ? all() : highest;
+}
+
+Outage Workload::longest_outage() const {
+  double longest = 0;
+  for (const OutageGroup& group : outages)
+    longest = std::fmax(longest, length_after_start(*this, group));
+  if (longest == 0) return {};
+  // A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
+  std::vector<OutageGroup> groups = outages;
+  std::erase_if(groups, [&](const OutageGroup& each) {
+    return length_after_start(*this, each) < 0.8 * longest;
+  });
+  const auto narrowness = [](const OutageGroup& each) {
+    return std::tuple(!each.kind.empty(), !each.side.empty(), !each.region.empty());
+  };
+  const OutageGroup& widest = *std::ranges::min_element(groups, {}, narrowness);
+  Outage outage{0, widest.kind, {}, longest_by_fault(*this, widest).first};
+  for (const OutageGroup& each : groups) {
+    if (narrowness(each) != narrowness(widest) || each.kind != widest.kind) continue;
+    if (!each.place().empty()) outage.places.push_back(each.place());
+    outage.length = std::max(outage.length, length_after_start(*this, each));
+  }
+  return outage;
+}
+
+Names Service::headline_metrics() const {
+  Names names;
+  for (const MetricStyle& each : metrics) {
+    if (each.headline) names.push_back(each.name);
+  }
+  cold_sort(names, {}, [&](const std::string& metric) {
+    const MetricStyle& style = metrics[metric];
+    return std::tuple(style.unit != "rate", style.unit != "rate" && style.type != "ratio",
+                      style.unit != "rate" && style.type == "counter");
+  });
+  return names;
+}
+
+std::string Service::filled_in(const MonitorFinding& finding, const ServicePhase& phase) const {
+  std::string text = finding.text;
+  for (const std::string& metric : finding.quotes) {
+    const std::string placeholder = "{" + metric + "}";
+    const bool understated = std::ranges::count(understated_percentiles("all"), metric) > 0;
+    const std::string value = (understated ? "at least " : "") +
+                              wording::quantity(phase.numbers(metric), metrics[metric].unit);
+    for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;)
+      text.replace(at, placeholder.size(), value);
+  }
+  return text;
+}
+
+Measured Summary::total(const std::string& metric) const {
+  Measured sum = 0;
+  for (const Service& service : services) {
+    if (const Measured own = service.all().numbers(metric); own.known())
+      sum = {sum.value + own.value, sum.low + own.low, sum.high + own.high};
+  }
+  return sum;
+}
+
+bool Summary::has_reads_and_writes() const {
+  bool reads = false;
+  bool writes = false;
+  for (const Workload& workload : workloads) {
+    for (const Requests& kind : workload.all().kinds) {
+      reads |= kind.name != "put" && kind.name != "insert";
+      writes |= kind.name != "get" && kind.name != "scan" && kind.name != "query";
+    }
+  }
+  return reads && writes;
+}
+
+const Check* Summary::strongest_check(const std::string& service) const {
+  for (const Check& check : checks) {
+    if (measured.size() <= 1 || check.name.ends_with(" of " + service)) return &check;
+  }
+  return nullptr;
+}
+
+std::string Summary::cap_class() const {
+  const std::string letter = measured.size() == 1 ? measured.front().partition : "";
+  // The letter A only needs linearizability to be unproven.
+  return letter == "C" ? "CP" : letter == "A" && checks["linearizable"].violated() ? "AP" : "";
+}
+
+std::vector<const Episode*> Summary::episodes_in(const std::string& phase) const {
+  std::vector<const Episode*> found;
+  for (const Episode& episode : diagnosis.episodes) {
+    const auto holds_it = [&](const Phase& each) {
+      return each.name == phase && overlap_of(each, episode) >=
+                                       std::min(each.to - each.from, episode.to - episode.from) / 2;
+    };
+    // Requests that a fault strikes may have begun before it.
+    if (phase == "before" && !episode.trigger.fault.empty()) continue;
+    if (phase == "all" || std::ranges::any_of(phases, holds_it)) found.push_back(&episode);
+  }
+  return found;
+}
+
+const Episode* Summary::limited_episode(const std::string& phase) const {
+  for (const Episode* episode : episodes_in(phase)) {
+    if (episode->limit) return episode;
+  }
+  return nullptr;
+}
+
+std::optional<Limit> Summary::limit_in(const std::string& phase) const {
+  if (const Episode* episode = limited_episode(phase)) return episode->limit;
+  return is_during_or_after_fault(phase) ? std::nullopt : diagnosis.bottleneck;
+}
+
+std::string Summary::phase_of(const Episode& episode) const {
+  const auto overlap = [&](const Phase& phase) { return overlap_of(phase, episode); };
+  return phases.size() < 2 ? "all" : std::ranges::max_element(phases, {}, overlap)->name;
+}
+
+std::string Summary::bottleneck_phase() const {
+  const auto is_saturated = [&](const std::string& phase) {
+    return !bottlenecks(phase).empty() && bottlenecks(phase)[0].saturated;
+  };
+  if (is_saturated("all")) return "all";
+  std::string chosen =
+      !bottlenecks("before").empty() && bottlenecks("before")[0].load > 0 ? "before" : "all";
+  double longest = 0;
+  for (const Phase& phase : phases) {
+    if (phase.to - phase.from <= longest || !is_saturated(phase.name)) continue;
+    longest = phase.to - phase.from;
+    chosen = phase.name;
+  }
+  return chosen;
+}
+
+Names Summary::services_without_cpu() const {
+  Names names;
+  for (const Service& service : services) {
+    if (service.needs_no_cpu) names.push_back(service.name);
+  }
+  return names;
+}
+
+Basis Summary::basis_of(const Names& rests_on, bool saturated) const {
+  if (guesses.open.empty()) return {};
+  return {.guesses = guesses.among(guesses.with_load(rests_on)),
+          .other_limits = saturated ? Guesses{} : guesses.other_limits(rests_on)};
+}
+
+Guesses Summary::leading_guesses() const {
+  if (!diagnosis.episodes.empty()) return diagnosis.episodes[0].guesses;
+  if (diagnosis.bottleneck) return diagnosis.bottleneck->basis.guesses;
+  return bottlenecks("all").empty() ? basis_of({}, true).guesses
+                                    : bottlenecks("all")[0].basis.guesses;
+}
+
+}  // namespace faultline::summary

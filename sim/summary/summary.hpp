@@ -1,0 +1,347 @@
+// What a run or a set of trials showed. Members are named as in result.json, and every fact that
+// follows from them is decided here, once. docs/internals/summary.md has the design.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/summary/diagnosis.hpp"
+
+namespace faultline::summary {
+
+struct Bill {
+  Measured monthly, per_million_requests, compute, storage, requests;
+  Measured between_zones, between_regions, internet, stored_bytes, daily_growth_bytes;
+  FAULTLINE_FIELDS(monthly, per_million_requests, compute, storage, requests, between_zones,
+                   between_regions, internet, stored_bytes, daily_growth_bytes)
+};
+
+/// The requests of a workload in one phase, or those of one kind, region or side among them. That
+/// is the scope of each number, and `operations` is its count of samples.
+struct Requests {
+  struct Latency {
+    Measured mean, p50, p99, max;
+    FAULTLINE_FIELDS(mean, p50, p99, max)
+  };
+  struct Staleness {
+    Measured time_max;
+    FAULTLINE_FIELDS(time_max)
+  };
+  struct Outages {
+    Measured longest;
+    FAULTLINE_FIELDS(longest)
+  };
+  std::string name;
+  Measured operations, ok, failed, unknown, availability, served_fraction, goodput, recovery_time;
+  Measured stale_reads, stale_fraction, lost_updates, rolled_back_writes, discarded_writes;
+  Measured in_flight_at_fault;
+  Latency latency;
+  Staleness staleness;
+  Outages outage;
+  Bill cost;
+  Named<Requests> kinds, regions, sides;
+  Keyed<Measured> numbers;  ///< all metrics by their paths, for tables that metrics.json declares
+  FAULTLINE_FIELDS(operations, ok, failed, unknown, availability, served_fraction, goodput,
+                   recovery_time, stale_reads, stale_fraction, lost_updates, rolled_back_writes,
+                   discarded_writes, in_flight_at_fault, latency, staleness, outage, cost, kinds,
+                   regions, sides)
+
+  /// The share that was answered within the deadline. Older results know no deadline.
+  Measured served() const { return served_fraction.known() ? served_fraction : availability; }
+  /// The region or side that was served least; all requests if none was served less.
+  const Requests& least_served() const;
+};
+
+/// The outages of some requests. An empty `kind`, `region` or `side` stands for all.
+struct OutageGroup {
+  std::string kind{}, region{}, side{};
+  Measured count{}, longest{}, total{}, longest_from{};
+  bool ongoing = false;
+  FAULTLINE_FIELDS(kind, region, side, count, longest, total, longest_from, ongoing)
+
+  const std::string& place() const { return side.empty() ? region : side; }
+};
+
+/// The longest outage of any clients of a workload, apart from that of the start-up.
+struct Outage {
+  Measured length = 0;
+  std::string kind;   ///< of the operations; empty if it hit all
+  Names places;       ///< regions or sides; empty if it hit all
+  std::string phase;  ///< that has the largest part of it
+  FAULTLINE_FIELDS(length, kind, places, phase)
+};
+
+struct Workload {
+  struct Recovery {
+    std::string fault;
+    Measured recovered_after;
+    FAULTLINE_FIELDS(fault, recovered_after)
+  };
+  struct Hop {
+    std::string service;
+    Measured queue, network, work;
+    FAULTLINE_FIELDS(service, queue, network, work)
+  };
+  struct Path {
+    Measured total, client;
+    std::vector<Hop> hops;
+    FAULTLINE_FIELDS(total, client, hops)
+  };
+  struct Paths {
+    Path p99;
+    FAULTLINE_FIELDS(p99)
+  };
+  std::string name, target;
+  Named<Requests> phases;
+  std::vector<OutageGroup> outages;  ///< with those of sides
+  std::vector<Recovery> recoveries;
+  Keyed<Paths> latency_by_hop;
+  Keyed<Names> understated_percentiles;
+  Measured ended_at, deadline;
+  FAULTLINE_FIELDS(target, phases, outages, recoveries, latency_by_hop, understated_percentiles,
+                   ended_at, deadline)
+
+  const Requests& all() const { return phases["all"]; }
+  const Requests& before() const { return phases["before"]; }
+  /// The time before the first fault; the whole run if no request was sent then.
+  const Requests& baseline() const { return before().operations > 0 ? before() : all(); }
+  /// The phase in which most requests were not served; the whole run if it has only one.
+  const Requests& worst_phase() const;
+  /// The phase with the largest share of stale reads; the whole run if faults hardly changed them.
+  const Requests& stalest_phase() const;
+  Outage longest_outage() const;
+};
+
+struct ServicePhase {
+  std::string name;
+  Measured requests, request_rate, request_rate_max, lost_writes, rolled_back_writes;
+  Measured discarded_writes, cpu_utilisation, thread_utilisation;
+  Bill cost;
+  Keyed<Measured> numbers;  ///< all metrics by their names, those that a model declares included
+  FAULTLINE_FIELDS(requests, request_rate, request_rate_max, lost_writes, rolled_back_writes,
+                   discarded_writes, cpu_utilisation, thread_utilisation, cost)
+};
+
+/// How a model declares one of its metrics.
+struct MetricStyle {
+  std::string name, type, unit, chart, better;
+  bool headline = false;
+  FAULTLINE_FIELDS(type, unit, chart, better, headline)
+};
+
+enum class Tone : std::uint8_t { plain, good, bad };
+constexpr auto names_of(Tone) { return std::array{"plain", "good", "bad"}; }
+
+/// A finding in a model's own words. "{metric}" in its text stands for that metric's value.
+struct MonitorFinding {
+  std::string text, metric;
+  Tone tone{};
+  bool caveat = false, rests_on_timeouts = false;
+  Names quotes;  ///< the metrics that its text quotes
+  FAULTLINE_FIELDS(text, metric, tone, caveat, rests_on_timeouts, quotes)
+};
+
+/// The letters of PACELC. Each is "-" for neither, and empty if the run does not show it.
+struct Pacelc {
+  std::string name, partition, otherwise;
+  std::string partition_by_abadi;  ///< where Abadi's definition differs from the measured letter
+  bool sampled = false;
+  FAULTLINE_FIELDS(partition, otherwise, partition_by_abadi, sampled)
+};
+
+struct ApplyBacklog {
+  std::string node;
+  Measured from, max_lag, apply_rate, write_rate, threads, caught_up;
+  bool lacked_cpu = false;
+  FAULTLINE_FIELDS(node, from, max_lag, apply_rate, write_rate, threads, caught_up, lacked_cpu)
+};
+
+struct FullCopy {
+  std::string node;
+  Measured from, bytes, length;
+  bool was_empty = false;
+  FAULTLINE_FIELDS(node, from, bytes, length, was_empty)
+};
+
+struct SlowFsync {
+  Measured mean;
+  bool blocks_reads = false;
+  FAULTLINE_FIELDS(mean, blocks_reads)
+};
+
+struct Service {
+  struct Guarantee {
+    std::string name, measured, claimed;
+    FAULTLINE_FIELDS(measured, claimed)
+  };
+  struct Part {
+    std::string name;
+    Keyed<Measured> at_end;
+    FAULTLINE_FIELDS(name, at_end)
+  };
+  std::string name, consumes, claims_caveat, guaranteed, not_guaranteed;
+  Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads;
+  bool writes_untracked = false;
+  Names upstream, notes, figures;
+  Pacelc claims;
+  std::optional<Keyed<std::string>> risks;  ///< why its settings allow each anomaly
+  Named<MetricStyle> metrics;
+  Named<ServicePhase> phases;
+  Keyed<Names> understated_percentiles;
+  std::optional<SlowFsync> slow_fsync;
+  std::optional<ApplyBacklog> apply_backlog;
+  std::optional<FullCopy> full_copy;
+  std::vector<MonitorFinding> findings;
+  Named<Guarantee> guarantees;
+  std::optional<std::vector<Part>> parts;  ///< of a service with a monitor
+  /// Those that it calls through a client library. The wait for them counts as its own work.
+  Names untraced;
+  std::string preset_assumes;  ///< a clause: "assuming that ..."
+  bool needs_no_cpu = false;   ///< it took requests, but used neither CPU time nor a thread
+  FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, copies, stranded_writes,
+                   unacknowledged_writes_applied, dirty_reads, writes_untracked, upstream, notes,
+                   figures, claims, risks, metrics, phases, understated_percentiles, slow_fsync,
+                   apply_backlog, full_copy, findings, guarantees, parts)
+
+  const ServicePhase& all() const { return phases["all"]; }
+  std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }
+  /// Rates, latencies, gauges, then the rest.
+  Names headline_metrics() const;
+  /// The text of one of its findings, with the values of `phase`.
+  std::string filled_in(const MonitorFinding& finding, const ServicePhase& phase) const;
+};
+
+enum class Verdict : std::uint8_t { unknown, valid, valid_in_sample, invalid };
+constexpr auto names_of(Verdict) {
+  return std::array{"unknown", "valid", "valid_in_sample", "invalid"};
+}
+
+struct Check {
+  struct Witness {
+    std::string explanation;
+    FAULTLINE_FIELDS(explanation)
+  };
+  std::string name, reason;
+  std::string service;  ///< whose monitor made it; empty for a consistency model
+  Verdict verdict{};    ///< of trials: invalid if any was
+  Measured checked, violations;
+  Measured invalid, held;  ///< of trials: how many violated it, and the share that did not
+  std::vector<Witness> witness;
+  bool guaranteed = false;  ///< it passed, and the settings promise that
+  FAULTLINE_FIELDS(reason, service, verdict, checked, violations, invalid, held, witness)
+
+  bool passed() const { return verdict == Verdict::valid || verdict == Verdict::valid_in_sample; }
+  bool violated() const { return verdict == Verdict::invalid; }
+  /// Its name without " of SERVICE".
+  std::string model() const { return name.substr(0, name.find(" of ")); }
+};
+
+/// An entry of "bottlenecks": a resource, and the load at which it would saturate.
+struct Busiest {
+  std::string resource, of, calls, pool;
+  Measured utilisation, on, out_of, load, saturates_at, from, to;
+  bool saturated = false, waits_for_calls = false;
+  Names shared_with, rests_on;
+  Basis basis;  ///< derived
+  FAULTLINE_FIELDS(resource, of, calls, pool, utilisation, on, out_of, load, saturates_at, from, to,
+                   saturated, waits_for_calls, shared_with, rests_on, basis)
+};
+
+struct TcpStall {
+  std::string from, to;
+  Measured healed, length;
+  bool ongoing = false;
+  FAULTLINE_FIELDS(from, to, healed, length, ongoing)
+};
+
+struct Summary {
+  struct Phase {
+    std::string name;
+    Measured from, to;
+    FAULTLINE_FIELDS(name, from, to)
+  };
+  struct IdleFault {
+    std::string label, text;
+    FAULTLINE_FIELDS(label, text)
+  };
+  struct Partial {
+    Measured stopped_at, planned_duration, in_flight;
+    FAULTLINE_FIELDS(stopped_at, planned_duration, in_flight)
+  };
+  struct Extrapolation {
+    Keyed<std::string> overloaded;  ///< by phase: what would saturate at full size
+    FAULTLINE_FIELDS(overloaded)
+  };
+  struct Tcp {
+    TcpStall longest_stall;
+    Measured on_lossy_paths, overflows;
+    FAULTLINE_FIELDS(longest_stall, on_lossy_paths, overflows)
+  };
+  struct Prices {
+    std::string currency, prices, date;
+    Measured storage_month;
+    Keyed<std::string> hosts;  ///< by service
+    Names notes, borrowed_prices, not_billed;
+    FAULTLINE_FIELDS(currency, prices, date, storage_month, hosts, notes, borrowed_prices,
+                     not_billed)
+  };
+  Measured duration, warmup, trials;
+  std::vector<Phase> phases;
+  std::vector<Fault> faults;
+  std::vector<IdleFault> idle_faults;
+  Names faults_not_fired;
+  std::optional<Partial> partial;
+  Named<Workload> workloads;
+  Named<Service> services;
+  Named<Check> checks;     ///< the strongest first
+  Named<Pacelc> measured;  ///< by service that keeps data
+  Diagnosis diagnosis;
+  Keyed<std::vector<Busiest>> bottlenecks;  ///< by phase, or "peak"; the busiest first
+  Keyed<std::vector<Limit>> resources;      ///< by phase
+  Extrapolation extrapolation;
+  Tcp tcp;
+  std::optional<Prices> cost;
+  Guesses guesses;
+  /// Of an imported scenario, by service: whether a failed call is a "miss" or an "error".
+  Keyed<std::string> on_failure;
+  FAULTLINE_FIELDS(duration, warmup, trials, phases, faults, idle_faults, faults_not_fired, partial,
+                   workloads, services, checks, measured, diagnosis, bottlenecks, resources,
+                   extrapolation, tcp, cost)
+
+  /// The sum of a metric of the whole run over all services.
+  Measured total(const std::string& metric) const;
+  /// A month is not made of outages, so the bill is that of the baseline.
+  const std::string& billed_phase() const { return workloads.front().baseline().name; }
+  /// Of the whole design.
+  const Bill& bill() const { return workloads.front().baseline().cost; }
+  /// Without both, a check of consistency has nothing to find.
+  bool has_reads_and_writes() const;
+  /// Null if the service has none.
+  const Check* strongest_check(const std::string& service) const;
+  /// "CP" or "AP" if its one store was measured to be that; else empty.
+  std::string cap_class() const;
+
+  /// The episodes that lie mostly within a phase, or cover most of it; the worst first.
+  std::vector<const Episode*> episodes_in(const std::string& phase) const;
+  /// The worst of them that has a limit; null if there is none.
+  const Episode* limited_episode(const std::string& phase) const;
+  /// The limit of that episode, or else what was saturated throughout a phase without faults.
+  std::optional<Limit> limit_in(const std::string& phase) const;
+  /// The phase that has the largest part of an episode; "all" if the run has only one.
+  std::string phase_of(const Episode& episode) const;
+  /// The whole run if something was saturated throughout; else the longest phase in which something
+  /// was; else the baseline, from which a projection is surest.
+  std::string bottleneck_phase() const;
+  /// Those whose requests cost nothing, so that a capacity may be too high.
+  Names services_without_cpu() const;
+  /// Of a statement that the resource with these guesses is saturated, or that it is not.
+  Basis basis_of(const Names& rests_on, bool saturated) const;
+  /// Behind the worst episode, or else behind the busiest resource.
+  Guesses leading_guesses() const;
+};
+
+}  // namespace faultline::summary
