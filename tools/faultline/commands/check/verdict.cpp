@@ -6,15 +6,15 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/wording.hpp"
-#include "sim/experiment/jobs/drawing.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/commands/check/history_file.hpp"
+#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 
