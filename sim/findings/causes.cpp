@@ -1,0 +1,81 @@
+// The causes of failed, slow and stale requests, as clauses.
+#include <fmt/ranges.h>
+
+#include "sim/findings/topics.hpp"
+
+namespace faultline::findings {
+
+std::string place_of_delay(const Delay& delay) {
+  const std::string& kind = delay.kind;
+  const char* const guessed = delay.rests_on.empty() ? "" : " (this rests on its guessed cpu_fraction)";
+  if (kind == "network") return "on the network to " + delay.of;
+  if (kind == "wait") return fmt::format("waiting for the {} of {}", delay.noun, delay.of);
+  if (kind == "work") return fmt::format("on the {} of {}{}", delay.noun, delay.of, guessed);
+  if (kind == "timer") {
+    return fmt::format("in {} {} in {}{}", delay.noun.find_first_of("aeiou") == 0 ? "an" : "a", delay.noun, delay.of, guessed);
+  }
+  if (kind == "coordination") return fmt::format("in {}, waiting for other nodes", delay.of);
+  if (kind == "unreachable") return fmt::format("waiting for {}, which did not answer", delay.of);
+  return kind == "client" ? "in the client, between attempts" : "in " + delay.of;
+}
+
+std::string failure_text(const Delay& delay) {
+  if (!delay.is_decisive()) return "";
+  if (delay.kind == "unreachable") return fmt::format("requests to {} got no answer", delay.of);
+  if (delay.kind == "error") return fmt::format("the error came from {}: {}", delay.of, wording::in_words(delay.error));
+  if (delay.kind != "refusal") return "requests ran out of time " + place_of_delay(delay);
+  return fmt::format("the {} of {} refused the requests", delay.noun, delay.of);
+}
+
+std::string reasons_text(const Episode& episode) {
+  constexpr std::size_t max_reasons = 3;
+  constexpr double min_share = 0.1;
+  std::vector<summary::Cause> causes;  // reads and writes may have one reason, and two settings
+  for (const summary::Cause& each : episode.reasons) {
+    if (causes.empty() || causes.back().text != each.text || each.length.known()) {
+      causes.push_back(each);
+      continue;
+    }
+    summary::Cause& both = causes.back();
+    both.setting += (both.setting.empty() || each.setting.empty() ? "" : ", ") + each.setting;
+    both.share = both.share + each.share;
+  }
+  Names clauses;
+  for (const summary::Cause& each : causes) {
+    if (each.share >= 0.9) return with_setting(each);
+    if (each.length > 0) {
+      clauses.push_back(fmt::format("{}for {}, {}", clauses.empty() ? "" : "then ", wording::duration(each.length), with_setting(each)));
+    } else if ((each.share >= (each.setting.empty() ? min_share : min_share / 2) || each.reason == "no_candidate") && clauses.size() < max_reasons) {
+      clauses.push_back(fmt::format("for {}{}, {}", wording::whole_percent(each.share), clauses.empty() ? " of the requests hit" : "", with_setting(each)));
+    }
+  }
+  return fmt::format("{}", fmt::join(clauses, "; "));
+}
+
+std::string stale_source_text(const summary::StaleSource& stale) {
+  const std::string all = stale.share == 1 ? "All" : wording::whole_percent(std::fmin(stale.share, 0.99));
+  if (stale.source == "lost_writes" || stale.source == "clock") {
+    return fmt::format("{} of them missed writes that {} rolled back{}", all, stale.of, stale.source == "clock" ? " because clocks differed" : "");
+  }
+  if (stale.source == "dirty_reads") {
+    return fmt::format(
+        "{} of them followed dirty reads: {} had shown unacknowledged writes, and then lost them",
+        all, stale.of);
+  }
+  std::string text = all + " came from ";
+  if (stale.source == "cache") {
+    text += stale.of == "cache" ? "the cache" : "the cache " + stale.of;
+    if (!stale.filled_from.empty()) text += ", and others from the replicas of " + stale.filled_from + " that fill it";
+  } else {
+    const std::string role = stale.source == "deposed_leader" ? "deposed leader" : "replica";
+    text += stale.node.empty() ? role + "s of " + stale.of : "the " + role + " " + stale.node;
+  }
+  if (stale.lag > 0) text += ", with the slowest replica " + wording::duration(stale.lag) + " behind on average";
+  if (!stale.because.empty()) text += ": " + stale.because;
+  if (stale.unacknowledged) text += "; nearly all missed only unacknowledged writes that other reads had shown";
+  if (stale.guarantee == "read_your_writes") text += "; users missed their own writes";
+  if (stale.guarantee == "monotonic_reads") text += "; users saw data go back in time";
+  return text;
+}
+
+}  // namespace faultline::findings

@@ -1,0 +1,150 @@
+// A run's stale reads and the verdicts of its consistency checks.
+#include <fmt/ranges.h>
+
+#include "sim/findings/topics.hpp"
+
+namespace faultline::findings {
+namespace {
+
+using summary::Check;
+
+std::string joined_clauses(Names clauses) {
+  std::erase(clauses, "");
+  return fmt::format("{}", fmt::join(clauses, "; "));
+}
+
+/// The strongest check of each store, and the other checks that are violated.
+struct Verdicts {
+  std::string model{};  ///< of the strongest check
+  Names holding{}, violating{}, other_violations{};
+  Measured checked = 0, trials{}, dirty_reads{};
+  bool sampled = false, lost_writes = false, guaranteed = true;
+  bool promised = true;  ///< the settings are meant to give it
+  std::string caveat{};  ///< why they do not
+  FAULTLINE_FINDING("consistency", model, holding, violating, other_violations, checked, trials, dirty_reads, sampled, lost_writes, guaranteed, promised, caveat)
+
+  /// "store is linearizable", "a is not serializable, b is"
+  std::string guarantee() const {
+    // Most checks are named by an adjective.
+    const std::string property = model.ends_with("able") ? wording::in_words(model) : "convergent";
+    const auto are = [](const Names& names) { return wording::listed(names) + (names.size() > 1 ? " are" : " is"); };
+    const char* const scope = sampled ? " in a sample" : "";
+    if (!violating.empty()) return fmt::format("{} not {}{}", are(violating), property, holding.empty() ? "" : ", " + are(holding) + scope);
+    if (holding.empty()) return "";
+    if (property == "convergent") return are(holding) + " convergent";
+    if (lost_writes) return fmt::format("{} {} only because no read met a lost write", are(holding), property);
+    return fmt::format("{} {}{}{}{}", are(holding), property, sampled || guaranteed ? scope : trials > 1 ? " in these trials" : " in this run",
+                       checked > 0 ? " (" + wording::counted(checked, "operation") + " checked)" : "",
+                       promised ? "" : ", but the settings do not guarantee that" + (caveat.empty() ? "" : ": " + caveat));
+  }
+
+  std::string others() const {
+    // Replicas that differ at the end are no anomaly that a client saw.
+    if (other_violations == Names{"convergence"}) return "some replicas still differed when the run ended";
+    Names names;
+    for (const std::string& each : other_violations) names.push_back('"' + wording::in_words(each) + '"');
+    if (names.size() < 2) return names.empty() ? "" : "the check " + names[0] + " is violated";
+    return "the checks " + wording::listed(names) + " are violated";
+  }
+
+  Finding text() const {
+    const std::string text = joined_clauses({guarantee(), others()});
+    Finding found{guarantee().empty() ? wording::sentence(text) : "Consistency: " + text + ".", Tone::bad, "consistency", violating.empty() ? "" : violating[0]};
+    if (violating.empty() && !holding.empty()) found.tone = other_violations.empty() && !lost_writes ? Tone::good : Tone::plain;
+    if (dirty_reads > 0)
+      found.cause = wording::counted(dirty_reads, "dirty read") + " returned an unacknowledged write that was then rolled back.";
+    return found;
+  }
+};
+
+struct StaleReads {
+  std::string workload, phase;
+  Measured share, share_before, max_age;
+  std::optional<summary::StaleSource> source;
+  Verdicts verdicts;
+  std::optional<Episode> episode{};  ///< if that tells the time better than the phase does
+  FAULTLINE_FINDING("stale_reads", workload, phase, share, share_before, max_age, source, verdicts, episode)
+
+  Finding text() const {
+    std::string stale = fmt::format("{} of reads were stale{}{}", wording::percent(share), joined_by("for", workload), wording::in_phase(phase));
+    if (phase != "all" && share_before < share) stale += fmt::format(" ({} before)", wording::percent(share_before));
+    // A read right after a write misses it by no time at all.
+    if (max_age >= 1e-5) stale += ", by up to " + wording::duration(max_age);
+    if (!source) return {wording::sentence(joined_clauses({stale, verdicts.guarantee(), verdicts.others()})), Tone::bad, "staleness"};
+    // The store behind a stale cache is not to blame.
+    const std::string guarantee = source->source == "cache" ? "" : verdicts.guarantee();
+    return {.harm = episode ? findings_of_episode(*episode, !workload.empty()).front().harm : wording::sentence(stale),
+            .tone = Tone::bad, .chart = "staleness",
+            .cause = joined_clauses({stale_source_text(*source), guarantee, verdicts.others()}) + "."};
+  }
+};
+
+Verdicts verdicts_of(const Summary& run) {
+  Verdicts all{.trials = run.trials};
+  for (const summary::Pacelc& each : run.measured) {
+    const Service& store = run.services[each.name];
+    const Check* check = run.strongest_check(store.name);
+    if (check == nullptr || (!all.model.empty() && check->model() != all.model)) continue;
+    all.model = check->model();
+    if (check->violated()) all.violating.push_back(store.name);
+    all.sampled |= check->verdict == summary::Verdict::valid_in_sample;
+    if (!check->passed() || !run.has_reads_and_writes()) continue;
+    all.holding.push_back(store.name);
+    all.lost_writes |= store.all().lost_writes > 0;
+    all.checked = all.checked + check->checked;
+    if (all.caveat.empty()) all.caveat = store.claims_caveat;
+    if (all.caveat.empty()) all.caveat = store.risk("stale_reads");
+    if (all.caveat.empty() && store.risks && !store.risks->empty()) all.caveat = "a fault can lose acknowledged writes";
+    all.promised &= all.caveat.empty() && store.claims.partition != "A" && store.claims.otherwise != "L";
+    all.guaranteed &= check->guaranteed;
+  }
+  if (!all.violating.empty()) all.dirty_reads = run.services[all.violating[0]].dirty_reads;
+  for (const Check& check : run.checks) {  // a monitor has findings of its own
+    if (all.violating.empty() && check.service.empty() && check.violated()) all.other_violations.push_back(check.name);
+  }
+  return all;
+}
+
+}  // namespace
+
+std::string outcome_of(const Check& check) {
+  constexpr std::array outcomes{"unknown", "not violated", "not violated in a sample", "violated"};
+  return check.guaranteed ? "guaranteed" : outcomes.at(static_cast<std::size_t>(check.verdict));
+}
+
+std::string pacelc_text(const summary::Pacelc& measured) {
+  const auto word = [&](const std::string& partition) {
+    return fmt::format("P{}/E{}", partition.empty() ? "?" : partition, measured.otherwise.empty() ? "?" : measured.otherwise);
+  };
+  return word(measured.partition) + (measured.sampled ? " in a sample" : "") +
+         (measured.partition_by_abadi.empty() ? "" : " (Abadi: " + word(measured.partition_by_abadi) + ")");
+}
+
+std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes& stale) {
+  const Verdicts verdicts = verdicts_of(run);
+  const auto stalest = ranking(run.workloads, [](const Workload& each) { return each.stalest_phase().stale_fraction; });
+  if (stalest.empty() || stalest[0]->stalest_phase().stale_fraction == 0) {
+    if (verdicts.holding.empty() && verdicts.violating.empty() && verdicts.other_violations.empty()) return std::nullopt;
+    return finding(verdicts);
+  }
+  const Workload& workload = *stalest.front();
+  const Requests& phase = workload.stalest_phase();
+  // Under a fault, the stale reads are those of the fault's episode, and not the usual ones.
+  const Episodes in_phase = run.episodes_in(phase.name);
+  const auto rank = [&](const Episode* each) {
+    if (std::ranges::count(in_phase, each) == 0) return 0;
+    return phase.name != "all" && !each->trigger.kind.empty() ? 2 : 1;
+  };
+  const Episode* best = nullptr;
+  for (const Episode* each : stale) {
+    if (each->of == workload.name && (best == nullptr || rank(each) > rank(best))) best = each;
+  }
+  StaleReads facts{among_several(run, workload), phase.name, phase.stale_fraction, workload.before().stale_fraction,
+                   phase.staleness.time_max, best != nullptr ? best->stale : std::nullopt, verdicts};
+  if (!facts.source && run.diagnosis.stale.contains(workload.name)) facts.source = run.diagnosis.stale(workload.name);
+  // A phase is named after all its faults, harmless or not.
+  if (best != nullptr && (rank(best) == 0 || run.faults.size() > 1)) facts.episode = *best;
+  return finding(facts, workload.name);
+}
+
+}  // namespace faultline::findings

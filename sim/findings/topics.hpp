@@ -1,0 +1,74 @@
+// The findings of one run, by topic. run.cpp puts them in order.
+#pragma once
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/core/cold_sort.hpp"
+#include "sim/findings/clauses.hpp"
+
+namespace faultline::findings {
+
+using Episodes = std::vector<const Episode*>;
+using Rank = Finding::Rank;
+
+/// Those of `records` for which `value_of` is known, the highest first.
+template <class Record, class ValueOf>
+std::vector<const Record*> ranking(const summary::Named<Record>& records, ValueOf value_of) {
+  std::vector<const Record*> all;
+  for (const Record& each : records) {
+    if (!std::isnan(double{value_of(each)})) all.push_back(&each);
+  }
+  cold_sort(all, std::greater{}, [&](const Record* each) -> double { return value_of(*each); });
+  return all;
+}
+
+/// A workload's name, if the run has others.
+inline std::string among_several(const Summary& run, const Workload& workload) {
+  return run.workloads.size() > 1 ? workload.name : "";
+}
+
+/// " for shoppers" of "for" and "shoppers"; empty without a name.
+inline std::string joined_by(const char* preposition, const std::string& name) {
+  return name.empty() ? "" : fmt::format(" {} {}", preposition, name);
+}
+
+/// Where time went: "on the network to db".
+std::string place_of_delay(const Delay& delay);
+/// Of an event or a cause.
+template <class T>
+std::string with_setting(const T& event) {
+  return event.text + (event.setting.empty() ? "" : " (" + event.setting + ")");
+}
+/// A sentence with a trailing blank. `affected`: whom the episode hit, if not all.
+std::string blocked_shards_text(const Episode& episode, const std::string& affected);
+
+/// `episodes`: all but those of staleness. Each finding leaves out what an episode tells.
+std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes);
+std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes);
+std::optional<Finding> finding_of_aborts(const Summary& run);
+std::optional<Finding> finding_of_latency(const Summary& run);
+/// The largest part of the p99, where there is more than one service on the way or a queue.
+std::optional<Finding> finding_of_slowest_hop(const Summary& run);
+/// None if nothing was lost and no fault put that to the test.
+std::optional<Finding> finding_of_losses(const Summary& run);
+/// `stale`: the episodes of staleness. None if there is neither a stale read nor a verdict.
+std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes& stale);
+std::optional<Finding> finding_of_rejections(const Summary& run);
+/// The first ratio that a model declares with a chart, such as a cache's hit ratio.
+std::optional<Finding> finding_of_ratio(const Summary& run);
+std::optional<Finding> finding_of_cost(const Summary& run);
+/// Why the run does not answer its question: it was cut short, or its fault hit nothing.
+Findings findings_of_setup(const Summary& run);
+/// The most important of each service, then the second of each, and so on.
+Findings findings_of_monitors(const Summary& run);
+Findings findings_of_replicas(const Summary& run);
+/// Without the hot shard of a service that is a limit, which goes with that limit.
+Findings findings_of_shards(const Summary& run);
+Findings findings_of_tcp(const Summary& run);
+
+}  // namespace faultline::findings

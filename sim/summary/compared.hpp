@@ -1,0 +1,53 @@
+// Runs side by side: whether a metric differs beyond chance, and which settings differ.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/json/json.hpp"
+#include "sim/summary/summary.hpp"
+
+namespace faultline::summary {
+
+/// A paired test of trials against those of the first run.
+struct Difference {
+  std::string metric, workload, service, phase;
+  Measured position;
+  bool differs = false, hides_failures = false;
+  FAULTLINE_FIELDS(metric, workload, service, phase, position, differs, hides_failures)
+};
+
+struct ComparedRun {
+  std::string name;  ///< of its folder: short enough for a column and a list
+  Summary summary;
+  std::vector<Difference> differences{};
+};
+
+/// Those of the run at `position`, from comparison.json.
+std::vector<Difference> differences_of_run(const Json& comparison, std::size_t position);
+
+/// A metric of a workload or a service in one phase.
+struct ComparedMetric {
+  std::function<Measured(const Summary&)> value_of;
+  // Its key among the paired differences; `path` is empty if it has none.
+  std::string of{}, phase{}, path{};
+};
+
+enum class Significance : std::uint8_t { significant, not_significant, not_comparable };
+
+/// The paired test decides, if there is one; otherwise the confidence intervals must not overlap.
+/// The differences of single runs are taken as they are.
+Significance significance(const std::vector<ComparedRun>& runs, const ComparedMetric& metric, std::size_t lower, std::size_t higher);
+
+struct DifferingSetting {
+  std::string setting;  ///< "services.store.read_quorum"
+  Names values;         ///< by run; "-" where it is not set
+  FAULTLINE_FIELDS(setting, values)
+};
+
+/// Of scenarios as run. Of services with different models, only the parameters that all have.
+std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios);
+
+}  // namespace faultline::summary
