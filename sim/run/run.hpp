@@ -57,6 +57,7 @@ class Run {
   const Recorder& recorder() const { return *recorder_; }
   const std::vector<std::unique_ptr<Service>>& services() const { return services_; }
   const std::vector<std::unique_ptr<Workload>>& workloads() const { return workloads_; }
+  const SessionNumbers& sessions() const { return numbers_; }
   /// Null unless the scenario asks for a bill.
   const BillingMeter* billing_meter() const { return billing_meter_.get(); }
   const World& world() const { return world_; }

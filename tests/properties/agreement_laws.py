@@ -10,7 +10,7 @@ from collections import namedtuple
 from math import isclose
 from statistics import fmean
 
-from agreement_runs import longest_unserved, read_requests, sent_in, share_ok
+from agreement_runs import longest_unserved, read_requests, sent_in, share_ok, share_served
 from program import read_json
 
 Law = namedtuple("Law", "text claims")
@@ -44,6 +44,13 @@ def same_numbers(it):
     whole = it.workload["phases"]["all"]
     yield (isclose(whole["availability"], share_ok(it.requests)),
            f"run has availability {whole['availability']}, the history {share_ok(it.requests)}")
+    served = share_served(it.requests, it.workload["deadline"])
+    yield (isclose(whole["served_fraction"], served),
+           f"run has served {whole['served_fraction']} of the requests, the history {served}")
+    for groups in filter(None, map(whole.get, ["kinds", "regions", "sides"])):
+        parts = sum(each["served_fraction"] * each["operations"] for each in groups.values())
+        yield (isclose(parts, served * len(it.requests)),
+               f"{sorted(groups)} have {parts} served requests, not {served * len(it.requests)}")
     compared = json.loads(it.ask("compare", it.store, "--json"))[0]
     for key in "workloads", "measured", "diagnosis":
         yield same(f"run and compare differ in {key}", it.result[key], compared[key])
@@ -82,11 +89,12 @@ def same_class(it):
 
 @law("2", "clients who were not served had an outage")
 def outages_are_reported(it):
+    outages = it.workload["outages"] + it.workload["side_outages"]
     for place, requests in {"all places": it.requests, **it.places}.items():
         for kind in None, *sorted({each["kind"] for each in requests}):
             length = longest_unserved([each for each in requests if kind in (None, each["kind"])])
             if length > OUTAGE:
-                said = max((each["longest"] for each in it.workload["outages"]), default=0)
+                said = max((each["longest"] for each in outages), default=0)
                 yield said >= 0.9 * length, (f"no {kind or 'request'} from {place} was served for "
                                              f"{length:.1f} s; the longest outage is {said:.1f} s")
 
@@ -122,8 +130,11 @@ def available_means_answered(it):
                       for each in it.requests)
         if answers < sent / 10:
             said = float(it.plotted("availability", phase["name"])["value"])
-            yield said < 0.5, (f"{phase['name']}: availability {said:.2f}, "
-                               f"with {answers} answers to {sent} requests")
+            # The last requests may be answered in time, though only in the next phase.
+            last = sent_in(it.requests, phase["to"] - it.workload["deadline"], phase["to"])
+            yield (said <= (answers + len(last)) / sent,
+                   f"{phase['name']}: availability {said:.2f}, "
+                   f"with {answers} answers to {sent} requests")
 
 
 @law("4a", "the stages of an outage add up to it")

@@ -27,6 +27,12 @@ def share_ok(requests):
     return sum(each["ok"] for each in requests) / len(requests)
 
 
+def share_served(requests, deadline):
+    """A conflict is an answer too."""
+    return sum((each["ok"] or each.get("error") in ("conflict", "mismatch"))
+               and each["ended"] - each["sent"] <= deadline for each in requests) / len(requests)
+
+
 def longest_unserved(requests):
     """The longest time in which these clients kept sending requests and got no answer."""
     answers = sorted(each["ended"] for each in requests if each["ok"])

@@ -68,7 +68,6 @@ Subscribers::Subscribers(const WorkloadContext& context, const Parameters& subsc
       streams_(world_.seed, settings_.name),
       choices_(streams_.contact.next()),
       first_session_(context.numbers.next) {
-  context.numbers.next += settings_.sessions;
   const Service& target = context.target;
   const auto& region_names = target.view().region_names;
   std::map<std::uint32_t, std::uint16_t> places;  // of regions
@@ -76,6 +75,7 @@ Subscribers::Subscribers(const WorkloadContext& context, const Parameters& subsc
   KeyChooser keys(settings_.keys);
   subscribers_.reserve(settings_.sessions);
   for (const std::uint32_t region : deal_sessions(settings_.sessions, settings_.from)) {
+    context.numbers.set_site(context.numbers.next++, region);
     const auto [place, fresh] =
         places.try_emplace(region, static_cast<std::uint16_t>(regions_.size()));
     if (fresh) {

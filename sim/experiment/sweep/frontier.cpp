@@ -263,6 +263,15 @@ std::optional<Estimate> estimate_from_counts(const FigureName& figure,
     part = sum_of(trials, of / "ok");
     if (part && degraded) *part += *degraded;
     whole = sum_of(trials, of / "operations");
+  } else if (at.back() == "served_fraction") {
+    whole = sum_of(trials, of / "operations");
+    part = 0;
+    for (const Trial& trial : trials) {
+      if (!trial.measured.contains(at) || !trial.measured[at].is_number()) continue;
+      const auto operations = count_in_run(trial, trial.measured[of / "operations"]);
+      *part += static_cast<std::uint64_t>(
+          std::round(trial.measured[at].get<double>() * static_cast<double>(operations)));
+    }
   } else if (at.back() == "degraded_fraction") {
     part = sum_of(trials, of / "degraded");
     whole = sum_of(trials, of / "operations");

@@ -42,6 +42,7 @@ std::vector<NamedLatencies> latencies_in(const Run& run, const Analysis& analysi
       for (const auto& [region, tally] : tallies[phase].regions) {
         add(at / "regions" / run.history().regions[region], tally);
       }
+      for (const auto& [side, tally] : tallies[phase].sides) add(at / "sides" / side, tally);
     }
   }
   return all;
@@ -60,6 +61,9 @@ Json outline_of(const Json& result) {
           "risks", "guaranteed", "not_guaranteed"}) {
       if (service.contains(key)) outline["services"][name][key] = service[key];
     }
+  }
+  for (const auto& [name, workload] : result["workloads"].items()) {
+    outline["deadlines"][name] = workload["deadline"];
   }
   for (const auto& [name, check] : result["checks"].items()) {
     if (check.contains("service")) outline["checks"][name]["service"] = check["service"];

@@ -22,7 +22,7 @@ using Pointer = Json::json_pointer;
 
 bool is_share(std::string_view name) {
   return name.ends_with("availability") || name.starts_with("stale_fraction") ||
-         name.ends_with("utilisation") || name == "ended_early";
+         name.ends_with("utilisation") || name == "served_fraction" || name == "ended_early";
 }
 
 Json bound(double value) { return std::isfinite(value) ? Json(value) : Json(nullptr); }
@@ -166,6 +166,17 @@ void add_monitors_of_all(Json& summary, const std::vector<Trial>& trials) {
   }
 }
 
+/// Gives each workload the longest deadline that it had in any trial.
+void add_deadlines_of_trials(Json& summary, const std::vector<Trial>& trials) {
+  for (const Trial& trial : trials) {
+    for (const auto& [name, deadline] : member_at(trial.outline, {"deadlines"}).items()) {
+      Json& longest = summary["workloads"][name]["deadline"];
+      if (longest.is_null() || longest < deadline) longest = deadline;
+    }
+  }
+  summary["first_trial"].erase("deadlines");
+}
+
 /// Adds the "sampling" of the largest trial, if any was large.
 void add_sampling_of_trials(Json& summary, const std::vector<Trial>& trials) {
   for (const Trial& trial : trials) {
@@ -283,6 +294,7 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
   const Json figures = Gatherer(pointers).gather();
   for (const auto& [kind, of_kind] : figures.items()) summary[kind] = of_kind;
   summary["first_trial"] = trials.front().outline;
+  add_deadlines_of_trials(summary, trials);
   add_monitors_of_all(summary, trials);
   std::vector<const Json*> diagnoses;
   diagnoses.reserve(trials.size());

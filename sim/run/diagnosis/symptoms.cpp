@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -10,7 +11,7 @@
 namespace faultline {
 namespace {
 
-/// Operations by kind, or by region.
+/// Operations by kind, by region or by side.
 template <class Group>
 class AffectedGroups {
  public:
@@ -54,8 +55,10 @@ void add_outages_of_all_kinds(const WorkloadOutages& clients,
   Symptom& symptom = episode.symptom;
   for (const GroupOutages& each : groups) {
     if (each.group->kind) continue;
-    if (const auto region = each.group->region) {
-      if (std::ranges::count(symptom.regions, *region) > 0)
+    const auto region = each.group->region;
+    if (const auto side = each.group->side; region || side) {
+      if (region ? std::ranges::count(symptom.regions, *region) > 0
+                 : std::ranges::count(symptom.sides, clients.sides().names[*side]) > 0)
         symptom.regional_outage = std::max(symptom.regional_outage, each.longest);
     } else if (each.count == 1 && each.longest == symptom.outage && episode.windows.size() == 1 &&
                episode.from() < each.last.from) {
@@ -84,7 +87,7 @@ void add_outage(const WorkloadOutages& clients, Episode& episode) {
     }
     longest = std::max(longest, found.longest);
     groups.push_back(found);
-    if (!group.kind && !group.region) episode.symptom.full_outage = found.longest;
+    if (!group.kind && !group.region && !group.side) episode.symptom.full_outage = found.longest;
   }
   const std::vector<GroupOutages> all = groups;
   const TimeWindow widest =
@@ -97,12 +100,14 @@ void add_outage(const WorkloadOutages& clients, Episode& episode) {
            std::min<Duration>(longest / 5, longest / 50 + std::chrono::seconds(is_busy ? 2 : 4));
   });
   const auto narrowness = [](const GroupOutages& each) {
-    return std::pair(each.group->kind.has_value(), each.group->region.has_value());
+    return std::tuple(each.group->kind.has_value(), each.group->side.has_value(),
+                      each.group->region.has_value());
   };
   const auto narrowest = narrowness(std::ranges::min(groups, {}, narrowness));
   Symptom& symptom = episode.symptom;
   symptom.kinds.clear();
   symptom.regions.clear();
+  symptom.sides.clear();
   const auto add_new = [](auto& list, const auto& member) {
     if (member && std::ranges::find(list, *member) == list.end()) list.push_back(*member);
   };
@@ -110,6 +115,8 @@ void add_outage(const WorkloadOutages& clients, Episode& episode) {
     if (narrowness(each) != narrowest) continue;
     add_new(symptom.kinds, each.group->kind);
     add_new(symptom.regions, each.group->region);
+    if (const auto side = each.group->side)
+      add_new(symptom.sides, std::optional(clients.sides().names[*side]));
     if (each.longest > symptom.outage) symptom.outage_from = each.last.from;
     symptom.outage = std::max(symptom.outage, each.longest);
     symptom.outages = std::max(symptom.outages, each.count);
@@ -129,6 +136,7 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
   Symptom& symptom = episode.symptom;
   AffectedGroups<OperationKind> kinds;
   AffectedGroups<std::uint16_t> regions;
+  AffectedGroups<std::uint8_t> sides;
   const auto count = [&](OperationKind kind, std::uint16_t region, bool affected) {
     ++symptom.operations;
     if (affected) ++symptom.affected;
@@ -138,8 +146,10 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
   LatencyCollector slow(evidence.run.large());
   LatencyCollector usual(evidence.run.large());
   if (symptom.kind == Symptom::Kind::staleness) {
-    for_each_read(evidence, workload, episode.windows,
-                  [&](const Operation& read, bool stale) { count(read.kind, read.region, stale); });
+    for_each_read(evidence, workload, episode.windows, [&](const Operation& read, bool stale) {
+      count(read.kind, read.region, stale);
+      if (read.workload == workload) sides.add(clients.sides().of(read), stale);
+    });
   }
   Time counted{evidence.run.scenario().warmup};
   for (const TimeWindow& time : episode.windows) {
@@ -158,6 +168,7 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
               : each.served && baseline.is_slow(each.kind, each.region, each.latency());
       if (each.intended < time.from && (!affected || each.completed < time.from)) continue;
       count(each.kind, each.region, affected);
+      if (!clients.sides().names.empty()) sides.add(each.side, affected);
       if (affected && each.timed_out) ++symptom.timed_out;
       if (!affected || !each.served) continue;
       slow.add(each.latency());
@@ -167,6 +178,8 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
   if (symptom.affected == 0) return;
   symptom.kinds = kinds.worst();
   symptom.regions = regions.worst();
+  for (const std::uint8_t side : sides.worst())
+    symptom.sides.push_back(clients.sides().names[side]);
   const auto affected = static_cast<double>(symptom.affected);
   symptom.value = affected / static_cast<double>(symptom.operations);
   episode.severity = affected / static_cast<double>(log.items.size());

@@ -68,7 +68,8 @@ std::size_t first_intended_at(const ArrivalLog& operations, Time instant) {
 
 [[gnu::flatten]] std::unique_ptr<const ArrivalLog> arrivals_of(const RunHistory& history,
                                                                std::uint16_t workload,
-                                                               ArrivalSummary* summary) {
+                                                               ArrivalSummary* summary,
+                                                               const Sides& sides) {
   constexpr std::size_t max_in_memory = 500'000;
   const std::size_t size = history.operations.size();
   auto log = std::make_unique<ArrivalLog>(history.large() ? std::min(size / 8 + 1, max_in_memory)
@@ -88,14 +89,13 @@ std::size_t first_intended_at(const ArrivalLog& operations, Time instant) {
     last = operation.intended;
     LoggedArrival& arrival = log->items.emplace_back();
     arrival = {
-        operation.intended, operation.completed, operation.region, operation.kind, true, false,
-        operation.outcome,  operation.degraded};
+        operation.intended, operation.completed, operation.region,   operation.kind, true, false,
+        operation.outcome,  operation.degraded,  sides.of(operation)};
     found.groups[static_cast<std::size_t>(operation.kind) * regions + operation.region] = 1;
     found.max_latency = std::max(found.max_latency, operation.latency());
     if (operation.outcome == Outcome::ok) continue;
     arrival.served = was_served(operation);
-    arrival.timed_out = operation.error == Error::timeout ||
-                        operation.error == Error::indeterminate || operation.completed == never;
+    arrival.timed_out = operation.error == Error::timeout || operation.completed == never;
     if (!arrival.served) found.all_served = false;
     if (arrival.served && !arrival.answered()) found.has_conflicts = true;
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/check/history/run_history.hpp"
+#include "sim/run/metrics/sides.hpp"
 
 namespace faultline {
 
@@ -26,10 +27,11 @@ struct LoggedArrival {
   Time completed = never;
   std::uint16_t region = 0;
   OperationKind kind = OperationKind::get;
-  bool served = false;  ///< see was_served()
-  bool timed_out = false;
+  bool served = false;     ///< see was_served()
+  bool timed_out = false;  ///< no answer came; one that says "outcome unknown" is an answer
   Outcome outcome = Outcome::unknown;
   bool degraded = false;
+  std::uint8_t side = 0;  ///< see Sides
 
   bool answered() const { return outcome == Outcome::ok || degraded; }
   Duration latency() const { return completed - intended; }
@@ -64,6 +66,7 @@ struct ArrivalSummary {
 
 /// Leaves out the parts of operations. Fills in `summary`, if given.
 std::unique_ptr<const ArrivalLog> arrivals_of(const RunHistory& history, std::uint16_t workload,
-                                              ArrivalSummary* summary = nullptr);
+                                              ArrivalSummary* summary = nullptr,
+                                              const Sides& sides = {});
 
 }  // namespace faultline

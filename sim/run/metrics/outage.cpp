@@ -6,6 +6,7 @@
 
 #include "sim/core/statistics/interval.hpp"
 #include "sim/run/metrics/stretch_finder.hpp"
+#include "sim/run/metrics/tally.hpp"
 
 namespace faultline {
 namespace {
@@ -237,11 +238,8 @@ std::optional<Time> recovered_at(const ArrivalLog& operations, std::span<const O
   return recovered;
 }
 
-}  // namespace
-
-Duration late_threshold(const ArrivalLog& operations) {
+Duration late_among_first(const ArrivalLog& operations, std::size_t size) {
   constexpr std::size_t max_sample = 500;  // of each part
-  const std::size_t size = operations.items.size();
   const std::size_t parts = std::clamp<std::size_t>(size / 20, 4, 32);
   std::vector<Duration> tails;
   for (std::size_t part = 0; part < parts; ++part) {
@@ -250,6 +248,17 @@ Duration late_threshold(const ArrivalLog& operations) {
     if (const auto tail = latency_quantile(operations, {first, end}, 0.99)) tails.push_back(*tail);
   }
   return shortest_outage + (tails.empty() ? Duration::zero() : 2 * select_quantile(tails, 0.25));
+}
+
+}  // namespace
+
+Duration late_threshold(const ArrivalLog& operations) {
+  return late_among_first(operations, operations.items.size());
+}
+
+Duration deadline_of(const ArrivalLog& operations, Time first_fault) {
+  const std::size_t calm = intended_in(operations, Time{}, first_fault).end;
+  return std::max(default_deadline, late_among_first(operations, calm));
 }
 
 std::vector<Outage> find_outages(const ArrivalLog& operations, std::span<const FaultSpan> faults,

@@ -30,6 +30,10 @@ struct Outage {
 /// plus `shortest_outage`.
 Duration late_threshold(const ArrivalLog& operations);
 
+/// How long an answer may take and still count as served: `default_deadline`, unless a later answer
+/// is not even late among the operations before `first_fault`.
+Duration deadline_of(const ArrivalLog& operations, Time first_fault);
+
 /// The outages of `operations` between `from` and `to`, in order. `faults` ascend by start.
 std::vector<Outage> find_outages(const ArrivalLog& operations, std::span<const FaultSpan> faults,
                                  Time from, Time to);

@@ -1,44 +1,44 @@
 #include "sim/run/metrics/pacelc.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 namespace faultline {
 namespace {
 
 void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
-  if (!evidence.partitioned || !evidence.worst_region_availability) {
+  if (!evidence.reads_served && !evidence.writes_served) {
     result.why.emplace_back("there was no network partition while clients were active");
     return;
   }
-  const double of_all = *evidence.worst_region_availability;
-  const double of_writes = evidence.worst_region_write_availability.value_or(1);
-  const bool only_reads = of_all >= served && of_writes < writable;
-  const double worst = only_reads ? of_writes : of_all;
-  const char* const what = only_reads ? "writes" : "operations";
-  const char* const scope = evidence.sampled ? " in a sample" : "";
-  if (worst >= served && evidence.linearizable) {
-    result.why.push_back(
-        fmt::format("the partition forced no choice: availability was {:.1f} % in the worst "
-                    "region, and the history stayed linearizable{}",
-                    100 * worst, scope));
-  } else if (worst >= served) {
-    result.partition = "A";
-    result.why.push_back(
-        fmt::format("during the partition every region stayed available: {:.1f} % in the worst one",
-                    100 * worst));
-  } else if (evidence.linearizable) {
-    result.partition = "C";
-    result.why.push_back(
-        fmt::format("during the partition only {:.1f} % of one region's {} succeeded, and the "
-                    "history stayed linearizable{}",
-                    100 * worst, what, scope));
-  } else {
-    result.partition = "-";
-    result.why.push_back(
-        fmt::format("during the partition only {:.1f} % of one region's {} succeeded, and yet the "
-                    "history was not found to be linearizable: neither A nor C",
-                    100 * worst, what));
-  }
+  const double of_reads = evidence.reads_served.value_or(1);
+  const double of_writes = evidence.writes_served.value_or(1);
+  const bool usually_consistent =
+      evidence.stale_fraction_otherwise == 0 && !evidence.claims_latency;
+  const PartitionBehaviour behaviour{
+      .served_every_side = std::min(of_reads, of_writes) >= served,
+      .consistent = evidence.linearizable && !evidence.lost_writes,
+      .weakened = evidence.lost_writes || (!evidence.linearizable && usually_consistent)};
+  const char letter = behaviour.measured();
+  if (letter != '?') result.partition = std::string(1, letter);
+  if (behaviour.by_abadi() != letter)
+    result.partition_by_abadi = std::string(1, behaviour.by_abadi());
+  const std::string access = behaviour.served_every_side
+                                 ? "every side was served"
+                                 : fmt::format("only {:.1f} % of one side's {} were served",
+                                               100 * std::min(of_reads, of_writes),
+                                               of_reads < of_writes ? "reads" : "writes");
+  const char* const consistency = evidence.lost_writes ? "acknowledged writes were lost"
+                                  : !evidence.linearizable
+                                      ? "the history was not found to be linearizable"
+                                  : evidence.sampled ? "the history stayed linearizable in a sample"
+                                                     : "the history stayed linearizable";
+  const char* const verdict = letter == '?'   ? ": the partition forced no choice"
+                              : letter == '-' ? ": neither A nor C"
+                                              : "";
+  result.why.push_back(
+      fmt::format("late in the partition {}, and {}{}", access, consistency, verdict));
 }
 
 void classify_otherwise(const PacelcEvidence& evidence, PacelcClass& result) {

@@ -14,14 +14,14 @@ namespace faultline {
 /// What is measured of a run, apart for the time in which a partition lasted and for the time
 /// without one: that before the first fault, if there is any.
 struct PacelcEvidence {
-  bool partitioned = false;  ///< whether there was a partition at all
-  /// Of the workload's regions, the least share of operations that were answered well during it.
-  std::optional<double> worst_region_availability;
-  /// The same of writes alone: where nearly all are reads, these hide that nobody can write.
-  std::optional<double> worst_region_write_availability;
-  bool linearizable = false;  ///< the history of the service, as judged
-  bool sampled = false;       ///< only a sample of it was checked
-  double stale_fraction_during = 0;
+  /// The least share of a side's reads, and of its writes, that was served once a partition had
+  /// reached its steady state. Nothing if no such request met a partition.
+  std::optional<double> reads_served;
+  std::optional<double> writes_served;
+  bool linearizable = false;    ///< the history of the service, as judged
+  bool lost_writes = false;     ///< acknowledged ones
+  bool claims_latency = false;  ///< its settings allow stale reads without any fault
+  bool sampled = false;         ///< only a sample of it was checked
   double stale_fraction_otherwise = 0;
   /// Median latency without partitions, in seconds, and the typical round trip to the nearest node
   /// of another region (0 with one region): who never waits for another region chose latency.
@@ -35,16 +35,15 @@ struct PacelcClass {
   /// "A", "C", "-" (neither) or nothing: no partition happened, or none that made anybody choose,
   /// since it was over before clients gave up, or cut off nobody who asked.
   std::optional<std::string> partition;
+  std::optional<std::string> partition_by_abadi;  ///< only if it differs
   /// "L", "C", "-" (neither), or nothing: no read was stale, though no write waited for another
   /// region. That may be luck, or all who count may be in one.
   std::optional<std::string> otherwise;
   std::vector<std::string> why;  ///< a sentence for each letter
 };
 
-/// During a partition a region counts as served if at least this share of its operations went well.
+/// In a partition a side counts as served if at least this share of its reads and of its writes is.
 inline constexpr double served = 0.9;
-/// And at least this share of its writes, some of which may fail until it has a leader of its own.
-inline constexpr double writable = 0.5;
 
 /// What a store did in partitions, in one run or in several.
 struct PartitionBehaviour {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "sim/core/statistics/interval.hpp"
 
@@ -49,8 +50,14 @@ Duration default_interval(Duration duration) {
 
 WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload,
                                const ArrivalLog& arrivals, const ArrivalSummary& summary,
-                               Duration interval, Time end)
-    : history_(history), name_(history.workloads[workload]), length_(interval), end_(end) {
+                               Duration interval, Time end, Duration deadline,
+                               std::vector<std::string> sides)
+    : history_(history),
+      name_(history.workloads[workload]),
+      length_(interval),
+      end_(end),
+      deadline_(deadline),
+      sides_(std::move(sides)) {
   intervals_.resize(static_cast<std::size_t>((end - Time{} + interval - Duration{1}) / interval));
   std::vector latencies(history.regions.size(), LatencyCollector(history.large()));
   auto next = arrivals.items.begin();
@@ -58,6 +65,7 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
   for (Interval& each : intervals_) {
     until = std::min(until + interval, end);
     each.regions.resize(history.regions.size());
+    each.sides.resize(sides_.size());
     count(next, arrivals.items.size(), until, each, latencies);
     each.close(latencies);
   }
@@ -72,10 +80,15 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
 
 [[gnu::flatten]] void WorkloadSeries::count(ArrivalIterator& next, std::size_t end, Time until,
                                             Interval& interval,
-                                            std::span<LatencyCollector> latencies) {
+                                            std::span<LatencyCollector> latencies) const {
   for (; next.index() < end && next->intended < until; ++next) {
     const LoggedArrival operation = *next;
-    interval.regions[operation.region].tally.count(operation.outcome, operation.degraded);
+    const auto count_in = [&](OutcomeCounts& counts) {
+      counts.count(operation.outcome, operation.degraded);
+      if (operation.served && operation.latency() <= deadline_) ++counts.served;
+    };
+    count_in(interval.regions[operation.region].tally);
+    if (!sides_.empty()) count_in(interval.sides[operation.side]);
     if (operation.outcome == Outcome::ok && operation.kind == OperationKind::get)
       ++interval.staleness.reads;
     if (operation.answered()) latencies[operation.region].add(operation.latency());
@@ -140,7 +153,7 @@ Series WorkloadSeries::rows() const {
   for (std::size_t i = 0; i < intervals_.size(); ++i) {
     const Time start{length_ * static_cast<Duration::rep>(i)};
     IntervalRows rows(series, start, std::min(length_, end_ - start));
-    const auto& [all, regions, staleness] = intervals_[i];
+    const auto& [all, regions, sides, staleness] = intervals_[i];
     if (all.tally.operations == 0) continue;
     rows.add_rate("workload", name_, "operations", all.tally.operations);
     rows.add_rate("workload", name_, "goodput", all.tally.answered());
@@ -148,6 +161,7 @@ Series WorkloadSeries::rows() const {
     rows.add_rate("workload", name_, "failed", all.tally.failed);
     rows.add_rate("workload", name_, "unknown", all.tally.unknown);
     rows.add("workload", name_, "availability", *all.tally.availability());
+    rows.add("workload", name_, "served_fraction", *all.tally.served_fraction());
     if (all.tally.answered() > 0) {
       rows.add("workload", name_, "latency_p50", all.p50);
       rows.add("workload", name_, "latency_p99", all.p99);
@@ -160,9 +174,14 @@ Series WorkloadSeries::rows() const {
       const std::string name = name_ + "@" + history_.regions[region];
       rows.add_rate("region", name, "goodput", tally.answered());
       rows.add("region", name, "availability", *tally.availability());
+      rows.add("region", name, "served_fraction", *tally.served_fraction());
       if (tally.answered() == 0) continue;
       rows.add("region", name, "latency_p50", regions[region].p50);
       rows.add("region", name, "latency_p99", regions[region].p99);
+    }
+    for (std::size_t side = 0; side < sides.size(); ++side) {
+      if (const auto share = sides[side].served_fraction())
+        rows.add("side", name_ + "@" + sides_[side], "served_fraction", *share);
     }
   }
   return series;

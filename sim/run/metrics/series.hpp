@@ -17,7 +17,7 @@ namespace faultline {
 
 struct SeriesRow {
   Time at{};                ///< the start of the interval
-  std::string_view scope;   ///< a literal: workload, region, service, host
+  std::string_view scope;   ///< a literal: workload, region, side, service, host
   std::string name;         ///< "shoppers", "shoppers@eu-west-1", "store", "us-east-1/0"
   std::string_view metric;  ///< a literal, or a model's (EventKind::figure)
   double value = 0;
@@ -36,12 +36,13 @@ using Series = std::vector<SeriesRow>;
 Duration default_interval(Duration duration);
 
 /// Rates, availability, latencies and staleness of one workload, and the first three of each of its
-/// regions, by interval.
+/// regions, by interval. Of each side, the share that was served.
 class WorkloadSeries {
  public:
   /// Up to `end`. `history` must outlive it.
   WorkloadSeries(const RunHistory& history, std::uint16_t workload, const ArrivalLog& arrivals,
-                 const ArrivalSummary& summary, Duration interval, Time end);
+                 const ArrivalSummary& summary, Duration interval, Time end,
+                 Duration deadline = default_deadline, std::vector<std::string> sides = {});
 
   /// Says that one of the workload's reads was stale, for how long and by how many versions.
   void add_stale(const Operation& read, Duration behind, std::uint32_t versions);
@@ -63,6 +64,7 @@ class WorkloadSeries {
   struct Interval {
     Population all;
     std::vector<Population> regions;
+    std::vector<OutcomeCounts> sides;
     StalenessTally staleness;
 
     /// Takes the latencies of each region.
@@ -73,13 +75,15 @@ class WorkloadSeries {
   }
 
   /// Counts from `next` on, up to the position `end` or the first that was to start at `until`.
-  static void count(ArrivalIterator& next, std::size_t end, Time until, Interval& interval,
-                    std::span<LatencyCollector> latencies);
+  void count(ArrivalIterator& next, std::size_t end, Time until, Interval& interval,
+             std::span<LatencyCollector> latencies) const;
 
   const RunHistory& history_;
   const std::string& name_;
   Duration length_;
   Time end_;  ///< the last interval may be shorter
+  Duration deadline_;
+  std::vector<std::string> sides_;
   std::vector<Interval> intervals_;
 };
 

@@ -5,7 +5,8 @@
 
 namespace faultline {
 
-void OutcomeCounts::count(const Operation& operation) {
+void OutcomeCounts::count(const Operation& operation, Duration deadline) {
+  if (is_served(operation, deadline)) ++served;
   attempts += operation.attempts;
   count(operation.outcome, operation.degraded);
 }
@@ -16,6 +17,7 @@ void OutcomeCounts::count(const OutcomeCounts& other) {
   degraded += other.degraded;
   failed += other.failed;
   unknown += other.unknown;
+  served += other.served;
   attempts += other.attempts;
 }
 
@@ -77,13 +79,14 @@ std::optional<std::size_t> phase_of(const std::vector<Phase>& phases, const Oper
 
 namespace {
 
-/// The operations of one phase, region and kind. Each belongs to six populations: those of its
-/// region, of its kind and of all, in its phase and in all phases.
+/// The operations of one phase, side, region and kind. Each belongs to the populations of its side,
+/// of its region, of its kind and of all, in its phase and in all phases.
 struct Cell {
   OutcomeCounts counts;
   std::uint64_t answered_gets = 0;
   LatencyCollector latencies;
-  /// Operations that ended ok within the phase, as nearly all do. The counts above lack them.
+  /// Operations that ended ok in time and in the phase, as nearly all do. The counts above lack
+  /// them.
   std::uint64_t plain = 0;
 };
 
@@ -97,19 +100,34 @@ void count_completion(const Operation& operation, const std::vector<Phase>& phas
   }
 }
 
+/// Where an operation's cell is among those of its phase.
+struct CellLayout {
+  const Sides& sides;
+  std::size_t regions;
+  std::size_t kinds;
+
+  std::size_t size() const {
+    return std::max<std::size_t>(1, sides.names.size()) * regions * kinds;
+  }
+  std::size_t of(const Operation& operation) const {
+    return (sides.of(operation) * regions + operation.region) * kinds +
+           static_cast<std::size_t>(operation.kind);
+  }
+};
+
 /// Counts the workload's plain operations of one phase, up to its first other operation.
 [[gnu::flatten, gnu::noinline]] void count_plain(SpillVector<Operation>::Iterator& next,
                                                  std::size_t end, std::uint16_t workload,
-                                                 const Phase& phase, std::span<Cell> cells,
-                                                 std::size_t kinds) {
+                                                 const Phase& phase, Duration deadline,
+                                                 std::span<Cell> cells, CellLayout layout) {
   for (; next.index() < end; ++next) {
     const Operation& operation = *next;
     if (operation.workload != workload) continue;
     if (operation.outcome != Outcome::ok || operation.error != Error::none || operation.part ||
-        operation.degraded || !lies_within(operation, phase)) {
+        operation.degraded || !lies_within(operation, phase) || operation.latency() > deadline) {
       return;
     }
-    Cell& cell = cells[operation.region * kinds + static_cast<std::size_t>(operation.kind)];
+    Cell& cell = cells[layout.of(operation)];
     ++cell.plain;
     cell.counts.attempts += operation.attempts;
     cell.latencies.add(operation.latency());
@@ -120,17 +138,19 @@ void count_completion(const Operation& operation, const std::vector<Phase>& phas
 
 std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t workload,
                                      const std::vector<Phase>& phases, Duration late,
-                                     const std::vector<bool>& harmless) {
+                                     const std::vector<bool>& harmless, Duration deadline,
+                                     const Sides& sides) {
   std::vector<PhaseTally> tallies(phases.size() + 1);
   const std::size_t regions = std::max<std::size_t>(1, history.regions.size());
   const std::size_t kinds = known_operation_kinds();
-  std::vector<Cell> cells(phases.size() * regions * kinds,
+  const CellLayout layout{sides, regions, kinds};
+  std::vector<Cell> cells(phases.size() * layout.size(),
                           {{}, 0, LatencyCollector(history.large())});
   const std::size_t end = phases.empty() ? 0 : history.operations.size();
   std::size_t latest = 0;
   for (auto next = history.operations.begin(); next.index() < end; ++next) {
-    count_plain(next, end, workload, phases[latest],
-                std::span(cells).subspan(latest * regions * kinds), kinds);
+    count_plain(next, end, workload, phases[latest], deadline,
+                std::span(cells).subspan(latest * layout.size()), layout);
     if (next.index() == end) break;
     const Operation& operation = *next;
     const bool read_data = operation.reads() && operation.outcome == Outcome::ok;
@@ -139,11 +159,10 @@ std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t wo
     const auto phase = phase_of(phases, operation, late, harmless);
     if (!phase) continue;
     latest = *phase;
-    const std::size_t place =
-        (*phase * regions + operation.region) * kinds + static_cast<std::size_t>(operation.kind);
+    const std::size_t place = *phase * layout.size() + layout.of(operation);
     if (read_data) ++cells[place].answered_gets;
     if (operation.part) continue;
-    cells[place].counts.count(operation);
+    cells[place].counts.count(operation, deadline);
     if (operation.intended < phases[*phase].from) {
       ++tallies[*phase].in_flight_at_fault;
       ++tallies.back().in_flight_at_fault;
@@ -153,17 +172,20 @@ std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t wo
   for (std::size_t place = 0; place < cells.size(); ++place) {
     Cell& cell = cells[place];
     const auto kind = static_cast<OperationKind>(place % kinds);
-    const std::size_t row = place / kinds;
-    const auto region = static_cast<std::uint32_t>(row % regions);
+    const auto region = static_cast<std::uint32_t>(place / kinds % regions);
+    const std::size_t side = place % layout.size() / kinds / regions;
     cell.counts.operations += cell.plain;
     cell.counts.ok += cell.plain;
+    cell.counts.served += cell.plain;
     if (kind == OperationKind::get) cell.answered_gets += cell.plain;
     const Latencies latencies = cell.latencies.take();
-    for (PhaseTally* tally : {&tallies[row / regions], &tallies.back()}) {
+    for (PhaseTally* tally : {&tallies[place / layout.size()], &tallies.back()}) {
       tally->answers += cell.plain;
       tally->answered_gets += cell.answered_gets;
       if (cell.counts.operations == 0) continue;
-      for (Tally* each : {&tally->all, &tally->kinds[kind], &tally->regions[region]}) {
+      Tally* const of_side = sides.names.empty() ? nullptr : &tally->sides[sides.names[side]];
+      for (Tally* each : {&tally->all, &tally->kinds[kind], &tally->regions[region], of_side}) {
+        if (each == nullptr) continue;
         each->count(cell.counts);
         each->latencies.add(latencies);
       }

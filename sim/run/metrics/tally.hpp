@@ -14,9 +14,24 @@
 #include "sim/check/consistency/query_answers.hpp"
 #include "sim/check/history/run_history.hpp"
 #include "sim/run/metrics/latency.hpp"
+#include "sim/run/metrics/sides.hpp"
 #include "sim/scenario/fault/settings.hpp"
 
 namespace faultline {
+
+/// Whether the service dealt with the operation. A transaction that lost a conflict was served.
+inline bool was_served(const Operation& operation) {
+  return operation.answered() || operation.error == Error::conflict ||
+         operation.error == Error::mismatch;
+}
+
+/// An answer that comes later than this does not count as served, however long the client waits.
+inline constexpr Duration default_deadline = std::chrono::seconds(5);
+
+/// The definition of "served" for every command.
+inline bool is_served(const Operation& operation, Duration deadline = default_deadline) {
+  return was_served(operation) && operation.latency() <= deadline;
+}
 
 /// Counts by outcome.
 struct OutcomeCounts {
@@ -25,9 +40,11 @@ struct OutcomeCounts {
   std::uint64_t degraded = 0;  ///< or with less
   std::uint64_t failed = 0;
   std::uint64_t unknown = 0;
+  std::uint64_t served = 0;  ///< see is_served()
   std::uint64_t attempts = 0;
 
-  void count(const Operation& operation);
+  void count(const Operation& operation, Duration deadline = default_deadline);
+  /// Leaves `served` and `attempts` to the caller.
   void count(Outcome outcome, bool is_degraded) {
     ++operations;
     if (is_degraded) {
@@ -42,6 +59,7 @@ struct OutcomeCounts {
   std::uint64_t answered() const { return ok + degraded; }
   /// The share of operations that were answered; none if there were no operations.
   std::optional<double> availability() const { return by_operation(answered()); }
+  std::optional<double> served_fraction() const { return by_operation(served); }
   /// `count` / operations.
   std::optional<double> by_operation(std::uint64_t count) const;
 };
@@ -83,6 +101,7 @@ struct PhaseTally {
   Tally all;
   std::map<OperationKind, Tally> kinds;
   std::map<std::uint32_t, Tally> regions;  ///< by index into History::regions
+  std::map<std::string, Tally> sides;      ///< by name
   std::uint64_t answered_gets = 0;         ///< those that are parts of others included
   StalenessTally staleness;
   QueryTally queries;
@@ -98,20 +117,6 @@ struct PhaseTally {
 /// Which of `phases` an instant lies in; nothing outside all of them (during the warm-up). Phases
 /// ascend.
 std::optional<std::size_t> phase_at(const std::vector<Phase>& phases, Time instant);
-
-/// Whether the service dealt with the operation. A transaction that lost a conflict was served.
-inline bool was_served(const Operation& operation) {
-  return operation.answered() || operation.error == Error::conflict ||
-         operation.error == Error::mismatch;
-}
-
-/// An answer that comes later than this does not count as served, however long the client waits.
-inline constexpr Duration default_deadline = std::chrono::seconds(5);
-
-/// The definition of "served" for every command.
-inline bool is_served(const Operation& operation, Duration deadline = default_deadline) {
-  return was_served(operation) && operation.latency() <= deadline;
-}
 
 /// Whether the service said yes or no. Its host's refusal of a connection is no reply.
 inline bool got_reply(const Operation& operation) {
@@ -138,6 +143,7 @@ std::optional<std::size_t> phase_of(const std::vector<Phase>& phases, const Oper
 std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t workload,
                                      const std::vector<Phase>& phases,
                                      Duration late = Duration::max(),
-                                     const std::vector<bool>& harmless = {});
+                                     const std::vector<bool>& harmless = {},
+                                     Duration deadline = default_deadline, const Sides& sides = {});
 
 }  // namespace faultline

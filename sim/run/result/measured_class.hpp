@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/run/metrics/tally.hpp"
+#include "sim/run/result/outage_figures.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/json/document.hpp"
 
@@ -13,11 +14,11 @@ namespace faultline {
 
 /// Of `service`, whose data `workloads` see. `by_workload`: the tallies of every workload by
 /// phase, the last of all phases together. `linearizable`: whether the data was.
-/// `sampled`: only a sample of the history was checked.
+/// `clients`: by workload of the scenario. `sampled`: only a sample of the history was checked.
 Json measured_class(const Run& run, std::size_t service,
                     const std::vector<std::uint16_t>& workloads,
-                    const std::vector<std::vector<PhaseTally>>& by_workload, bool linearizable,
-                    bool sampled);
+                    const std::vector<std::vector<PhaseTally>>& by_workload,
+                    const std::vector<WorkloadOutages>& clients, bool linearizable, bool sampled);
 
 /// "PA/EL", with a question mark for what nothing told (null).
 std::string pacelc_word(const Json& partition, const Json& otherwise);

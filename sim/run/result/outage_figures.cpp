@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/caveats.hpp"
 
 namespace faultline {
@@ -49,7 +48,9 @@ void add_understated(Json& names, const std::string& prefix, const Json& metrics
 }  // namespace
 
 WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
-    : run_(run), arrivals_(arrivals_of(run.history(), workload, &summary_)) {
+    : run_(run),
+      sides_(sides_of(run, workload)),
+      arrivals_(arrivals_of(run.history(), workload, &summary_, sides_)) {
   const ArrivalLog* const all = arrivals_.get();
   std::set<OperationKind> kinds;
   std::set<std::uint16_t> regions;
@@ -59,6 +60,8 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
     regions.insert(static_cast<std::uint16_t>(group % run.history().regions.size()));
   }
   late_ = late_threshold(*all);
+  if (summary_.max_latency > default_deadline)
+    deadline_ = deadline_of(*all, run.spans().empty() ? never : run.spans().front().from);
   for (const Phase& phase : run.phases()) {
     // Of its second half, as far as that was over before the next phase.
     const Time until = phase.to - late_;
@@ -68,11 +71,16 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
   }
 
   groups_.emplace_back();
-  for (const OperationKind kind : kinds) groups_.push_back({kind, std::nullopt, {}});
+  for (const OperationKind kind : kinds) groups_.push_back({kind, std::nullopt});
   for (const std::uint16_t region : regions) {
-    groups_.push_back({std::nullopt, region, {}});
+    groups_.push_back({std::nullopt, region});
     if (kinds.size() == 1 || regions.size() == 1) continue;
-    for (const OperationKind kind : kinds) groups_.push_back({kind, region, {}});
+    for (const OperationKind kind : kinds) groups_.push_back({kind, region});
+  }
+  for (std::uint8_t side = 0; side < sides_.names.size(); ++side) {
+    groups_.push_back({std::nullopt, std::nullopt, side});
+    if (kinds.size() == 1) continue;
+    for (const OperationKind kind : kinds) groups_.push_back({kind, std::nullopt, side});
   }
   const Time from{run.scenario().warmup};
   const Time to = run.cut_short_at(workload).value_or(Time{run.scenario().duration});
@@ -82,14 +90,16 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
   };
   for (Group& group : groups_) {
     if (all_within(shortest_outage) || to <= from) break;
-    if (!group.kind && !group.region) {
+    if (&group == &groups_.front()) {
       if (!all_within(late_)) group.outages = find_outages(*all, run.spans(), from, to);
-    } else if ((!group.kind || kinds.size() == 1) && (!group.region || regions.size() == 1)) {
+    } else if (!group.side && (!group.kind || kinds.size() == 1) &&
+               (!group.region || regions.size() == 1)) {
       group.outages = groups_.front().outages;
     } else {
       ArrivalLog members(all->limit);
       for (const LoggedArrival& operation : all->items) {
         if (group.kind.value_or(operation.kind) != operation.kind) continue;
+        if (group.side.value_or(operation.side) != operation.side) continue;
         if (group.region.value_or(operation.region) == operation.region) {
           members.items.push_back(operation);
         }
@@ -112,10 +122,11 @@ void WorkloadOutages::add_to_phase(Json& metrics, std::size_t phase) const {
   const Time from = whole ? Time{} : run_.phases()[phase].from;
   const Time to = whole ? never : run_.phases()[phase].to;
   for (const Group& group : groups_) {
-    if (group.kind && group.region) continue;
+    if (group.kind && (group.region || group.side)) continue;
     Json::json_pointer at;
     if (group.kind) at = at / "kinds" / std::string(name_of(*group.kind));
     if (group.region) at = at / "regions" / run_.history().regions[*group.region];
+    if (group.side) at = at / "sides" / sides_.names[*group.side];
     if (metrics.contains(at)) metrics[at]["outage"] = outage_json(group.outages, from, to);
   }
   std::optional<Duration> slowest;
@@ -129,14 +140,17 @@ void WorkloadOutages::add_to_phase(Json& metrics, std::size_t phase) const {
       slowest && *slowest != Duration::max() ? Json(seconds(*slowest)) : Json(nullptr);
 }
 
-Json WorkloadOutages::outages() const {
+Json WorkloadOutages::outages(bool of_sides) const {
   Json list = Json::array();
   for (const Group& group : groups_) {
-    if (group.outages.empty()) continue;
-    Json entry = {
-        {"kind", group.kind ? Json(std::string(name_of(*group.kind))) : Json(nullptr)},
-        {"region", group.region ? Json(run_.history().regions[*group.region]) : Json(nullptr)},
-        {"count", group.outages.size()}};
+    if (group.outages.empty() || group.side.has_value() != of_sides) continue;
+    Json entry = {{"kind", group.kind ? Json(std::string(name_of(*group.kind))) : Json(nullptr)}};
+    if (group.side) {
+      entry["side"] = sides_.names[*group.side];
+    } else {
+      entry["region"] = group.region ? Json(run_.history().regions[*group.region]) : Json(nullptr);
+    }
+    entry["count"] = group.outages.size();
     entry.update(outage_json(group.outages, Time{}, never));
     entry["longest_from"] = seconds(std::ranges::max(group.outages, {}, &Outage::length).from);
     entry["ongoing"] = group.outages.back().ongoing;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/run/metrics/outage.hpp"
+#include "sim/run/metrics/tally.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/json/document.hpp"
 
@@ -13,36 +14,42 @@ namespace faultline {
 
 class WorkloadOutages {
  public:
-  /// The operations of one kind, of one region, of both, or all.
+  /// The operations of one kind, of one region or side, of both, or all.
   struct Group {
     std::optional<OperationKind> kind;
     std::optional<std::uint16_t> region;
-    std::vector<Outage> outages;
+    std::optional<std::uint8_t> side{};
+    std::vector<Outage> outages{};
   };
 
   WorkloadOutages(const Run& run, std::uint16_t workload);
 
   /// See late_threshold().
   Duration late() const { return late_; }
+  /// See deadline_of().
+  Duration deadline() const { return deadline_; }
+  const Sides& sides() const { return sides_; }
   /// See phase_of().
   const std::vector<bool>& harmless() const { return harmless_; }
   const ArrivalLog& arrivals() const { return *arrivals_; }
   const ArrivalSummary& summary() const { return summary_; }
   /// That of all operations first.
   const std::vector<Group>& groups() const { return groups_; }
-  /// Adds `outage` to the metrics of a phase, also by kind and by region, and `recovery_time`. The
-  /// number of phases stands for "all".
+  /// Adds `outage` to the metrics of a phase, also by kind, region and side, and `recovery_time`.
+  /// The number of phases stands for "all".
   void add_to_phase(Json& metrics, std::size_t phase) const;
-  /// One entry for each group of operations that had an outage.
-  Json outages() const;
+  /// One entry for each group of operations that had an outage: of sides, or all others.
+  Json outages(bool of_sides) const;
   /// One entry for each time a fault fired.
   Json recoveries() const;
 
  private:
   const Run& run_;
+  Sides sides_;
   ArrivalSummary summary_;
   std::unique_ptr<const ArrivalLog> arrivals_;
   Duration late_{0};
+  Duration deadline_ = default_deadline;
   std::vector<bool> harmless_;
   std::vector<Group> groups_;
   std::vector<Recovery> recoveries_;

@@ -53,6 +53,7 @@ Json to_json(const Tally& tally) {
           {"failed", tally.failed},
           {"unknown", tally.unknown},
           {"availability", or_null(tally.availability())},
+          {"served_fraction", or_null(tally.served_fraction())},
           {"latency", to_json(summarise(tally.latencies))}};
 }
 
@@ -92,10 +93,11 @@ class Analyst {
     auto judging = std::async(checks ? std::launch::async : std::launch::deferred,
                               [this] { return judge_all(); });
     for (std::uint16_t i = 0; i < history_.scenario_workloads(); ++i) {
-      outages_.emplace_back(run_, i);
-      tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i), outages_[i].harmless()));
-      series_.emplace_back(history_, i, outages_[i].arrivals(), outages_[i].summary(),
-                           run_.interval(), Time{scenario_.duration});
+      const WorkloadOutages& clients = outages_.emplace_back(run_, i);
+      tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i), clients.harmless(),
+                                      clients.deadline(), clients.sides()));
+      series_.emplace_back(history_, i, clients.arrivals(), clients.summary(), run_.interval(),
+                           Time{scenario_.duration}, clients.deadline(), clients.sides().names);
       intervals_.push_back(intervals(i));
     }
     load_.emplace(run_, tallies_,
@@ -278,7 +280,9 @@ class Analyst {
         {"intervals", std::move(intervals_[workload])},
         {"latency_distribution", distributions},
         {"understated_percentiles", understated},
-        {"outages", outages_[workload].outages()},
+        {"deadline", seconds(outages_[workload].deadline())},
+        {"outages", outages_[workload].outages(/*of_sides=*/false)},
+        {"side_outages", outages_[workload].outages(/*of_sides=*/true)},
         {"recoveries", outages_[workload].recoveries()},
         {"ended_early", cut_short.has_value()},
         {"ended_at", instant(cut_short.value_or(never))}};
@@ -422,6 +426,7 @@ class Analyst {
     for (auto& [region, of_region] : tally.regions) {
       json["regions"][history_.regions[region]] = to_json(of_region);
     }
+    for (auto& [side, of_side] : tally.sides) json["sides"][side] = to_json(of_side);
     json["degraded_fraction"] = or_null(tally.all.by_operation(tally.all.degraded));
     const StalenessTally& staleness = tally.staleness;
     json["stale_reads"] = staleness.stale;
@@ -471,8 +476,8 @@ class Analyst {
       consistency_[name] = std::move(report->hierarchy);
       if (report->stale_reads) add_staleness(workloads, *report->stale_reads);
       const bool sampled = !report->sampling.is_null();
-      measured_[name] =
-          measured_class(run_, service, workloads, tallies_, report->linearizable, sampled);
+      measured_[name] = measured_class(run_, service, workloads, tallies_, outages_,
+                                       report->linearizable, sampled);
       if (sampled) sampled_checks_[name] = std::move(report->sampling);
       ++report;
     }

@@ -50,6 +50,8 @@ class FaultInjector {
 
   /// One entry for each span of a fault on roles that has begun, in order of the spans' starts.
   const std::vector<Strike>& strikes() const { return strikes_; }
+  /// The partitions that began, with their roles resolved, each with its span.
+  const auto& partitions() const { return partitions_; }
   /// Whether a partition dropped messages from the one host to the other at that time.
   bool was_cut(HostId from, HostId to, Time at) const;
 

@@ -66,7 +66,9 @@ SessionPool make_sessions(const WorkloadSettings& settings, SessionNumbers& numb
   std::vector<std::uint32_t> clients =
       deal_sessions(std::max(settings.sessions, 1U), settings.from);
   const std::vector<std::uint32_t> sites = sites_in_use(clients);
+  std::uint32_t session = numbers.next;
   for (std::uint32_t& client : clients) {
+    numbers.set_site(session++, client);
     client = static_cast<std::uint32_t>(std::lower_bound(sites.begin(), sites.end(), client) -
                                         sites.begin());
   }

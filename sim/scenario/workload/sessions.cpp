@@ -88,6 +88,7 @@ std::optional<std::size_t> SessionPool::occupy(std::size_t home) {
     } else if (sessions_.size() < most_) {
       session = sessions_.size();
       add(client, false);
+      numbers_.set_site(sessions_[session].number, numbers_.site_of(sessions_[home].number));
     } else {
       return std::nullopt;
     }

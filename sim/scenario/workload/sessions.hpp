@@ -18,7 +18,18 @@ namespace faultline {
 
 /// Numbers the sessions of a run; shared by its workloads.
 struct SessionNumbers {
+  static constexpr std::uint32_t no_site = ~std::uint32_t{0};
+
   std::uint32_t next = 0;
+  std::vector<std::uint32_t> sites{};  ///< by session: see WorkloadSettings::from
+
+  void set_site(std::uint32_t session, std::uint32_t site) {
+    if (session >= sites.size()) sites.resize(std::size_t{session} + 1, no_site);
+    sites[session] = site;
+  }
+  std::uint32_t site_of(std::uint32_t session) const {
+    return session < sites.size() ? sites[session] : no_site;
+  }
 };
 
 /// A region for each of `count` sessions, by share (largest remainder), each stretch of sessions

@@ -73,6 +73,46 @@ TEST_CASE("who was answered with less than he asked for counts as neither ok nor
   for (const unsigned rank : {0U, 1U, 2U}) CHECK(all.latencies.at_rank(rank) == (rank + 1) * 1ms);
 }
 
+TEST_CASE("a conflict is served and a late answer is not, on each side and over time") {
+  History history;
+  history.workloads = {"one"};
+  history.regions = {"here"};
+  history.operations = {operation(1s, 500ms, Outcome::ok), operation(1s, 501ms, Outcome::ok),
+                        operation(1s, 1ms, Outcome::failed), operation(1s, 1ms, Outcome::failed),
+                        operation(1s, 1ms, Outcome::failed)};
+  history.operations[2].error = history.operations[3].error = Error::conflict;
+  history.operations[1].session = history.operations[2].session = 1;
+  const Sides sides{{"left", "right"}, {0, 1}};
+  const RunHistory recorded(history);
+  const PhaseTally all = tally_phases(recorded, 0, two_phases, 1s, {}, 500ms, sides).back();
+  CHECK(all.all.availability() == 0.4);
+  CHECK(all.all.served_fraction() == 0.6);
+  CHECK(all.regions.at(0).served == 3);
+  CHECK(all.sides.at("left").served == 2);
+  CHECK(all.sides.at("right").served_fraction() == 0.5);
+  ArrivalSummary summary;
+  const auto arrivals = arrivals_of(recorded, 0, &summary, sides);
+  std::map<std::string, double> shares;
+  for (const SeriesRow& row :
+       WorkloadSeries(recorded, 0, *arrivals, summary, 2s, Time{2s}, 500ms, sides.names).rows()) {
+    if (row.metric == "served_fraction") shares[row.name] = row.value;
+  }
+  CHECK(shares == decltype(shares){
+                      {"one", 0.6}, {"one@here", 0.6}, {"one@left", 2.0 / 3}, {"one@right", 0.5}});
+}
+
+TEST_CASE("an answer that leaves the outcome unknown is no timeout") {
+  History history;
+  history.workloads = {"one"};
+  history.regions = {"here"};
+  history.operations = {operation(1s, 1ms, Outcome::unknown), operation(1s, 1s, Outcome::unknown)};
+  history.operations[0].error = Error::indeterminate;
+  history.operations[1].error = Error::timeout;
+  const auto arrivals = arrivals_of(RunHistory(history), 0);
+  CHECK_FALSE(arrivals->items[0].timed_out);
+  CHECK(arrivals->items[1].timed_out);
+}
+
 TEST_CASE("series rows hold rates per second of each interval, in order of time") {
   History history;
   history.workloads = {"one"};
@@ -116,20 +156,24 @@ TEST_CASE("intervals are readable spans near a 120th") {
 
 TEST_CASE("the measured PACELC class follows from what clients saw") {
   PacelcEvidence evidence;
-  evidence.partitioned = true;
-  evidence.worst_region_availability = 0.99;
+  evidence.reads_served = 0.99;
   evidence.stale_fraction_otherwise = 0.02;
   evidence.median_latency_otherwise = 0.0005;
   evidence.nearest_region_round_trip = 0.06;
   CHECK(classify(evidence).partition == "A");
   CHECK(classify(evidence).otherwise == "L");
-  evidence.worst_region_write_availability = 0;
-  CHECK(classify(evidence).partition == "-");  // however few they are
-  evidence.worst_region_write_availability = 0.8;
+  CHECK_FALSE(classify(evidence).partition_by_abadi);
+  evidence.writes_served = 0;
+  CHECK(classify(evidence).partition == "-");           // however few they are
+  CHECK(classify(evidence).partition_by_abadi == "C");  // its reads are stale anyway
+  evidence.lost_writes = true;
+  CHECK(classify(evidence).partition_by_abadi == "A");
+  evidence.lost_writes = false;
+  evidence.writes_served = 0.95;
   evidence.linearizable = true;
   CHECK_FALSE(classify(evidence).partition);  // both: it was too short for a choice
   evidence.linearizable = false;
-  evidence.worst_region_availability = 0.1;
+  evidence.reads_served = 0.1;
   CHECK(classify(evidence).partition == "-");  // refused, and wrong all the same
   evidence.linearizable = true;
   evidence.stale_fraction_otherwise = 0;
@@ -142,7 +186,7 @@ TEST_CASE("the measured PACELC class follows from what clients saw") {
   evidence.stale_fraction_otherwise = 0.01;
   evidence.median_latency_otherwise = 0.08;
   CHECK(classify(evidence).otherwise == "-");  // slow, and stale all the same
-  evidence.partitioned = false;
+  evidence.reads_served = evidence.writes_served = std::nullopt;
   CHECK_FALSE(classify(evidence).partition);
 }
 

@@ -19,8 +19,9 @@ namespace faultline::plot {
 namespace {
 
 std::map<std::string, std::string> short_metrics() {
-  std::map<std::string, std::string> paths{
-      {"availability", "availability"}, {"latency", "latency.mean"}, {"outage", "outage.longest"}};
+  std::map<std::string, std::string> paths{{"availability", "served_fraction"},
+                                           {"latency", "latency.mean"},
+                                           {"outage", "outage.longest"}};
   for (const std::string name : {"p50", "p90", "p99", "p999", "max"})
     paths[name] = "latency." + name;
   for (const auto& [name, path] : std::map(paths)) {
@@ -41,8 +42,8 @@ std::string column_of(std::string path) {
   if (path == "replication_lag_mean") return "replication_lag";
   if (path == "throughput") return "goodput";
   std::ranges::replace(path, '.', '_');
-  return is_one_of(path, {"availability", "goodput", "operations", "failed", "unknown", "degraded",
-                          "latency_p50", "latency_p99", "latency_max", "stale_fraction",
+  return is_one_of(path, {"served_fraction", "goodput", "operations", "failed", "unknown",
+                          "degraded", "latency_p50", "latency_p99", "latency_max", "stale_fraction",
                           "request_rate", "cpu_utilisation", "disk_utilisation",
                           "thread_utilisation", "diverged_keys", "leaders"})
              ? path
@@ -150,6 +151,22 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
   refuse("--y " + name,
          fmt::format("{} has no such metric ({})", options.of.empty() ? scenario.name : options.of,
                      what_if::nearest_three(name, known)));
+}
+
+std::string as_availability(std::string path) {
+  constexpr std::string_view served = "served_fraction";
+  if (path.ends_with(served))
+    path.replace(path.size() - served.size(), served.size(), "availability");
+  return path;
+}
+
+PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure) {
+  if (member_at(point.summary, {"workloads", measure.subject, "phases", "all"})
+          .contains("served_fraction"))
+    return measure;
+  measure.path = as_availability(measure.path);
+  measure.column = as_availability(measure.column);
+  return measure;
 }
 
 Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options) {

@@ -25,6 +25,12 @@ std::vector<std::string> plotted_metrics();
 std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
                                      const PlotOptions& options);
 
+/// "kinds.get.availability" of "kinds.get.served_fraction". Other paths stay as they are.
+std::string as_availability(std::string path);
+
+/// Results of earlier releases have no served_fraction, so their availability stands in for it.
+PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure);
+
 /// Rows of {x, value, low, high} in base units, where x is a setting, a time or a quantile.
 /// "understated" marks a percentile that more requests have missed by failing than by being slow.
 Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options);

@@ -152,7 +152,8 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
                                     member_at(each, {"phases", "all", "ended_early", "value"}) > 0;
                            });
     for (const std::string& name : options.y) {
-      for (const PlotMeasure& measure : measures_of(point.scenario, name, options)) {
+      for (const PlotMeasure& wanted : measures_of(point.scenario, name, options)) {
+        const PlotMeasure measure = as_recorded(point, wanted);
         const Json rows = rows_of(point, measure, options);
         has_values |=
             std::ranges::any_of(rows, [](const Json& row) { return row["value"].is_number(); });
@@ -224,6 +225,9 @@ int draw(PlotOptions& options) {
   if (out.ends_with(".csv")) {
     write_file(out, [&](std::ostream& file) { write_csv(chart, file); });
   } else {
+    // A table names the key of the results, and a chart the usual term.
+    for (Json& part : chart["parts"])
+      part["metric"] = as_availability(part["metric"].get<std::string>());
     const ScratchFolder scratch;
     write_json(scratch.path() + "/chart.json", chart);
     if (!draw_plot(scratch.path() + "/chart.json", out, console())) return exit_bad_input;

@@ -1,0 +1,174 @@
+#include "sim/run/metrics/sides.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "sim/run/metrics/tally.hpp"
+#include "sim/run/run.hpp"
+#include "sim/scenario/schema/metric_names.hpp"
+
+namespace faultline {
+namespace {
+
+/// By site: whether its requests of some kind went unserved for over a second, while others of its
+/// region were served. Nothing if the site of a session is unknown, as a plug-in's may be.
+std::optional<std::vector<bool>> sites_unserved_alone(const Run& run, std::uint16_t workload) {
+  constexpr Duration max_wait = std::chrono::seconds(1);
+  constexpr std::size_t min_requests = 20;  // in a row: fewer may all be for a shard that is down
+  struct Streak {
+    Time from{};
+    std::size_t requests = 0;
+  };
+  const std::size_t kinds = known_operation_kinds();
+  std::vector<bool> alone(run.scenario().client_hosts.size());
+  std::vector<Streak> streaks(alone.size() * kinds);
+  std::vector<Time> last_served(run.history().regions.size() * kinds);
+  for (const Operation& operation : run.history().operations) {
+    if (operation.workload != workload) continue;
+    const std::uint32_t site = run.sessions().site_of(operation.session);
+    if (site == SessionNumbers::no_site) return std::nullopt;
+    if (operation.part) continue;
+    const auto kind = static_cast<std::size_t>(operation.kind);
+    Streak& streak = streaks[site * kinds + kind];
+    Time& in_region = last_served[operation.region * kinds + kind];
+    if (is_served(operation, max_wait)) {
+      in_region = operation.intended;
+      streak.requests = 0;
+      continue;
+    }
+    if (streak.requests++ == 0) streak.from = operation.intended;
+    if (streak.requests >= min_requests && in_region - streak.from > max_wait) alone[site] = true;
+  }
+  return alone;
+}
+
+/// The hosts of the replicas behind a workload, one for each node.
+std::vector<HostId> replica_hosts_behind(const Scenario& scenario, std::uint16_t workload) {
+  std::vector<HostId> hosts;
+  for (std::uint32_t i = 0; i < scenario.services.size(); ++i) {
+    const ServiceSettings& service = scenario.services[i];
+    if (has_replicas(*service.model, service.parameters.get()) &&
+        reaches(scenario.services, target_of(scenario, workload), i)) {
+      hosts.insert(hosts.end(), service.hosts.begin(), service.hosts.end());
+    }
+  }
+  return hosts;
+}
+
+/// The number of groups for a host that is in none, and so reaches all.
+std::size_t partition_group_of(const PartitionFault& partition, HostId host) {
+  const auto has_it = [&](const auto& group) { return std::ranges::count(group, host) > 0; };
+  return static_cast<std::size_t>(std::ranges::find_if(partition.groups, has_it) -
+                                  partition.groups.begin());
+}
+
+/// "the majority" or "the minority" of the replicas; empty if the host's group is neither.
+std::string name_by_size(const PartitionFault& partition, HostId host,
+                         const std::vector<HostId>& replicas) {
+  std::vector<std::size_t> sizes(partition.groups.size() + 1);
+  for (const HostId replica : replicas) ++sizes[partition_group_of(partition, replica)];
+  const std::size_t own = sizes[partition_group_of(partition, host)];
+  if (own == 0 || sizes.back() > 0 || 2 * std::ranges::max(sizes) <= replicas.size()) return "";
+  return 2 * own > replicas.size() ? "the majority" : "the minority";
+}
+
+/// "us-east-1/a and us-east-1/b"
+std::string zones_in_words(const Scenario& scenario, const std::vector<std::uint32_t>& sites) {
+  const Topology& topology = scenario.topology;
+  std::string text;
+  for (const std::uint32_t site : sites) {
+    if (!text.empty()) text += site == sites.back() ? " and " : ", ";
+    text += topology.zones[topology.hosts[index_of(scenario.client_hosts[site])].zone].name;
+  }
+  return text;
+}
+
+/// The sites of each side, in ascending order.
+using SitesBySide = std::vector<std::vector<std::uint32_t>>;
+
+SitesBySide group_sites(const Run& run, const std::set<std::uint32_t>& sites,
+                        const std::vector<bool>& alone) {
+  std::map<std::vector<std::size_t>, std::vector<std::uint32_t>> by_groups;
+  for (const std::uint32_t site : sites) {
+    std::vector<std::size_t> groups;
+    for (const auto& [span, partition] : run.injector().partitions()) {
+      groups.push_back(partition_group_of(partition, run.scenario().client_hosts[site]));
+    }
+    by_groups[groups].push_back(site);
+  }
+  SitesBySide sides;
+  for (auto& [groups, members] : by_groups) {
+    // A side that is cut off as a whole stays one.
+    const auto is_alone = [&](std::uint32_t site) { return alone[site]; };
+    if (groups.empty() || !std::ranges::all_of(members, is_alone)) {
+      for (const std::uint32_t site : members) {
+        if (alone[site]) sides.push_back({site});
+      }
+      std::erase_if(members, is_alone);
+    }
+    if (!members.empty()) sides.push_back(members);
+  }
+  return sides;
+}
+
+bool splits_a_region(const Scenario& scenario, const SitesBySide& sides) {
+  std::map<std::uint32_t, std::size_t> side_by_region;
+  for (std::size_t side = 0; side < sides.size(); ++side) {
+    for (const std::uint32_t site : sides[side]) {
+      const Host& host = scenario.topology.hosts[index_of(scenario.client_hosts[site])];
+      if (side_by_region.emplace(host.region, side).first->second != side) return true;
+    }
+  }
+  return false;
+}
+
+/// By size if that holds in every partition and fits no other side, and else by zones.
+std::vector<std::string> names_of_sides(const Run& run, std::uint16_t workload,
+                                        const SitesBySide& sides) {
+  const Scenario& scenario = run.scenario();
+  const std::vector<HostId> replicas = replica_hosts_behind(scenario, workload);
+  std::vector<std::string> by_size;
+  for (const auto& sites : sides) {
+    std::set<std::string> found;
+    for (const auto& [span, partition] : run.injector().partitions()) {
+      found.insert(name_by_size(partition, scenario.client_hosts[sites.front()], replicas));
+    }
+    by_size.push_back(found.size() == 1 ? *found.begin() : "");
+  }
+  std::vector<std::string> names;
+  for (std::size_t side = 0; side < sides.size(); ++side) {
+    const bool fits = !by_size[side].empty() && std::ranges::count(by_size, by_size[side]) == 1;
+    names.push_back(fits ? by_size[side] : zones_in_words(scenario, sides[side]));
+  }
+  return names;
+}
+
+}  // namespace
+
+Sides sides_of(const Run& run, std::uint16_t workload) {
+  std::set<std::uint32_t> sites;
+  SitesBySide each_alone;
+  for (const auto& [site, share] : run.scenario().workloads[workload].from) {
+    if (share > 0 && sites.insert(site).second) each_alone.push_back({site});
+  }
+  if (run.spans().empty() || !splits_a_region(run.scenario(), each_alone)) return {};
+  const auto alone = sites_unserved_alone(run, workload);
+  if (!alone) return {};
+  const SitesBySide groups = group_sites(run, sites, *alone);
+  if (!splits_a_region(run.scenario(), groups)) return {};
+  if (groups.size() > std::numeric_limits<std::uint8_t>::max()) return {};
+  std::vector<std::uint8_t> by_site(alone->size());
+  for (std::size_t side = 0; side < groups.size(); ++side) {
+    for (const std::uint32_t site : groups[side]) by_site[site] = static_cast<std::uint8_t>(side);
+  }
+  Sides sides{names_of_sides(run, workload, groups), {}};
+  for (const std::uint32_t site : run.sessions().sites) {
+    sides.by_session.push_back(site == SessionNumbers::no_site ? 0 : by_site[site]);
+  }
+  return sides;
+}
+
+}  // namespace faultline
