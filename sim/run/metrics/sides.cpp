@@ -17,15 +17,20 @@ namespace {
 /// region were served. Nothing if the site of a session is unknown, as a plug-in's may be.
 std::optional<std::vector<bool>> sites_unserved_alone(const Run& run, std::uint16_t workload) {
   constexpr Duration max_wait = std::chrono::seconds(1);
-  constexpr std::size_t min_requests = 20;  // in a row: fewer may all be for a shard that is down
+  constexpr std::size_t min_requests = 20;    // in a row: fewer may all be for a shard that is down
+  constexpr Duration max_gap = max_wait / 4;  // between served requests: more is no time served
+  struct Served {
+    Time latest{};
+    Duration time{0};
+  };
   struct Streak {
-    Time from{};
+    Duration served_before{0};  ///< of its region
     std::size_t requests = 0;
   };
   const std::size_t kinds = known_operation_kinds();
   std::vector<bool> alone(run.scenario().client_hosts.size());
   std::vector<Streak> streaks(alone.size() * kinds);
-  std::vector<Time> last_served(run.history().regions.size() * kinds);
+  std::vector<Served> by_region(run.history().regions.size() * kinds);
   for (const Operation& operation : run.history().operations) {
     if (operation.workload != workload) continue;
     const std::uint32_t site = run.sessions().site_of(operation.session);
@@ -33,14 +38,16 @@ std::optional<std::vector<bool>> sites_unserved_alone(const Run& run, std::uint1
     if (operation.part) continue;
     const auto kind = static_cast<std::size_t>(operation.kind);
     Streak& streak = streaks[site * kinds + kind];
-    Time& in_region = last_served[operation.region * kinds + kind];
+    Served& region = by_region[operation.region * kinds + kind];
     if (is_served(operation, max_wait)) {
-      in_region = operation.intended;
+      region.time += std::clamp(operation.intended - region.latest, Duration::zero(), max_gap);
+      region.latest = std::max(region.latest, operation.intended);
       streak.requests = 0;
       continue;
     }
-    if (streak.requests++ == 0) streak.from = operation.intended;
-    if (streak.requests >= min_requests && in_region - streak.from > max_wait) alone[site] = true;
+    if (streak.requests++ == 0) streak.served_before = region.time;
+    if (streak.requests >= min_requests && region.time - streak.served_before > max_wait)
+      alone[site] = true;
   }
   return alone;
 }

@@ -26,19 +26,21 @@ class Served(ProgramCase):
         sides = clients["phases"]["during partition"]["sides"]
         self.assertEqual(sides["the majority"]["served_fraction"], 1)
         self.assertLess(sides["the minority"]["served_fraction"], 1 / 30)  # the timeout is 1 s
-        self.assertEqual(clients["outages"], [])
-        self.assertEqual({each["side"] for each in clients["side_outages"]}, {"the minority"})
+        self.assertLess(clients["phases"]["all"]["outage"]["longest"], 1)  # as it rejoins
+        self.assertEqual({each["side"] for each in clients["side_outages"] if each["longest"] > 1},
+                         {"the minority"})
         self.assertAlmostEqual(sides["the minority"]["outage"]["longest"], 30, delta=0.5)
         self.assertGreaterEqual(clients["recoveries"][0]["recovered_after"], 29.5)
         symptom = result["diagnosis"]["episodes"][0]["symptom"]
-        self.assertEqual((symptom["sides"], symptom["full_outage"]), (["the minority"], 0))
+        self.assertEqual(symptom["sides"], ["the minority"])
+        self.assertAlmostEqual(symptom["outage"], 30, delta=1)
         series = {each["name"]: each["value"] for each in rows_of("out/timeseries.csv")
                   if each["scope"] == "side" and each["time"] == "20"}
         self.assertEqual(series, {"clients@the minority": "0", "clients@the majority": "1"})
 
     def test_no_sides_where_regions_stand_for_them_or_nobody_differs(self):
-        for words in "--partition minority --regions 3", "--crash follower":
-            clients = run(f"etcd {words}")[1]
+        for words in "etcd --partition minority --regions 3", "postgres --pause leader":
+            clients = run(words)[1]
             self.assertNotIn("sides", clients["phases"]["all"])
             self.assertEqual(clients["side_outages"], [])
 
@@ -49,7 +51,7 @@ class Served(ProgramCase):
 
     def test_a_held_request_is_not_served(self):
         clients = run("kafka --crash 2@10s+50s")[1]
-        during = clients["phases"]["during crash"]
+        during = next(each for name, each in clients["phases"].items() if "during" in name)
         self.assertEqual((clients["deadline"], during["availability"]), (5, 1))
         self.assertLess(during["served_fraction"], 5 / 50)
         output("plot", "out", "--y", "availability", "--out", "p.csv")
@@ -57,8 +59,8 @@ class Served(ProgramCase):
                           if 15 < float(each["x"]) < 50}, {0})
 
     def test_a_workload_that_is_always_slow_has_a_longer_deadline(self):
-        clients = run("etcd --duration 40s --timeout 30s "
-                      "--set /topology/within/latency=4s --set nodes=1")[1]
+        clients = run("leader_follower:nodes=1 --duration 40s --set clients.timeout=30s "
+                      "--set /topology/between_zones/latency=3s")[1]
         self.assertGreater(clients["deadline"], clients["phases"]["all"]["latency"]["p99"])
         self.assertGreater(clients["phases"]["all"]["latency"]["p99"], 5)
         self.assertEqual(clients["phases"]["all"]["served_fraction"], 1)
