@@ -3,7 +3,6 @@
 A law with independent parts has a function for each, so that one broken part hides no other.
 Each function yields (whether a claim holds, the evidence), or nothing if it does not apply.
 """
-import functools
 import json
 import re
 from collections import namedtuple
@@ -54,9 +53,8 @@ def same_numbers(it):
     compared = json.loads(it.ask("compare", it.store, "--json"))[0]
     for key in "workloads", "measured", "diagnosis":
         yield same(f"run and compare differ in {key}", it.result[key], compared[key])
-    for metric in "availability", "outage":
+    for metric, value in ("availability", served), ("outage", whole["outage"]["longest"]):
         row = it.plotted(metric, "all")
-        value = functools.reduce(dict.get, row["metric"].split("."), whole)
         yield isclose(float(row["value"]), value), f"{metric}: run {value}, plot {row['value']}"
     if it.episodes:
         episode = json.loads(it.ask("explain", "--json", "--max-runs", "2"))["episode"]

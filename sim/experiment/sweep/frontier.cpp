@@ -267,7 +267,8 @@ std::optional<Estimate> estimate_from_counts(const FigureName& figure,
     whole = sum_of(trials, of / "operations");
     part = 0;
     for (const Trial& trial : trials) {
-      if (!trial.measured.contains(at) || !trial.measured[at].is_number()) continue;
+      if (!trial.measured.contains(at)) return std::nullopt;
+      if (trial.measured[at].is_null()) continue;
       const auto operations = count_in_run(trial, trial.measured[of / "operations"]);
       *part += static_cast<std::uint64_t>(
           std::round(trial.measured[at].get<double>() * static_cast<double>(operations)));

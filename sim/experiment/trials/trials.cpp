@@ -174,7 +174,7 @@ void add_deadlines_of_trials(Json& summary, const std::vector<Trial>& trials) {
       if (longest.is_null() || longest < deadline) longest = deadline;
     }
   }
-  summary["first_trial"].erase("deadlines");
+  if (summary["first_trial"].contains("deadlines")) summary["first_trial"].erase("deadlines");
 }
 
 /// Adds the "sampling" of the largest trial, if any was large.

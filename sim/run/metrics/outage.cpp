@@ -40,7 +40,7 @@ struct AnswerGap {
 
 /// The gaps of at least `shortest_outage`. Answers come nearly in order, so that merging them into
 /// runs as they come is cheaper than sorting them.
-void find_gaps(const ArrivalLog& operations, SpillVector<AnswerGap>& gaps) {
+[[gnu::flatten]] void find_gaps(const ArrivalLog& operations, SpillVector<AnswerGap>& gaps) {
   struct Run {
     Time first;
     Time last;

@@ -37,6 +37,18 @@ Time oldest_stuck_record(const Run& run, std::uint16_t workload) {
   return oldest;
 }
 
+[[gnu::flatten]] void copy_members(const ArrivalLog& all, const WorkloadOutages::Group& group,
+                                   ArrivalLog& members) {
+  members.items.reserve_more(all.items.size());
+  for (const LoggedArrival& operation : all.items) {
+    if (group.kind.value_or(operation.kind) == operation.kind &&
+        group.side.value_or(operation.side) == operation.side &&
+        group.region.value_or(operation.region) == operation.region) {
+      members.items.push_back(operation);
+    }
+  }
+}
+
 void add_understated(Json& names, const std::string& prefix, const Json& metrics) {
   for (const std::string name : {"p50", "p90", "p99", "p999"}) {
     if (percentile_hides_failures(metrics, "/latency/" + name)) {
@@ -97,13 +109,7 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
       group.outages = groups_.front().outages;
     } else {
       ArrivalLog members(all->limit);
-      for (const LoggedArrival& operation : all->items) {
-        if (group.kind.value_or(operation.kind) != operation.kind) continue;
-        if (group.side.value_or(operation.side) != operation.side) continue;
-        if (group.region.value_or(operation.region) == operation.region) {
-          members.items.push_back(operation);
-        }
-      }
+      copy_members(*all, group, members);
       group.outages = find_outages(members, run.spans(), from, to);
     }
     of_any_group.insert(of_any_group.end(), group.outages.begin(), group.outages.end());

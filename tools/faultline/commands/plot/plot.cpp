@@ -161,14 +161,15 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
                                 member_at(run, {"services", measure.subject, "metrics",
                                                 measure.path, "type"}) == "counter";
         const bool by_column = options.x == "time" && measure.path.find('.') == std::string::npos;
+        const std::string& metric = by_column ? measure.column : measure.path;
         chart["parts"].push_back(
             {{"scenario", point.source},
              {"series", point.series},
              {"of", measure.subject},
              {"region", measure.region},
-             {"metric", !options.cdf.empty() ? name
-                        : by_column          ? measure.column
-                                             : measure.path},
+             {"metric", !options.cdf.empty()             ? name
+                        : name.ends_with("availability") ? as_availability(metric)
+                                                         : metric},
              {"phase", phase_of(point, options.phase)},
              {"unit", std::string(name_of(measure.unit))},
              {"per_second", options.x == "time" && is_counted},
@@ -225,9 +226,6 @@ int draw(PlotOptions& options) {
   if (out.ends_with(".csv")) {
     write_file(out, [&](std::ostream& file) { write_csv(chart, file); });
   } else {
-    // A table names the key of the results, and a chart the usual term.
-    for (Json& part : chart["parts"])
-      part["metric"] = as_availability(part["metric"].get<std::string>());
     const ScratchFolder scratch;
     write_json(scratch.path() + "/chart.json", chart);
     if (!draw_plot(scratch.path() + "/chart.json", out, console())) return exit_bad_input;
