@@ -40,7 +40,8 @@ struct AnswerGap {
 
 /// The gaps of at least `shortest_outage`. Answers come nearly in order, so that merging them into
 /// runs as they come is cheaper than sorting them.
-[[gnu::flatten]] void find_gaps(const ArrivalLog& operations, SpillVector<AnswerGap>& gaps) {
+[[gnu::flatten, gnu::noinline]] void find_gaps(const ArrivalLog& operations,
+                                               SpillVector<AnswerGap>& gaps) {
   struct Run {
     Time first;
     Time last;

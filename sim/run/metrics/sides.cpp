@@ -15,8 +15,8 @@ namespace {
 
 /// By site: whether its requests of some kind went unserved for over a second, while others of its
 /// region were served. Nothing if the site of a session is unknown, as a plug-in's may be.
-[[gnu::flatten]] std::optional<std::vector<bool>> sites_unserved_alone(const Run& run,
-                                                                       std::uint16_t workload) {
+[[gnu::flatten, gnu::noinline]] std::optional<std::vector<bool>> sites_unserved_alone(
+    const Run& run, std::uint16_t workload) {
   constexpr Duration max_wait = std::chrono::seconds(1);
   constexpr std::size_t min_requests = 20;    // in a row: fewer may all be for a shard that is down
   constexpr Duration max_gap = max_wait / 4;  // between served requests: more is no time served

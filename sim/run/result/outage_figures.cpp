@@ -37,8 +37,9 @@ Time oldest_stuck_record(const Run& run, std::uint16_t workload) {
   return oldest;
 }
 
-[[gnu::flatten]] void copy_members(const ArrivalLog& all, const WorkloadOutages::Group& group,
-                                   ArrivalLog& members) {
+[[gnu::flatten, gnu::noinline]] void copy_members(const ArrivalLog& all,
+                                                  const WorkloadOutages::Group& group,
+                                                  ArrivalLog& members) {
   members.items.reserve_more(all.items.size());
   for (const LoggedArrival& operation : all.items) {
     if (group.kind.value_or(operation.kind) == operation.kind &&
