@@ -127,7 +127,7 @@ test('tables show lost writes, outages and kinds apart, and no column of zeros',
   shoppers.recoveries = [{fault: 'cut', recovered_after: 2.5}];
   const page = pageOf(run);
   assert.match(page, /data-of="lost writes">70</);
-  assert.doesNotMatch(page, /lost updates|timed out<\/th>/);
+  assert.doesNotMatch(page, /lost updates|unknown( outcomes)?<\/th>/);
   assert.match(page, /"read p99">2\.00 ms<.*"write p99">300 ms †<.*"publish p99">4\.00 ms</);
   assert.deepEqual(page.match(/(?<=<li>)(outage|time to recover)[^<]*/g), [
     'outage in far: 2.00 s from 4.0 s',
