@@ -12,11 +12,12 @@ struct LongestOutage {
   FAULTLINE_FINDING("outage", outage, workload)
 
   Finding text() const {
-    return {fmt::format("There was an outage{}{}{}{} that lasted {}.",
-                        outage.kind.empty() ? "" : " of " + wording::operations_of_kind(outage.kind),
-                        joined_by("in", wording::listed(outage.places)), joined_by("for", workload),
-                        wording::in_phase(outage.phase), wording::duration(outage.length)),
-            Tone::bad, "availability"};
+    return {
+        fmt::format("There was an outage{}{}{}{} that lasted {}.",
+                    outage.kind.empty() ? "" : " of " + wording::operations_of_kind(outage.kind),
+                    joined_by("in", wording::listed(outage.places)), joined_by("for", workload),
+                    wording::in_phase(outage.phase), wording::duration(outage.length)),
+        Tone::bad, "availability"};
   }
 };
 
@@ -26,7 +27,9 @@ struct LowAvailability {
   FAULTLINE_FINDING("low_availability", workload, phase, served)
 
   Finding text() const {
-    return {fmt::format("Availability{} was {}{}.", joined_by("for", workload), wording::percent(served), wording::in_phase(phase)), Tone::bad, "availability"};
+    return {fmt::format("Availability{} was {}{}.", joined_by("for", workload),
+                        wording::percent(served), wording::in_phase(phase)),
+            Tone::bad, "availability"};
   }
 };
 
@@ -37,9 +40,15 @@ struct Aborts {
   FAULTLINE_FINDING("aborts", workload, aborted, operations, verdict)
 
   Finding text() const {
-    const std::string where = verdict.kind.empty() ? ""
-            : fmt::format(", {} of them {} {}", wording::whole_percent(verdict.share), verdict.noun.empty() ? "in" : "at the " + verdict.noun + " of", verdict.of);
-    return {fmt::format("Conflicts aborted {}{} ({}){}.", wording::counted(aborted, "request"), joined_by("of", workload), wording::percent(aborted / operations), where), Tone::bad, "availability"};
+    const std::string where =
+        verdict.kind.empty()
+            ? ""
+            : fmt::format(", {} of them {} {}", wording::whole_percent(verdict.share),
+                          verdict.noun.empty() ? "in" : "at the " + verdict.noun + " of",
+                          verdict.of);
+    return {fmt::format("Conflicts aborted {}{} ({}){}.", wording::counted(aborted, "request"),
+                        joined_by("of", workload), wording::percent(aborted / operations), where),
+            Tone::bad, "availability"};
   }
 };
 
@@ -50,10 +59,13 @@ struct MedianRise {
   FAULTLINE_FINDING("median_rise", workload, phase, kind, from, to)
 
   std::string clause() const {
-    return fmt::format("median latency{}{} rose from {} to {}", kind.empty() ? "" : " of " + wording::operations_of_kind(kind),
+    return fmt::format("median latency{}{} rose from {} to {}",
+                       kind.empty() ? "" : " of " + wording::operations_of_kind(kind),
                        joined_by("for", workload), wording::duration(from), wording::duration(to));
   }
-  Finding text() const { return {wording::sentence(clause() + wording::in_phase(phase)), Tone::plain, "latency"}; }
+  Finding text() const {
+    return {wording::sentence(clause() + wording::in_phase(phase)), Tone::plain, "latency"};
+  }
 };
 
 /// A fault left availability alone.
@@ -68,17 +80,23 @@ struct StayedAvailable {
     Names rises;
     if (median) rises.push_back(median->clause());
     if (p99_to.known()) {
-      rises.push_back(fmt::format("p99{} from {} to {}", median ? "" : " latency" + joined_by("for", workload) + " rose", wording::duration(p99_from), wording::duration(p99_to)));
+      rises.push_back(fmt::format("p99{} from {} to {}",
+                                  median ? "" : " latency" + joined_by("for", workload) + " rose",
+                                  wording::duration(p99_from), wording::duration(p99_to)));
     }
-    return {fmt::format("Availability stayed at {}{}{}.", wording::percent(served), wording::in_phase(phase), rises.empty() ? "" : ", but " + wording::listed(rises)),
+    return {fmt::format("Availability stayed at {}{}{}.", wording::percent(served),
+                        wording::in_phase(phase),
+                        rises.empty() ? "" : ", but " + wording::listed(rises)),
             rises.empty() ? Tone::good : Tone::plain, rises.empty() ? "availability" : "latency"};
   }
 };
 
 /// A percentile of all operations may only have jumped from a fast kind to a slow one.
-bool rose_for_a_kind(const Workload& workload, const Requests& phase, Measured Requests::Latency::*metric) {
+bool rose_for_a_kind(const Workload& workload, const Requests& phase,
+                     Measured Requests::Latency::*metric) {
   return phase.kinds.empty() || std::ranges::any_of(phase.kinds, [&](const Requests& kind) {
-           return kind.latency.*metric > 1.25 * (workload.before().kinds[kind.name].latency.*metric);
+           return kind.latency.*metric >
+                  1.25 * (workload.before().kinds[kind.name].latency.*metric);
          });
 }
 
@@ -89,36 +107,48 @@ std::pair<const Workload*, std::optional<MedianRise>> median_rise(const Summary&
   double largest = 1.25;
   for (const Workload& workload : run.workloads) {
     for (const Requests& phase : workload.phases) {
-      if (!is_during_or_after_fault(phase.name) || !rose_for_a_kind(workload, phase, &Requests::Latency::mean)) continue;
-      const auto consider = [&](const Requests& usual, const Requests& now, const std::string& kind) {
+      if (!is_during_or_after_fault(phase.name) ||
+          !rose_for_a_kind(workload, phase, &Requests::Latency::mean))
+        continue;
+      const auto consider = [&](const Requests& usual, const Requests& now,
+                                const std::string& kind) {
         const double factor = now.latency.p50 / usual.latency.p50;
-        if (!(now.availability > 0.9 && usual.ok >= 20 && now.ok >= 20 && factor > largest)) return false;
+        if (!(now.availability > 0.9 && usual.ok >= 20 && now.ok >= 20 && factor > largest))
+          return false;
         largest = factor;
-        found = {&workload, MedianRise{among_several(run, workload), phase.name, kind, usual.latency.p50, now.latency.p50}};
+        found = {&workload, MedianRise{among_several(run, workload), phase.name, kind,
+                                       usual.latency.p50, now.latency.p50}};
         return true;
       };
       if (consider(workload.before(), phase, "")) continue;
-      for (const Requests& kind : phase.kinds) consider(workload.before().kinds[kind.name], kind, kind.name);
+      for (const Requests& kind : phase.kinds)
+        consider(workload.before().kinds[kind.name], kind, kind.name);
     }
   }
   return found;
 }
 
-std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes, const Workload& worst) {
+std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
+                                const Workload& worst) {
   const auto [slowed, rise] = median_rise(run);
   const Workload& workload = rise ? *slowed : worst;
-  for (const Requests* phase : ranking(workload.phases, [](const Requests& each) { return each.latency.p99; })) {
+  for (const Requests* phase :
+       ranking(workload.phases, [](const Requests& each) { return each.latency.p99; })) {
     if (!(rise ? phase->name == rise->phase : is_during_fault(phase->name))) continue;
-    const auto is_idle = [&](const Summary::IdleFault& each) { return phase->name == during_prefix + each.label; };
+    const auto is_idle = [&](const Summary::IdleFault& each) {
+      return phase->name == during_prefix + each.label;
+    };
     if (std::ranges::any_of(run.idle_faults, is_idle)) continue;
     StayedAvailable facts{among_several(run, workload), phase->name, phase->served(), rise};
-    if (phase->latency.p99 > 1.5 * workload.before().latency.p99 && rose_for_a_kind(workload, *phase, &Requests::Latency::p99)) {
+    if (phase->latency.p99 > 1.5 * workload.before().latency.p99 &&
+        rose_for_a_kind(workload, *phase, &Requests::Latency::p99)) {
       facts.p99_from = workload.before().latency.p99;
       facts.p99_to = phase->latency.p99;
     }
     Finding found = finding(facts, workload.name);
     const std::string fault = label_in_phase(phase->name);
-    if (std::ranges::none_of(episodes, [&](const Episode* each) { return each->trigger.fault == fault; }))
+    if (std::ranges::none_of(episodes,
+                             [&](const Episode* each) { return each->trigger.fault == fault; }))
       found.caveats = fault_assumptions(run, fault, false);
     return found;
   }
@@ -128,16 +158,21 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes, co
 }  // namespace
 
 std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes) {
-  const auto failing = ranking(run.workloads, [](const Workload& each) { return 1 - each.worst_phase().served(); });
+  const auto failing =
+      ranking(run.workloads, [](const Workload& each) { return 1 - each.worst_phase().served(); });
   if (failing.empty()) return std::nullopt;
   const auto covers = [](const Episode* each) {
-    return each->is(SymptomKind::errors) ? each->trigger.kind != "start" : each->is(SymptomKind::latency) && !each->trigger.fault.empty();
+    return each->is(SymptomKind::errors)
+               ? each->trigger.kind != "start"
+               : each->is(SymptomKind::latency) && !each->trigger.fault.empty();
   };
   if (std::ranges::any_of(episodes, covers)) {
     const auto [slowed, rise] = median_rise(run);
     if (!rise) return std::nullopt;
     for (const Episode* each : episodes) {
-      if (each->is(SymptomKind::latency) && each->of == slowed->name && 2 * each->symptom.affected > slowed->phases[rise->phase].ok) return std::nullopt;
+      if (each->is(SymptomKind::latency) && each->of == slowed->name &&
+          2 * each->symptom.affected > slowed->phases[rise->phase].ok)
+        return std::nullopt;
     }
     return finding(*rise, slowed->name);
   }
@@ -145,13 +180,15 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
     const summary::Outage outage = each.longest_outage();
     return is_during_or_after_fault(outage.phase) ? outage.length.value : 0;
   };
-  if (const Workload& out = *ranking(run.workloads, length_by_fault).front(); length_by_fault(out) > 0)
+  if (const Workload& out = *ranking(run.workloads, length_by_fault).front();
+      length_by_fault(out) > 0)
     return finding(LongestOutage{out.longest_outage(), among_several(run, out)}, out.name);
   const Workload& worst = *failing.front();
   const Requests& phase = worst.worst_phase();
   const bool at_start = !episodes.empty() && (phase.name == "all" || phase.name == "before");
   if (phase.served() > 0.999 || at_start) return unharmed(run, episodes, worst);
-  return finding(LowAvailability{among_several(run, worst), phase.name, phase.served()}, worst.name);
+  return finding(LowAvailability{among_several(run, worst), phase.name, phase.served()},
+                 worst.name);
 }
 
 std::optional<Finding> finding_of_aborts(const Summary& run) {
@@ -161,7 +198,9 @@ std::optional<Finding> finding_of_aborts(const Summary& run) {
     const Workload& workload = run.workloads[each.of];
     if (!(each.affected / workload.all().operations >= largest)) continue;
     largest = each.affected / workload.all().operations;
-    found = finding(Aborts{among_several(run, workload), each.affected, workload.all().operations, each.verdict}, each.of);
+    found = finding(Aborts{among_several(run, workload), each.affected, workload.all().operations,
+                           each.verdict},
+                    each.of);
   }
   return found;
 }

@@ -7,12 +7,14 @@ namespace faultline::findings {
 
 std::string place_of_delay(const Delay& delay) {
   const std::string& kind = delay.kind;
-  const char* const guessed = delay.rests_on.empty() ? "" : " (this rests on its guessed cpu_fraction)";
+  const char* const guessed =
+      delay.rests_on.empty() ? "" : " (this rests on its guessed cpu_fraction)";
   if (kind == "network") return "on the network to " + delay.of;
   if (kind == "wait") return fmt::format("waiting for the {} of {}", delay.noun, delay.of);
   if (kind == "work") return fmt::format("on the {} of {}{}", delay.noun, delay.of, guessed);
   if (kind == "timer") {
-    return fmt::format("in {} {} in {}{}", delay.noun.find_first_of("aeiou") == 0 ? "an" : "a", delay.noun, delay.of, guessed);
+    return fmt::format("in {} {} in {}{}", delay.noun.find_first_of("aeiou") == 0 ? "an" : "a",
+                       delay.noun, delay.of, guessed);
   }
   if (kind == "coordination") return fmt::format("in {}, waiting for other nodes", delay.of);
   if (kind == "unreachable") return fmt::format("waiting for {}, which did not answer", delay.of);
@@ -22,7 +24,8 @@ std::string place_of_delay(const Delay& delay) {
 std::string failure_text(const Delay& delay) {
   if (!delay.is_decisive()) return "";
   if (delay.kind == "unreachable") return fmt::format("requests to {} got no answer", delay.of);
-  if (delay.kind == "error") return fmt::format("the error came from {}: {}", delay.of, wording::in_words(delay.error));
+  if (delay.kind == "error")
+    return fmt::format("the error came from {}: {}", delay.of, wording::in_words(delay.error));
   if (delay.kind != "refusal") return "requests ran out of time " + place_of_delay(delay);
   return fmt::format("the {} of {} refused the requests", delay.noun, delay.of);
 }
@@ -44,18 +47,25 @@ std::string reasons_text(const Episode& episode) {
   for (const summary::Cause& each : causes) {
     if (each.share >= 0.9) return with_setting(each);
     if (each.length > 0) {
-      clauses.push_back(fmt::format("{}for {}, {}", clauses.empty() ? "" : "then ", wording::duration(each.length), with_setting(each)));
-    } else if ((each.share >= (each.setting.empty() ? min_share : min_share / 2) || each.reason == "no_candidate") && clauses.size() < max_reasons) {
-      clauses.push_back(fmt::format("for {}{}, {}", wording::whole_percent(each.share), clauses.empty() ? " of the requests hit" : "", with_setting(each)));
+      clauses.push_back(fmt::format("{}for {}, {}", clauses.empty() ? "" : "then ",
+                                    wording::duration(each.length), with_setting(each)));
+    } else if ((each.share >= (each.setting.empty() ? min_share : min_share / 2) ||
+                each.reason == "no_candidate") &&
+               clauses.size() < max_reasons) {
+      clauses.push_back(fmt::format("for {}{}, {}", wording::whole_percent(each.share),
+                                    clauses.empty() ? " of the requests hit" : "",
+                                    with_setting(each)));
     }
   }
   return fmt::format("{}", fmt::join(clauses, "; "));
 }
 
 std::string stale_source_text(const summary::StaleSource& stale) {
-  const std::string all = stale.share == 1 ? "All" : wording::whole_percent(std::fmin(stale.share, 0.99));
+  const std::string all =
+      stale.share == 1 ? "All" : wording::whole_percent(std::fmin(stale.share, 0.99));
   if (stale.source == "lost_writes" || stale.source == "clock") {
-    return fmt::format("{} of them missed writes that {} rolled back{}", all, stale.of, stale.source == "clock" ? " because clocks differed" : "");
+    return fmt::format("{} of them missed writes that {} rolled back{}", all, stale.of,
+                       stale.source == "clock" ? " because clocks differed" : "");
   }
   if (stale.source == "dirty_reads") {
     return fmt::format(
@@ -65,14 +75,17 @@ std::string stale_source_text(const summary::StaleSource& stale) {
   std::string text = all + " came from ";
   if (stale.source == "cache") {
     text += stale.of == "cache" ? "the cache" : "the cache " + stale.of;
-    if (!stale.filled_from.empty()) text += ", and others from the replicas of " + stale.filled_from + " that fill it";
+    if (!stale.filled_from.empty())
+      text += ", and others from the replicas of " + stale.filled_from + " that fill it";
   } else {
     const std::string role = stale.source == "deposed_leader" ? "deposed leader" : "replica";
     text += stale.node.empty() ? role + "s of " + stale.of : "the " + role + " " + stale.node;
   }
-  if (stale.lag > 0) text += ", with the slowest replica " + wording::duration(stale.lag) + " behind on average";
+  if (stale.lag > 0)
+    text += ", with the slowest replica " + wording::duration(stale.lag) + " behind on average";
   if (!stale.because.empty()) text += ": " + stale.because;
-  if (stale.unacknowledged) text += "; nearly all missed only unacknowledged writes that other reads had shown";
+  if (stale.unacknowledged)
+    text += "; nearly all missed only unacknowledged writes that other reads had shown";
   if (stale.guarantee == "read_your_writes") text += "; users missed their own writes";
   if (stale.guarantee == "monotonic_reads") text += "; users saw data go back in time";
   return text;

@@ -7,7 +7,7 @@
 
 namespace faultline::findings {
 
-// Episodes (episodes.cpp, triggers.cpp).
+// Episodes (episodes.cpp, causes.cpp, triggers.cpp).
 
 /// One finding, or two if it has a limit. `several`: its workload is to be named.
 Findings findings_of_episode(const Episode& episode, bool several);
@@ -71,10 +71,10 @@ std::string kinds_of_loss_text(double rolled_back, double discarded);
 std::string loss_cause_text(const summary::LossCause& loss);
 /// "guaranteed", "not violated", "not violated in a sample", "violated" or "unknown".
 std::string outcome_of(const summary::Check& check);
-/// "PC/EC", or "P-/EC (PA/EC by Abadi's definition)".
+/// "PC/EC", or "P-/EC (Abadi: PA/EC)".
 std::string pacelc_text(const summary::Pacelc& measured);
 
-// Harms (comparison.cpp).
+// Harms (harms.cpp).
 
 /// "12.3 ms"
 std::string harm_value_text(const summary::Harm& harm);

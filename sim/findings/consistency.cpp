@@ -21,38 +21,55 @@ struct Verdicts {
   bool sampled = false, lost_writes = false, guaranteed = true;
   bool promised = true;  ///< the settings are meant to give it
   std::string caveat{};  ///< why they do not
-  FAULTLINE_FINDING("consistency", model, holding, violating, other_violations, checked, trials, dirty_reads, sampled, lost_writes, guaranteed, promised, caveat)
+  FAULTLINE_FINDING("consistency", model, holding, violating, other_violations, checked, trials,
+                    dirty_reads, sampled, lost_writes, guaranteed, promised, caveat)
 
   /// "store is linearizable", "a is not serializable, b is"
   std::string guarantee() const {
     // Most checks are named by an adjective.
     const std::string property = model.ends_with("able") ? wording::in_words(model) : "convergent";
-    const auto are = [](const Names& names) { return wording::listed(names) + (names.size() > 1 ? " are" : " is"); };
+    const auto are = [](const Names& names) {
+      return wording::listed(names) + (names.size() > 1 ? " are" : " is");
+    };
     const char* const scope = sampled ? " in a sample" : "";
-    if (!violating.empty()) return fmt::format("{} not {}{}", are(violating), property, holding.empty() ? "" : ", " + are(holding) + scope);
+    if (!violating.empty())
+      return fmt::format("{} not {}{}", are(violating), property,
+                         holding.empty() ? "" : ", " + are(holding) + scope);
     if (holding.empty()) return "";
     if (property == "convergent") return are(holding) + " convergent";
-    if (lost_writes) return fmt::format("{} {} only because no read met a lost write", are(holding), property);
-    return fmt::format("{} {}{}{}{}", are(holding), property, sampled || guaranteed ? scope : trials > 1 ? " in these trials" : " in this run",
-                       checked > 0 ? " (" + wording::counted(checked, "operation") + " checked)" : "",
-                       promised ? "" : ", but the settings do not guarantee that" + (caveat.empty() ? "" : ": " + caveat));
+    if (lost_writes)
+      return fmt::format("{} {} only because no read met a lost write", are(holding), property);
+    return fmt::format(
+        "{} {}{}{}{}", are(holding), property,
+        sampled || guaranteed ? scope
+        : trials > 1          ? " in these trials"
+                              : " in this run",
+        checked > 0 ? " (" + wording::counted(checked, "operation") + " checked)" : "",
+        promised
+            ? ""
+            : ", but the settings do not guarantee that" + (caveat.empty() ? "" : ": " + caveat));
   }
 
   std::string others() const {
     // Replicas that differ at the end are no anomaly that a client saw.
-    if (other_violations == Names{"convergence"}) return "some replicas still differed when the run ended";
+    if (other_violations == Names{"convergence"})
+      return "some replicas still differed when the run ended";
     Names names;
-    for (const std::string& each : other_violations) names.push_back('"' + wording::in_words(each) + '"');
+    for (const std::string& each : other_violations)
+      names.push_back('"' + wording::in_words(each) + '"');
     if (names.size() < 2) return names.empty() ? "" : "the check " + names[0] + " is violated";
     return "the checks " + wording::listed(names) + " are violated";
   }
 
   Finding text() const {
     const std::string text = joined_clauses({guarantee(), others()});
-    Finding found{guarantee().empty() ? wording::sentence(text) : "Consistency: " + text + ".", Tone::bad, "consistency", violating.empty() ? "" : violating[0]};
-    if (violating.empty() && !holding.empty()) found.tone = other_violations.empty() && !lost_writes ? Tone::good : Tone::plain;
+    Finding found{guarantee().empty() ? wording::sentence(text) : "Consistency: " + text + ".",
+                  Tone::bad, "consistency", violating.empty() ? "" : violating[0]};
+    if (violating.empty() && !holding.empty())
+      found.tone = other_violations.empty() && !lost_writes ? Tone::good : Tone::plain;
     if (dirty_reads > 0)
-      found.cause = wording::counted(dirty_reads, "dirty read") + " returned an unacknowledged write that was then rolled back.";
+      found.cause = wording::counted(dirty_reads, "dirty read") +
+                    " returned an unacknowledged write that was then rolled back.";
     return found;
   }
 };
@@ -63,19 +80,27 @@ struct StaleReads {
   std::optional<summary::StaleSource> source;
   Verdicts verdicts;
   std::optional<Episode> episode{};  ///< if that tells the time better than the phase does
-  FAULTLINE_FINDING("stale_reads", workload, phase, share, share_before, max_age, source, verdicts, episode)
+  FAULTLINE_FINDING("stale_reads", workload, phase, share, share_before, max_age, source, verdicts,
+                    episode)
 
   Finding text() const {
-    std::string stale = fmt::format("{} of reads were stale{}{}", wording::percent(share), joined_by("for", workload), wording::in_phase(phase));
-    if (phase != "all" && share_before < share) stale += fmt::format(" ({} before)", wording::percent(share_before));
+    std::string stale = fmt::format("{} of reads were stale{}{}", wording::percent(share),
+                                    joined_by("for", workload), wording::in_phase(phase));
+    if (phase != "all" && share_before < share)
+      stale += fmt::format(" ({} before)", wording::percent(share_before));
     // A read right after a write misses it by no time at all.
     if (max_age >= 1e-5) stale += ", by up to " + wording::duration(max_age);
-    if (!source) return {wording::sentence(joined_clauses({stale, verdicts.guarantee(), verdicts.others()})), Tone::bad, "staleness"};
+    if (!source)
+      return {wording::sentence(joined_clauses({stale, verdicts.guarantee(), verdicts.others()})),
+              Tone::bad, "staleness"};
     // The store behind a stale cache is not to blame.
     const std::string guarantee = source->source == "cache" ? "" : verdicts.guarantee();
-    return {.harm = episode ? findings_of_episode(*episode, !workload.empty()).front().harm : wording::sentence(stale),
-            .tone = Tone::bad, .chart = "staleness",
-            .cause = joined_clauses({stale_source_text(*source), guarantee, verdicts.others()}) + "."};
+    return {
+        .harm = episode ? findings_of_episode(*episode, !workload.empty()).front().harm
+                        : wording::sentence(stale),
+        .tone = Tone::bad,
+        .chart = "staleness",
+        .cause = joined_clauses({stale_source_text(*source), guarantee, verdicts.others()}) + "."};
   }
 };
 
@@ -94,13 +119,16 @@ Verdicts verdicts_of(const Summary& run) {
     all.checked = all.checked + check->checked;
     if (all.caveat.empty()) all.caveat = store.claims_caveat;
     if (all.caveat.empty()) all.caveat = store.risk("stale_reads");
-    if (all.caveat.empty() && store.risks && !store.risks->empty()) all.caveat = "a fault can lose acknowledged writes";
-    all.promised &= all.caveat.empty() && store.claims.partition != "A" && store.claims.otherwise != "L";
+    if (all.caveat.empty() && store.risks && !store.risks->empty())
+      all.caveat = "a fault can lose acknowledged writes";
+    all.promised &=
+        all.caveat.empty() && store.claims.partition != "A" && store.claims.otherwise != "L";
     all.guaranteed &= check->guaranteed;
   }
   if (!all.violating.empty()) all.dirty_reads = run.services[all.violating[0]].dirty_reads;
   for (const Check& check : run.checks) {  // a monitor has findings of its own
-    if (all.violating.empty() && check.service.empty() && check.violated()) all.other_violations.push_back(check.name);
+    if (all.violating.empty() && check.service.empty() && check.violated())
+      all.other_violations.push_back(check.name);
   }
   return all;
 }
@@ -114,17 +142,22 @@ std::string outcome_of(const Check& check) {
 
 std::string pacelc_text(const summary::Pacelc& measured) {
   const auto word = [&](const std::string& partition) {
-    return fmt::format("P{}/E{}", partition.empty() ? "?" : partition, measured.otherwise.empty() ? "?" : measured.otherwise);
+    return fmt::format("P{}/E{}", partition.empty() ? "?" : partition,
+                       measured.otherwise.empty() ? "?" : measured.otherwise);
   };
   return word(measured.partition) + (measured.sampled ? " in a sample" : "") +
-         (measured.partition_by_abadi.empty() ? "" : " (Abadi: " + word(measured.partition_by_abadi) + ")");
+         (measured.partition_by_abadi.empty()
+              ? ""
+              : " (Abadi: " + word(measured.partition_by_abadi) + ")");
 }
 
 std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes& stale) {
   const Verdicts verdicts = verdicts_of(run);
-  const auto stalest = ranking(run.workloads, [](const Workload& each) { return each.stalest_phase().stale_fraction; });
+  const auto stalest = ranking(
+      run.workloads, [](const Workload& each) { return each.stalest_phase().stale_fraction; });
   if (stalest.empty() || stalest[0]->stalest_phase().stale_fraction == 0) {
-    if (verdicts.holding.empty() && verdicts.violating.empty() && verdicts.other_violations.empty()) return std::nullopt;
+    if (verdicts.holding.empty() && verdicts.violating.empty() && verdicts.other_violations.empty())
+      return std::nullopt;
     return finding(verdicts);
   }
   const Workload& workload = *stalest.front();
@@ -139,9 +172,15 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
   for (const Episode* each : stale) {
     if (each->of == workload.name && (best == nullptr || rank(each) > rank(best))) best = each;
   }
-  StaleReads facts{among_several(run, workload), phase.name, phase.stale_fraction, workload.before().stale_fraction,
-                   phase.staleness.time_max, best != nullptr ? best->stale : std::nullopt, verdicts};
-  if (!facts.source && run.diagnosis.stale.contains(workload.name)) facts.source = run.diagnosis.stale(workload.name);
+  StaleReads facts{among_several(run, workload),
+                   phase.name,
+                   phase.stale_fraction,
+                   workload.before().stale_fraction,
+                   phase.staleness.time_max,
+                   best != nullptr ? best->stale : std::nullopt,
+                   verdicts};
+  if (!facts.source && run.diagnosis.stale.contains(workload.name))
+    facts.source = run.diagnosis.stale(workload.name);
   // A phase is named after all its faults, harmless or not.
   if (best != nullptr && (rank(best) == 0 || run.faults.size() > 1)) facts.episode = *best;
   return finding(facts, workload.name);

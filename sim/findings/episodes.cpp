@@ -22,13 +22,18 @@ class EpisodeWording {
     std::string text = harm() + aftermath();
     if (episode_.in_trials < episode_.trials)
       text = fmt::format("in {:g} of {:g} trials, {}", episode_.in_trials, episode_.trials, text);
-    Finding found = located(wording::sentence(text), names_of(symptom_.kind).at(static_cast<std::size_t>(symptom_.kind)), episode_.of);
+    Finding found =
+        located(wording::sentence(text),
+                names_of(symptom_.kind).at(static_cast<std::size_t>(symptom_.kind)), episode_.of);
     found.cause = reasons_.empty() ? cause_without_limit()
-                                   : blocked_shards_text(episode_, affected("")) + "Cause: " + reasons_ + recovery() + ".";
+                                   : blocked_shards_text(episode_, affected("")) +
+                                         "Cause: " + reasons_ + recovery() + ".";
     for (const summary::SettingRef& each : episode_.settings) {
-      if (found.setting.empty()) found.setting = fmt::format("/{}/{}/{}", each.group, each.of, each.name);
+      if (found.setting.empty())
+        found.setting = fmt::format("/{}/{}/{}", each.group, each.of, each.name);
     }
-    if (episode_.no_failover) found.caveats = " There was no failover, since the fault ended first.";
+    if (episode_.no_failover)
+      found.caveats = " There was no failover, since the fault ended first.";
     if (!episode_.limit) found.caveats += filled() + on_top() + remedy() + late_change();
     if (trigger_.datagrams) {
       found.caveats +=
@@ -47,11 +52,15 @@ class EpisodeWording {
     return found;
   }
 
-  Finding limit_finding(const Limit& limit) const { return located(bottleneck(limit) + remedy(), "load", limit.owner()); }
+  Finding limit_finding(const Limit& limit) const {
+    return located(bottleneck(limit) + remedy(), "load", limit.owner());
+  }
 
  private:
   Finding located(const std::string& text, const std::string& chart, const std::string& of) const {
-    return {text, trigger_.kind == "start" ? Tone::plain : Tone::bad, chart, of, "", std::pair(episode_.from, episode_.to)};
+    return {text,  trigger_.kind == "start" ? Tone::plain : Tone::bad,
+            chart, of,
+            "",    std::pair(episode_.from, episode_.to)};
   }
 
   bool is_untested() const { return trigger_.blame == "untested"; }
@@ -59,18 +68,22 @@ class EpisodeWording {
   std::string filled() const {
     const auto& pool = episode_.filled;
     if (!pool || !(pool->capacity > 0)) return "";
-    return fmt::format(" Waiting requests took up the {} of {}{}, which shut out others.", pool->noun, pool->of,
+    return fmt::format(" Waiting requests took up the {} of {}{}, which shut out others.",
+                       pool->noun, pool->of,
                        pool->settings.empty() ? "" : " (" + pool->settings[0].name + ")");
   }
 
   /// A change of members that had to wait for the end of the outage.
   std::string late_change() const {
     const auto event = std::ranges::find(events_, "reconfigure", &Event::setting);
-    return reasons_.empty() || event == events_.end() ? "" : " " + wording::sentence(event_text(*event));
+    return reasons_.empty() || event == events_.end() ? ""
+                                                      : " " + wording::sentence(event_text(*event));
   }
 
   std::string on_top() const {
-    return episode_.metastable || !episode_.amplifier ? "" : " On top of that, " + amplifier("raised", "to") + ".";
+    return episode_.metastable || !episode_.amplifier
+               ? ""
+               : " On top of that, " + amplifier("raised", "to") + ".";
   }
 
   /// The event that ended a failover, if that is what most requests waited for.
@@ -78,7 +91,8 @@ class EpisodeWording {
     for (auto event = events_.rbegin(); event != events_.rend(); ++event) {
       double waited = 0;
       for (const summary::Cause& each : episode_.reasons) {
-        const bool fails_over = each.reason == "detection" || each.reason == "election" || each.reason == "disk_stall";
+        const bool fails_over =
+            each.reason == "detection" || each.reason == "election" || each.reason == "disk_stall";
         if (fails_over && each.service == event->service) waited += each.share;
         if (!fails_over && each.length > 0 && waited < 0.9) return "";
         if (has_setting(*event) && each.setting == event->setting) return "";
@@ -98,24 +112,31 @@ class EpisodeWording {
 
   /// Why requests failed in a service whose nodes were being replaced; empty if they did not.
   std::string rollout_cause(const Delay& delay) const {
-    const bool is_changed = wording::is_change(trigger_.kind) && !delay.of.empty() && trigger_.first_target() == delay.of;
-    if (is_changed && delay.error == "unavailable" && trigger_.deploys_errors) return "The errors came from the new version.";
+    const bool is_changed = wording::is_change(trigger_.kind) && !delay.of.empty() &&
+                            trigger_.first_target() == delay.of;
+    if (is_changed && delay.error == "unavailable" && trigger_.deploys_errors)
+      return "The errors came from the new version.";
     const auto& stopped = episode_.stopped_nodes;
     if (stopped && stopped->all) {
       return fmt::format("All nodes of {} left service before the new ones started{}.", stopped->of,
                          trigger_.kind == "deploy" ? " (" + stopped->setting + ")" : "");
     }
     // The requests of direct callers are not counted.
-    if (!stopped && !(is_changed && (delay.kind == "unreachable" || delay.error.starts_with("connection")))) return "";
-    return fmt::format("Nodes of {} were stopped while they had requests ({}).", stopped ? stopped->of : delay.of, stopped ? stopped->setting : "drain");
+    if (!stopped &&
+        !(is_changed && (delay.kind == "unreachable" || delay.error.starts_with("connection"))))
+      return "";
+    return fmt::format("Nodes of {} were stopped while they had requests ({}).",
+                       stopped ? stopped->of : delay.of, stopped ? stopped->setting : "drain");
   }
 
   /// "writes in eu-west-1"; `all` if no kind and no place was spared.
   std::string affected(const std::string& all) const {
     Names kinds;
-    for (const std::string& kind : symptom_.kinds) kinds.push_back(wording::operations_of_kind(kind));
+    for (const std::string& kind : symptom_.kinds)
+      kinds.push_back(wording::operations_of_kind(kind));
     return (kinds.empty() ? all : wording::listed(kinds)) +
-           joined_by("in", wording::listed(symptom_.sides.empty() ? symptom_.regions : symptom_.sides));
+           joined_by("in",
+                     wording::listed(symptom_.sides.empty() ? symptom_.regions : symptom_.sides));
   }
 
   std::string when() const {
@@ -125,7 +146,9 @@ class EpisodeWording {
     const std::string end = lag_ ? "until the load stopped" : "until the run ended";
     if (episode_.times > 1 && is_moment_) return fmt::format(" between {} and {}", from, to);
     if (episode_.times > 1) {
-      return fmt::format(" in {:g} stretches of {} in all{}", episode_.times, wording::duration(episode_.length), episode_.ongoing ? ", the last " + end : "");
+      return fmt::format(" in {:g} stretches of {} in all{}", episode_.times,
+                         wording::duration(episode_.length),
+                         episode_.ongoing ? ", the last " + end : "");
     }
     if (episode_.ongoing) return fmt::format(" from {} {}", from, end);
     return is_moment_ ? " at " + from : fmt::format(" from {} to {}", from, to);
@@ -134,11 +157,14 @@ class EpisodeWording {
   /// What else failed. `narrow`: the outage is that of some kinds or places.
   std::string extent_of_outage(bool narrow) const {
     if (!symptom_.kinds.empty() && symptom_.regional_outage > symptom_.full_outage + 1)
-      return fmt::format(" (of all requests there: {})", wording::duration(symptom_.regional_outage));
-    if (narrow && symptom_.full_outage > 1) return fmt::format(" (of all requests: {})", wording::duration(symptom_.full_outage));
+      return fmt::format(" (of all requests there: {})",
+                         wording::duration(symptom_.regional_outage));
+    if (narrow && symptom_.full_outage > 1)
+      return fmt::format(" (of all requests: {})", wording::duration(symptom_.full_outage));
     const auto& [length, share] = symptom_.partial_before;
     if (!(length > std::max(2.0, symptom_.outage / 10))) return "";
-    return fmt::format(" (after {} in which {} of requests failed)", wording::duration(length), wording::whole_percent(share));
+    return fmt::format(" (after {} in which {} of requests failed)", wording::duration(length),
+                       wording::whole_percent(share));
   }
 
   std::string outage_text(const std::string& trigger) const {
@@ -146,14 +172,18 @@ class EpisodeWording {
     if (!whom.empty() && !whom.starts_with(" ")) whom = " of " + whom;
     const double outages = symptom_.outages;
     double first_blamed = trigger_.from;
-    for (const summary::Fault& each : trigger_.faults) first_blamed = std::fmin(first_blamed, each.from);
-    const bool prolonged = outages == 1 && symptom_.outage > episode_.to - first_blamed + 5 && episode_.from + 5 < first_blamed;
+    for (const summary::Fault& each : trigger_.faults)
+      first_blamed = std::fmin(first_blamed, each.from);
+    const bool prolonged = outages == 1 && symptom_.outage > episode_.to - first_blamed + 5 &&
+                           episode_.from + 5 < first_blamed;
     std::string text = fmt::format("{} an outage{}{} that lasted {}",
-                                   is_untested() ? "during " + trigger + ", there was" : trigger + (prolonged ? " prolonged" : " caused"),
+                                   is_untested() ? "during " + trigger + ", there was"
+                                                 : trigger + (prolonged ? " prolonged" : " caused"),
                                    whom, workload_, wording::duration(symptom_.outage));
     text += extent_of_outage(!whom.empty());
     const double from = symptom_.outage_from.value_or(episode_.from);
-    if (prolonged || (outages == 1 && from > trigger_.from + 5)) text += fmt::format(", from {} on", instant_text(from));
+    if (prolonged || (outages == 1 && from > trigger_.from + 5))
+      text += fmt::format(", from {} on", instant_text(from));
     if (outages > 1) text += fmt::format(" (the longest of {:g})", outages);
     if (!episode_.ongoing || !errors_) return text;
     return text + (outages > 1 ? "; the last one went on" : ",") + " until the run ended";
@@ -165,32 +195,41 @@ class EpisodeWording {
     std::string count = wording::counted(failures, "request") + " failed";
     if (timeouts > 0.95 * failures) {
       count = wording::counted(timeouts, "request") + " timed out";
-      if (failures - timeouts >= 1) count += " and " + wording::number(failures - timeouts) + " failed";
+      if (failures - timeouts >= 1)
+        count += " and " + wording::number(failures - timeouts) + " failed";
     } else if (timeouts >= 0.05 * failures) {
       count += " or timed out";
     }
-    if (const std::string whom = affected(""); !whom.empty()) count += (whom[0] == ' ' ? ", mostly" : ", mostly ") + whom;
+    if (const std::string whom = affected(""); !whom.empty())
+      count += (whom[0] == ' ' ? ", mostly" : ", mostly ") + whom;
     // A share of a moment says nothing.
     if (is_moment_ || failures < 3) {
-      const char* const relation = trigger_.kind == "link" && episode_.to < trigger_.to ? "during " : "after ";
-      return fmt::format("{}{}{}{}", trigger.empty() ? "" : relation + trigger + ", ", count, workload_, when());
+      const char* const relation =
+          trigger_.kind == "link" && episode_.to < trigger_.to ? "during " : "after ";
+      return fmt::format("{}{}{}{}", trigger.empty() ? "" : relation + trigger + ", ", count,
+                         workload_, when());
     }
     const std::string availability = wording::percent(1 - symptom_.value);
     if (!trigger.empty() && !is_untested())
-      return fmt::format("{} cut availability{} to {}{}: {}", trigger, workload_, availability, when(), count);
+      return fmt::format("{} cut availability{} to {}{}: {}", trigger, workload_, availability,
+                         when(), count);
     std::string lead = trigger.empty() ? "" : "during " + trigger + ", ";
     if (trigger_.kind.empty() && episode_.run_has_faults) lead = "even without faults, ";
-    return fmt::format("{}availability{} was {}{}: {}", lead, workload_, availability, when(), count);
+    return fmt::format("{}availability{} was {}{}: {}", lead, workload_, availability, when(),
+                       count);
   }
 
   /// How slow, stale or late requests lie to their trigger.
   const char* relation() const {
     const std::string& fault = trigger_.kind;
-    const bool never_heals = (fault == "partition" || fault == "link" || fault == "disk") && !trigger_.to.known();
-    const bool lasts = (never_heals || (episode_.from + episode_.to) / 2 < trigger_.to) && fault != "change";
+    const bool never_heals =
+        (fault == "partition" || fault == "link" || fault == "disk") && !trigger_.to.known();
+    const bool lasts =
+        (never_heals || (episode_.from + episode_.to) / 2 < trigger_.to) && fault != "change";
     const bool began_during = !wording::is_change(fault) && episode_.from + 1 < trigger_.to;
     const double beyond = episode_.to - trigger_.to;
-    if ((lasts && lag_ && beyond > 0) || ((lasts || began_during) && stale_ && beyond > 1)) return "during and after ";
+    if ((lasts && lag_ && beyond > 0) || ((lasts || began_during) && stale_ && beyond > 1))
+      return "during and after ";
     return lasts ? "during " : "after ";
   }
 
@@ -201,17 +240,21 @@ class EpisodeWording {
     const std::string after = trigger.empty() ? "" : relation() + trigger + ", ";
     const double hit = symptom_.affected;
     if (lag_) {
-      return fmt::format("{}{} was high{}, up to {}{}", after, symptom_.text, when(), wording::duration(symptom_.value), episode_.ongoing ? " by then" : "");
+      return fmt::format("{}{} was high{}, up to {}{}", after, symptom_.text, when(),
+                         wording::duration(symptom_.value), episode_.ongoing ? " by then" : "");
     }
     if (stale_) {
       return fmt::format("{}{} {} stale{}{}", after,
-                         is_moment_ || hit < 3 ? wording::counted(hit, "read") : wording::percent(symptom_.value) + " of reads",
+                         is_moment_ || hit < 3 ? wording::counted(hit, "read")
+                                               : wording::percent(symptom_.value) + " of reads",
                          hit == 1 ? "was" : "were", workload_, when());
     }
-    return fmt::format("{}{}{} took about {} instead of {}{}{}", after,
-                       is_moment_ ? wording::counted(hit, "request") : wording::whole_percent(hit / symptom_.operations) + " of requests",
-                       workload_, wording::duration(symptom_.value), wording::duration(symptom_.usual), when(),
-                       affected("").empty() ? "" : " (" + affected("those") + " were hit hardest)");
+    return fmt::format(
+        "{}{}{} took about {} instead of {}{}{}", after,
+        is_moment_ ? wording::counted(hit, "request")
+                   : wording::whole_percent(hit / symptom_.operations) + " of requests",
+        workload_, wording::duration(symptom_.value), wording::duration(symptom_.usual), when(),
+        affected("").empty() ? "" : " (" + affected("those") + " were hit hardest)");
   }
 
   /// `verb`: "kept" or "raised"; `preposition`: "at" or "to".
@@ -219,7 +262,8 @@ class EpisodeWording {
     const auto [text, of, factor] = episode_.amplifier.value_or(Episode::Amplifier{});
     if (factor >= 100) return fmt::format("{} caused nearly all the load on {}", text, of);
     const std::string times = wording::rounded(factor, 2);
-    return fmt::format("{} {} the load on {} {} {} the usual", text, verb, of, preposition, times == "2" ? "twice" : times + " times");
+    return fmt::format("{} {} the load on {} {} {} the usual", text, verb, of, preposition,
+                       times == "2" ? "twice" : times + " times");
   }
 
   /// "db/1 was elected leader 2.40 s after the fault began"
@@ -227,12 +271,14 @@ class EpisodeWording {
     if (!event.at.known()) return with_setting(event);
     if (symptom_.outage == 0 || has_setting(event) || trigger_.faults.size() > 1)
       return "at " + instant_text(event.at) + ", " + with_setting(event);
-    return fmt::format("{} {} after the fault began", event.text, wording::duration(event.at - trigger_.from));
+    return fmt::format("{} {} after the fault began", event.text,
+                       wording::duration(event.at - trigger_.from));
   }
 
   /// What the system did about a fault and so brought the limit about, such as a scale-in; or null.
   const Event* reaction() const {
-    if (!episode_.limit || episode_.metastable || !errors_ || trigger_.fault.empty() || wording::is_change(trigger_.kind) || !reasons_.empty())
+    if (!episode_.limit || episode_.metastable || !errors_ || trigger_.fault.empty() ||
+        wording::is_change(trigger_.kind) || !reasons_.empty())
       return nullptr;
     const auto event = std::ranges::find_if(events_, has_setting);
     return event == events_.end() ? nullptr : &*event;
@@ -249,7 +295,8 @@ class EpisodeWording {
     if (episode_.times <= 2 || has_setting(last)) return "; " + event_text(last);
     const auto cause = std::find_if(events_.rbegin(), events_.rend(), has_setting);
     if (cause == events_.rend() || !(last.times > 2)) return "";
-    return fmt::format("; {}; {}, the last of {:g} times", event_text(*cause), event_text(last), last.times);
+    return fmt::format("; {}; {}, the last of {:g} times", event_text(*cause), event_text(last),
+                       last.times);
   }
 
   std::string bottleneck(const Limit& limit) const {
@@ -258,21 +305,26 @@ class EpisodeWording {
           "The bottleneck is the partition {}: it gets about {} records/s, and only one consumer "
           "of {} can read it, at no more than {}/s. More consumers will not end that; spread its "
           "keys.",
-          hot->name, wording::rounded(hot->rate, 2), episode_.of, wording::rounded(hot->consumer_rate, 2));
+          hot->name, wording::rounded(hot->rate, 2), episode_.of,
+          wording::rounded(hot->consumer_rate, 2));
     }
     const bool has_room = limit.capacity > 0 && limit.refused == 0 && limit.utilisation < 0.85;
-    std::string text = (has_room ? "The longest wait is at " : "The bottleneck is ") + qualified_limit_text(limit) + "." + limit_details(limit);
+    std::string text = (has_room ? "The longest wait is at " : "The bottleneck is ") +
+                       qualified_limit_text(limit) + "." + limit_details(limit);
     if (limit.cold_factor > 1)
-      text += fmt::format(" New nodes were cold, and needed up to {:g} times the CPU (cold_for).", limit.cold_factor);
+      text += fmt::format(" New nodes were cold, and needed up to {:g} times the CPU (cold_for).",
+                          limit.cold_factor);
     if (const Delay& held = episode_.delay; !held.kind.empty() && limit.capacity > 0) {
-      text += fmt::format(" {} holds its place for {}, {} of it {}.", limit.user ? "Each" : "A request",
-                          wording::duration(held.seconds), wording::whole_percent(held.share), place_of_delay(held));
+      text += fmt::format(" {} holds its place for {}, {} of it {}.",
+                          limit.user ? "Each" : "A request", wording::duration(held.seconds),
+                          wording::whole_percent(held.share), place_of_delay(held));
     }
     text += on_top();
     if (events_.empty() || reaction() != nullptr || !reasons_.empty()) return text;
     // With a limit, the first change that has a setting is what brought it about.
     const auto event = std::ranges::find_if(events_, has_setting);
-    return text + " Meanwhile, " + event_text(event != events_.end() ? *event : events_.back()) + ".";
+    return text + " Meanwhile, " + event_text(event != events_.end() ? *event : events_.back()) +
+           ".";
   }
 
   std::string cause_without_limit() const {
@@ -280,16 +332,20 @@ class EpisodeWording {
     if (episode_.limit) return "";
     const Delay& delay = episode_.delay;
     const std::string& kind = delay.kind;
-    if (!delay.is_decisive()) return trigger_.kind.empty() && events_.empty() ? "No cause was found." : "";
+    if (!delay.is_decisive())
+      return trigger_.kind.empty() && events_.empty() ? "No cause was found." : "";
     if (std::string cause = rollout_cause(delay); !cause.empty()) return cause;
     const bool is_silence = kind == "unreachable" || kind == "coordination";
-    if (trigger_.retransmitted && (is_silence || kind == "network")) return "They waited for TCP to retransmit lost packets.";
+    if (trigger_.retransmitted && (is_silence || kind == "network"))
+      return "They waited for TCP to retransmit lost packets.";
     // That a service is out while it fails over, or while it is the fault's target, goes unsaid.
-    const bool is_known = (symptom_.outage > 0 && delay.at_target) || trigger_.first_target().starts_with(delay.of + "/") ||
+    const bool is_known = (symptom_.outage > 0 && delay.at_target) ||
+                          trigger_.first_target().starts_with(delay.of + "/") ||
                           std::ranges::count(events_, delay.of, &Event::service) > 0;
     if (is_known && (is_silence || kind == "error" || kind == "client")) return "";
     if (errors_ || kind == "unreachable") return wording::sentence(failure_text(delay));
-    return fmt::format("They spent {} of their time {}.", wording::whole_percent(delay.share), place_of_delay(delay));
+    return fmt::format("They spent {} of their time {}.", wording::whole_percent(delay.share),
+                       place_of_delay(delay));
   }
 
   const Episode& episode_;
@@ -309,7 +365,8 @@ class EpisodeWording {
 Findings findings_of_episode(const Episode& episode, bool several) {
   const EpisodeWording wording(episode, several);
   Findings found{identified(wording.harm_finding(), "episode", episode)};
-  if (episode.limit) found.push_back(identified(wording.limit_finding(*episode.limit), "episode_limit", episode));
+  if (episode.limit)
+    found.push_back(identified(wording.limit_finding(*episode.limit), "episode_limit", episode));
   return found;
 }
 

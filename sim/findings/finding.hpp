@@ -69,12 +69,19 @@ struct Finding {
 
 using Findings = std::vector<Finding>;
 
-template <class Facts>
-Finding finding(const Facts& facts) {
-  Finding found = facts.text();
-  found.id = Facts::id;
-  found.fields = summary::json_of(facts);
+/// Gives a finding its ID and fields. `of`: the workload or service that it is about.
+template <class Record>
+Finding identified(Finding found, std::string_view id, const Record& fields,
+                   const std::string& of = "") {
+  found.id = id;
+  found.fields = summary::json_of(fields);
+  if (!of.empty()) found.of = of;
   return found;
+}
+
+template <class Facts>
+Finding finding(const Facts& facts, const std::string& of = "") {
+  return identified(facts.text(), Facts::id, facts, of);
 }
 
 /// What a run has shown, the worst harm first.

@@ -11,7 +11,10 @@ struct UsualLatency {
     Measured p50, p99;
     FAULTLINE_FIELDS(name, p50, p99)
 
-    std::string text() const { return fmt::format("{} at the median and {} at p99", wording::duration(p50), wording::duration(p99)); }
+    std::string text() const {
+      return fmt::format("{} at the median and {} at p99", wording::duration(p50),
+                         wording::duration(p99));
+    }
   };
   std::string phase;
   Measured availability;
@@ -24,15 +27,20 @@ struct UsualLatency {
 
   Finding text() const {
     std::string text = "latency is " + slow.text();
-    if (by == "workload") text += fmt::format(" for {}; for {} it is {}", slow.name, fast.name, fast.text());
-    if (by == "region") text += fmt::format(" from {}, and {} from {}", slow.name, fast.text(), fast.name);
+    if (by == "workload")
+      text += fmt::format(" for {}; for {} it is {}", slow.name, fast.name, fast.text());
+    if (by == "region")
+      text += fmt::format(" from {}, and {} from {}", slow.name, fast.text(), fast.name);
     if (by == "kind") {
-      text = fmt::format("{} take {}, {} {}", wording::operations_of_kind(fast.name), fast.text(), wording::operations_of_kind(slow.name), slow.text());
+      text = fmt::format("{} take {}, {} {}", wording::operations_of_kind(fast.name), fast.text(),
+                         wording::operations_of_kind(slow.name), slow.text());
     }
-    text = wording::sentence((phase == "before" ? "without faults, " : "") + text + (availability < 0.99 ? " (of successful requests only)" : ""));
+    text = wording::sentence((phase == "before" ? "without faults, " : "") + text +
+                             (availability < 0.99 ? " (of successful requests only)" : ""));
     if (fsync) {
       text += fmt::format(" {} for the fsyncs of {}, which take {} on average (disk.fsync).",
-                          fsync->blocks_reads ? "Both reads and writes wait" : "Writes wait", fsync_of, wording::duration(fsync->mean));
+                          fsync->blocks_reads ? "Both reads and writes wait" : "Writes wait",
+                          fsync_of, wording::duration(fsync->mean));
     }
     return {text, Tone::plain, "latency"};
   }
@@ -47,19 +55,24 @@ struct SlowestHop {
   FAULTLINE_FINDING("slowest_hop", workload, where, service, untraced, seconds, total)
 
   Finding text() const {
-    const std::string place = where == "client"    ? "in the client's timeouts and backoff"
-                              : where == "queue"   ? "queueing for " + service
-                              : where == "network" ? "on the network to " + service
-                                                   : "in " + service + joined_by("or waiting for", wording::listed(untraced));
-    return {fmt::format("A request at p99{} spends {} of its time ({}) {}.", joined_by("for", workload),
-                        wording::whole_percent(seconds / total), wording::duration(seconds), place),
-            Tone::plain, "latency-by-hop"};
+    const std::string place =
+        where == "client"  ? "in the client's timeouts and backoff"
+        : where == "queue" ? "queueing for " + service
+        : where == "network"
+            ? "on the network to " + service
+            : "in " + service + joined_by("or waiting for", wording::listed(untraced));
+    return {
+        fmt::format("A request at p99{} spends {} of its time ({}) {}.", joined_by("for", workload),
+                    wording::whole_percent(seconds / total), wording::duration(seconds), place),
+        Tone::plain, "latency-by-hop"};
   }
 };
 
 /// Before any fault, the slowest first.
-std::vector<const Workload*> slowest_workloads(const Summary& run, Measured Requests::Latency::*metric) {
-  auto all = ranking(run.workloads, [&](const Workload& each) { return each.baseline().latency.*metric; });
+std::vector<const Workload*> slowest_workloads(const Summary& run,
+                                               Measured Requests::Latency::*metric) {
+  auto all =
+      ranking(run.workloads, [&](const Workload& each) { return each.baseline().latency.*metric; });
   // A handful of requests has no percentiles.
   const auto is_tiny = [](const Workload* each) { return each->all().operations < 10; };
   if (!std::ranges::all_of(all, is_tiny)) std::erase_if(all, is_tiny);
@@ -70,18 +83,22 @@ std::vector<const Workload*> slowest_workloads(const Summary& run, Measured Requ
 
 std::optional<Finding> finding_of_latency(const Summary& run) {
   const auto differ = [](const auto& all, Measured Requests::Latency::*metric) {
-    return !all.empty() && all.front()->baseline().latency.*metric > 1.1 * (all.back()->baseline().latency.*metric);
+    return !all.empty() &&
+           all.front()->baseline().latency.*metric > 1.1 * (all.back()->baseline().latency.*metric);
   };
   auto all = slowest_workloads(run, &Requests::Latency::p99);
   if (all.empty()) return std::nullopt;
   bool by_workload = differ(all, &Requests::Latency::p99);
-  if (auto by_median = slowest_workloads(run, &Requests::Latency::p50); !by_workload && differ(by_median, &Requests::Latency::p50)) {
+  if (auto by_median = slowest_workloads(run, &Requests::Latency::p50);
+      !by_workload && differ(by_median, &Requests::Latency::p50)) {
     all = std::move(by_median);
     by_workload = true;
   }
   const Workload& workload = *all.front();
   const Requests& usual = workload.baseline();
-  const auto group = [](const std::string& name, const Requests& of) { return UsualLatency::Group{name, of.latency.p50, of.latency.p99}; };
+  const auto group = [](const std::string& name, const Requests& of) {
+    return UsualLatency::Group{name, of.latency.p50, of.latency.p99};
+  };
   UsualLatency facts{usual.name, usual.availability, group(workload.name, usual)};
   const auto contrast = [&](const char* by, const Requests& slow, const Requests& fast) {
     facts = {usual.name, usual.availability, group(slow.name, slow), group(fast.name, fast), by};
@@ -95,12 +112,15 @@ std::optional<Finding> finding_of_latency(const Summary& run) {
   } else if (!regions.empty() && median(*regions.front()) > 2 * median(*regions.back())) {
     contrast("region", *regions.front(), *regions.back());
   } else if (!kinds.empty() && median(*kinds.front()) > 1.25 * median(*kinds.back())) {
-    const Requests* commonest = ranking(usual.kinds, [](const Requests& each) { return each.operations; }).front();
-    const bool is_majority = 2 * commonest->operations > usual.operations && commonest != kinds.front();
+    const Requests* commonest =
+        ranking(usual.kinds, [](const Requests& each) { return each.operations; }).front();
+    const bool is_majority =
+        2 * commonest->operations > usual.operations && commonest != kinds.front();
     contrast("kind", *kinds.front(), *(is_majority ? commonest : kinds.back()));
   }
   const Requests::Latency& writes = usual.kinds["put"].latency;
-  if (const auto& sync = run.services[workload.target].slow_fsync; sync && sync->mean >= 0.1 * writes.p50 && writes.p99 >= sync->mean) {
+  if (const auto& sync = run.services[workload.target].slow_fsync;
+      sync && sync->mean >= 0.1 * writes.p50 && writes.p99 >= sync->mean) {
     facts.fsync_of = workload.target;
     facts.fsync = {sync->mean, sync->blocks_reads && usual.kinds["get"].latency.p99 >= sync->mean};
   }
@@ -114,7 +134,9 @@ std::optional<Finding> finding_of_slowest_hop(const Summary& run) {
   SlowestHop largest{among_several(run, *all.front()), "client", "", {}, path.client, path.total};
   for (const Workload::Hop& hop : path.hops) {
     const auto consider = [&](const char* where, Measured seconds) {
-      if (seconds > largest.seconds) largest = {largest.workload, where, hop.service, run.services[hop.service].untraced, seconds, path.total};
+      if (seconds > largest.seconds)
+        largest = {largest.workload, where,     hop.service, run.services[hop.service].untraced,
+                   seconds,          path.total};
     };
     consider("queue", hop.queue);
     if (path.hops.size() == 1) break;

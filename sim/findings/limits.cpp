@@ -13,9 +13,10 @@ struct SteadyBottleneck {
   FAULTLINE_FINDING("bottleneck", limit, run_has_faults)
 
   Finding text() const {
-    return {fmt::format("{} bottleneck is {}.{}{}", run_has_faults ? "Even without faults, the" : "The",
-                        qualified_limit_text(limit), limit_details(limit), load_caveat(limit.basis)),
-            Tone::bad, "load", limit.owner()};
+    return {
+        fmt::format("{} bottleneck is {}.{}{}", run_has_faults ? "Even without faults, the" : "The",
+                    qualified_limit_text(limit), limit_details(limit), load_caveat(limit.basis)),
+        Tone::bad, "load", limit.owner()};
   }
 };
 
@@ -28,12 +29,15 @@ struct BusiestTime {
   Finding text() const {
     const std::string when = fmt::format("from {:.5g} s to {:.5g} s", limit.from, limit.until);
     const std::string text =
-        limit.saturated ? fmt::format("The bottleneck {} is {}.", when, qualified_limit_text(limit))
-            : fmt::format("Nothing is saturated. The busiest, at {} requests/s {}, is {}; with that "
-                          "mix it would become the bottleneck at about {}/s{}.",
-                          wording::rounded(limit.load), when, limit_text(limit),
-                          wording::rounded(limit.load / limit.utilisation, 2), no_cpu_clause(no_cpu));
-    return {text + load_caveat(limit.basis), limit.saturated ? Tone::bad : Tone::plain, "load", limit.owner()};
+        limit.saturated
+            ? fmt::format("The bottleneck {} is {}.", when, qualified_limit_text(limit))
+            : fmt::format(
+                  "Nothing is saturated. The busiest, at {} requests/s {}, is {}; with that "
+                  "mix it would become the bottleneck at about {}/s{}.",
+                  wording::rounded(limit.load), when, limit_text(limit),
+                  wording::rounded(limit.load / limit.utilisation, 2), no_cpu_clause(no_cpu));
+    return {text + load_caveat(limit.basis), limit.saturated ? Tone::bad : Tone::plain, "load",
+            limit.owner()};
   }
 };
 
@@ -48,7 +52,9 @@ struct BusiestResource {
   Finding text() const {
     const bool at_peak = phase == "peak";
     const bool link = resource.resource == "link";
-    const std::string when = at_peak ? fmt::format(" from {:.5g} s to {:.5g} s", resource.from, resource.to) : wording::in_phase(phase);
+    const std::string when =
+        at_peak ? fmt::format(" from {:.5g} s to {:.5g} s", resource.from, resource.to)
+                : wording::in_phase(phase);
     const std::string load = wording::rounded(resource.load) + " requests/s";
     const std::string subject = (link ? "the link " : "") + resource.of;
     const std::string use = resource_in_use(resource);
@@ -59,11 +65,15 @@ struct BusiestResource {
           "throughput, availability and latency below would not be reached.",
           when, subject, use, wording::rounded(resource.saturates_at, 2), no_cpu_clause(no_cpu));
     } else if (resource.saturated) {
-      found.harm = fmt::format("The bottleneck{} is {}: {}{}{}.", when, subject, use, at_peak ? ", at " + load + " on average" : "", basis_clause(resource.basis));
+      found.harm =
+          fmt::format("The bottleneck{} is {}: {}{}{}.", when, subject, use,
+                      at_peak ? ", at " + load + " on average" : "", basis_clause(resource.basis));
     } else {
       found.tone = Tone::plain;
-      found.harm = fmt::format("Nothing is saturated at {}{}; {} ({}) would become the bottleneck at about {}/s{}.",
-                               at_peak ? "the peak of " : "", load, subject, use, wording::rounded(resource.saturates_at, 2), no_cpu_clause(no_cpu));
+      found.harm = fmt::format(
+          "Nothing is saturated at {}{}; {} ({}) would become the bottleneck at about {}/s{}.",
+          at_peak ? "the peak of " : "", load, subject, use,
+          wording::rounded(resource.saturates_at, 2), no_cpu_clause(no_cpu));
     }
     found.harm += load_caveat(resource.basis);
     return found;
@@ -76,17 +86,22 @@ struct NearlyIdle {
   FAULTLINE_FINDING("nearly_idle", load, basis)
 
   Finding text() const {
-    return {fmt::format("Nothing is saturated at {} requests/s.{}", wording::rounded(load), load_caveat(basis)), Tone::plain, "load"};
+    return {fmt::format("Nothing is saturated at {} requests/s.{}", wording::rounded(load),
+                        load_caveat(basis)),
+            Tone::plain, "load"};
   }
 };
 
 std::string places_text(double on, double out_of, bool of_hosts) {
-  return out_of > 1 ? fmt::format(" on {:g} of {:g} {}", on, out_of, of_hosts ? "hosts" : "nodes") : "";
+  return out_of > 1 ? fmt::format(" on {:g} of {:g} {}", on, out_of, of_hosts ? "hosts" : "nodes")
+                    : "";
 }
 
 }  // namespace
 
-std::string limit_owner(const Limit& limit) { return (limit.resource == "link" ? "the link " : "") + limit.of; }
+std::string limit_owner(const Limit& limit) {
+  return (limit.resource == "link" ? "the link " : "") + limit.of;
+}
 
 std::string limit_use(const Limit& limit) {
   const std::string use = wording::whole_percent(limit.utilisation);
@@ -96,13 +111,18 @@ std::string limit_use(const Limit& limit) {
   if (limit.capacity > 0 && limit.resized) {
     text += " " + use + " on " + wording::counted(limit.on, "node");
   } else if (limit.capacity > 0) {
-    text += " " + use + places_text(limit.on, limit.out_of, limit.resource == "cpu" || limit.resource == "disk" || limit.resource == "network");
+    text += " " + use +
+            places_text(
+                limit.on, limit.out_of,
+                limit.resource == "cpu" || limit.resource == "disk" || limit.resource == "network");
     if (limit.on < limit.out_of && limit.elsewhere > 0 && limit.elsewhere < 0.6 * limit.utilisation)
       text += fmt::format(", {} on the rest", wording::whole_percent(limit.elsewhere));
   } else if (limit.waiting >= 0.5) {
-    text += fmt::format(", with {} waiting", wording::counted(std::round(limit.waiting), "request"));
+    text +=
+        fmt::format(", with {} waiting", wording::counted(std::round(limit.waiting), "request"));
   }
-  if (limit.refused > 0 && (!limit.saturated || limit.capacity == 0)) text += fmt::format(", {} refused", wording::number(limit.refused));
+  if (limit.refused > 0 && (!limit.saturated || limit.capacity == 0))
+    text += fmt::format(", {} refused", wording::number(limit.refused));
   if (!limit.shared_with.empty()) text += ", shared with " + wording::listed(limit.shared_with);
   for (const summary::SettingRef& each : limit.settings)
     text += fmt::format(" ({}{})", each.name, each.of == limit.of ? "" : " of " + each.of);
@@ -112,9 +132,11 @@ std::string limit_use(const Limit& limit) {
 std::string resource_in_use(const Busiest& busiest) {
   const std::string use = wording::whole_percent(busiest.utilisation);
   if (busiest.resource == "link") return "bandwidth " + use;
-  const std::string pool = busiest.pool.empty() && busiest.resource == "threads" ? "thread pool" : busiest.pool;
+  const std::string pool =
+      busiest.pool.empty() && busiest.resource == "threads" ? "thread pool" : busiest.pool;
   std::string text = !pool.empty() ? pool : busiest.resource == "cpu" ? "CPU" : busiest.resource;
-  text += joined_by("to", busiest.calls) + " " + use + places_text(busiest.on, busiest.out_of, pool.empty());
+  text += joined_by("to", busiest.calls) + " " + use +
+          places_text(busiest.on, busiest.out_of, pool.empty());
   if (!busiest.shared_with.empty()) text += ", shared with " + wording::listed(busiest.shared_with);
   return text + (busiest.waits_for_calls ? ", mostly waiting for calls" : "");
 }
@@ -123,31 +145,44 @@ std::string limit_details(const Limit& limit) {
   const std::string hot = limit.hot_shard ? hot_shard_text(*limit.hot_shard) : "";
   const auto& user = limit.user;
   if (!user) return hot;
-  return hot + " " + wording::sentence(fmt::format("{}{} take {} of it, though they are {} of its requests",
-                         user->kind.empty() ? "requests" : wording::operations_of_kind(user->kind), joined_by("of", user->workload),
-                         wording::whole_percent(user->share), wording::whole_percent(user->share_of_requests)));
+  return hot + " " +
+         wording::sentence(
+             fmt::format("{}{} take {} of it, though they are {} of its requests",
+                         user->kind.empty() ? "requests" : wording::operations_of_kind(user->kind),
+                         joined_by("of", user->workload), wording::whole_percent(user->share),
+                         wording::whole_percent(user->share_of_requests)));
 }
 
 std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes) {
   if (run.extrapolation.overloaded.empty()) {
     const auto& steady = run.diagnosis.bottleneck;
-    const auto names_it = [&](const Episode* each) { return each->limit && each->limit->is_same(*steady); };
-    if (steady && std::ranges::none_of(episodes, names_it)) return finding(SteadyBottleneck{*steady, !run.faults.empty()});
-    if (std::ranges::any_of(episodes, [](const Episode* each) { return each->limit || each->filled; })) return std::nullopt;
+    const auto names_it = [&](const Episode* each) {
+      return each->limit && each->limit->is_same(*steady);
+    };
+    if (steady && std::ranges::none_of(episodes, names_it))
+      return finding(SteadyBottleneck{*steady, !run.faults.empty()});
+    if (std::ranges::any_of(episodes,
+                            [](const Episode* each) { return each->limit || each->filled; }))
+      return std::nullopt;
   }
   const std::string phase = run.bottleneck_phase();
   if (run.bottlenecks(phase).empty()) return std::nullopt;
   const std::vector<Busiest>& peak = run.bottlenecks("peak");
-  const bool at_peak = !peak.empty() && !run.bottlenecks(phase)[0].saturated && (peak[0].saturated || run.faults.empty());
+  const bool at_peak = !peak.empty() && !run.bottlenecks(phase)[0].saturated &&
+                       (peak[0].saturated || run.faults.empty());
   const std::string time = at_peak ? "peak" : phase;
   const Busiest& first = run.bottlenecks(time)[0];
-  const BusiestResource found{first, time, run.extrapolation.overloaded.contains(time), run.services_without_cpu()};
+  const BusiestResource found{first, time, run.extrapolation.overloaded.contains(time),
+                              run.services_without_cpu()};
   if (found.overloaded_at_full_size || first.saturated) return finding(found);
   // A resharding has two capacities, which its own finding gives. A system that already fails has
   // another limit, and no room to project.
   const auto fails = [&](const Workload& each) { return each.phases[phase].availability < 0.9; };
-  if (!run.diagnosis.sharding[first.of].reshardings.empty() || std::ranges::any_of(run.workloads, fails)) return std::nullopt;
-  if (const auto& busiest = run.diagnosis.busiest; busiest && busiest->utilisation > std::max(0.05, 1.1 * first.utilisation))
+  if (!run.diagnosis.sharding[first.of].reshardings.empty() ||
+      std::ranges::any_of(run.workloads, fails))
+    return std::nullopt;
+  if (const auto& busiest = run.diagnosis.busiest;
+      busiest && busiest->utilisation > std::max(0.05, 1.1 * first.utilisation))
     return finding(BusiestTime{*busiest, found.no_cpu});
   if (first.saturates_at.known() && first.utilisation >= 0.05) return finding(found);
   // A projection from a nearly idle system says little.

@@ -11,10 +11,14 @@ struct LostUpdates {
   FAULTLINE_FINDING("lost_updates", lost, updates, workload)
 
   std::string clause() const {
-    return wording::counted(lost, "lost update") + joined_by("for", workload) + (updates >= lost ? " among " + wording::counted(updates, "read-modify-write") : "");
+    return wording::counted(lost, "lost update") + joined_by("for", workload) +
+           (updates >= lost ? " among " + wording::counted(updates, "read-modify-write") : "");
   }
   std::string caveat() const { return lost > 0 ? " The final values show " + clause() + "." : ""; }
-  Finding text() const { return {clause() + ": requests read the same row and then overwrote each other.", Tone::bad, "consistency"}; }
+  Finding text() const {
+    return {clause() + ": requests read the same row and then overwrote each other.", Tone::bad,
+            "consistency"};
+  }
 };
 
 struct LostWrites {
@@ -29,14 +33,24 @@ struct LostWrites {
   summary::LossCause cause;
   LostUpdates updates;
   std::vector<Other> others{};  ///< those that lost some, and one that lost none
-  FAULTLINE_FINDING("lost_writes", service, workload, lost, rolled_back, discarded, cause, updates, others)
+  FAULTLINE_FINDING("lost_writes", service, workload, lost, rolled_back, discarded, cause, updates,
+                    others)
 
   Finding text() const {
     Names rest;
-    for (const Other& each : others) rest.push_back(each.service + " lost " + (each.lost > 0 ? wording::number(each.lost) : "none"));
-    return {.harm = fmt::format("The service {} lost {}{}{}{}.", service, wording::counted(lost, "acknowledged write"), joined_by("of", workload),
-                                kinds_of_loss_text(rolled_back, discarded), rest.empty() ? "" : " (" + wording::listed(rest) + ")"),
-            .tone = Tone::bad, .chart = "consistency", .of = service, .cause = loss_cause_text(cause), .caveats = updates.caveat()};
+    for (const Other& each : others)
+      rest.push_back(each.service + " lost " +
+                     (each.lost > 0 ? wording::number(each.lost) : "none"));
+    return {
+        .harm = fmt::format("The service {} lost {}{}{}{}.", service,
+                            wording::counted(lost, "acknowledged write"), joined_by("of", workload),
+                            kinds_of_loss_text(rolled_back, discarded),
+                            rest.empty() ? "" : " (" + wording::listed(rest) + ")"),
+        .tone = Tone::bad,
+        .chart = "consistency",
+        .of = service,
+        .cause = loss_cause_text(cause),
+        .caveats = updates.caveat()};
   }
 };
 
@@ -48,8 +62,9 @@ struct WritesNeverStored {
   FAULTLINE_FINDING("writes_never_stored", workload, lost, updates)
 
   Finding text() const {
-    return {fmt::format("{}{} never reached the store, and so {} rolled back.{}", wording::counted(lost, "acknowledged write"),
-                        joined_by("of", workload), lost == 1 ? "was" : "were", updates.caveat()),
+    return {fmt::format("{}{} never reached the store, and so {} rolled back.{}",
+                        wording::counted(lost, "acknowledged write"), joined_by("of", workload),
+                        lost == 1 ? "was" : "were", updates.caveat()),
             Tone::bad, "consistency"};
   }
 };
@@ -61,7 +76,8 @@ struct StrandedWrites {
 
   Finding text() const {
     return {fmt::format("No acknowledged write is lost yet, but {} of them are only on nodes of {} "
-                        "that are still down.", wording::number(writes), service),
+                        "that are still down.",
+                        wording::number(writes), service),
             Tone::plain, "consistency", service};
   }
 };
@@ -75,9 +91,11 @@ struct NoLostWrites {
   Finding text() const {
     Finding found{"No acknowledged write was lost.", Tone::good, "consistency"};
     if (unacknowledged_applied > 0)
-      found.caveats = fmt::format(" {} took effect despite an error or a timeout.", wording::counted(unacknowledged_applied, "write"));
+      found.caveats = fmt::format(" {} took effect despite an error or a timeout.",
+                                  wording::counted(unacknowledged_applied, "write"));
     if (risk.empty()) return found;
-    found.harm = fmt::format("No acknowledged write was lost in {}, but {} can lose some.", trials > 1 ? "these trials" : "this run", at_risk);
+    found.harm = fmt::format("No acknowledged write was lost in {}, but {} can lose some.",
+                             trials > 1 ? "these trials" : "this run", at_risk);
     found.cause = wording::sentence(risk);
     found.tone = Tone::plain;
     return found;
@@ -86,25 +104,36 @@ struct NoLostWrites {
 
 LostUpdates lost_updates_in(const Summary& run) {
   LostUpdates all;
-  const auto losers = ranking(run.workloads, [](const Workload& each) { return each.all().lost_updates; });
+  const auto losers =
+      ranking(run.workloads, [](const Workload& each) { return each.all().lost_updates; });
   for (const Workload* each : losers) {
     if (each->all().lost_updates == 0) break;
     all.lost = all.lost + each->all().lost_updates;
     all.updates = all.updates + each->all().kinds["read_modify_write"].ok;
   }
-  if (losers.size() > 1 && all.lost == losers[0]->all().lost_updates) all.workload = losers[0]->name;
+  if (losers.size() > 1 && all.lost == losers[0]->all().lost_updates)
+    all.workload = losers[0]->name;
   return all;
 }
 
-Finding lost_writes(const Summary& run, const std::vector<const Service*>& losers, const LostUpdates& updates) {
-  const auto lost = [](const Workload& each) { return each.all().rolled_back_writes + each.all().discarded_writes; };
+Finding lost_writes(const Summary& run, const std::vector<const Service*>& losers,
+                    const LostUpdates& updates) {
+  const auto lost = [](const Workload& each) {
+    return each.all().rolled_back_writes + each.all().discarded_writes;
+  };
   const auto writers = ranking(run.workloads, lost);
   const bool has_one_writer = writers.size() > 1 && lost(*writers[0]) > 0 && lost(*writers[1]) == 0;
   const Service& worst = *losers.front();
-  LostWrites facts{worst.name, has_one_writer ? writers[0]->name : "", worst.all().lost_writes, worst.all().rolled_back_writes,
-                   worst.all().discarded_writes, run.diagnosis.losses(worst.name), updates};
+  LostWrites facts{worst.name,
+                   has_one_writer ? writers[0]->name : "",
+                   worst.all().lost_writes,
+                   worst.all().rolled_back_writes,
+                   worst.all().discarded_writes,
+                   run.diagnosis.losses(worst.name),
+                   updates};
   for (const Service* each : std::span(losers).subspan(1)) {
-    if (each->all().lost_writes > 0 || each == losers.back()) facts.others.push_back({each->name, each->all().lost_writes});
+    if (each->all().lost_writes > 0 || each == losers.back())
+      facts.others.push_back({each->name, each->all().lost_writes});
   }
   return finding(facts);
 }
@@ -113,7 +142,8 @@ Finding lost_writes(const Summary& run, const std::vector<const Service*>& loser
 
 std::string kinds_of_loss_text(double rolled_back, double discarded) {
   if (rolled_back > 0 && discarded > 0)
-    return fmt::format(": {} rolled back, {} discarded in a conflict", wording::number(rolled_back), wording::number(discarded));
+    return fmt::format(": {} rolled back, {} discarded in a conflict", wording::number(rolled_back),
+                       wording::number(discarded));
   const char* const all = rolled_back + discarded > 1 ? ", all" : ", which was";
   if (rolled_back > 0) return fmt::format("{} rolled back", all);
   return discarded > 0 ? fmt::format("{} discarded in a conflict", all) : "";
@@ -121,14 +151,18 @@ std::string kinds_of_loss_text(double rolled_back, double discarded) {
 
 std::string loss_cause_text(const summary::LossCause& loss) {
   const std::string split = "It had two leaders at once (split brain)";
-  const std::string resumed = "The leader came back without them before a failover, and its replicas ";
+  const std::string resumed =
+      "The leader came back without them before a failover, and its replicas ";
   const std::map<std::string, std::string> causes{
       {"deposed_leader", split + ", and what only the old one had accepted was dropped"},
-      {"conflict", "Replicas accepted writes to a key unaware of each other, and the last writer won"},
-      {"sibling_limit", "Siblings piled up, since clients wrote without reading and merging them first"},
+      {"conflict",
+       "Replicas accepted writes to a key unaware of each other, and the last writer won"},
+      {"sibling_limit",
+       "Siblings piled up, since clients wrote without reading and merging them first"},
       {"clock", "Clocks differed, so later writes lost to earlier ones with higher timestamps"},
       {"failover", "The node that took over as leader did not have them"},
-      {"stopped_successor", "The node that took over had stopped replicating when its leader lost data"},
+      {"stopped_successor",
+       "The node that took over had stopped replicating when its leader lost data"},
       {"leader_restart", resumed + "copied it"},
       {"replication_stopped", resumed + "stopped replicating and kept their data"},
       {"restart", "The nodes that had them lost their data in a crash"}};
@@ -138,24 +172,33 @@ std::string loss_cause_text(const summary::LossCause& loss) {
 }
 
 std::optional<Finding> finding_of_losses(const Summary& run) {
-  const auto stores = ranking(run.services, [](const Service& each) { return each.all().lost_writes; });
-  const auto writers = ranking(run.workloads, [](const Workload& each) { return each.all().rolled_back_writes; });
+  const auto stores =
+      ranking(run.services, [](const Service& each) { return each.all().lost_writes; });
+  const auto writers =
+      ranking(run.workloads, [](const Workload& each) { return each.all().rolled_back_writes; });
   const LostUpdates counted = lost_updates_in(run);
   // Results of releases without rolled_back_writes count plain writes among lost updates.
   const LostUpdates updates = writers.empty() ? LostUpdates{} : counted;
   if (!stores.empty() && stores[0]->all().lost_writes > 0) return lost_writes(run, stores, updates);
   if (!writers.empty() && writers[0]->all().rolled_back_writes > 0)
-    return finding(WritesNeverStored{among_several(run, *writers[0]), writers[0]->all().rolled_back_writes, updates});
+    return finding(WritesNeverStored{among_several(run, *writers[0]),
+                                     writers[0]->all().rolled_back_writes, updates});
   if (updates.lost > 0) return finding(updates);
-  if (stores.empty() || counted.lost > 0 || run.faults.empty() || stores[0]->writes_untracked) return std::nullopt;
+  if (stores.empty() || counted.lost > 0 || run.faults.empty() || stores[0]->writes_untracked)
+    return std::nullopt;
   // A store that nobody writes to has no verdicts.
   const summary::Check* check = run.strongest_check(stores[0]->name);
-  const auto wrote = [](const Workload& each) { return each.all().kinds["put"].ok > 0 || each.all().kinds["read_modify_write"].ok > 0; };
-  if (std::ranges::none_of(run.workloads, wrote) && (check == nullptr || check->verdict == summary::Verdict::unknown)) return std::nullopt;
+  const auto wrote = [](const Workload& each) {
+    return each.all().kinds["put"].ok > 0 || each.all().kinds["read_modify_write"].ok > 0;
+  };
+  if (std::ranges::none_of(run.workloads, wrote) &&
+      (check == nullptr || check->verdict == summary::Verdict::unknown))
+    return std::nullopt;
   NoLostWrites none{run.trials};
   for (const Service& each : run.services) {
     if (each.stranded_writes > 0) return finding(StrandedWrites{each.name, each.stranded_writes});
-    none.unacknowledged_applied = none.unacknowledged_applied + each.unacknowledged_writes_applied.value_or(0);
+    none.unacknowledged_applied =
+        none.unacknowledged_applied + each.unacknowledged_writes_applied.value_or(0);
     if (!none.risk.empty() || each.risk("lost_writes").empty()) continue;
     none.at_risk = each.name;
     none.risk = each.risk("lost_writes");

@@ -10,11 +10,12 @@ struct EmptyReplicaReads {
   FAULTLINE_FINDING("empty_replica_reads", service, reads)
 
   Finding text() const {
-    return {fmt::format(
-                "{} found no row, since a replica of {} had restarted empty and answered before its "
-                "full copy (serve_stale). Only those of rows written in this run count as stale.",
-                wording::counted(reads, "read"), service),
-            Tone::bad, "replication-lag", service};
+    return {
+        fmt::format(
+            "{} found no row, since a replica of {} had restarted empty and answered before its "
+            "full copy (serve_stale). Only those of rows written in this run count as stale.",
+            wording::counted(reads, "read"), service),
+        Tone::bad, "replication-lag", service};
   }
 };
 
@@ -22,15 +23,23 @@ Finding backlog_text(const summary::ApplyBacklog& backlog) {
   const std::string lag = wording::duration(backlog.max_lag);
   const std::string applied = wording::rounded(backlog.apply_rate);
   const std::string arrived = wording::rounded(backlog.write_rate);
-  const std::string threads = backlog.threads == 1 ? "one thread" : wording::counted(backlog.threads, "thread");
-  const std::string end = backlog.caught_up.known() ? fmt::format(" It had caught up at {:.4g} s.", backlog.caught_up) : "";
+  const std::string threads =
+      backlog.threads == 1 ? "one thread" : wording::counted(backlog.threads, "thread");
+  const std::string end = backlog.caught_up.known()
+                              ? fmt::format(" It had caught up at {:.4g} s.", backlog.caught_up)
+                              : "";
   if (backlog.apply_rate < backlog.write_rate) {
-    return {fmt::format("{} fell {} behind: it applied {} of {} writes/s{}.{}", backlog.node, lag, applied, arrived,
-                        backlog.lacked_cpu ? ", since other work saturated its CPU" : " on " + threads + " (apply_work, apply_threads)", end),
+    return {fmt::format("{} fell {} behind: it applied {} of {} writes/s{}.{}", backlog.node, lag,
+                        applied, arrived,
+                        backlog.lacked_cpu ? ", since other work saturated its CPU"
+                                           : " on " + threads + " (apply_work, apply_threads)",
+                        end),
             Tone::bad, "replication-lag"};
   }
-  return {fmt::format("{} was {} behind at {:.4g} s. It then applied {} writes/s on {} (apply_work){}.{}", backlog.node, lag, backlog.from, applied, threads,
-                      backlog.write_rate >= 1 ? ", while " + arrived + "/s more arrived" : "", end),
+  return {fmt::format(
+              "{} was {} behind at {:.4g} s. It then applied {} writes/s on {} (apply_work){}.{}",
+              backlog.node, lag, backlog.from, applied, threads,
+              backlog.write_rate >= 1 ? ", while " + arrived + "/s more arrived" : "", end),
           Tone::plain, "replication-lag"};
 }
 
@@ -40,8 +49,10 @@ Finding full_copy_text(const summary::FullCopy& copy) {
               "{} needed a full copy of {} at {:.4g} s, since it {}. The copy {} (copy_delay, "
               "copy_rate){}. Its size follows from the number of keys and the size of a row.",
               copy.node, wording::bytes(copy.bytes), copy.from,
-              copy.was_empty ? "had started without data" : "had missed more than the leader keeps (retained_log)",
-              copy.length.known() ? "took " + wording::duration(copy.length) : "did not finish within the run",
+              copy.was_empty ? "had started without data"
+                             : "had missed more than the leader keeps (retained_log)",
+              copy.length.known() ? "took " + wording::duration(copy.length)
+                                  : "did not finish within the run",
               copy.bytes > noticeable_bytes ? ", and shared the leader's host with requests" : ""),
           Tone::plain, "replication-lag"};
 }
@@ -51,9 +62,12 @@ Finding full_copy_text(const summary::FullCopy& copy) {
 Findings findings_of_replicas(const Summary& run) {
   Findings found;
   for (const Service& each : run.services) {
-    if (const Measured reads = each.all().numbers("empty_replica_reads"); reads > 0) found.push_back(finding(EmptyReplicaReads{each.name, reads}));
-    if (const auto& copy = each.full_copy) found.push_back(identified(full_copy_text(*copy), "full_copy", *copy, each.name));
-    if (const auto& backlog = each.apply_backlog) found.push_back(identified(backlog_text(*backlog), "apply_backlog", *backlog, each.name));
+    if (const Measured reads = each.all().numbers("empty_replica_reads"); reads > 0)
+      found.push_back(finding(EmptyReplicaReads{each.name, reads}));
+    if (const auto& copy = each.full_copy)
+      found.push_back(identified(full_copy_text(*copy), "full_copy", *copy, each.name));
+    if (const auto& backlog = each.apply_backlog)
+      found.push_back(identified(backlog_text(*backlog), "apply_backlog", *backlog, each.name));
   }
   return found;
 }

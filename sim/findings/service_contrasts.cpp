@@ -10,7 +10,8 @@ using summary::MetricStyle;
 
 class ServiceContrasts {
  public:
-  ServiceContrasts(const ComparedRuns& runs, Contrasts& contrasts) : runs_(runs), contrasts_(contrasts) {
+  ServiceContrasts(const ComparedRuns& runs, Contrasts& contrasts)
+      : runs_(runs), contrasts_(contrasts) {
     Names metrics;
     for (const ComparedRun& run : runs) {
       for (const Service& service : run.summary.services) {
@@ -34,9 +35,16 @@ class ServiceContrasts {
 
  private:
   static Dimension dimension_of(const std::string& metric, const MetricStyle& style) {
-    const auto value_of = [metric, name = style.name](const Summary& of) { return of.services[name].all().numbers(metric); };
-    return {wording::in_words(metric), "metrics", style.unit, {value_of, style.name, "all", metric},
-            style.type == "gauge" ? 2 : (style.unit == "none" ? 1.25 : 1.1), 0, style.better};
+    const auto value_of = [metric, name = style.name](const Summary& of) {
+      return of.services[name].all().numbers(metric);
+    };
+    return {wording::in_words(metric),
+            "metrics",
+            style.unit,
+            {value_of, style.name, "all", metric},
+            style.type == "gauge" ? 2 : (style.unit == "none" ? 1.25 : 1.1),
+            0,
+            style.better};
   }
 
   /// Services with the same numbers share a sentence; the one with the largest value speaks first.
@@ -55,7 +63,8 @@ class ServiceContrasts {
       auto group = std::ranges::find(groups, found->harm, &Group::text);
       if (group == groups.end()) group = groups.insert(group, {found->harm, {}});
       group->services.push_back(style.name);
-      for (const ComparedRun& run : runs_) group->largest = std::fmax(group->largest, dimension.metric.value_of(run.summary));
+      for (const ComparedRun& run : runs_)
+        group->largest = std::fmax(group->largest, dimension.metric.value_of(run.summary));
     }
     cold_sort(groups, std::greater{}, &Group::largest);
     Findings* list = &others;
@@ -64,7 +73,8 @@ class ServiceContrasts {
     for (const Group& group : groups) {
       Dimension shared = dimension_of(metric, styles[group.services[0]]);
       shared.title += " of " + wording::listed(group.services);
-      Finding& found = std::exchange(list, &others)->emplace_back(contrasts_.of(shared).value_or(Finding{}));
+      Finding& found =
+          std::exchange(list, &others)->emplace_back(contrasts_.of(shared).value_or(Finding{}));
       found.of = group.services[0];
       found.metric = metric;
     }
@@ -80,11 +90,14 @@ class ServiceContrasts {
 struct ClaimsWithoutEffect {
   std::string service, guarantee, measured, first, first_claim;
   std::string other{}, other_claim{};
-  FAULTLINE_FINDING("claims_without_effect", service, guarantee, measured, first, first_claim, other, other_claim)
+  FAULTLINE_FINDING("claims_without_effect", service, guarantee, measured, first, first_claim,
+                    other, other_claim)
 
   Finding text() const {
-    return {wording::sentence(fmt::format("{} at {} was {} in every scenario, though {} claims {} and {} claims {}",
-                                          wording::in_words(guarantee), service, measured, first, first_claim, other, other_claim)),
+    return {wording::sentence(fmt::format(
+                "{} at {} was {} in every scenario, though {} claims {} and {} claims {}",
+                wording::in_words(guarantee), service, measured, first, first_claim, other,
+                other_claim)),
             Tone::plain, "metrics", service};
   }
 };
@@ -97,7 +110,8 @@ std::optional<Finding> claims_without_effect(const ComparedRuns& runs) {
       for (const ComparedRun& run : runs) {
         const Service::Guarantee& own = run.summary.services[service.name].guarantees[name];
         alike &= own.measured == measured;
-        if (own.claimed != claimed) std::tie(facts.other, facts.other_claim) = std::pair(run.name, own.claimed);
+        if (own.claimed != claimed)
+          std::tie(facts.other, facts.other_claim) = std::pair(run.name, own.claimed);
       }
       if (alike && !facts.other.empty()) return finding(facts);
     }
@@ -110,14 +124,17 @@ std::optional<Finding> claims_without_effect(const ComparedRuns& runs) {
 void add_service_contrasts(const ComparedRuns& runs, Contrasts& contrasts, Findings& found) {
   constexpr std::size_t max_anomalies = 3;
   ServiceContrasts own(runs, contrasts);
-  if (const auto alike = claims_without_effect(runs); alike && own.anomalies.empty()) own.anomalies.push_back(*alike);
+  if (const auto alike = claims_without_effect(runs); alike && own.anomalies.empty())
+    own.anomalies.push_back(*alike);
   if (own.anomalies.empty() && own.latencies.empty() && own.others.empty()) return;
-  const auto of_workloads = std::stable_partition(found.begin(), found.end(), [](const Finding& each) { return each.chart != "latency"; });
+  const auto of_workloads = std::stable_partition(
+      found.begin(), found.end(), [](const Finding& each) { return each.chart != "latency"; });
   Findings costs;
   if (of_workloads != found.end()) costs.push_back(*of_workloads);
   if (!own.latencies.empty()) costs.push_back(own.latencies.front());
   if (costs.empty() && !own.anomalies.empty() && !contrasts.latency_is_open())
-    costs.push_back({.harm = "Latency is about the same.", .chart = "latency", .id = "same_latency"});
+    costs.push_back(
+        {.harm = "Latency is about the same.", .chart = "latency", .id = "same_latency"});
   Findings all = own.anomalies;
   all.resize(std::min(all.size(), max_anomalies));
   all.insert(all.end(), found.begin(), of_workloads);

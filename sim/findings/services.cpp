@@ -15,7 +15,11 @@ struct Monitored {
   FAULTLINE_FINDING("monitor", service, metric, quotes, values, timeouts)
 
   Finding text() const {
-    return {.harm = sentence, .tone = tone, .chart = "metrics", .of = service, .metric = metric,
+    return {.harm = sentence,
+            .tone = tone,
+            .chart = "metrics",
+            .of = service,
+            .metric = metric,
             .caveats = guess_caveat(timeouts, "Whether slow processing fails")};
   }
 };
@@ -27,11 +31,12 @@ struct Rejections {
   FAULTLINE_FINDING("rejections", service, share, request_rate)
 
   Finding text() const {
-    return {fmt::format("{} of the requests to {} ended in a rejection, such as a conflicting "
-                        "compare-and-set or \"sold out\"; {}/s did not. Availability and goodput "
-                        "count a rejection as a success.",
-                        wording::percent(share), service, wording::rounded(request_rate * (1 - share))),
-            Tone::plain, "metrics", service};
+    return {
+        fmt::format("{} of the requests to {} ended in a rejection, such as a conflicting "
+                    "compare-and-set or \"sold out\"; {}/s did not. Availability and goodput "
+                    "count a rejection as a success.",
+                    wording::percent(share), service, wording::rounded(request_rate * (1 - share))),
+        Tone::plain, "metrics", service};
   }
 };
 
@@ -41,7 +46,9 @@ struct ServiceRatio {
   std::string preset_assumes;
   FAULTLINE_FIELDS(service, value, preset_assumes)
 
-  std::string clause() const { return basis_clause({.preset = preset_assumes, .guesses = {}, .other_limits = {}}); }
+  std::string clause() const {
+    return basis_clause({.preset = preset_assumes, .guesses = {}, .other_limits = {}});
+  }
 };
 
 struct RatioFinding {
@@ -52,8 +59,13 @@ struct RatioFinding {
   FAULTLINE_FINDING("ratio", metric, highest, guesses, lowest)
 
   Finding text() const {
-    const std::string other = lowest ? fmt::format(", that of {} {}{}", lowest->service, wording::percent(lowest->value), lowest->clause()) : "";
-    return {fmt::format("The {} of {} is {}{}{}.{}", wording::in_words(metric), highest.service, wording::percent(highest.value), highest.clause(), other, guess_caveat(guesses)),
+    const std::string other = lowest
+                                  ? fmt::format(", that of {} {}{}", lowest->service,
+                                                wording::percent(lowest->value), lowest->clause())
+                                  : "";
+    return {fmt::format("The {} of {} is {}{}{}.{}", wording::in_words(metric), highest.service,
+                        wording::percent(highest.value), highest.clause(), other,
+                        guess_caveat(guesses)),
             Tone::plain, "metrics", highest.service};
   }
 };
@@ -66,23 +78,34 @@ struct RatioFell {
   FAULTLINE_FINDING("ratio_fell", metric, phase, before, value, guesses)
 
   Finding text() const {
-    return {fmt::format("The {} of {} fell from {} to an average of {}{}{}.{}", wording::in_words(metric), before.service, wording::percent(before.value),
-                        wording::percent(value), wording::in_phase(phase), before.clause(), guess_caveat(guesses)),
+    return {fmt::format("The {} of {} fell from {} to an average of {}{}{}.{}",
+                        wording::in_words(metric), before.service, wording::percent(before.value),
+                        wording::percent(value), wording::in_phase(phase), before.clause(),
+                        guess_caveat(guesses)),
             Tone::bad, "metrics", before.service};
   }
 };
 
 std::optional<Finding> ratio_finding(const Summary& run, const std::string& metric) {
-  const auto all = ranking(run.services, [&](const Service& each) { return each.all().numbers(metric); });
+  const auto all =
+      ranking(run.services, [&](const Service& each) { return each.all().numbers(metric); });
   if (all.empty() || all[0]->all().numbers(metric) < 0.001) return std::nullopt;
-  const auto ratio = [&](const Service& of, const char* phase) { return ServiceRatio{of.name, of.phases[phase].numbers(metric), of.preset_assumes}; };
-  const auto guesses = [&](const Service& of) { return run.guesses.among({service_pointer(of.name, "ttl")}); };
+  const auto ratio = [&](const Service& of, const char* phase) {
+    return ServiceRatio{of.name, of.phases[phase].numbers(metric), of.preset_assumes};
+  };
+  const auto guesses = [&](const Service& of) {
+    return run.guesses.among({service_pointer(of.name, "ttl")});
+  };
   for (const Service* each : all) {
     // A fault or a change has cut a hit ratio by five points or more.
-    const auto phases = ranking(each->phases, [&](const summary::ServicePhase& phase) { return phase.requests >= 100 ? phase.numbers(metric) : Measured(); });
+    const auto phases = ranking(each->phases, [&](const summary::ServicePhase& phase) {
+      return phase.requests >= 100 ? phase.numbers(metric) : Measured();
+    });
     const ServiceRatio before = ratio(*each, "before");
-    if (metric.ends_with("hit_ratio") && !phases.empty() && phases.back()->numbers(metric) < before.value - 0.05)
-      return finding(RatioFell{metric, phases.back()->name, before, phases.back()->numbers(metric), guesses(*each)});
+    if (metric.ends_with("hit_ratio") && !phases.empty() &&
+        phases.back()->numbers(metric) < before.value - 0.05)
+      return finding(RatioFell{metric, phases.back()->name, before, phases.back()->numbers(metric),
+                               guesses(*each)});
   }
   RatioFinding facts{metric, ratio(*all[0], "all"), guesses(*all[0])};
   if (all.size() > 1) facts.lowest = ratio(*all.back(), "all");
@@ -96,11 +119,14 @@ Findings findings_of_monitors(const Summary& run) {
   for (const Service& service : run.services) {
     std::size_t rank = 0;
     for (const summary::MonitorFinding& each : service.findings) {
-      Monitored facts{service.name, each.metric, service.filled_in(each, service.all()), each.tone, each.quotes};
-      for (const std::string& metric : each.quotes) facts.values[metric] = service.all().numbers(metric);
+      Monitored facts{service.name, each.metric, service.filled_in(each, service.all()), each.tone,
+                      each.quotes};
+      for (const std::string& metric : each.quotes)
+        facts.values[metric] = service.all().numbers(metric);
       // Its own timeout, and those of the services that process its records.
       Names timeouts{service_pointer(service.name, "timeout")};
-      for (const std::string& called : service.upstream) timeouts.push_back(service_pointer(called, "timeout"));
+      for (const std::string& called : service.upstream)
+        timeouts.push_back(service_pointer(called, "timeout"));
       if (each.rests_on_timeouts) facts.timeouts = run.guesses.among(timeouts);
       Finding found = finding(facts);
       if (each.caveat) found.rank = Rank::caveat;
@@ -121,7 +147,8 @@ std::optional<Finding> finding_of_rejections(const Summary& run) {
   for (const Service& each : run.services) {
     const Measured rate = each.all().request_rate;
     const double share = each.all().numbers("rejections") / (run.duration - run.warmup) / rate;
-    if (share >= 0.1 && !run.partial) return finding(Rejections{each.name, std::min(share, 1.0), rate});
+    if (share >= 0.1 && !run.partial)
+      return finding(Rejections{each.name, std::min(share, 1.0), rate});
   }
   return std::nullopt;
 }

@@ -18,24 +18,36 @@ struct Resharded {
   }
 
   Finding text() const {
-    const std::string change = fmt::format("from {:g} to {} at {:.4g} s", move.before.size, wording::counted(move.after.size, move.unit), move.from);
-    Finding found{.harm = fmt::format("The service {} began to go {}, and keys had yet to move when the run ended.", service, change),
-                  .chart = "latency", .rank = Rank::harm};
+    const std::string change = fmt::format("from {:g} to {} at {:.4g} s", move.before.size,
+                                           wording::counted(move.after.size, move.unit), move.from);
+    Finding found{.harm = fmt::format(
+                      "The service {} began to go {}, and keys had yet to move when the run ended.",
+                      service, change),
+                  .chart = "latency",
+                  .rank = Rank::harm};
     if (move.to.known()) {
       found.time = {move.from, move.to};
-      found.harm = fmt::format("The service {} went {}: {} of its {} moved, in {}{}.", service, change, whole_percent(move.moved),
-                               move.unit == "shard" ? "keys" : "data", wording::duration(move.to - move.from),
-                               bytes.known() ? " for " + wording::bytes(bytes) + " (row_size, move_rate)" : "");
+      found.harm = fmt::format(
+          "The service {} went {}: {} of its {} moved, in {}{}.", service, change,
+          whole_percent(move.moved), move.unit == "shard" ? "keys" : "data",
+          wording::duration(move.to - move.from),
+          bytes.known() ? " for " + wording::bytes(bytes) + " (row_size, move_rate)" : "");
     }
     if (move.before.p99 > 0 && move.during.p99 > 0) {
-      found.caveats = fmt::format(" Meanwhile p99 latency was {} ({} before), and {} failed.", wording::duration(move.during.p99), wording::duration(move.before.p99),
-                                  move.during.failed > 0 ? wording::counted(move.during.failed, "request") : "no request");
+      found.caveats = fmt::format(
+          " Meanwhile p99 latency was {} ({} before), and {} failed.",
+          wording::duration(move.during.p99), wording::duration(move.before.p99),
+          move.during.failed > 0 ? wording::counted(move.during.failed, "request") : "no request");
     }
     if (!capacity_of(move.before).empty() && !capacity_of(move.after).empty())
-      found.caveats += fmt::format(" Its capacity was {} before, and {} after.", capacity_of(move.before), capacity_of(move.after));
-    if (move.interrupted) found.caveats += " This assumes that the migration resumes by itself after a fault.";
+      found.caveats += fmt::format(" Its capacity was {} before, and {} after.",
+                                   capacity_of(move.before), capacity_of(move.after));
+    if (move.interrupted)
+      found.caveats += " This assumes that the migration resumes by itself after a fault.";
     if (redirects > 0)
-      found.caveats += fmt::format(" Clients with an old shard map were redirected {}, a round trip each.", wording::counted(redirects, "time"));
+      found.caveats +=
+          fmt::format(" Clients with an old shard map were redirected {}, a round trip each.",
+                      wording::counted(redirects, "time"));
     return found;
   }
 };
@@ -46,13 +58,18 @@ struct ScatterGather {
   FAULTLINE_FINDING("scatter_gather", service, fan_out)
 
   Finding text() const {
-    Finding found{.harm = fmt::format("{} of the requests to {} went to {} shards and waited for the slowest "
-                                      "(scatter-gather): {} at the median, where one shard took {}.",
-                                      whole_percent(fan_out.requests), service, wording::rounded(fan_out.shards, fan_out.shards < 100 ? 2 : 4),
-                                      wording::duration(fan_out.median_of_all), wording::duration(fan_out.median_of_one)),
-                  .chart = "latency", .rank = Rank::remark};
+    Finding found{
+        .harm = fmt::format("{} of the requests to {} went to {} shards and waited for the slowest "
+                            "(scatter-gather): {} at the median, where one shard took {}.",
+                            whole_percent(fan_out.requests), service,
+                            wording::rounded(fan_out.shards, fan_out.shards < 100 ? 2 : 4),
+                            wording::duration(fan_out.median_of_all),
+                            wording::duration(fan_out.median_of_one)),
+        .chart = "latency",
+        .rank = Rank::remark};
     if (fan_out.slowest_in > 0.4 + 1 / fan_out.shards)
-      found.cause = fmt::format("In {} of them that was {}.", whole_percent(fan_out.slowest_in), fan_out.slowest);
+      found.cause = fmt::format("In {} of them that was {}.", whole_percent(fan_out.slowest_in),
+                                fan_out.slowest);
     return found;
   }
 };
@@ -61,7 +78,8 @@ struct ScatterGather {
 Measured of_routers(const Summary& run, const std::string& store, const char* metric) {
   for (const Service& each : run.services) {
     const Measured count = each.all().numbers(metric);
-    if (count > 0 && (each.name == store || std::ranges::count(each.upstream, store) > 0)) return count;
+    if (count > 0 && (each.name == store || std::ranges::count(each.upstream, store) > 0))
+      return count;
   }
   return {};
 }
@@ -76,41 +94,57 @@ std::string why_hot(const summary::HotShard& hot) {
            "(partitioner)";
   }
   if (hot.reason == "hot_key")
-    return fmt::format("key {:.0f} alone took {}, and more shards cannot split one key (salts)", hot.key, whole_percent(hot.key_requests));
-  if (hot.reason == "uneven_map") return fmt::format("it has {} of the keys (partitioner)", whole_percent(hot.keys));
-  return hot.reason == "key_range" ? "its range holds the popular keys (partitioner)" : "several popular keys fell on it (balance)";
+    return fmt::format("key {:.0f} alone took {}, and more shards cannot split one key (salts)",
+                       hot.key, whole_percent(hot.key_requests));
+  if (hot.reason == "uneven_map")
+    return fmt::format("it has {} of the keys (partitioner)", whole_percent(hot.keys));
+  return hot.reason == "key_range" ? "its range holds the popular keys (partitioner)"
+                                   : "several popular keys fell on it (balance)";
 }
 
 }  // namespace
 
 std::string hot_shard_text(const summary::HotShard& hot) {
-  return fmt::format(" The hot shard {}, one of {:g}, took {} of the requests: {}.", hot.shard, hot.shards, whole_percent(hot.requests), why_hot(hot));
+  return fmt::format(" The hot shard {}, one of {:g}, took {} of the requests: {}.", hot.shard,
+                     hot.shards, whole_percent(hot.requests), why_hot(hot));
 }
 
 std::string blocked_shards_text(const Episode& episode, const std::string& affected) {
   if (!episode.shards) return "";
   const summary::BlockedShards& shards = *episode.shards;
-  const std::string some = fmt::format("{:.0f} of {:.0f} shards of {}", shards.blocked, shards.of, shards.service);
-  if (shards.could_serve) return fmt::format("It hit some requests to {}, which hold {} of keys. ", some, whole_percent(shards.keys));
-  const bool is_partial = affected.empty() && !shards.without_leader && episode.reasons.size() > 1 &&
-                          episode.is(SymptomKind::errors) && shards.blocked == shards.of && episode.symptom.value < 0.85;
-  return fmt::format("{} {}, so {} of keys were unavailable{}{}. {}", some, shards.without_leader ? "had no leader" : "could not serve",
-                     whole_percent(shards.keys), affected.empty() || affected[0] == ' ' ? affected : " for " + affected,
+  const std::string some =
+      fmt::format("{:.0f} of {:.0f} shards of {}", shards.blocked, shards.of, shards.service);
+  if (shards.could_serve)
+    return fmt::format("It hit some requests to {}, which hold {} of keys. ", some,
+                       whole_percent(shards.keys));
+  const bool is_partial = affected.empty() && !shards.without_leader &&
+                          episode.reasons.size() > 1 && episode.is(SymptomKind::errors) &&
+                          shards.blocked == shards.of && episode.symptom.value < 0.85;
+  return fmt::format("{} {}, so {} of keys were unavailable{}{}. {}", some,
+                     shards.without_leader ? "had no leader" : "could not serve",
+                     whole_percent(shards.keys),
+                     affected.empty() || affected[0] == ' ' ? affected : " for " + affected,
                      is_partial ? " for part of that time" : "",
-                     shards.requests.known() ? "Those keys get " + whole_percent(shards.requests) + " of its requests. " : "");
+                     shards.requests.known()
+                         ? "Those keys get " + whole_percent(shards.requests) + " of its requests. "
+                         : "");
 }
 
 Findings findings_of_shards(const Summary& run) {
   Findings found;
   for (const auto& [service, hot, moves, fan_out] : run.diagnosis.sharding) {
     for (const summary::Resharding& move : moves) {
-      found.push_back(finding(Resharded{service, move, moves.size() == 1 ? of_routers(run, service, "moved_bytes") : Measured(),
-                                        &move == &moves.back() ? of_routers(run, service, "redirects") : Measured()}));
+      found.push_back(finding(Resharded{
+          service, move, moves.size() == 1 ? of_routers(run, service, "moved_bytes") : Measured(),
+          &move == &moves.back() ? of_routers(run, service, "redirects") : Measured()}));
     }
     bool is_limit = run.diagnosis.bottleneck && run.diagnosis.bottleneck->of == service;
-    for (const Episode& each : run.diagnosis.episodes) is_limit |= each.limit && each.limit->of == service;
+    for (const Episode& each : run.diagnosis.episodes)
+      is_limit |= each.limit && each.limit->of == service;
     if (hot && !is_limit)
-      found.push_back(identified({.harm = hot_shard_text(*hot).substr(1), .chart = "load", .rank = Rank::remark}, "hot_shard", *hot, service));
+      found.push_back(identified(
+          {.harm = hot_shard_text(*hot).substr(1), .chart = "load", .rank = Rank::remark},
+          "hot_shard", *hot, service));
     if (fan_out) found.push_back(finding(ScatterGather{service, *fan_out}));
   }
   return found;

@@ -6,12 +6,17 @@ namespace faultline::findings {
 Findings findings_of_tcp(const Summary& run) {
   Findings found;
   const Summary::Tcp& tcp = run.tcp;
-  const auto add = [&](std::string_view id, const std::string& text) { found.push_back(identified({text, Tone::plain, "latency"}, id, tcp)); };
+  const auto add = [&](std::string_view id, const std::string& text) {
+    found.push_back(identified({text, Tone::plain, "latency"}, id, tcp));
+  };
   if (const summary::TcpStall& stall = tcp.longest_stall; stall.length >= 1) {
     add("tcp_stall",
-        fmt::format("After the partition healed at {:.4g} s, the connection between {} and {} stayed "
-                    "silent {}: TCP doubles its retransmission timeout after each failure.",
-                    stall.healed, stall.from, stall.to, stall.ongoing ? "until the run ended" : "for " + wording::duration(stall.length) + " more"));
+        fmt::format(
+            "After the partition healed at {:.4g} s, the connection between {} and {} stayed "
+            "silent {}: TCP doubles its retransmission timeout after each failure.",
+            stall.healed, stall.from, stall.to,
+            stall.ongoing ? "until the run ended"
+                          : "for " + wording::duration(stall.length) + " more"));
   }
   if (tcp.on_lossy_paths > 0) {
     add("tcp_retransmissions",
@@ -21,7 +26,9 @@ Findings findings_of_tcp(const Summary& run) {
                     wording::counted(tcp.on_lossy_paths, "packet")));
   }
   if (tcp.overflows > 0 && !found.empty()) {
-    found.back().caveats = fmt::format(" A full send buffer dropped {}, where a real sender would block.", wording::counted(tcp.overflows, "message"));
+    found.back().caveats =
+        fmt::format(" A full send buffer dropped {}, where a real sender would block.",
+                    wording::counted(tcp.overflows, "message"));
   }
   return found;
 }

@@ -11,12 +11,16 @@ namespace {
 std::string fault_text(const summary::Fault& fault) {
   if (wording::is_change(fault.kind)) return change_text(fault);
   // A label that is only the kind of the fault does not say what it hit.
-  const bool is_plain = fault.kind == fault.fault && fault.kind != "partition" && fault.what.size() <= 24;
+  const bool is_plain =
+      fault.kind == fault.fault && fault.kind != "partition" && fault.what.size() <= 24;
   const std::string target = is_plain ? fault.what : "";
-  const std::string name = wording::fault_name(fault.fault) + (target.empty() ? "" : " of " + target);
+  const std::string name =
+      wording::fault_name(fault.fault) + (target.empty() ? "" : " of " + target);
   // The name of a host does not say what runs on it.
-  const std::string service = fault.services.size() == 1 && !name.ends_with('"') ? fault.services[0] : "";
-  return (fault.fault + target).find(service) == std::string::npos ? name + " (" + service + ")" : name;
+  const std::string service =
+      fault.services.size() == 1 && !name.ends_with('"') ? fault.services[0] : "";
+  return (fault.fault + target).find(service) == std::string::npos ? name + " (" + service + ")"
+                                                                   : name;
 }
 
 }  // namespace
@@ -28,9 +32,11 @@ std::string instant_text(double at) {
 std::string change_text(const summary::Fault& change) {
   const std::string target = change.what.substr(0, change.what.find(": "));
   if (!change.fault.starts_with(change.kind + " " + target)) {
-    return fmt::format("the {}{} ({})", change.kind, change.fault == change.kind ? "" : " \"" + change.fault + "\"", change.what);
+    return fmt::format("the {}{} ({})", change.kind,
+                       change.fault == change.kind ? "" : " \"" + change.fault + "\"", change.what);
   }
-  return fmt::format("the {} of {} ({})", change.kind, target, change.what.substr(target.size() + 2));
+  return fmt::format("the {} of {} ({})", change.kind, target,
+                     change.what.substr(target.size() + 2));
 }
 
 std::string trigger_text(const summary::Trigger& trigger, double harm) {
@@ -47,9 +53,12 @@ std::string trigger_text(const summary::Trigger& trigger, double harm) {
   const double window = trigger.to - trigger.from;
   const std::string usual = wording::rounded(trigger.usual_load, 2);
   if (fault.empty() && 50 * window < harm) {
-    return fmt::format("a burst of {} within {} (usually {}/s)", wording::counted(std::round(window * trigger.load), "request"), wording::duration(window), usual);
+    return fmt::format("a burst of {} within {} (usually {}/s)",
+                       wording::counted(std::round(window * trigger.load), "request"),
+                       wording::duration(window), usual);
   }
-  return fmt::format("a surge to {} requests/s (usually {}){}", wording::rounded(trigger.load, 2), usual, fault.empty() ? "" : " during " + fault);
+  return fmt::format("a surge to {} requests/s (usually {}){}", wording::rounded(trigger.load, 2),
+                     usual, fault.empty() ? "" : " during " + fault);
 }
 
 }  // namespace faultline::findings

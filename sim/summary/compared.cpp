@@ -1,12 +1,14 @@
+#include "sim/summary/compared.hpp"
+
 #include <algorithm>
 
 #include <fmt/format.h>
 
 #include "sim/core/standard_names.hpp"
-#include "sim/experiment/findings/findings.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/record_json.hpp"
 
-namespace faultline {
+namespace faultline::summary {
 namespace {
 
 std::string setting_text(const Json& value) {
@@ -50,10 +52,37 @@ void collect_settings(const std::string& path, const std::vector<Json>& values,
 
 }  // namespace
 
-std::vector<DifferingSetting> differing_settings(const std::vector<ComparedRun>& runs) {
-  std::vector<Json> scenarios;
-  for (const ComparedRun& run : runs) {
-    Json& scenario = scenarios.emplace_back(run.scenario);
+std::vector<Difference> differences_of_run(const Json& comparison, std::size_t position) {
+  std::vector<Difference> own;
+  for (const char* list : {"differences", "service_differences"})
+    read_member(member_at(comparison, {list}), list, own);
+  std::erase_if(
+      own, [&](const Difference& each) { return each.position != static_cast<double>(position); });
+  return own;
+}
+
+Significance significance(const std::vector<ComparedRun>& runs, const ComparedMetric& metric,
+                          std::size_t lower, std::size_t higher) {
+  const auto is_single = [](const ComparedRun& run) { return !run.summary.trials.known(); };
+  if (std::ranges::any_of(runs, is_single)) return Significance::significant;
+  bool differs =
+      metric.value_of(runs[lower].summary).high < metric.value_of(runs[higher].summary).low;
+  const ComparedRun& later = runs[std::max(lower, higher)];
+  // "all" says the same as the only phase, and just one of the two is compared.
+  const auto paired = std::ranges::find_if(later.differences, [&](const Difference& each) {
+    return each.metric == metric.path &&
+           (each.service.empty() ? each.workload : each.service) == metric.of &&
+           (later.summary.phases.size() == 1 || each.phase == metric.phase);
+  });
+  if (std::min(lower, higher) == 0 && paired != later.differences.end()) {
+    if (paired->hides_failures) return Significance::not_comparable;
+    differs = paired->differs;
+  }
+  return differs ? Significance::significant : Significance::not_significant;
+}
+
+std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios) {
+  for (Json& scenario : scenarios) {
     for (const char* key : {"$schema", "name", "description", "folder", "expect", "interval",
                             "overlay", "guesses", "resamples"}) {
       scenario.erase(key);
@@ -69,4 +98,4 @@ std::vector<DifferingSetting> differing_settings(const std::vector<ComparedRun>&
   return found;
 }
 
-}  // namespace faultline
+}  // namespace faultline::summary

@@ -39,7 +39,8 @@ enum class Significance : std::uint8_t { significant, not_significant, not_compa
 
 /// The paired test decides, if there is one; otherwise the confidence intervals must not overlap.
 /// The differences of single runs are taken as they are.
-Significance significance(const std::vector<ComparedRun>& runs, const ComparedMetric& metric, std::size_t lower, std::size_t higher);
+Significance significance(const std::vector<ComparedRun>& runs, const ComparedMetric& metric,
+                          std::size_t lower, std::size_t higher);
 
 struct DifferingSetting {
   std::string setting;  ///< "services.store.read_quorum"

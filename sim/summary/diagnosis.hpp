@@ -138,6 +138,9 @@ struct Delay {
   bool at_target = false;
   Names rests_on;
   FAULTLINE_FIELDS(kind, of, noun, error, share, seconds, at_target, rests_on)
+
+  /// Whether it explains enough to be named as the cause.
+  bool is_decisive() const { return share >= 0.4 && kind != "unexplained"; }
 };
 
 struct Event {

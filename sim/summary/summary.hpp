@@ -2,6 +2,7 @@
 // follows from them is decided here, once. docs/internals/summary.md has the design.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -52,6 +53,10 @@ struct Requests {
 
   /// The share that was answered within the deadline. Older results know no deadline.
   Measured served() const { return served_fraction.known() ? served_fraction : availability; }
+  /// A metric as tables show it: their availability is the share that was served.
+  Measured shown(const std::string& path) const {
+    return path == "availability" ? served() : numbers(path);
+  }
   /// The region or side that was served least; all requests if none was served less.
   const Requests& least_served() const;
 };
@@ -114,6 +119,10 @@ struct Workload {
   /// The phase with the largest share of stale reads; the whole run if faults hardly changed them.
   const Requests& stalest_phase() const;
   Outage longest_outage() const;
+  /// Whether more requests failed than lie above a percentile, such as "kinds.put.latency.p99".
+  bool understates(const std::string& phase, const std::string& path) const {
+    return std::ranges::count(understated_percentiles(phase), path) > 0;
+  }
 };
 
 struct ServicePhase {
@@ -185,7 +194,7 @@ struct Service {
   };
   std::string name, consumes, claims_caveat, guaranteed, not_guaranteed;
   Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads;
-  bool writes_untracked = false;
+  bool writes_untracked = false, embedded = false;
   Names upstream, notes, figures;
   Pacelc claims;
   std::optional<Keyed<std::string>> risks;  ///< why its settings allow each anomaly
@@ -203,9 +212,9 @@ struct Service {
   std::string preset_assumes;  ///< a clause: "assuming that ..."
   bool needs_no_cpu = false;   ///< it took requests, but used neither CPU time nor a thread
   FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, copies, stranded_writes,
-                   unacknowledged_writes_applied, dirty_reads, writes_untracked, upstream, notes,
-                   figures, claims, risks, metrics, phases, understated_percentiles, slow_fsync,
-                   apply_backlog, full_copy, findings, guarantees, parts)
+                   unacknowledged_writes_applied, dirty_reads, writes_untracked, embedded, upstream,
+                   notes, figures, claims, risks, metrics, phases, understated_percentiles,
+                   slow_fsync, apply_backlog, full_copy, findings, guarantees, parts)
 
   const ServicePhase& all() const { return phases["all"]; }
   std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }
@@ -289,7 +298,12 @@ struct Summary {
     FAULTLINE_FIELDS(currency, prices, date, storage_month, hosts, notes, borrowed_prices,
                      not_billed)
   };
+  struct Resamples {
+    Measured values;
+    FAULTLINE_FIELDS(values)
+  };
   Measured duration, warmup, trials;
+  Resamples resamples;
   std::vector<Phase> phases;
   std::vector<Fault> faults;
   std::vector<IdleFault> idle_faults;
@@ -308,9 +322,9 @@ struct Summary {
   Guesses guesses;
   /// Of an imported scenario, by service: whether a failed call is a "miss" or an "error".
   Keyed<std::string> on_failure;
-  FAULTLINE_FIELDS(duration, warmup, trials, phases, faults, idle_faults, faults_not_fired, partial,
-                   workloads, services, checks, measured, diagnosis, bottlenecks, resources,
-                   extrapolation, tcp, cost)
+  FAULTLINE_FIELDS(duration, warmup, trials, resamples, phases, faults, idle_faults,
+                   faults_not_fired, partial, workloads, services, checks, measured, diagnosis,
+                   bottlenecks, resources, extrapolation, tcp, cost)
 
   /// The sum of a metric of the whole run over all services.
   Measured total(const std::string& metric) const;

@@ -149,23 +149,4 @@ std::string in_phase(const std::string& phase) {
   return "";
 }
 
-std::string resource_in_use(const Json& bottleneck) {
-  const auto resource = bottleneck.at("resource").get<std::string>();
-  const std::string utilisation = whole_percent(bottleneck.at("utilisation").get<double>());
-  if (resource == "link") return "bandwidth " + utilisation;
-  const bool threads = resource == "threads" || bottleneck.contains("pool");
-  std::string text = resource == "cpu" ? "CPU" : resource;
-  if (threads) text = bottleneck.value("pool", "thread pool");
-  if (bottleneck.contains("calls")) text += " to " + bottleneck.at("calls").get<std::string>();
-  text += " " + utilisation;
-  if (const auto places = bottleneck.at("out_of").get<std::size_t>(); places > 1) {
-    text += fmt::format(" on {} of {} {}", bottleneck.at("on").get<std::size_t>(), places,
-                        threads ? "nodes" : "hosts");
-  }
-  const auto others = bottleneck.at("shared_with").get<std::vector<std::string>>();
-  if (!others.empty()) text += ", shared with " + listed(others);
-  if (bottleneck.at("waits_for_calls").get<bool>()) text += ", mostly waiting for calls";
-  return text;
-}
-
 }  // namespace faultline::wording

@@ -4,8 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/json/json.hpp"
-
 namespace faultline::wording {
 
 /// "0.52 ms", "129 ms", "15.2 s"
@@ -41,7 +39,4 @@ inline bool is_change(const std::string& kind) {
 }
 /// " during the crash of db/0", " before the first fault"; empty for the whole run.
 std::string in_phase(const std::string& phase);
-/// "CPU 100 % on 4 of 8 hosts", of an entry of `bottlenecks` in result.json.
-std::string resource_in_use(const Json& bottleneck);
-
 }  // namespace faultline::wording

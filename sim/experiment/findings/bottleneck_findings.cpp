@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/experiment/findings/diagnosis_findings.hpp"
 #include "sim/experiment/findings/diagnosis_view.hpp"
@@ -13,6 +14,27 @@
 #include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/findings/shard_findings.hpp"
 #include "sim/summary/wording.hpp"
+namespace faultline::wording {
+static std::string resource_in_use(const Json& bottleneck) {
+  const auto resource = bottleneck.at("resource").get<std::string>();
+  const std::string utilisation = whole_percent(bottleneck.at("utilisation").get<double>());
+  if (resource == "link") return "bandwidth " + utilisation;
+  const bool threads = resource == "threads" || bottleneck.contains("pool");
+  std::string text = resource == "cpu" ? "CPU" : resource;
+  if (threads) text = bottleneck.value("pool", "thread pool");
+  if (bottleneck.contains("calls")) text += " to " + bottleneck.at("calls").get<std::string>();
+  text += " " + utilisation;
+  if (const auto places = bottleneck.at("out_of").get<std::size_t>(); places > 1) {
+    text += fmt::format(" on {} of {} {}", bottleneck.at("on").get<std::size_t>(), places,
+                        threads ? "nodes" : "hosts");
+  }
+  const auto others = bottleneck.at("shared_with").get<std::vector<std::string>>();
+  if (!others.empty()) text += ", shared with " + listed(others);
+  if (bottleneck.at("waits_for_calls").get<bool>()) text += ", mostly waiting for calls";
+  return text;
+}
+
+}  // namespace faultline::wording
 
 namespace faultline {
 namespace {

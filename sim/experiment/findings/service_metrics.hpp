@@ -27,16 +27,4 @@ std::vector<Finding> findings_of_monitors(const Json& result);
 /// as its own work.
 std::vector<std::string> untraced_upstreams(const Json& result, const std::string& service);
 
-/// One trial's share in monitors_of_trials().
-struct MonitoredTrial {
-  std::uint64_t seed;
-  const Json* reports;   ///< by service: "findings", "guarantees" and "metrics"
-  const Json* services;  ///< by service: "phases"
-};
-
-/// By service, "findings" and "guarantees" that are true of all trials together. A finding that all
-/// have in the same words keeps its placeholders, for the means. Any other has the numbers and the
-/// seed of one trial, and says how many trials had it; unless it is bad, most must have.
-Json monitors_of_trials(const std::vector<MonitoredTrial>& trials);
-
 }  // namespace faultline

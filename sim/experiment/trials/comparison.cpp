@@ -3,10 +3,9 @@
 #include <algorithm>
 
 #include "sim/core/statistics/holm.hpp"
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/summary/read.hpp"
 
 namespace faultline {
 namespace {
@@ -83,10 +82,10 @@ class Comparer {
     }
     add({position, (*measured.front())["workloads"].begin().key(), "all", "cost.monthly"});
     const Json& outline = contenders_.front().trials->front().outline;
-    for (const auto& [name, service] : member_at(outline, {"services"}).items()) {
-      for (const std::string& metric : headline_metrics(service)) {
-        add({position, name, "all", metric, true});
-      }
+    const summary::Summary first = summary::read_summary(outline);
+    for (const summary::Service& service : first.services) {
+      for (const std::string& metric : service.headline_metrics())
+        add({position, service.name, "all", metric, true});
     }
   }
 

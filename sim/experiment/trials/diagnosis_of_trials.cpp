@@ -2,8 +2,8 @@
 #include <cmath>
 #include <vector>
 
-#include "sim/experiment/findings/diagnosis_findings.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/experiment/trials/merging.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {

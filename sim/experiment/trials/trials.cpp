@@ -7,13 +7,12 @@
 #include <fmt/format.h>
 
 #include "sim/core/random.hpp"
-#include "sim/experiment/findings/diagnosis_findings.hpp"
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
+#include "sim/experiment/trials/merging.hpp"
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {

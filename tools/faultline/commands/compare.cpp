@@ -10,8 +10,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/significance.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -20,6 +18,8 @@
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/resilience.hpp"
@@ -35,11 +35,11 @@ namespace faultline {
 namespace {
 
 /// Marks the runs that are extrapolated.
-std::string extrapolations_of(const std::vector<ComparedRun>& runs) {
+std::string extrapolations_of(const Json& names, const Json& results) {
   std::string text;
-  for (const ComparedRun& run : runs) {
-    const Json& scaled = member_at(run.result, {"extrapolation"});
-    text += extrapolation_line(scaled, run.name + ": ");
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    const Json& scaled = member_at(results[i], {"extrapolation"});
+    text += extrapolation_line(scaled, names[i].get<std::string>() + ": ");
     text += overload_line(scaled) + extrapolation_caveats(scaled);
   }
   return text;
@@ -153,15 +153,18 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
     for (std::size_t i = 0; i < results.size(); ++i) results[i]["as_run"] = scenarios[i].as_run;
     print_json(results);
   } else {
-    std::vector<ComparedRun> runs;
+    std::vector<summary::ComparedRun> runs;
+    std::vector<Json> as_run;
     std::string caveats;
     for (std::size_t i = 0; i < results.size(); ++i) {
-      runs.push_back({summary["folders"][i], results[i], scenarios[i].as_run});
+      runs.push_back({summary["folders"][i], summary::read_summary(results[i])});
+      as_run.push_back(scenarios[i].as_run);
       caveats += caveats_of_run(results[i], options.verbose);
     }
-    fmt::print("{}", extrapolations_of(runs));
-    fmt::print("{}{}{}{}\n{}", comparison_table(runs, options.verbose), caveats,
-               failures_footnote(caveats), unmet_lines(summary["unmet"]),
+    fmt::print("{}", extrapolations_of(summary["folders"], results));
+    fmt::print("{}{}{}{}\n{}",
+               comparison_table(runs, summary::differing_settings(as_run), options.verbose),
+               caveats, failures_footnote(caveats), unmet_lines(summary["unmet"]),
                conclusion_text(runs,
                                fmt::format("seed {}, one trial each; --verbose shows all metrics",
                                            *options.seed),
@@ -209,12 +212,13 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
     }
     print_json(result);
   } else {
-    std::vector<ComparedRun> runs;
+    std::vector<summary::ComparedRun> runs;
     for (std::size_t i = 0; i < sets.size(); ++i) {
-      runs.push_back({result["folders"][i], means_of_trials(sets[i].summary), scenarios[i].as_run,
-                      sets[i].summary, differences_of_run(result, i)});
+      runs.push_back({result["folders"][i], summary::read_summary(sets[i].summary),
+                      summary::differences_of_run(result, i)});
     }
-    fmt::print("{}{}", partial_trials_line(sets.front().summary), extrapolations_of(runs));
+    fmt::print("{}{}", partial_trials_line(sets.front().summary),
+               extrapolations_of(result["folders"], result["scenarios"]));
     fmt::print("{}\n{}", trial_comparison(result),
                conclusion_text(runs, fmt::format("means of {} trials", sets.front().trials.size()),
                                options.verbose));

@@ -6,9 +6,10 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "sim/experiment/findings/findings_file.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+
+#include "tools/faultline/commands/page_file.hpp"
 
 namespace faultline {
 namespace {

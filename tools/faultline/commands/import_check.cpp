@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/plain_text.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/run_options.hpp"

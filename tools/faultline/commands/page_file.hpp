@@ -5,15 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/findings/findings.hpp"
+#include "sim/findings/finding.hpp"
 
 namespace faultline {
 
 /// {"findings": [...]}
-Json findings_json(const std::vector<Finding>& findings);
+Json findings_json(const findings::Findings& findings);
 
-/// Nothing is written for a folder whose results are missing or damaged: the report names the
-/// damage. Both throw CannotWrite.
+/// Both throw CannotWrite, and BadInput if a result is damaged.
 void write_findings(const std::string& folder);
 void write_conclusion(const std::string& out, const std::vector<std::string>& folders);
 

@@ -9,12 +9,13 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "sim/experiment/findings/findings_file.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/read.hpp"
 
+#include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/progress_line.hpp"
 
@@ -57,7 +58,7 @@ void print_frame(const Json& frame) {
 }
 
 void print_streamed_result(Json result, const std::string& folder) {
-  const Json findings = findings_json(findings_of_run(result));
+  const Json findings = findings_json(findings::findings_of_run(summary::read_summary(result)));
   if (Manifest(folder).owns("lost_writes.json")) {
     result["lost_writes"] = parse_strict(std::ifstream(folder + "/lost_writes.json"));
     constexpr std::ptrdiff_t max_listed = 10;

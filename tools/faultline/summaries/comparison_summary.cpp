@@ -8,15 +8,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/run/result/measured_class.hpp"
-#include "sim/run/result/verdicts.hpp"
+#include "sim/findings/clauses.hpp"
+#include "sim/findings/comparison.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/cost_summary.hpp"
-#include "tools/faultline/summaries/service_summary.hpp"
 #include "tools/faultline/summaries/summary.hpp"
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
@@ -24,18 +21,18 @@
 namespace faultline {
 namespace {
 
+using summary::ComparedRun, summary::Requests, summary::Summary;
+
 std::string number_cell(double value, NumberFormat format) {
   return std::isnan(value) ? "-" : format(value);
 }
 
 /// One for each service that stores data.
-std::string pacelc_cell(const Json& result, bool claimed) {
+std::string pacelc_cell(const Summary& run, bool claimed) {
   std::vector<std::string> classes;
-  for (const auto& [name, measured] : result["measured"].items()) {
-    const Json& letters = claimed ? result["services"][name]["claims"] : measured;
-    if (measured["partition"].is_null()) continue;
-    classes.push_back(pacelc_word(letters["partition"], letters["else"]));
-    if (letters.contains("sampled")) classes.back() += " in a sample";
+  for (const summary::Pacelc& each : run.measured) {
+    if (!each.partition.empty())
+      classes.push_back(findings::pacelc_text(claimed ? run.services[each.name].claims : each));
   }
   return classes.empty() ? "-" : fmt::format("{}", fmt::join(classes, ", "));
 }
@@ -55,19 +52,18 @@ std::string pacelc_footnote(const std::string& table) {
 class SideBySide {
  public:
   SideBySide(const std::vector<ComparedRun>& runs, bool verbose)
-      : runs_(runs), first_(runs.front().result), verbose_(verbose), table_(column_names(runs)) {}
+      : runs_(runs), first_(runs.front().summary), verbose_(verbose), table_(column_names(runs)) {}
 
-  std::string text() {
-    add_settings();
-    std::vector<Json> phases;
-    phases.reserve(runs_.size());
-    for (const ComparedRun& run : runs_) phases.push_back({{"phases", run.result["phases"]}});
-    for (const auto& [workload, unused] : first_["workloads"].items()) {
-      for (const std::string& phase : phase_names(phases)) add_phase(workload, phase);
+  std::string text(const std::vector<summary::DifferingSetting>& settings) {
+    add_settings(settings);
+    std::vector<const Summary*> all;
+    for (const ComparedRun& run : runs_) all.push_back(&run.summary);
+    for (const summary::Workload& each : first_.workloads) {
+      for (const std::string& phase : phase_names(all)) add_phase(each.name, phase);
     }
     heading_ = "whole run";
-    for (const auto& [workload, unused] : first_["workloads"].items()) add_outage(workload);
-    for (const auto& [name, service] : first_["services"].items()) add_service(name, service);
+    for (const summary::Workload& each : first_.workloads) add_outage(each.name);
+    for (const summary::Service& each : first_.services) add_service(each);
     add_checks();
     add_headline_services();
     add_cost();
@@ -76,7 +72,7 @@ class SideBySide {
   }
 
  private:
-  using CellOf = std::function<std::string(const Json& result)>;
+  using CellOf = std::function<std::string(const Summary& run)>;
 
   static std::vector<std::string> column_names(const std::vector<ComparedRun>& runs) {
     std::vector<std::string> names{""};
@@ -97,7 +93,7 @@ class SideBySide {
   std::vector<std::string> cells_of(const CellOf& cell_of) const {
     std::vector<std::string> cells;
     cells.reserve(runs_.size());
-    for (const ComparedRun& run : runs_) cells.push_back(cell_of(run.result));
+    for (const ComparedRun& run : runs_) cells.push_back(cell_of(run.summary));
     return cells;
   }
 
@@ -110,9 +106,9 @@ class SideBySide {
     if (!std::ranges::all_of(cells, is_usual)) add_cells(title, cells);
   }
 
-  void add_settings() {
+  void add_settings(const std::vector<summary::DifferingSetting>& settings) {
     constexpr std::size_t max_settings = 3;
-    const auto settings = differing_settings(runs_);
+
     const std::size_t shown = verbose_ ? settings.size() : std::min(settings.size(), max_settings);
     heading_ = "what differs";
     if (shown < settings.size()) heading_ += fmt::format(" ({} of {})", shown, settings.size());
@@ -123,183 +119,174 @@ class SideBySide {
   }
 
   void add_phase(const std::string& workload, const std::string& phase) {
-    const bool has_faults = first_["phases"].size() > 1;
+    const bool has_faults = first_.phases.size() > 1;
+    const auto requests = [&](const Summary& run) -> const Requests& {
+      return run.workloads[workload].phases[phase];
+    };
+    const bool all_available =
+        !any_run([&](const Summary& run) { return requests(run).served() < 0.99; });
     // The short table has the baseline and the faults.
     const bool is_fault = is_during_fault(phase);
-    const bool recovered = is_after_fault(phase) && all_available(workload, phase);
-    if (!verbose_ && has_faults && (phase == "all" || recovered)) return;
+    if (!verbose_ && has_faults && (phase == "all" || (is_after_fault(phase) && all_available)))
+      return;
     const std::string name = phase == "before" ? "before the first fault" : phase;
-    heading_ = first_["workloads"].size() > 1 ? workload + ", " + name : name;
+    heading_ = first_.workloads.size() > 1 ? workload + ", " + name : name;
     if (phase == more_phases) table_.add({phase}, terminal::Tone::dim);
-    const auto metrics = [&](const Json& result) -> const Json& {
-      return member_at(result, {"workloads", workload, "phases", phase});
-    };
-    const auto metric = [&](const std::string& key) -> CellOf {
-      const NumberFormat format = style_of(Json::object(), key);
-      return [=](const Json& of) { return number_cell(number_at(metrics(of), {key}), format); };
-    };
-    const auto percentile = [&](const std::string& key) -> CellOf {
-      return [=](const Json& of) {
-        const Json& marked =
-            member_at(of, {"workloads", workload, "understated_percentiles", phase});
-        return number_cell(number_at(metrics(of), {"latency", key}), terminal::milliseconds) +
-               (std::ranges::count(marked, Json("latency." + key)) > 0 ? failures_mark : "");
+    const auto metric = [&](const std::string& path) -> CellOf {
+      return [&, path](const Summary& run) {
+        return number_cell(requests(run).shown(path), format_of(path)) +
+               (run.workloads[workload].understates(phase, path) ? failures_mark : "");
       };
     };
-    const CellOf availability = metric("availability");
-    const CellOf worst = [&](const Json& of) {
-      return number_cell(worst_region_availability(metrics(of)), terminal::percent);
+    const CellOf worst = [&](const Summary& run) {
+      return number_cell(requests(run).least_served().served(), terminal::percent);
     };
-    add_row("availability", availability, has_faults && !is_fault ? "100 %" : "-");
-    if (cells_of(worst) != cells_of(availability)) add_row("  in the worst region", worst);
+    add_row("availability", metric("availability"), has_faults && !is_fault ? "100 %" : "-");
+    const bool has_sides =
+        any_run([&](const Summary& run) { return !requests(run).sides.empty(); });
+    if (cells_of(worst) != cells_of(metric("availability")))
+      add_row(has_sides ? "  on the worst side" : "  in the worst region", worst);
     if (verbose_ || !has_faults) add_row("goodput/s", metric("goodput"));
-    if (verbose_ || !is_fault) add_row("latency p50", percentile("p50"));
-    if (verbose_ || !is_fault || all_available(workload, phase)) {
-      add_row("latency p99", percentile("p99"));
-    }
+    if (verbose_ || !is_fault) add_row("latency p50", metric("latency.p50"));
+    if (verbose_ || !is_fault || all_available) add_row("latency p99", metric("latency.p99"));
     for (const BuiltinMetric& each : metrics_of_view("comparison")) {
-      if (!each.anomaly) continue;
-      add_row(each.title, metric(each.path), style_of(Json::object(), each.path)(0));
+      if (each.anomaly) add_row(each.title, metric(each.path), format_of(each.path)(0));
     }
   }
 
-  bool all_available(const std::string& workload, const std::string& phase) const {
-    return std::ranges::none_of(runs_, [&](const ComparedRun& run) {
-      return number_at(run.result, {"workloads", workload, "phases", phase, "availability"}) < 0.99;
-    });
+  bool any_run(const std::function<bool(const Summary&)>& holds) const {
+    return std::ranges::any_of(runs_, holds, &ComparedRun::summary);
   }
 
   void add_outage(const std::string& workload) {
-    const CellOf longest = [&](const Json& of) -> std::string {
-      const Json& own = member_at(of, {"workloads", workload});
-      if (own.is_null()) return "-";
-      const auto outage = worst_outage(own);
-      return outage ? terminal::milliseconds(outage->length) : "none";
+    const CellOf longest = [&](const Summary& run) -> std::string {
+      const double length = run.workloads[workload].longest_outage().length;
+      return length > 0                         ? terminal::milliseconds(length)
+             : run.workloads.contains(workload) ? "none"
+                                                : "-";
     };
-    add_row("longest outage" + (first_["workloads"].size() > 1 ? " of " + workload : ""), longest,
+    add_row("longest outage" + (first_.workloads.size() > 1 ? " of " + workload : ""), longest,
             "none");
   }
 
-  void add_service(const std::string& name, const Json& service) {
-    for (const Json& entry : own_metrics(service)) {
-      const auto metric = entry.get<std::string>();
-      if (!headline_metrics(service).empty() && service["metrics"].contains(metric)) continue;
-      const auto value = [&](const Json& of) {
-        return number_at(of, {"services", name, "phases", "all", metric});
-      };
-      const auto happened = [&](const ComparedRun& run) { return value(run.result) > 0; };
-      const auto lacks = [&](const ComparedRun& run) { return std::isnan(value(run.result)); };
-      const bool telling = metric == "lost_writes" ||
-                           (member_at(service, {"metrics", metric, "chart"}).is_string() &&
-                            std::ranges::none_of(runs_, lacks));
-      if (std::ranges::none_of(runs_, happened) || !(verbose_ || telling)) continue;
-      add_row(wording::in_words(metric) + (first_["services"].size() > 1 ? " of " + name : ""),
-              [&](const Json& of) { return number_cell(value(of), style_of(service, metric)); });
-      if (metric == "lost_writes") add_kinds_of_loss(name, style_of(service, metric));
-    }
+  /// Unless it is zero in all runs.
+  void add_service_row(const std::string& title, const std::string& service,
+                       const std::string& metric,
+                       const std::function<std::string(double)>& format) {
+    const auto value = [&](const Summary& run) {
+      return run.services[service].all().numbers(metric);
+    };
+    if (any_run([&](const Summary& run) { return value(run) > 0; }))
+      add_row(title,
+              [&](const Summary& run) { return value(run).known() ? format(value(run)) : "-"; });
   }
 
-  void add_kinds_of_loss(const std::string& service, NumberFormat format) {
-    for (const auto& kind : {std::pair("  rolled back", "rolled_back_writes"),
-                             std::pair("  discarded in a conflict", "discarded_writes")}) {
-      const auto value = [&](const Json& of) {
-        return number_at(of, {"services", service, "phases", "all", kind.second});
+  void add_service(const summary::Service& service) {
+    for (const std::string& metric : own_metrics(service)) {
+      if (!service.headline_metrics().empty() && service.metrics.contains(metric)) continue;
+      const auto lacks = [&](const Summary& run) {
+        return !run.services[service.name].all().numbers(metric).known();
       };
-      if (std::ranges::any_of(runs_, [&](const auto& run) { return value(run.result) > 0; })) {
-        add_row(kind.first, [&](const Json& of) { return number_cell(value(of), format); });
-      }
+      if (!verbose_ && metric != "lost_writes" &&
+          (service.metrics[metric].chart.empty() || any_run(lacks)))
+        continue;
+      add_service_row(
+          wording::in_words(metric) + (first_.services.size() > 1 ? " of " + service.name : ""),
+          service.name, metric, format_of(metric, service));
+      if (metric != "lost_writes") continue;
+      add_service_row("  rolled back", service.name, "rolled_back_writes", terminal::count);
+      add_service_row("  discarded in a conflict", service.name, "discarded_writes",
+                      terminal::count);
     }
   }
 
   /// Each service with headline metrics in any run, under a heading of its own.
   void add_headline_services() {
-    Json services;
+    summary::Named<summary::Service> services;
     for (const ComparedRun& run : runs_) {
-      for (const auto& [name, service] : run.result["services"].items()) {
-        if (headline_metrics(service).empty()) continue;
-        for (const char* key : {"metrics", "guarantees"}) {
-          if (service.contains(key)) services[name][key].update(service[key]);
-        }
+      for (const summary::Service& own : run.summary.services) {
+        if (own.headline_metrics().empty()) continue;
+        summary::Service all = services.contains(own.name) ? services[own.name] : own;
+        for (const summary::MetricStyle& each : own.metrics) all.metrics.add(each);
+        for (const summary::Service::Guarantee& each : own.guarantees) all.guarantees.add(each);
+        services.add(std::move(all));
       }
     }
-    for (const auto& [name, service] : services.items()) {
-      heading_ = name + ", whole run";
-      add_headlines(name, service);
-      add_verdicts(name, service);
-    }
-  }
-
-  void add_headlines(const std::string& name, const Json& service) {
-    std::vector<std::string> metrics = headline_metrics(service);
-    for (const auto& [metric, unused] : service["metrics"].items()) {
-      if (verbose_ && std::ranges::count(metrics, metric) == 0) metrics.push_back(metric);
-    }
-    for (const std::string& metric : metrics) {
-      const auto value = [&](const Json& of) {
-        return number_at(of, {"services", name, "phases", "all", metric});
-      };
-      const auto happened = [&](const ComparedRun& run) { return value(run.result) > 0; };
-      if (std::ranges::none_of(runs_, happened)) continue;
-      add_row(wording::in_words(metric),
-              [&](const Json& of) { return metric_text(service, metric, value(of)); });
-    }
-  }
-
-  void add_verdicts(const std::string& name, const Json& service) {
-    for (const auto& entry : member_at(service, {"guarantees"}).items()) {
-      for (const char* side : {"measured", "claimed"}) {
-        add_row(fmt::format("{}, {}", wording::in_words(entry.key()), side), [&](const Json& of) {
-          const Json& word = member_at(of, {"services", name, "guarantees", entry.key(), side});
-          return word.is_string() ? word.get<std::string>() : "-";
+    for (const summary::Service& service : services) {
+      heading_ = service.name + ", whole run";
+      std::vector<std::string> metrics = service.headline_metrics();
+      for (const summary::MetricStyle& each : service.metrics) {
+        if (verbose_ && !each.headline) metrics.push_back(each.name);
+      }
+      for (const std::string& metric : metrics) {
+        add_service_row(wording::in_words(metric), service.name, metric, [&](double value) {
+          return wording::quantity(value, service.metrics[metric].unit);
         });
+      }
+      add_verdicts(service);
+    }
+  }
+
+  void add_verdicts(const summary::Service& service) {
+    using Guarantee = summary::Service::Guarantee;
+    for (const Guarantee& each : service.guarantees) {
+      for (const auto word : {&Guarantee::measured, &Guarantee::claimed}) {
+        add_row(wording::in_words(each.name) +
+                    (word == &Guarantee::measured ? ", measured" : ", claimed"),
+                [&](const Summary& run) {
+                  const auto& guarantees = run.services[service.name].guarantees;
+                  return guarantees.contains(each.name) ? guarantees[each.name].*word : "-";
+                });
       }
     }
     std::vector<std::string> shown;
     for (const ComparedRun& run : runs_) {
-      for (const auto& [check, json] : monitor_checks(run.result, name)) {
-        const bool telling = verbose_ || json->at("verdict") == "invalid";
-        if (telling && std::ranges::count(shown, check) == 0) shown.push_back(check);
+      for (const summary::Check& check : run.summary.checks) {
+        if (check.service == service.name && (verbose_ || check.violated()) &&
+            std::ranges::count(shown, check.model()) == 0)
+          shown.push_back(check.model());
       }
     }
-    for (const std::string& check : shown) {
-      add_row(wording::in_words(check), [&](const Json& of) {
-        for (const auto& [own, json] : monitor_checks(of, name)) {
-          if (own == check) return outcome_of_check(json->at("verdict"));
+    for (const std::string& model : shown) {
+      add_row(wording::in_words(model), [&](const Summary& run) -> std::string {
+        for (const summary::Check& check : run.checks) {
+          if (check.service == service.name && check.model() == model)
+            return findings::outcome_of(check);
         }
-        return outcome_of_check(nullptr);
+        return "-";
       });
     }
   }
 
   void add_cost() {
     heading_ = "cost";
-    const auto cell = [](const std::string& metric, NumberFormat format) -> CellOf {
-      return [=](const Json& of) {
-        const double amount = cost_of_design(of, metric);
-        if (std::isnan(amount)) return std::string("-");
-        return format(amount) + " " + of["cost"]["currency"].get<std::string>();
+    const auto cell = [](summary::Measured summary::Bill::*item, NumberFormat format) -> CellOf {
+      return [=](const Summary& run) {
+        return run.cost && (run.bill().*item).known()
+                   ? format(run.bill().*item) + " " + run.cost->currency
+                   : "-";
       };
     };
-    add_row("a month", cell("monthly", money));
-    add_row("per million requests",
-            cell("per_million_requests", [](double amount) { return wording::rounded(amount); }));
+    add_row("a month", cell(&summary::Bill::monthly, money));
+    add_row("per million requests", cell(&summary::Bill::per_million_requests,
+                                         [](double amount) { return wording::rounded(amount); }));
   }
 
   void add_checks() {
-    bool strongest = true;
-    for (const auto& [key, json] : first_["checks"].items()) {
-      if (json.contains("service")) continue;
-      const std::string check = key;
-      if (!verbose_ && !std::exchange(strongest, false)) break;
-      add_row(wording::in_words(check),
-              [&](const Json& of) { return outcome_of_check(of, check); });
+    for (const summary::Check& check : first_.checks) {
+      if (!check.service.empty()) continue;
+      add_row(wording::in_words(check.name), [&](const Summary& run) {
+        return run.checks.contains(check.name) ? findings::outcome_of(run.checks[check.name]) : "-";
+      });
+      if (!verbose_) break;  // the strongest comes first
     }
-    if (verbose_) add_row("PACELC, claimed", [](const Json& of) { return pacelc_cell(of, true); });
-    add_row("PACELC, measured", [](const Json& of) { return pacelc_cell(of, false); });
+    if (verbose_)
+      add_row("PACELC, claimed", [](const Summary& run) { return pacelc_cell(run, true); });
+    add_row("PACELC, measured", [](const Summary& run) { return pacelc_cell(run, false); });
   }
 
   const std::vector<ComparedRun>& runs_;
-  const Json& first_;
+  const Summary& first_;
   bool verbose_;
   terminal::Table table_;
   std::string heading_;
@@ -307,14 +294,16 @@ class SideBySide {
 
 }  // namespace
 
-std::string comparison_table(const std::vector<ComparedRun>& runs, bool verbose) {
-  return SideBySide(runs, verbose).text();
+std::string comparison_table(const std::vector<summary::ComparedRun>& runs,
+                             const std::vector<summary::DifferingSetting>& settings, bool verbose) {
+  return SideBySide(runs, verbose).text(settings);
 }
 
-std::string conclusion_text(const std::vector<ComparedRun>& runs, const std::string& basis,
+std::string conclusion_text(const std::vector<summary::ComparedRun>& runs, const std::string& basis,
                             bool verbose) {
-  return fmt::format("{} ({})\n{}", terminal::tinted("Conclusion", terminal::Tone::strong), basis,
-                     findings_text(findings_of_comparison(runs, !verbose && runs.size() > 2)));
+  return fmt::format(
+      "{} ({})\n{}", terminal::tinted("Conclusion", terminal::Tone::strong), basis,
+      findings_text(findings::findings_of_comparison(runs, !verbose && runs.size() > 2)));
 }
 
 }  // namespace faultline

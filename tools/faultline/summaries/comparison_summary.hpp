@@ -4,15 +4,16 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/findings/findings.hpp"
+#include "sim/summary/compared.hpp"
 
 namespace faultline {
 
 /// The settings and metrics in which single runs differ. `verbose`: all metrics of all phases.
-std::string comparison_table(const std::vector<ComparedRun>& runs, bool verbose);
+std::string comparison_table(const std::vector<summary::ComparedRun>& runs,
+                             const std::vector<summary::DifferingSetting>& settings, bool verbose);
 
 /// `basis` says what the conclusion rests on: "means of 20 trials".
-std::string conclusion_text(const std::vector<ComparedRun>& runs, const std::string& basis,
+std::string conclusion_text(const std::vector<summary::ComparedRun>& runs, const std::string& basis,
                             bool verbose);
 
 }  // namespace faultline

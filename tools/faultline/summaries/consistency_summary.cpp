@@ -7,8 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
@@ -37,7 +38,8 @@ void add_level(Table& table, const Json& level) {
   }
   const std::string verdict = level["verdict"];
   if (passed(verdict)) {
-    table.add({"  " + in_words(name), outcome_of_check(level["verdict"])});
+    table.add(
+        {"  " + in_words(name), findings::outcome_of(summary::read_record<summary::Check>(level))});
     table.tint(1, Tone::good);
   } else if (verdict == "unknown") {
     table.add({"  " + in_words(name), "unknown"});
@@ -124,7 +126,8 @@ std::string about_sample(const Json& result, const std::string& service) {
 
 }  // namespace
 
-void add_consistency(std::string& text, const Json& result, bool verbose) {
+void add_consistency(std::string& text, const Json& result, const summary::Summary& run,
+                     bool verbose) {
   for (const auto& [service, consistency] : result["consistency"].items()) {
     Table table({"consistency of " + service, "", "first violation", "violations"});
     std::string weakest;
@@ -137,11 +140,10 @@ void add_consistency(std::string& text, const Json& result, bool verbose) {
       if (level["verdict"] != "invalid" || level["because"].is_string()) continue;
       if (level["level"] != "convergence" || weakest.empty()) weakest = level["level"];
     }
-    text += verbose
-                ? table.text()
-                : verdicts_in_brief(service, consistency["levels"], has_reads_and_writes(result));
-    if (weakest.empty() && reasons.empty() && has_reads_and_writes(result) &&
-        number_at(result, {"services", service, "phases", "all", "lost_writes"}) > 0) {
+    text += verbose ? table.text()
+                    : verdicts_in_brief(service, consistency["levels"], run.has_reads_and_writes());
+    if (weakest.empty() && reasons.empty() && run.has_reads_and_writes() &&
+        run.services[service].all().lost_writes > 0) {
       text += terminal::paragraph("no read met a lost write, so the checks cannot show the loss");
     }
     text += about_sample(result, service);

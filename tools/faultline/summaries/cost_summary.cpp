@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/trial_summary.hpp"
@@ -15,53 +14,41 @@
 namespace faultline {
 namespace {
 
-const Json& bill_of(const Json& result, const Json& subject) {
-  return member_at(subject, {"phases", billed_phase(result), "cost"});
-}
+using summary::Bill, summary::Summary;
 
-std::string bill_table(const Json& result) {
-  constexpr std::array<std::pair<const char*, const char*>, 7> items{
-      {{"compute", "compute"},
-       {"storage", "storage"},
-       {"requests", "requests"},
-       {"between_zones", "cross-zone"},
-       {"between_regions", "cross-region"},
-       {"internet", "internet"},
-       {"monthly", "total"}}};
+std::string bill_table(const Summary& run, const Summary::Prices& prices) {
   terminal::Table table;
-  table.add_column("", terminal::Table::Align::left);
-  table.add_column("hosts", terminal::Table::Align::left);
-  for (const auto& item : items) table.add_column(item.second);
-  const auto add = [&](const std::string& name, const std::string& hosts, const Json& bill) {
+  for (const char* heading : {"", "hosts"}) table.add_column(heading, terminal::Table::Align::left);
+  for (const char* heading :
+       {"compute", "storage", "requests", "cross-zone", "cross-region", "internet", "total"})
+    table.add_column(heading);
+  const auto add = [&](const std::string& name, const std::string& hosts, const Bill& bill) {
     std::vector<std::string> row{"  " + name, hosts};
-    for (const auto& item : items) {
-      const double amount = number_at(bill, {item.first});
+    for (const double amount : {bill.compute, bill.storage, bill.requests, bill.between_zones,
+                                bill.between_regions, bill.internet, bill.monthly})
       row.push_back(amount < 0.005 ? "-" : money(amount));
-    }
     table.add(std::move(row));
   };
-  const Json& services = result["cost"]["hosts"];
-  for (const auto& [name, hosts] : services.items()) {
-    add(name, hosts.get<std::string>(), bill_of(result, result["services"][name]));
+  for (const summary::Service& each : run.services) {
+    if (prices.hosts.contains(each.name))
+      add(each.name, prices.hosts(each.name), each.phases[run.billed_phase()].cost);
   }
-  if (services.size() > 1) add("total", "", bill_of(result, result["workloads"].front()));
+  if (prices.hosts.size() > 1) add("total", "", run.bill());
   table.drop_columns_of({"-"}, 2);
   return table.text();
 }
 
-std::string storage_line(const Json& result) {
+std::string storage_line(const Summary& run, const Summary::Prices& prices) {
   std::vector<std::string> parts;
-  for (const auto& [name, hosts] : result["cost"]["hosts"].items()) {
-    const Json& bill = bill_of(result, result["services"][name]);
-    const double stored = number_at(bill, {"stored_bytes"});
-    const double growth = number_at(bill, {"daily_growth_bytes"});
-    if (!(stored > 0)) continue;
-    parts.push_back(fmt::format("{} {}", name, wording::bytes(stored)));
-    if (growth > 0) parts.back() += fmt::format(" (+{} on day 1)", wording::bytes(growth));
+  for (const summary::Service& each : run.services) {
+    const Bill& bill = each.phases[run.billed_phase()].cost;
+    if (!prices.hosts.contains(each.name) || !(bill.stored_bytes > 0)) continue;
+    parts.push_back(fmt::format("{} {}", each.name, wording::bytes(bill.stored_bytes)));
+    if (bill.daily_growth_bytes > 0)
+      parts.back() += fmt::format(" (+{} on day 1)", wording::bytes(bill.daily_growth_bytes));
   }
   if (parts.empty()) return "";
-  parts.front().insert(
-      0, fmt::format("storage at the end of month {}: ", result["cost"]["storage_month"].dump()));
+  parts.front().insert(0, fmt::format("storage at the end of month {:g}: ", prices.storage_month));
   return terminal::filled(parts, "; ");
 }
 
@@ -76,35 +63,25 @@ std::string money(double amount) {
   return text;
 }
 
-double cost_of_design(const Json& result, const std::string& metric) {
-  return number_at(bill_of(result, result["workloads"].front()), {metric});
-}
-
-std::string cost_summary(const Json& result, const Json* trials) {
-  if (!result.contains("cost")) return "";
-  const Json& about = result["cost"];
-  const std::string amount =
-      trials != nullptr
-          ? plus_minus(bill_of(result, (*trials)["workloads"].front())["monthly"], as_count)
-          : money(cost_of_design(result, "monthly"));
+std::string cost_summary(const Summary& run) {
+  if (!run.cost) return "";
+  const Summary::Prices& about = *run.cost;
+  const Bill& bill = run.bill();
   std::string text =
-      fmt::format("{}  {} {} a month", terminal::tinted("cost", terminal::Tone::strong), amount,
-                  about["currency"].get<std::string>());
-  if (const double each = cost_of_design(result, "per_million_requests"); !std::isnan(each)) {
-    text += fmt::format(", {} per million requests", wording::rounded(each));
+      fmt::format("{}  {} {} a month", terminal::tinted("cost", terminal::Tone::strong),
+                  run.trials.known() ? plus_minus(bill.monthly, as_count) : money(bill.monthly),
+                  about.currency);
+  if (bill.per_million_requests.known())
+    text += fmt::format(", {} per million requests", wording::rounded(bill.per_million_requests));
+  if (run.billed_phase() != "all") text += ", without faults";
+  text += "\n" + bill_table(run, about) + storage_line(run, about);
+  for (const auto* notes : {&about.notes, &about.borrowed_prices}) {
+    for (const std::string& note : *notes) text += terminal::paragraph(note);
   }
-  if (billed_phase(result) != "all") text += ", without faults";
-  text += "\n" + bill_table(result) + storage_line(result);
-  // Results of earlier releases have only the notes.
-  const auto texts = [&](const char* key) { return about.value(key, std::vector<std::string>{}); };
-  for (const char* key : {"notes", "borrowed_prices"}) {
-    for (const std::string& note : texts(key)) text += terminal::paragraph(note);
-  }
-  text += terminal::paragraph(fmt::format("prices: {}, {}", about["prices"].get<std::string>(),
-                                          about["date"].get<std::string>()));
-  const std::vector<std::string> left_out = texts("not_billed");
-  if (left_out.empty()) return text;
-  return text + terminal::paragraph(fmt::format("not billed: {}", fmt::join(left_out, "; ")));
+  text += terminal::paragraph(fmt::format("prices: {}, {}", about.prices, about.date));
+  if (about.not_billed.empty()) return text;
+  return text +
+         terminal::paragraph(fmt::format("not billed: {}", fmt::join(about.not_billed, "; ")));
 }
 
 }  // namespace faultline

@@ -3,10 +3,10 @@
 
 #include <string>
 
-#include "sim/scenario/json/document.hpp"
+#include "sim/summary/summary.hpp"
 
 namespace faultline {
 
-std::string load_summary(const Json& result, bool verbose);
+std::string load_summary(const summary::Summary& run, bool verbose);
 
 }  // namespace faultline

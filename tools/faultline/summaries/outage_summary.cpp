@@ -6,8 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/loss_findings.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
@@ -19,51 +18,46 @@ std::string warning_line(const std::string& text) {
   return terminal::tinted(terminal::paragraph(text), terminal::Tone::bad);
 }
 
+using summary::OutageGroup;
+
 /// Whether a larger group of operations had about the same outages, so that this one adds nothing.
-bool is_implied(const Json& group, const Json& groups) {
-  return std::any_of(groups.begin(), groups.end(), [&](const Json& other) {
-    const auto covers = [&](const char* key) {
-      return other[key].is_null() || other[key] == group[key];
-    };
-    return &other != &group && covers("kind") && covers("region") &&
-           group["total"].get<double>() < 1.2 * other["total"].get<double>() + 0.1;
+bool is_implied(const OutageGroup& group, const std::vector<OutageGroup>& groups) {
+  return std::ranges::any_of(groups, [&](const OutageGroup& other) {
+    return &other != &group && (other.kind.empty() || other.kind == group.kind) &&
+           (other.place().empty() || other.place() == group.place()) &&
+           group.total < 1.2 * other.total + 0.1;
   });
 }
 
 /// "outage of put in eu-west-1: 15.0 s, starting at 20.0 s"
-std::string outage_line(const Json& group) {
+std::string outage_line(const OutageGroup& group) {
   std::string text = "outage";
-  if (group["kind"].is_string()) text += " of " + wording::operations_of_kind(group["kind"]);
-  if (group["region"].is_string()) text += " in " + group["region"].get<std::string>();
+  if (!group.kind.empty()) text += " of " + wording::operations_of_kind(group.kind);
+  if (!group.place().empty()) text += " in " + group.place();
   text += ": ";
-  if (group["count"] > 1) {
-    text += fmt::format("{} times, {} in total, the longest ", group["count"].get<std::size_t>(),
-                        terminal::milliseconds(group["total"].get<double>()));
-  }
-  text += fmt::format("{}, starting at {:.1f} s",
-                      terminal::milliseconds(group["longest"].get<double>()),
-                      group["longest_from"].get<double>());
-  if (group["longest_from"] < 0.05 && !group["ongoing"].get<bool>())
-    text += " (start-up: \"warmup\" leaves it out)";
-  if (group["ongoing"].get<bool>()) text += "; not over when the workload stopped sending";
-  return warning_line(text);
+  if (group.count > 1)
+    text += fmt::format("{:g} times, {} in total, the longest ", group.count,
+                        terminal::milliseconds(group.total));
+  text += fmt::format("{}, starting at {:.1f} s", terminal::milliseconds(group.longest),
+                      group.longest_from);
+  if (group.longest_from < 0.05 && !group.ongoing) text += " (start-up: \"warmup\" leaves it out)";
+  return warning_line(text + (group.ongoing ? "; not over when the workload stopped sending" : ""));
 }
 
-std::string outage_lines(const Json& workload) {
+std::string outage_lines(const summary::Workload& workload) {
   constexpr std::size_t max_lines = 6;
-  const Json& groups = workload["outages"];
-  if (groups.empty() && !workload["recoveries"].empty()) {
-    const Json& all = workload["phases"]["all"];
-    if (all["ok"] != all["operations"])
+  if (workload.outages.empty() && !workload.recoveries.empty()) {
+    const summary::Requests& all = workload.all();
+    if (all.ok != all.operations)
       return "  no full outage: some requests failed while others succeeded\n";
-    return member_at(all, {"recovery_time"}) == 0 || number_at(all, {"latency", "max"}) < 1
+    return all.recovery_time == 0 || all.latency.max < 1
                ? "  outage: none\n"
                : "  no full outage: requests were held up, but answers kept coming\n";
   }
   std::string text;
   std::size_t lines = 0;
-  for (const Json& group : groups) {
-    if (!is_implied(group, groups) && ++lines <= max_lines) text += outage_line(group);
+  for (const OutageGroup& group : workload.outages) {
+    if (!is_implied(group, workload.outages) && ++lines <= max_lines) text += outage_line(group);
   }
   if (lines > max_lines) text += fmt::format("  and {} more in result.json\n", lines - max_lines);
   return text;
@@ -85,19 +79,15 @@ struct FaultRecovery {
   }
 };
 
-std::string recovery_line(const Json& workload) {
+std::string recovery_line(const summary::Workload& workload) {
   constexpr std::size_t max_faults = 6;
   std::vector<FaultRecovery> faults;
-  for (const Json& recovery : workload["recoveries"]) {
-    const auto label = recovery["fault"].get<std::string>();
+  for (const auto& [label, after] : workload.recoveries) {
     auto fault = std::ranges::find(faults, label, &FaultRecovery::fault);
     if (fault == faults.end()) fault = faults.insert(fault, {.fault = label});
     ++fault->times;
-    if (recovery["recovered_after"].is_null()) {
-      ++fault->unrecovered;
-    } else {
-      fault->slowest = std::max(fault->slowest, recovery["recovered_after"].get<double>());
-    }
+    if (!after.known()) ++fault->unrecovered;
+    fault->slowest = std::fmax(fault->slowest, after);
   }
   if (faults.empty()) return {};
   std::vector<std::string> parts;
@@ -108,25 +98,14 @@ std::string recovery_line(const Json& workload) {
     parts.emplace_back("more in result.json");
   }
   parts.front().insert(0, "time to recover from ");
-  if (member_at(workload, {"phases", "all", "rolled_back_writes"}) > 0)
-    parts.emplace_back("lost writes count as served");
-  const double longest = number_at(workload, {"phases", "all", "latency", "max"});
-  const double usual = number_at(workload, {"phases", "before", "latency", "max"});
-  if (std::ranges::all_of(faults, [&](const FaultRecovery& fault) {
-        return fault.unrecovered == 0 &&
-               longest > fault.slowest + 2 * usual + (fault.slowest == 0 ? 0.1 : 1);
-      })) {
-    parts.push_back("answers that took up to " + terminal::milliseconds(longest) +
-                    " count as served");
-  }
+  if (workload.all().rolled_back_writes > 0) parts.emplace_back("lost writes count as served");
   return terminal::filled(parts, "; ");
 }
 
 /// Whether a percentile that the summary shows has a mark.
-bool shows_mark(const Json& workload) {
-  for (const auto& [phase, names] : workload["understated_percentiles"].items()) {
-    for (const Json& entry : names) {
-      const auto name = entry.get<std::string>();
+bool shows_mark(const summary::Workload& workload) {
+  for (const auto& [phase, names] : workload.understated_percentiles) {
+    for (const std::string& name : names) {
       const bool is_shown =
           name.starts_with("latency.") || (phase == "all" && name.starts_with("kinds."));
       if (is_shown && (name.ends_with(".p50") || name.ends_with(".p99"))) return true;
@@ -136,12 +115,6 @@ bool shows_mark(const Json& workload) {
 }
 
 }  // namespace
-
-std::string percentile_mark(const Json& workload, const std::string& phase,
-                            const std::string& metric) {
-  const Json& names = workload["understated_percentiles"][phase];
-  return std::find(names.begin(), names.end(), Json(metric)) == names.end() ? "" : "†";
-}
 
 std::string about_strikes(const Json& strikes) {
   constexpr std::size_t max_lines = 6;
@@ -162,31 +135,32 @@ std::string about_strikes(const Json& strikes) {
   return text.empty() ? text : text + "\n";
 }
 
-std::string about_outages(const Json& workload) {
+std::string about_outages(const summary::Workload& workload) {
   std::string text;
   if (shows_mark(workload)) {
     text +=
         "  † of successful requests only: more requests failed than lie above this percentile\n";
   }
-  const auto caught = workload["phases"]["all"]["in_flight_at_fault"].get<std::uint64_t>();
-  if (caught > 0) {
-    text += fmt::format("  in flight at a fault: {} failed or late, counted in the fault's phase\n",
-                        caught);
-  }
+  const summary::Requests& all = workload.all();
+  if (all.in_flight_at_fault > 0)
+    text +=
+        fmt::format("  in flight at a fault: {:.0f} failed or late, counted in the fault's phase\n",
+                    all.in_flight_at_fault);
+  if (all.latency.max > workload.deadline)
+    text += fmt::format("  answers that took over {:.3g} s do not count as available\n",
+                        workload.deadline);
   text += outage_lines(workload) + recovery_line(workload);
-  if (workload["ended_early"].get<bool>()) {
-    text += warning_line(fmt::format("ended early: reached max_operations at {:.4g} s",
-                                     workload["ended_at"].get<double>()));
-  }
-  return text;
+  if (!workload.ended_at.known()) return text;
+  return text + warning_line(fmt::format("ended early: reached max_operations at {:.4g} s",
+                                         workload.ended_at));
 }
 
-std::string about_lost_writes(const Json& metrics, bool after_faults) {
-  if (!metrics.value("lost_writes", Json()).is_number()) return {};
-  const auto lost = metrics["lost_writes"].get<std::uint64_t>();
-  if (lost == 0) return after_faults ? "  no acknowledged write lost\n" : "";
-  return warning_line(fmt::format("{} acknowledged write{} lost{}", lost, lost == 1 ? "" : "s",
-                                  kinds_of_loss_text(metrics)));
+std::string about_lost_writes(const summary::ServicePhase& all, bool after_faults) {
+  if (!(all.lost_writes > 0))
+    return all.lost_writes == 0 && after_faults ? "  no acknowledged write lost\n" : "";
+  return warning_line(fmt::format(
+      "{:.0f} acknowledged write{} lost{}", all.lost_writes, all.lost_writes == 1 ? "" : "s",
+      findings::kinds_of_loss_text(all.rolled_back_writes, all.discarded_writes)));
 }
 
 }  // namespace faultline

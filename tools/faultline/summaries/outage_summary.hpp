@@ -5,20 +5,17 @@
 #include <string>
 
 #include "sim/scenario/json/document.hpp"
+#include "sim/summary/summary.hpp"
 
 namespace faultline {
-
-/// "†" if `metric` ("latency.p99") of the workload is understated in the phase, else nothing.
-std::string percentile_mark(const Json& workload, const std::string& phase,
-                            const std::string& metric);
 
 /// Which nodes the faults on roles hit: "crash etcd/leader at 20 s: etcd/2".
 std::string about_strikes(const Json& strikes);
 
 /// The lines below a workload's table.
-std::string about_outages(const Json& workload);
+std::string about_outages(const summary::Workload& workload);
 
 /// Of a service in the whole run. That nothing was lost is news only `after_faults`.
-std::string about_lost_writes(const Json& metrics, bool after_faults);
+std::string about_lost_writes(const summary::ServicePhase& all, bool after_faults);
 
 }  // namespace faultline

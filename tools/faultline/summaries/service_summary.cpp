@@ -7,9 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/cold_sort.hpp"
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
-#include "sim/run/result/caveats.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/summary.hpp"
@@ -20,13 +18,12 @@ namespace faultline {
 namespace {
 
 /// "key order (91 of 4,056)"; of trials, "key order (in 3 of 5 trials)".
-std::string violation_in_brief(const std::string& name, const Json& check, const Json& result) {
-  if (check.contains("invalid")) {
-    return fmt::format("{} (in {} of {} trials)", wording::in_words(name), check["invalid"].dump(),
-                       result["trials"].dump());
-  }
-  return fmt::format("{} ({} of {})", wording::in_words(name), wording::number(check["violations"]),
-                     wording::number(check["checked"]));
+std::string violation_in_brief(const summary::Check& check, summary::Measured trials) {
+  const std::string name = wording::in_words(check.model());
+  if (trials.known())
+    return fmt::format("{} (in {:g} of {:g} trials)", name, check.invalid, trials);
+  return fmt::format("{} ({} of {})", name, wording::number(check.violations),
+                     wording::number(check.checked));
 }
 
 /// Whether a metric of a part is the number of one of the service's nodes.
@@ -45,7 +42,8 @@ double value_of_part(const Json& service, const Json& part, const std::string& m
 
 std::string part_cell(const Json& service, const Json& part, const std::string& metric) {
   const double value = value_of_part(service, part, metric);
-  if (!names_a_node(metric)) return metric_text(service, metric, value);
+  if (!names_a_node(metric))
+    return wording::quantity(value, string_at(service, {"metrics", metric, "unit"}));
   const Json& nodes = service["nodes"];
   return value >= 0 && value < static_cast<double>(nodes.size())
              ? nodes[static_cast<std::size_t>(value)].get<std::string>()
@@ -54,37 +52,30 @@ std::string part_cell(const Json& service, const Json& part, const std::string& 
 
 }  // namespace
 
-std::string headline_table(const Json& result, const std::string& service, const Json* trials) {
-  const Json& own = result["services"][service];
+std::string headline_table(const summary::Summary& run, const summary::Service& service) {
   std::vector<std::string> headings{""};
-  std::vector<std::pair<std::string, double>> columns;  // a metric and its largest value
-  for (const std::string& metric : headline_metrics(own)) {
-    double largest = 0;
-    for (const Json& phase : own["phases"])
-      largest = std::fmax(largest, number_at(phase, {metric}));
-    if (largest == 0) continue;
-    columns.emplace_back(metric, largest);
-    headings.push_back(wording::in_words(metric));
-  }
-  if (columns.empty()) return "";
+  std::vector<std::string> metrics = service.headline_metrics();
+  std::erase_if(metrics, [&](const std::string& metric) {
+    return std::ranges::none_of(service.phases,
+                                [&](const auto& phase) { return phase.numbers(metric) > 0; });
+  });
+  if (metrics.empty()) return "";
+  for (const std::string& metric : metrics) headings.push_back(wording::in_words(metric));
   terminal::Table table(headings);
   bool has_mark = false;
-  for (const std::string& phase : phase_names({&result, 1})) {
+  for (const std::string& phase : phase_names({&run})) {
     if (phase == more_phases) table.add({"  " + phase}, terminal::Tone::dim);
-    if (!own["phases"].contains(phase)) continue;
+    if (!service.phases.contains(phase)) continue;
     std::vector<std::string> row{"  " + phase};
     std::vector<std::size_t> anomalies;
-    for (const auto& [metric, largest] : columns) {
-      const Json& style = own["metrics"][metric];
-      const double value = number_at(own["phases"][phase], {metric});
-      if (value > 0 && style["type"] == "counter" && less_is_better(own, metric)) {
+    for (const std::string& metric : metrics) {
+      const summary::MetricStyle& style = service.metrics[metric];
+      const summary::Measured value = service.phases[phase].numbers(metric);
+      if (value > 0 && style.type == "counter" && style.better == "less")
         anomalies.push_back(row.size());
-      }
-      row.push_back(trials == nullptr
-                        ? metric_text(own, metric, value)
-                        : plus_minus((*trials)["services"][service]["phases"][phase][metric],
-                                     style_in(style["unit"], value)));
-      if (!is_understated(own, phase, metric)) continue;
+      row.push_back(run.trials.known() ? plus_minus(value, style_in(style.unit, value.value))
+                                       : wording::quantity(value, style.unit));
+      if (std::ranges::count(service.understated_percentiles(phase), metric) == 0) continue;
       row.back().insert(0, "†");
       has_mark = true;
     }
@@ -96,36 +87,23 @@ std::string headline_table(const Json& result, const std::string& service, const
   return table.text() + (has_mark ? terminal::tinted(footnote, terminal::Tone::dim) : "");
 }
 
-std::vector<std::pair<std::string, const Json*>> monitor_checks(const Json& result,
-                                                                const std::string& service) {
-  std::vector<std::pair<std::string, const Json*>> checks;
-  for (const auto& [name, check] : member_at(result, {"checks"}).items()) {
-    if (member_at(check, {"service"}) != service) continue;
-    checks.emplace_back(name.substr(0, name.find(' ')), &check);
-  }
-  return checks;
-}
-
-std::string verdicts_of_service(const Json& result, const std::string& service, bool verbose) {
+std::string verdicts_of_service(const summary::Summary& run, const summary::Service& service,
+                                bool verbose) {
   std::string text;
-  for (const auto& [name, words] : member_at(result, {"services", service, "guarantees"}).items()) {
-    text += terminal::paragraph(fmt::format("{}: measured {}, claimed {}", wording::in_words(name),
-                                            words["measured"].get<std::string>(),
-                                            words["claimed"].get<std::string>()));
-  }
+  for (const auto& [name, measured, claimed] : service.guarantees)
+    text += terminal::paragraph(
+        fmt::format("{}: measured {}, claimed {}", wording::in_words(name), measured, claimed));
   std::map<std::string, std::vector<std::string>> by_verdict;
   std::vector<std::string> witnesses;
-  for (const auto& [name, check] : monitor_checks(result, service)) {
-    const std::string verdict = check->at("verdict");
+  for (const summary::Check& check : run.checks) {
+    if (check.service != service.name) continue;
     std::string item =
-        verdict == "invalid" ? violation_in_brief(name, *check, result) : wording::in_words(name);
-    if (verbose && check->contains("reason")) {
-      item += fmt::format(" ({})", check->at("reason").get<std::string>());
-    }
-    by_verdict[verdict].push_back(std::move(item));
-    const Json& witness = member_at(*check, {"witness"});
-    if (witness.empty() || !(verbose || witnesses.empty())) continue;
-    const std::string explanation = witness[0]["explanation"];
+        check.violated() ? violation_in_brief(check, run.trials) : wording::in_words(check.model());
+    if (verbose && !check.reason.empty()) item += " (" + check.reason + ")";
+    by_verdict[names_of(check.verdict).at(static_cast<std::size_t>(check.verdict))].push_back(
+        std::move(item));
+    if (check.witness.empty() || !(verbose || witnesses.empty())) continue;
+    const std::string& explanation = check.witness[0].explanation;
     if (std::ranges::count(witnesses, explanation) == 0) witnesses.push_back(explanation);
   }
   const auto add = [&](const char* verdict, const char* lead, terminal::Tone tone) {

@@ -9,15 +9,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/diagnosis_view.hpp"
-#include "sim/experiment/findings/guess_caveats.hpp"
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/model/event_kind.hpp"
-#include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/consistency_summary.hpp"
@@ -33,6 +31,7 @@
 namespace faultline {
 namespace {
 
+using summary::Requests, summary::Summary;
 using terminal::Table;
 using terminal::tinted;
 using terminal::Tone;
@@ -41,33 +40,30 @@ using wording::in_words;
 
 /// Whether a store's replication did the harm, and no resource was short. Load, counters and the
 /// bill then explain nothing, and are left to --verbose.
-bool is_about_replication(const Json& result) {
-  const Json& episodes = member_at(result, {"diagnosis", "episodes"});
-  const auto is_blocked = [](const Json& each) {
-    return !member_at(each, {"reasons"}).empty() &&
-           member_at(each, {"trigger", "fault"}).is_string();
+bool is_about_replication(const Summary& run) {
+  const auto is_blocked = [](const summary::Episode& each) {
+    return !each.reasons.empty() && !each.trigger.fault.empty();
   };
-  return limited_episode(result, "all") == nullptr && steady_bottleneck(result, "all").is_null() &&
-         (std::ranges::any_of(episodes, is_blocked) ||
-          !member_at(result, {"diagnosis", "losses"}).empty());
+  return !run.limit_in("all") &&
+         (std::ranges::any_of(run.diagnosis.episodes, is_blocked) || !run.diagnosis.losses.empty());
 }
 
 std::string shown(const Json& value, std::string (*as)(double)) {
   return value.is_number() ? as(value.get<double>()) : "-";
 }
 
-/// The value of a metric in a group of operations: a phase, or a kind or a region within it, whose
-/// path is `prefix`. With `verbose` "12.3 ms ± 0.4", where this one run tells how sure it is.
-std::string metric_cell(const Json& workload, const std::string& phase, const Json& group,
-                        const std::string& prefix, const BuiltinMetric& metric, bool verbose) {
+/// A metric of a group of requests: a phase, or a kind or a region within it, whose path is
+/// `prefix`. With `intervals` "12.3 ms ± 0.4", where this one run tells how sure it is.
+std::string metric_cell(const summary::Workload& workload, const std::string& phase,
+                        const Requests& group, const std::string& prefix,
+                        const BuiltinMetric& metric, const Json& intervals = {}) {
   const Json::json_pointer at(metric.pointer);
-  const Json& intervals = member_at(workload, {"intervals", phase});
-  const std::string mark = percentile_mark(workload, phase, prefix + metric.path);
-  if (verbose && prefix.empty() && intervals.contains(at / "value")) {
+  const std::string mark = workload.understates(phase, prefix + metric.path) ? "†" : "";
+  const summary::Measured value = group.shown(metric.path);
+  if (intervals.contains(at / "value") &&
+      (metric.path != "availability" || value == group.availability))
     return mark + plus_minus(intervals[at], style_of(metric));
-  }
-  return mark +
-         (group.contains(at) ? shown(group[at], style_of(Json::object(), metric.path)) : "-");
+  return mark + (value.known() ? format_of(metric.path)(value) : "-");
 }
 
 /// What the intervals of the table are, and why figures have none. That the stretch before a fault
@@ -106,17 +102,16 @@ Table workload_table(const std::string& title) {
 }
 
 /// The arguments are those of metric_cell().
-void add_group(Table& table, const std::string& label, const Json& workload,
-               const std::string& phase, const Json& group, const std::string& prefix,
-               bool verbose) {
+void add_group(Table& table, const std::string& label, const summary::Workload& workload,
+               const std::string& phase, const Requests& group, const std::string& prefix,
+               const Json& intervals = {}) {
   const std::vector<BuiltinMetric> metrics = metrics_of_view("run");
   std::vector<std::string> row{"  " + label};
-  for (const BuiltinMetric& metric : metrics) {
-    row.push_back(metric_cell(workload, phase, group, prefix, metric, verbose));
-  }
+  for (const BuiltinMetric& metric : metrics)
+    row.push_back(metric_cell(workload, phase, group, prefix, metric, intervals));
   table.add(std::move(row));
   for (std::size_t i = 0; i < metrics.size(); ++i) {
-    const double value = number_at(group, {metrics[i].path});
+    const double value = group.shown(metrics[i].path);
     const bool bad =
         metrics[i].path == "availability" ? value < 0.99 : metrics[i].anomaly && value > 0;
     if (bad) table.tint(i + 1, Tone::bad);
@@ -135,31 +130,23 @@ std::string text_of_workloads(Table table, bool verbose, bool brief = false) {
   return table.text();
 }
 
-std::string endpoint_table(const Json& workload, const Json& kinds) {
-  Table table = workload_table("  endpoint");
-  for (const auto& [name, endpoint] : kinds.items()) {
-    add_group(table, name, workload, "all", endpoint, "kinds." + name + ".", false);
-  }
-  return text_of_workloads(std::move(table), false);
-}
-
 /// Latencies of reads and writes apart, where there are both; or a table of endpoints.
-std::string about_kinds(const Json& workload) {
-  const Json kinds = workload["phases"]["all"].value("kinds", Json::object());
+std::string about_kinds(const summary::Workload& workload) {
+  const auto& kinds = workload.all().kinds;
   if (kinds.size() < 2) return {};
-  if (kinds.front().contains("goodput")) return endpoint_table(workload, kinds);
+  Table endpoints = workload_table("  endpoint");
   std::vector<std::string> each;
-  for (const auto& [kind, figures] : kinds.items()) {
-    const std::string prefix = "kinds." + kind + ".latency.";
-    const Json& latency = figures["latency"];
-    const auto marked = [&](const char* percentile) {
-      return percentile_mark(workload, "all", prefix + percentile) +
-             shown(latency[percentile], terminal::milliseconds);
+  for (const Requests& kind : kinds) {
+    const std::string prefix = "kinds." + kind.name + ".";
+    const auto cell = [&](const char* path) {
+      return metric_cell(workload, "all", kind, prefix, *find_builtin_metric(path));
     };
-    each.push_back(fmt::format("{} p50 {}, p99 {}", wording::operations_of_kind(kind),
-                               marked("p50"), marked("p99")));
+    add_group(endpoints, kind.name, workload, "all", kind, prefix);
+    each.push_back(fmt::format("{} p50 {}, p99 {}", wording::operations_of_kind(kind.name),
+                               cell("latency.p50"), cell("latency.p99")));
   }
-  return terminal::filled(each, "; ");
+  return kinds.front().goodput.known() ? text_of_workloads(std::move(endpoints), false)
+                                       : terminal::filled(each, "; ");
 }
 
 /// What answers to queries by attribute missed, or showed though it was not so any more.
@@ -190,31 +177,29 @@ std::vector<std::string> facts_of_connections(const Json& all) {
 }
 
 /// Whether the median latency of one region is at least twice that of another, and 5 ms more.
-bool regions_differ(const Json& regions) {
+bool regions_differ(const Requests& phase) {
   double fastest = NAN;
   double slowest = NAN;
-  for (const Json& region : regions) {
-    fastest = std::fmin(fastest, number_at(region, {"latency", "p50"}));
-    slowest = std::fmax(slowest, number_at(region, {"latency", "p50"}));
+  for (const Requests& region : phase.regions) {
+    fastest = std::fmin(fastest, region.latency.p50);
+    slowest = std::fmax(slowest, region.latency.p50);
   }
   return slowest >= 2 * fastest && slowest - fastest >= 0.005;
 }
 
 /// The row of the whole run is followed by one for each region, if they differ.
-void add_phase(Table& table, const std::string& label, const Json& workload,
-               const std::string& phase, bool verbose) {
-  const Json& metrics = workload["phases"][phase];
-  add_group(table, label, workload, phase, metrics, "", verbose);
-  const Json& regions = member_at(metrics, {"regions"});
-  if ((phase != "all" && workload["phases"].size() > 2) || !regions_differ(regions)) return;
-  for (const auto& [name, region] : regions.items()) {
-    add_group(table, "  " + name, workload, phase, region, "regions." + name + ".", verbose);
-  }
+void add_phase(Table& table, const std::string& label, const summary::Workload& workload,
+               const std::string& phase, const Json& intervals) {
+  const Requests& requests = workload.phases[phase];
+  add_group(table, label, workload, phase, requests, "", member_at(intervals, {phase}));
+  if ((phase != "all" && workload.phases.size() > 2) || !regions_differ(requests)) return;
+  for (const Requests& region : requests.regions)
+    add_group(table, "  " + region.name, workload, phase, region, "regions." + region.name + ".");
 }
 
 std::string workload_notes(const Json& workload, const std::vector<std::string>& phases,
                            bool verbose) {
-  std::string text = about_outages(workload);
+  std::string text;
   for (const std::string& phase : phases) {
     if (!workload["phases"].contains(phase)) continue;
     text += about_queries(phase, workload["phases"][phase].value("kinds", Json::object()));
@@ -229,28 +214,34 @@ std::string workload_notes(const Json& workload, const std::vector<std::string>&
 }
 
 /// Without faults, workloads are the rows of one table; otherwise each has a table of its phases.
-void add_workloads(std::string& text, const Json& result, bool verbose, bool brief) {
-  const auto phases = phase_names({&result, 1});
-  const Json& workloads = result["workloads"];
-  if (phases.size() == 1 && workloads.size() > 1) {
+void add_workloads(std::string& text, const Json& result, const Summary& run, bool verbose,
+                   bool brief) {
+  const auto phases = phase_names({&run});
+  const auto intervals = [&](const std::string& name) {
+    return verbose ? result["workloads"][name]["intervals"] : Json();
+  };
+  const auto notes_on = [&](const summary::Workload& each) {
+    return about_outages(each) + workload_notes(result["workloads"][each.name], phases, verbose);
+  };
+  if (phases.size() == 1 && run.workloads.size() > 1) {
     Table table = workload_table("workload");
     std::string notes;
-    for (const auto& [name, workload] : workloads.items()) {
-      add_phase(table, name, workload, phases.front(), verbose);
-      const std::string own = about_kinds(workload) + workload_notes(workload, phases, verbose);
-      if (!own.empty()) notes += name + "\n" + own;
+    for (const summary::Workload& each : run.workloads) {
+      add_phase(table, each.name, each, phases.front(), intervals(each.name));
+      if (const std::string own = about_kinds(each) + notes_on(each); !own.empty())
+        notes += each.name + "\n" + own;
     }
     text += text_of_workloads(std::move(table), verbose) + notes + "\n";
     return;
   }
-  for (const auto& [name, workload] : workloads.items()) {
-    Table table = workload_table(name + " -> " + workload["target"].get<std::string>());
+  for (const summary::Workload& each : run.workloads) {
+    Table table = workload_table(each.name + " -> " + each.target);
     for (const std::string& phase : phases) {
       if (phase == more_phases) table.add({"  " + phase}, Tone::dim);
-      if (workload["phases"].contains(phase)) add_phase(table, phase, workload, phase, verbose);
+      if (each.phases.contains(phase)) add_phase(table, phase, each, phase, intervals(each.name));
     }
-    text += text_of_workloads(std::move(table), verbose, brief) +
-            (brief ? "" : about_kinds(workload)) + workload_notes(workload, phases, verbose) + "\n";
+    text += text_of_workloads(std::move(table), verbose, brief) + (brief ? "" : about_kinds(each)) +
+            notes_on(each) + "\n";
   }
 }
 
@@ -315,22 +306,17 @@ std::vector<std::string> facts_of_replicas(const Json& result, const std::string
 }
 
 /// What its model counts: whatever has happened at all, and is not in a table of headline metrics.
-std::vector<std::string> facts_of_model(const Json& service, const Json& all, bool verbose) {
-  const auto headlines = headline_metrics(service);
+std::vector<std::string> facts_of_model(const summary::Service& service, bool verbose) {
+  const bool has_table = !service.headline_metrics().empty();
   std::vector<std::string> facts;
-  for (const Json& figure : service["figures"]) {
-    const auto name = figure.get<std::string>();
-    const Json& value = all[name];
-    if (!(value > 0)) continue;
-    if (!headlines.empty() && service["metrics"].contains(name)) {
-      if (!verbose || std::ranges::count(headlines, name) > 0) continue;
-      facts.push_back(in_words(name) + ": " + metric_text(service, name, value.get<double>()));
-      continue;
-    }
-    const bool is_size = string_at(service, {"metrics", name, "unit"}) == name_of(Unit::size);
-    facts.push_back(fmt::format(
-        "{}: {}", in_words(name),
-        is_size ? wording::bytes(value.get<double>()) : shown(value, style_of(service, name))));
+  for (const std::string& name : service.figures) {
+    const double value = service.all().numbers(name);
+    const summary::MetricStyle& style = service.metrics[name];
+    const bool is_declared = has_table && service.metrics.contains(name);
+    if (!(value > 0) || (is_declared && (!verbose || style.headline))) continue;
+    facts.push_back(in_words(name) + ": " +
+                    (is_declared || style.unit == "size" ? wording::quantity(value, style.unit)
+                                                         : format_of(name, service)(value)));
   }
   return facts;
 }
@@ -395,12 +381,13 @@ std::string size_text(const Json& service) {
          (first < nodes ? fmt::format(" at first, up to {}", nodes) : "");
 }
 
-void add_services(std::string& text, const Json& result, bool verbose, bool brief) {
+void add_services(std::string& text, const Json& result, const Summary& run, bool verbose,
+                  bool brief) {
   for (const auto& [name, service] : result["services"].items()) {
     if (service.contains("part_of") && !verbose) continue;
     const auto copies = service.value("copies", std::size_t{1});
     const bool has_counters = !brief || keeps_data(service) || service.contains("parts");
-    const std::string table = has_counters ? headline_table(result, name) : "";
+    const std::string table = has_counters ? headline_table(run, run.services[name]) : "";
     const bool has_table = !table.empty();
     if (has_table && !text.ends_with("\n\n")) text += "\n";
     const std::size_t begin = text.size();
@@ -411,7 +398,7 @@ void add_services(std::string& text, const Json& result, bool verbose, bool brie
                     service["model"].get<std::string>(), size_text(service),
                     shrunk ? fmt::format(" in the run, {} nodes at full size", full.dump()) : "");
     const std::size_t body = text.size();
-    text += table + verdicts_of_service(result, name, verbose);
+    text += table + verdicts_of_service(run, run.services[name], verbose);
     for (const Json& note : service["notes"]) {
       if (verbose || std::ranges::count(member_at(service, {"verbose_notes"}), note) == 0)
         text += terminal::paragraph(note);
@@ -437,11 +424,11 @@ void add_services(std::string& text, const Json& result, bool verbose, bool brie
     }
     for (const auto& more :
          {keeps_data(service) ? facts_of_replicas(result, name) : std::vector<std::string>(),
-          facts_of_connections(all), facts_of_model(service, all, verbose)}) {
+          facts_of_connections(all), facts_of_model(run.services[name], verbose)}) {
       facts.insert(facts.end(), more.begin(), more.end());
     }
     if (!facts.empty() && has_counters) text += terminal::filled(facts, "; ");
-    text += about_lost_writes(all, !result["faults"].empty() && !brief);
+    text += about_lost_writes(run.services[name].all(), !result["faults"].empty() && !brief);
     for (const Healings& healings : healings_of(service)) {
       text += healings.line(service["convergence"]["diverged_keys_at_end"] != 0);
     }
@@ -462,10 +449,10 @@ std::string found_value(const Json& expectation, const Json& result) {
   if (value == valid_in_sample) return "valid in a sample";
   if (value.is_string()) return value.get<std::string>();
   const std::string metric = string_at(expectation, {"metric"});
-  NumberFormat format = style_of(Json::object(), metric);
+  NumberFormat format = format_of(metric);
   for (const Json& service : result["services"]) {
-    if (service.contains(Json::json_pointer("/metrics") / metric))
-      format = style_of(service, metric);
+    if (member_at(service, {"metrics"}).contains(metric))
+      format = format_of(metric, summary::read_record<summary::Service>(service));
   }
   const double number = value.get<double>();
   return format == terminal::count ? wording::rounded(number, 6) : format(number);
@@ -489,20 +476,18 @@ void add_expectations(std::string& text, const Json& result) {
 }
 
 /// What each service was measured to be, why, and what it claims.
-void add_classes(std::string& text, const Json& result, bool verbose) {
-  for (const auto& [name, of_service] : result["measured"].items()) {
-    const auto is_tested = [](const Json& half) { return half.is_string() && half != "-"; };
-    if (!verbose && !(is_tested(of_service["partition"]) && is_tested(of_service["else"])))
+void add_classes(std::string& text, const Json& result, const Summary& run, bool verbose) {
+  for (const summary::Pacelc& measured : run.measured) {
+    if (!verbose &&
+        (measured.partition.empty() || measured.otherwise.empty() || measured.otherwise == "-"))
       continue;
-    const Json& claims = result["services"][name]["claims"];
-    const bool was_lucky = (of_service["partition"] == "C" && claims["partition"] == "A") ||
-                           (of_service["else"] == "C" && claims["else"] == "L");
-    text += fmt::format("PACELC of {}: measured {}{}, claimed {}{}\n", name,
-                        pacelc_word(of_service["partition"], of_service["else"]),
-                        of_service.contains("sampled") ? " in a sample" : "",
-                        pacelc_word(claims["partition"], claims["else"]),
+    const summary::Pacelc& claims = run.services[measured.name].claims;
+    const bool was_lucky = (measured.partition == "C" && claims.partition == "A") ||
+                           (measured.otherwise == "C" && claims.otherwise == "L");
+    text += fmt::format("PACELC of {}: measured {}, claimed {}{}\n", measured.name,
+                        findings::pacelc_text(measured), findings::pacelc_text(claims),
                         was_lucky ? " (a C that is only measured is no guarantee)" : "");
-    for (const Json& why : of_service["why"]) {
+    for (const Json& why : result["measured"][measured.name]["why"]) {
       if (verbose) text += terminal::paragraph(why);
     }
   }
@@ -510,12 +495,11 @@ void add_classes(std::string& text, const Json& result, bool verbose) {
 
 }  // namespace
 
-std::vector<std::string> phase_names(std::span<const Json> results) {
+std::vector<std::string> phase_names(const std::vector<const Summary*>& runs) {
   std::vector<std::string> names;
-  for (const Json& result : results) {
-    for (const Json& phase : result["phases"]) {
-      const std::string name = phase["name"];
-      if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
+  for (const Summary* run : runs) {
+    for (const Summary::Phase& phase : run->phases) {
+      if (std::ranges::count(names, phase.name) == 0) names.push_back(phase.name);
     }
   }
   constexpr std::size_t most = 12;
@@ -527,24 +511,24 @@ std::vector<std::string> phase_names(std::span<const Json> results) {
   return names;
 }
 
-Json own_metrics(const Json& service) {
-  Json metrics = service["figures"];
-  if (std::ranges::count(metrics, "lost_writes") == 0) metrics.push_back("lost_writes");
+summary::Names own_metrics(const summary::Service& service) {
+  summary::Names metrics = service.figures;
+  if (std::ranges::count(metrics, "lost_writes") == 0) metrics.emplace_back("lost_writes");
   return metrics;
 }
 
-NumberFormat style_of(const Json& service, const std::string& figure) {
-  const std::string unit = service.value(Json::json_pointer("/metrics") / figure / "unit",
-                                         std::string(name_of(unit_of_metric(figure))));
+NumberFormat format_of(const std::string& figure, const summary::Service& service) {
+  const std::string_view unit = service.metrics.contains(figure) ? service.metrics[figure].unit
+                                                                 : name_of(unit_of_metric(figure));
   return unit == name_of(Unit::duration)   ? terminal::milliseconds
          : unit == name_of(Unit::fraction) ? terminal::percent
                                            : terminal::count;
 }
 
-std::string findings_text(const std::vector<Finding>& findings) {
+std::string findings_text(const findings::Findings& findings) {
   std::string text;
-  for (const Finding& finding : findings) {
-    const Tone tone = finding.tone == Finding::Tone::bad ? Tone::bad : Tone::plain;
+  for (const findings::Finding& finding : findings) {
+    const Tone tone = finding.tone == summary::Tone::bad ? Tone::bad : Tone::plain;
     text += tinted(terminal::paragraph(finding.text(), "- "), tone);
   }
   return text;
@@ -556,19 +540,20 @@ std::string run_summary(const Json& result, bool verbose) {
       result["seed"].get<std::uint64_t>(), result.contains("partial") ? ", partial" : "");
   const Json& scaled = member_at(result, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
-  text += findings_text(findings_of_run(result)) + "\n" + extrapolation_caveats(scaled) +
+  const Summary run = summary::read_summary(result);
+  text += findings_text(findings::findings_of_run(run)) + "\n" + extrapolation_caveats(scaled) +
           about_strikes(result["strikes"]);
-  const bool brief = !verbose && is_about_replication(result);
+  const bool brief = !verbose && is_about_replication(run);
   text += overload_line(scaled);
-  add_workloads(text, result, verbose, brief);
+  add_workloads(text, result, run, verbose, brief);
   text += large_run_line(result) + warmup_found(result);
-  add_services(text, result, verbose, brief);
-  if (!brief) text += "\n" + load_summary(result, verbose);
-  add_consistency(text, result, verbose);
-  add_classes(text, result, verbose);
+  add_services(text, result, run, verbose, brief);
+  if (!brief) text += "\n" + load_summary(run, verbose);
+  add_consistency(text, result, run, verbose);
+  add_classes(text, result, run, verbose);
   if (text.ends_with("\n\n")) text.pop_back();
-  text += open_guesses_text(member_at(result, {"guesses"}), verbose);
-  if (result.contains("cost") && !brief) text += "\n" + cost_summary(result);
+  text += findings::open_guesses_text(run.guesses, verbose);
+  if (result.contains("cost") && !brief) text += "\n" + cost_summary(run);
   if (!result["expectations"].empty()) {
     text += "\n";
     add_expectations(text, result);

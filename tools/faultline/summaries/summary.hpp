@@ -2,12 +2,11 @@
 // that it says the same of a run that has just ended and of one from last year.
 #pragma once
 
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "sim/experiment/findings/findings.hpp"
+#include "sim/findings/finding.hpp"
 #include "sim/scenario/json/document.hpp"
 
 namespace faultline {
@@ -15,19 +14,19 @@ namespace faultline {
 /// `verbose` adds confidence intervals, traffic, every check with a witness, and PACELC's reasons.
 std::string run_summary(const Json& result, bool verbose = false);
 /// As a list.
-std::string findings_text(const std::vector<Finding>& findings);
+std::string findings_text(const findings::Findings& findings);
 
 inline constexpr std::string_view more_phases = "... (all are in result.json)";
 /// The phases of all runs in the order in which they happened, the whole run last. Faults that come
 /// back have them by the dozen, all alike: only the first are shown, and then `more_phases`.
-std::vector<std::string> phase_names(std::span<const Json> results);
+std::vector<std::string> phase_names(const std::vector<const summary::Summary*>& runs);
 
 /// The names of the metrics that a service's model counts, and `lost_writes`.
-Json own_metrics(const Json& service);
+summary::Names own_metrics(const summary::Service& service);
 
 using NumberFormat = std::string (*)(double);
-/// How a metric of a service in result.json is written.
-NumberFormat style_of(const Json& service, const std::string& figure);
+/// How a metric of a workload, or of this service, is written.
+NumberFormat format_of(const std::string& figure, const summary::Service& service = {});
 
 /// What results do not meet, as comparison.json lists it: a scenario and a text each.
 Json unmet_in(const std::vector<Json>& results);

@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/experiment/findings/guess_caveats.hpp"
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
 #include "sim/experiment/trials/comparison.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/cost_summary.hpp"
@@ -82,9 +82,9 @@ bool has_fault_phase(const Json& phases) {
   return false;
 }
 
-void add_workload(std::string& text, const std::string& name, const Json& phases) {
+void add_workload(std::string& text, const summary::Workload& workload, const Json& phases) {
   const std::vector<BuiltinMetric> metrics = metrics_of_view("trials");
-  Table table(std::vector<std::string>{name});
+  Table table(std::vector<std::string>{workload.name});
   for (const BuiltinMetric& metric : metrics) table.add_column(metric.heading);
   for (const auto& [phase, figures] : phases.items()) {
     if (phase == "all" && phases.size() == 2) continue;  // the same as the only phase
@@ -94,7 +94,10 @@ void add_workload(std::string& text, const std::string& name, const Json& phases
           phases["all"].value(Json::json_pointer(metric.pointer) / "value", Json());
       const bool left_out = metric.path.starts_with("outage") ? !has_fault_phase(phases)
                                                               : metric.anomaly && overall == 0;
-      row.push_back(left_out ? "-" : cell(figures, metric.pointer, style_of(metric)));
+      row.push_back(
+          left_out ? "-"
+                   : plus_minus(workload.phases[phase].shown(metric.path), style_of(metric)) +
+                         (percentile_hides_failures(figures, metric.pointer) ? failures_mark : ""));
     }
     table.add(std::move(row));
   }
@@ -103,22 +106,20 @@ void add_workload(std::string& text, const std::string& name, const Json& phases
 }
 
 /// Lost writes, and what models count of their own.
-void add_service_metrics(std::string& text, const Json& trials, const Json& means) {
-  for (const auto& [name, service] : member_at(trials, {"first_trial", "services"}).items()) {
-    const std::string own =
-        headline_table(means, name, &trials) + verdicts_of_service(means, name, false);
+void add_service_metrics(std::string& text, const summary::Summary& run) {
+  for (const summary::Service& service : run.services) {
+    const std::string own = headline_table(run, service) + verdicts_of_service(run, service, false);
     std::vector<std::string> facts;
-    for (const Json& metric : own_metrics(service)) {
-      if (!own.empty() && member_at(service, {"metrics", metric}).is_object()) continue;
-      const Json& estimate = member_at(trials, {"services", name, "phases", "all", metric});
-      if (!(number_at(estimate, {"value"}) > 0)) continue;
-      const NumberFormat format = style_of(service, metric);
+    for (const std::string& metric : own_metrics(service)) {
+      const summary::Measured estimate = service.all().numbers(metric);
+      if ((!own.empty() && service.metrics.contains(metric)) || !(estimate > 0)) continue;
+      const NumberFormat format = format_of(metric, service);
       const FigureStyle style = format == terminal::percent        ? as_percent
                                 : format == terminal::milliseconds ? as_milliseconds
                                                                    : as_count;
       facts.push_back(wording::in_words(metric) + ": " + plus_minus(estimate, style));
     }
-    if (!facts.empty() || !own.empty()) text += tinted(name, Tone::strong) + "\n" + own;
+    if (!facts.empty() || !own.empty()) text += tinted(service.name, Tone::strong) + "\n" + own;
     if (!facts.empty()) text += terminal::filled(facts, "; ");
     if (!own.empty()) text += "\n";
   }
@@ -301,7 +302,8 @@ class ComparisonTable {
 
   void add_service(const std::string& name, const Json& service) {
     bool begun = false;
-    for (const std::string& metric : headline_metrics(service)) {
+    for (const std::string& metric :
+         summary::read_record<summary::Service>(service).headline_metrics()) {
       std::vector<const Json*> found(scenarios_.size());
       const Json& own = scenarios_[0]["services"][name]["phases"]["all"][metric];
       Json largest = own["value"];
@@ -400,18 +402,20 @@ FigureStyle style_in(const std::string& unit, const Json& value) {
 }
 
 std::string plus_minus(const Json& estimate, const FigureStyle& style) {
-  if (!estimate["value"].is_number()) return "-";
-  const double value = number(estimate, "value") * style.scale;
+  return plus_minus(summary::read_record<summary::Measured>(estimate), style);
+}
+
+std::string plus_minus(const summary::Measured& estimate, const FigureStyle& style) {
+  if (!estimate.known()) return "-";
+  const double value = estimate.value * style.scale;
   const auto written = [&](double half) {
     const int decimals = decimals_for(half, value);
     return style.signs ? fmt::format("{:+.{}f}{}", value, decimals, style.unit)
                        : fmt::format("{:.{}f}{}", value, decimals, style.unit);
   };
-  const bool bounded = estimate["low"].is_number() && estimate["high"].is_number();
-  if (!bounded) return written(0) + " ± ?";
-  const double half = std::max(number(estimate, "high") - number(estimate, "value"),
-                               number(estimate, "value") - number(estimate, "low")) *
-                      style.scale;
+  const double half =
+      std::max(estimate.high - estimate.value, estimate.value - estimate.low) * style.scale;
+  if (std::isinf(half)) return written(0) + " ± ?";
   if (half == 0) return written(0) + " ± 0";
   return fmt::format("{} ± {:.{}f}", written(half), half, decimals_for(half, value));
 }
@@ -452,21 +456,21 @@ std::string trial_summary(const Json& trials) {
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
                   trials["trials"].get<std::size_t>(), trials["seeds"][0].get<std::uint64_t>());
   text += partial_trials_line(trials);
-  const Json means = means_of_trials(trials);
+  const summary::Summary run = summary::read_summary(trials);
   const Json& scaled = member_at(trials, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
-  text += findings_text(findings_of_run(means)) + "\n" + extrapolation_caveats(scaled) +
+  text += findings_text(findings::findings_of_run(run)) + "\n" + extrapolation_caveats(scaled) +
           overload_line(scaled);
   for (const auto& [name, workload] : trials["workloads"].items()) {
-    add_workload(text, name, workload["phases"]);
+    add_workload(text, run.workloads[name], workload["phases"]);
   }
   const std::string caveats = failures_footnote(text) + limits_reached(trials, "") +
                               resamples_line(trials) +
-                              open_guesses_text(member_at(means, {"guesses"}), false);
+                              findings::open_guesses_text(run.guesses, false);
   if (!caveats.empty()) text += caveats + "\n";
   text += warmup_found(trials);
-  add_service_metrics(text, trials, means);
-  if (means.contains("cost")) text += cost_summary(means, &trials) + "\n";
+  add_service_metrics(text, run);
+  if (run.cost) text += cost_summary(run) + "\n";
   add_checks(text, trials);
   add_classes_found(text, trials);
   if (trials.contains("monitors") && text.ends_with("\n\n")) text.pop_back();

@@ -6,6 +6,7 @@
 
 #include "sim/experiment/trials/trials.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/summary/record.hpp"
 
 namespace faultline {
 
@@ -38,6 +39,7 @@ FigureStyle style_in(const std::string& unit, const Json& value);
 
 /// An estimate with half its interval, as many digits as that leaves certain; "-" if there is no
 /// value, "± ?" if one trial alone says nothing.
+std::string plus_minus(const summary::Measured& estimate, const FigureStyle& style);
 std::string plus_minus(const Json& estimate, const FigureStyle& style);
 
 /// Follows a percentile that hides failures (experiment/trial_caveats.hpp).

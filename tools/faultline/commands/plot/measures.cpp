@@ -7,11 +7,11 @@
 
 #include "sim/core/csv.hpp"
 #include "sim/core/plain_text.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
 

@@ -9,13 +9,13 @@
 
 #include "sim/core/escape.hpp"
 #include "sim/core/plain_text.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/results.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/plot/measures.hpp"

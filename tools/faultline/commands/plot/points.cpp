@@ -9,8 +9,6 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/findings/no_cost.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/trials/latencies_of_trials.hpp"
@@ -18,11 +16,14 @@
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/experiment/trials/series_of_trials.hpp"
 #include "sim/experiment/trials/trial_jobs.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 
 #include "tools/faultline/commands/report.hpp"
 #include "tools/faultline/commands/trials.hpp"
@@ -126,7 +127,8 @@ Json stored_json(const std::string& text, const std::string& path) {
 /// Adds to the phases of `measured` what a result keeps elsewhere: the projected capacity, and the
 /// load of each node and shard.
 void add_loads(PlotPoint& point, Json& measured, const Json& result) {
-  point.capacity_caveat = no_cost_caveat(result);
+  point.capacity_caveat =
+      findings::no_cpu_clause(summary::read_summary(result).services_without_cpu());
   for (Json& workload : measured["workloads"]) {
     for (auto& [phase, metrics] : workload["phases"].items()) {
       const Json& limits = member_at(result, {"bottlenecks", phase});
