@@ -146,7 +146,7 @@ void Run::build_sampler() {
   std::vector<bool> of_store;
   for (const ServiceSettings& each : scenario_.services)
     of_store.push_back(each.model->keeps_data() || (!each.part_of.empty() && !each.embedded));
-  sampler_->watch_obstacles(services_, std::move(of_store),
+  sampler_->watch_obstacles(scenario_, services_, std::move(of_store),
                             spans_.empty() ? never : spans_.front().from);
 }
 

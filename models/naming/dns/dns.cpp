@@ -49,6 +49,23 @@ Task<Addresses> Dns::look_up(EndpointId from) {
   co_return answer;
 }
 
+Obstacle Dns::obstacle(const Inquiry& inquiry) const {
+  if (!records_) return {};
+  const std::span<const EndpointId> servers = records_->servers();
+  const auto asked = std::ranges::find(servers, inquiry.asked);
+  if (asked == servers.end() || inquiry.reaches(inquiry.client, *asked) ||
+      inquiry.count_reached(inquiry.client, servers) == 0) {
+    return {};
+  }
+  Obstacle found{&naming::stale_record, "check_every", R"("1s")", *asked};
+  found.behind = context_.endpoint().id();
+  if (records_->alive(static_cast<std::size_t>(asked - servers.begin()))) return found;
+  // The address has been withdrawn, and the client has it from a cache.
+  found.setting = parameters_.client.least_ttl > parameters_.ttl ? "client_min_ttl" : "ttl";
+  found.remedy = "x0.1";
+  return found;
+}
+
 Addresses Dns::from_records(EndpointId from) {
   const World& world = context_.endpoint().world();
   const auto distance = [&](EndpointId server) {

@@ -80,6 +80,8 @@ class Dns : public ModelNode<Dns> {
 
   void start() override;
   Task<Addresses> look_up(EndpointId from) override;
+  /// Of a request that went to a server that is out of reach, while another is in reach.
+  Obstacle obstacle(const Inquiry& inquiry) const override;
   /// It knows addresses, and nothing else.
   Task<Response> serve(Request) override { co_return refused(Error::unavailable); }
 

@@ -6,11 +6,28 @@
 #include <utility>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/run/diagnosis/reigns.hpp"
+#include "sim/run/diagnosis/triggers.hpp"
 
 namespace faultline {
 namespace {
 
 using Attempts = std::vector<const BlockedAttempt*>;
+
+constexpr ObstacleKind hung_pool{
+    "hung_pool", "the pool of {service} was full of calls that hung on {node}, which was {state}"};
+constexpr ObstacleKind backlog{"backlog",
+                               "{service} still had the requests that piled up during the fault"};
+constexpr ObstacleKind call_timeout{"timeout", "the calls of {service} to {callee} timed out"};
+
+/// A request that was in flight when its node failed went to no dead node, and a planned stop has
+/// its own explanation.
+bool counts(const Run& run, const Episode& episode, const BlockedAttempt& attempt) {
+  const std::optional<FaultSpan>& fault = episode.trigger.fault;
+  if (attempt.is_usual) return !fault;  // it was no different before the fault
+  return !attempt.is_misdirected ||
+         (attempt.silent != no_endpoint && fault && change_of(run, *fault) == nullptr);
+}
 
 /// An attempt with the obstacle that held an operation longest, if obstacles took half its time; or
 /// else the one whose failure its caller passed on. Null if there is neither.
@@ -36,14 +53,14 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
 /// The blocked attempts that hold places in pools, of the callee or of the caller.
 class PoolHolders {
  public:
-  explicit PoolHolders(const Run& run) {
+  PoolHolders(const Run& run, const Episode& episode) : run_(run) {
     const auto add = [this](std::size_t service, const BlockedAttempt& attempt) {
       Attempts& own = by_service_[service];
       if (own.empty() || attempt.to > own.back()->to) own.push_back(&attempt);
     };
     for (const BlockedAttempt& each : run.blocked_attempts()) {
-      if (each.to == each.from) continue;
-      add(run.recorder().service_of(each.peer), each);
+      if (each.to == each.from || (each.is_misdirected && !counts(run, episode, each))) continue;
+      add(run.recorder().service_of(each.is_misdirected ? each.silent : each.peer), each);
       if (each.parent != RequestSpan::root) add(run.request_spans()[each.parent].service, each);
     }
     // A store holds a request after its caller has given up.
@@ -54,22 +71,51 @@ class PoolHolders {
     }
   }
 
-  /// One that held the pool at which a request failed or waited longest; null if there is none.
-  const BlockedAttempt* ahead_of(const ChargeLedger::Failure& failure, Time at) {
-    if (!failure.verdict && failure.charges.empty()) return nullptr;
+  /// One that held the pool at which a request failed or waited longest.
+  std::optional<BlockedAttempt> ahead_of(const ChargeLedger::Failure& failure, Time at) {
+    if (!failure.verdict && failure.charges.empty()) return {};
     const auto time_of = [](const auto& each) { return each.second; };
     const Charge charge = failure.verdict
                               ? *failure.verdict
                               : std::ranges::max_element(failure.charges, {}, time_of)->first;
     const ResourceKey& pool = charge.resource;
-    if (!charge.is_of_resource() || pool.kind->type != resources::pool) return nullptr;
+    if (!charge.is_of_resource() || pool.kind->type != resources::pool) return {};
     const OwnerId service = pool.to != no_owner ? pool.to : pool.of;
     const Attempts& all = by_service_[service];
     const auto next = std::ranges::upper_bound(all, at, {}, &BlockedAttempt::from);
-    return next != all.begin() && at <= std::max(next[-1]->to, held_[service]) ? next[-1] : nullptr;
+    if (next == all.begin() || at > std::max(next[-1]->to, held_[service])) return {};
+    return as_of(*next[-1], at);
   }
 
  private:
+  /// A holder may outlast the obstacle that it met, which then explains no later request.
+  BlockedAttempt as_of(BlockedAttempt holder, Time at) {
+    const auto has_fault = [this](Time time) {
+      return std::ranges::any_of(run_.spans(), [time](const FaultSpan& each) {
+        return each.from <= time && time <= each.to;
+      });
+    };
+    if (holder.silent != no_endpoint && holder.parent != RequestSpan::root) {
+      const auto service = static_cast<OwnerId>(run_.recorder().service_of(holder.silent));
+      const Reigns& reigns = reigns_.try_emplace(service, run_, service).first->second;
+      if (reigns.leaders_around(holder.silent, at).first !=
+          reigns.leaders_around(holder.silent, holder.from).first) {
+        holder.obstacle = {&hung_pool, "timeout", "x0.1", holder.silent};
+        holder.state = holder.silent_state;
+        holder.peer = run_.request_spans()[holder.parent].to;
+        return holder;
+      }
+    }
+    if (holder.obstacle.kind->stage == ObstacleKind::Stage::no_quorum && has_fault(holder.from) &&
+        !has_fault(at)) {
+      holder.obstacle = {&backlog};
+      if (holder.parent != RequestSpan::root) holder.peer = run_.request_spans()[holder.parent].to;
+    }
+    return holder;
+  }
+
+  const Run& run_;
+  std::map<OwnerId, Reigns> reigns_;
   std::map<std::size_t, Attempts> by_service_;  ///< ascending by start and by end
   std::map<std::size_t, Time> held_;
 };
@@ -82,6 +128,16 @@ bool may_queue_behind_blocked(const Episode& episode) {
          (usage.capacity > 0 || usage.key.kind->name == resources::locks.name) &&
          (!episode.delay || episode.delay->charge.kind == Charge::Kind::coordination ||
           episode.delay->charge.kind == Charge::Kind::unreachable);
+}
+
+/// Whether the episode's delay already says all that these do: that a service did not answer.
+bool repeat_delay(const Run& run, const Episode& episode, std::span<const BlockedAttempt> blocked) {
+  return episode.delay && std::ranges::all_of(blocked, [&](const BlockedAttempt& each) {
+           const Charge& charge = episode.delay->charge;
+           return each.is_misdirected && each.obstacle.setting.empty() &&
+                  charge.kind == Charge::Kind::unreachable &&
+                  charge.resource.of == run.recorder().service_of(each.peer);
+         });
 }
 
 /// One attempt for each sampled request of the episode that an obstacle failed or held up.
@@ -97,7 +153,7 @@ std::vector<BlockedAttempt> blocked_requests(const Run& run, const ChargeLedger&
   };
   std::map<OperationId, Attempts> by_operation;
   for (const BlockedAttempt& each : run.blocked_attempts()) {
-    if (each.is_usual && episode.trigger.fault) continue;  // it was no different before the fault
+    if (!counts(run, episode, each)) continue;
     const Operation operation = run.history().operations[each.operation];
     if (operation.workload == workload && is_hit(operation) &&
         (contains(windows, operation.intended) || contains(windows, each.from))) {
@@ -113,21 +169,28 @@ std::vector<BlockedAttempt> blocked_requests(const Run& run, const ChargeLedger&
     if (found == nullptr) attempts.clear();
   }
   if (!may_queue_behind_blocked(episode)) return all;
-  PoolHolders holders(run);
+  PoolHolders holders(run, episode);
   for (const TracedOperation& each : ledger.operations(workload, windows)) {
     const RequestSpan& first = run.request_spans()[each.attempts.front()];
     if (!is_hit(each.operation) || !by_operation[first.operation].empty()) continue;
-    const BlockedAttempt* const holder = holders.ahead_of(ledger.failure(each), first.sent);
-    if (holder == nullptr) continue;
-    all.push_back(*holder);
+    const ChargeLedger::Failure failure = ledger.failure(each);
+    if (const auto holder = holders.ahead_of(failure, first.sent)) {
+      all.push_back(*holder);
+    } else if (failure.abandoned != nullptr && !episode.limit && !was_served(each.operation)) {
+      all.push_back(
+          {{&call_timeout, "timeout", "x2", failure.abandoned->to}, failure.abandoned->from});
+    } else {
+      continue;
+    }
+    all.back().operation = first.operation;
     all.back().from = first.sent;
     all.back().weight = first.weight;
   }
   return all;
 }
 
-/// Gives each its length, if each began about when the one before ended.
-bool take_turns(std::vector<Blockage>& all, TimeWindow time) {
+/// If each began about when the one before ended, gives each its part of `whole`.
+bool take_turns(std::vector<Blockage>& all, TimeWindow time, TimeWindow whole) {
   cold_sort(all, {}, [](const Blockage& each) { return each.time.from; });
   const auto overlap = [&](const Blockage& one, const Blockage& next) {
     return 20 * (one.time.to - next.time.from) > time.to - time.from;
@@ -145,33 +208,29 @@ bool take_turns(std::vector<Blockage>& all, TimeWindow time) {
     }
   }
   for (std::size_t i = 0; i < all.size(); ++i) {
-    const Time to = i + 1 < all.size() ? std::min(all[i + 1].time.from, time.to) : time.to;
-    all[i].length = to - std::exchange(time.from, to);
+    const Time to =
+        i + 1 < all.size() ? std::clamp(all[i + 1].time.from, whole.from, whole.to) : whole.to;
+    if (to > whole.from) all[i].length = to - std::exchange(whole.from, to);
   }
   return true;
 }
 
 }  // namespace
 
-void find_blockages(const Run& run, const ChargeLedger& ledger, const LatencyBaseline& baseline,
-                    Episode& episode) {
-  if (run.blocked_attempts().empty()) return;
-  std::vector<TimeWindow> windows = episode.windows;
-  windows.back().to = std::max(episode.to(), episode.from() + episode.symptom.outage);
-  const auto blocked = blocked_requests(run, ledger, baseline, episode, windows);
-  std::map<std::tuple<OwnerId, std::string_view, std::string_view>, Attempts> by_reason;
-  double total = 0;
+std::vector<Blockage> group_by_obstacle(const Run& run, std::span<const BlockedAttempt> blocked) {
+  std::map<std::tuple<OwnerId, std::string_view, std::string_view, std::size_t>, Attempts> groups;
   for (const BlockedAttempt& each : blocked) {
-    by_reason[{run.recorder().service_of(each.peer), each.obstacle.kind->text,
-               each.obstacle.setting}]
+    const Obstacle& obstacle = each.obstacle;
+    const bool by_callee = each.is_misdirected || obstacle.kind == &call_timeout;
+    groups[{run.recorder().service_of(each.peer), obstacle.kind->text, obstacle.setting,
+            by_callee && obstacle.node != no_endpoint ? run.recorder().service_of(obstacle.node)
+                                                      : 0}]
         .push_back(&each);
-    total += each.weight;
   }
-  const double affected = std::max(total, static_cast<double>(episode.symptom.affected));
-  std::vector<Blockage>& all = episode.blockages;
-  for (auto& [key, attempts] : by_reason) {
+  std::vector<Blockage> all;
+  for (auto& [key, attempts] : groups) {
     cold_sort(attempts, {}, &BlockedAttempt::from);
-    Blockage found{std::get<OwnerId>(key),
+    Blockage found{std::get<0>(key),
                    *attempts[attempts.size() / 2],
                    {attempts.front()->from, attempts.back()->from}};
     const Service& service = *run.services()[found.service];
@@ -181,14 +240,37 @@ void find_blockages(const Run& run, const ChargeLedger& ledger, const LatencyBas
       found.reached.insert(each->obstacle.have);
       found.groups.insert(service.copy_of(service.number_of(each->peer)));
     }
-    found.share = static_cast<double>(found.requests) / affected;
-    if (found.share >= 0.02) all.push_back(found);
+    all.push_back(std::move(found));
+  }
+  return all;
+}
+
+std::vector<BlockedAttempt> find_blockages(const Run& run, const ChargeLedger& ledger,
+                                           const LatencyBaseline& baseline, Episode& episode) {
+  const Symptom& symptom = episode.symptom;
+  if (run.blocked_attempts().empty() && symptom.kind != Symptom::Kind::errors) return {};
+  std::vector<TimeWindow> windows = episode.windows;
+  windows.back().to = std::max(episode.to(), episode.from() + symptom.outage);
+  std::vector<BlockedAttempt> blocked = blocked_requests(run, ledger, baseline, episode, windows);
+  if (repeat_delay(run, episode, blocked)) return {};
+  double total = 0;
+  for (const BlockedAttempt& each : blocked) total += each.weight;
+  const double affected = std::max(total, static_cast<double>(symptom.affected));
+  std::vector<Blockage>& all = episode.blockages;
+  for (Blockage& each : group_by_obstacle(run, blocked)) {
+    each.share = static_cast<double>(each.requests) / affected;
+    if (each.share >= 0.02) all.push_back(std::move(each));
   }
   const bool explains_it = total >= 0.8 * affected;
   if (explains_it && may_queue_behind_blocked(episode)) std::swap(episode.filled, episode.limit);
-  if (!explains_it || windows.size() > 1 || !take_turns(all, windows.front())) {
+  const TimeWindow whole =
+      symptom.outages == 1 ? TimeWindow{symptom.outage_from, symptom.outage_from + symptom.outage}
+                           : windows.front();
+  if (!explains_it || windows.size() > 1 || symptom.outages > 1 ||
+      !take_turns(all, windows.front(), whole)) {
     cold_sort(all, std::greater{}, &Blockage::requests);
   }
+  return blocked;
 }
 
 }  // namespace faultline

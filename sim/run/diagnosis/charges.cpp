@@ -221,7 +221,12 @@ std::optional<ChargeLedger::Failure> ChargeLedger::failure_of_calls(SpanIds call
   if (span.returned > end) {
     Nanoseconds charges;
     charge_span(id, end, charges);
-    return Failure{std::nullopt, in_seconds(charges)};
+    // A caller also drops a call when a parallel one fails.
+    const auto failed = [&](std::uint32_t each) {
+      return spans_[each].error != Error::none && spans_[each].returned <= end;
+    };
+    const bool timed_out = span.parent != RequestSpan::root && std::ranges::none_of(calls, failed);
+    return Failure{std::nullopt, in_seconds(charges), timed_out ? &span : nullptr};
   }
   if (span.error == Error::connection_refused || span.error == Error::connection_reset) {
     return Failure{at_service(Charge::Kind::unreachable, span.service), {}};

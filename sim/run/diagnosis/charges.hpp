@@ -78,6 +78,7 @@ class ChargeLedger {
   struct Failure {
     std::optional<Charge> verdict;
     Charges charges;
+    const RequestSpan* abandoned = nullptr;  ///< that call, if a service gave up on it
   };
   Failure failure(const TracedOperation& traced) const;
   /// Whether its call gave up with it, and was the last to fail before the caller did.

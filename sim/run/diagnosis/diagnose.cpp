@@ -12,6 +12,7 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/run/diagnosis/blockages.hpp"
 #include "sim/run/diagnosis/episodes.hpp"
+#include "sim/run/diagnosis/failure_causes.hpp"
 #include "sim/run/diagnosis/limits.hpp"
 #include "sim/run/diagnosis/loss_cause.hpp"
 #include "sim/run/diagnosis/reasons.hpp"
@@ -85,7 +86,9 @@ class Diagnostician {
       }
       if (is_noise_whatever_its_cause(episode)) continue;
       find_cause(episode);
-      if (!is_noise(episode)) diagnosis_.episodes.push_back(std::move(episode));
+      if (is_noise(episode)) continue;
+      if (may_be_aftermath(episode)) blame_earlier_faults(run_, episode);
+      diagnosis_.episodes.push_back(std::move(episode));
     }
     drop_false_remedies(diagnosis_.episodes);
     find_conflicts();
@@ -278,6 +281,17 @@ class Diagnostician {
            is_minor_slowdown(episode);
   }
 
+  /// Whether harm without a trigger may be due to faults that are long over. A few stale reads
+  /// come by chance, so they need evidence.
+  bool may_be_aftermath(const Episode& episode) const {
+    const Trigger& trigger = episode.trigger;
+    if (trigger.fault || trigger.surge || trigger.start || trigger.tested) return false;
+    if (episode.symptom.kind != Symptom::Kind::staleness) return !diagnosis_.bottleneck;
+    const std::optional<StaleSource>& stale = episode.stale;
+    return stale && (stale->missed_while_down || stale->missed_while_cut_off ||
+                     (stale->kind != StaleSource::Kind::cache && !stale->blames_replicas()));
+  }
+
   /// Spares a healthy run the search through its sampled requests.
   bool is_noise_whatever_its_cause(const Episode& episode) const {
     return episode.symptom.kind == Symptom::Kind::latency && run_.spans().empty() &&
@@ -356,6 +370,7 @@ class Diagnostician {
     const LimitFinder finder(run_, ledger(), with_waits(bad, episode.symptom));
     std::vector<TracedOperation> operations;
     std::vector<TimeWindow> calm;
+    Charges usual;
     if (episode.symptom.kind == Symptom::Kind::lag) {
       const TimeWindow before{evidence_.without_faults().from,
                               std::min(evidence_.without_faults().to, episode.from())};
@@ -370,7 +385,16 @@ class Diagnostician {
         }
       }
       operations = ledger().operations(workload, bad);
-      follow_requests(episode, workload, finder, bad, calm);
+      std::vector<TracedOperation> healthy = ledger().operations(workload, calm);
+      std::erase_if(healthy,
+                    [](const TracedOperation& each) { return !was_served(each.operation); });
+      usual = mean_charges(ledger(), healthy);
+      const std::vector<TracedOperation> affected = affected_in(episode, bad);
+      auto [limit, delay] = episode.symptom.kind == Symptom::Kind::errors
+                                ? finder.of_failures(affected, usual)
+                                : finder.of_latency(mean_charges(ledger(), affected), usual);
+      episode.limit = std::move(limit);
+      episode.delay = delay;
     }
     if (!episode.limit && (!episode.delay || episode.delay->charge.kind == Charge::Kind::client)) {
       episode.limit = finder.deepest_saturated(starting_points(episode.of));
@@ -381,8 +405,12 @@ class Diagnostician {
     }
     if (episode.limit && !holds_up_enough(episode, operations)) episode.limit.reset();
     if (episode.symptom.kind != Symptom::Kind::lag) {
-      find_blockages(run_, ledger(), finders_[episode.of - scenario_.services.size()].baseline(),
-                     episode);
+      auto blocked = find_blockages(
+          run_, ledger(), finders_[episode.of - scenario_.services.size()].baseline(), episode);
+      if (episode.symptom.kind == Symptom::Kind::errors) {
+        episode.causes = count_causes(run_, finder, episode, affected_in(episode, episode.windows),
+                                      std::move(blocked), usual);
+      }
       drop_bystanders(episode);
     }
     episode.trigger.overloaded = episode.limit && diagnosis_.bottleneck &&
@@ -420,8 +448,9 @@ class Diagnostician {
     });
   }
 
-  void follow_requests(Episode& episode, std::uint16_t workload, const LimitFinder& finder,
-                       std::vector<TimeWindow> bad, std::span<const TimeWindow> calm) {
+  /// The traced requests that had the episode's symptom in the `bad` time.
+  std::vector<TracedOperation> affected_in(const Episode& episode, std::vector<TimeWindow> bad) {
+    const auto workload = static_cast<std::uint16_t>(episode.of - scenario_.services.size());
     const bool errors = episode.symptom.kind == Symptom::Kind::errors;
     const Time begin = bad.front().from;
     bad.front().from -= evidence_.workloads[workload].late();
@@ -432,13 +461,7 @@ class Diagnostician {
       return !errors &&
              !finders_[workload].baseline().is_slow(each.kind, each.region, each.latency());
     });
-    std::vector<TracedOperation> healthy = ledger().operations(workload, calm);
-    std::erase_if(healthy, [](const TracedOperation& each) { return !was_served(each.operation); });
-    const Charges usual = mean_charges(ledger(), healthy);
-    auto [limit, delay] = errors ? finder.of_failures(affected, usual)
-                                 : finder.of_latency(mean_charges(ledger(), affected), usual);
-    episode.limit = std::move(limit);
-    episode.delay = delay;
+    return affected;
   }
 
   void find_split_brain(Episode& episode) const {
@@ -458,11 +481,16 @@ class Diagnostician {
     if (!episode.stale || !episode.stale->blames_replicas()) return;
     const auto lags = evidence_.values("service", scenario_.services[episode.stale->keeper].name,
                                        "replication_lag");
-    const Intervals intervals = intervals_of(run_, episode.windows);
+    // The lag of another time explains no stale read.
+    std::set<std::size_t> intervals;
+    for_each_read(evidence_, workload, episode.windows, [&](const Operation& read, bool stale) {
+      if (stale)
+        intervals.insert(static_cast<std::size_t>((read.invoked - Time{}) / run_.interval()));
+    });
     double sum = 0;
     for (const std::size_t i : intervals) sum += lags[i];
     constexpr std::size_t min_samples = 3;  // the gauge may miss a shorter episode
-    if (sum > 0 && intervals.size() >= min_samples)
+    if (sum > 0 && intervals.size() >= min_samples && episode.length() >= 2 * run_.interval())
       episode.stale->lag = sum / static_cast<double>(intervals.size());
   }
 

@@ -33,7 +33,7 @@ struct Symptom {
   std::vector<OperationKind> kinds{};
   std::vector<std::uint16_t> regions{};
   std::vector<std::string> sides{};  ///< of a partition, where no region stands for them
-  Time outage_from{};  ///< the start of the last outage
+  Time outage_from{};                ///< the start of the last outage
 };
 
 struct Surge {
@@ -51,12 +51,13 @@ struct Trigger {
   std::optional<Surge> surge{};
   bool start = false;       ///< the system was still starting
   bool overloaded = false;  ///< its limit was saturated before any fault, which is a rival, too
+  bool late = false;  ///< its faults were over long before, so the harm may be the system's own
   bool tested = false;
   bool together = false;  ///< none of `faults` does this harm without the others
 
   bool has_rivals() const {
     return !tested && !faults.empty() &&
-           (faults.size() + earlier.size() > 1 || surge || overloaded);
+           (faults.size() + earlier.size() > 1 || surge || overloaded || late);
   }
   /// `never` if it lasts, or if there is none.
   Time end() const {
@@ -77,6 +78,14 @@ struct Blockage {
   std::set<std::uint32_t> groups{};  ///< the replica groups that had it
   std::set<EndpointId> nodes{};      ///< that its obstacles name
   std::set<std::size_t> reached{};   ///< their values of `have`
+};
+
+/// The failed requests of an episode by cause. They add up to its `affected`.
+struct FailureCauses {
+  std::vector<Blockage> blocked;  ///< these count no request that was only late
+  std::uint64_t by_limit = 0;
+  std::uint64_t by_delay = 0;
+  std::uint64_t unknown = 0;
 };
 
 /// Where time went, or who said no.
@@ -150,6 +159,7 @@ struct Episode {
   double severity = 0;  ///< for the order
 
   std::vector<Blockage> blockages{};
+  FailureCauses causes{};
   std::optional<Limit> filled{};  ///< a pool that is full only because its holders are blocked
   std::optional<Limit> limit{};
   std::optional<Delay> delay{};  ///< with a limit that is a pool: what its holders waited for

@@ -266,8 +266,8 @@ LimitFinder::Found LimitFinder::of_latency(const Charges& charges, const Charges
   return lead ? follow(*lead) : Found{};
 }
 
-LimitFinder::Found LimitFinder::of_failures(std::span<const TracedOperation> failed,
-                                            const Charges& usual) const {
+std::vector<LimitFinder::Found> LimitFinder::each_of_failures(
+    std::span<const TracedOperation> failed, const Charges& usual, std::size_t max_ways) const {
   Charges votes;
   for (std::size_t i = 0; i < failed.size(); i += stride_of(failed)) {
     const ChargeLedger::Failure failure = ledger_.failure(failed[i]);
@@ -285,15 +285,25 @@ LimitFinder::Found LimitFinder::of_failures(std::span<const TracedOperation> fai
     const ResourceKind* kind = vote.first.resource.kind;
     return std::pair(kind == nullptr || kind->type != resources::guard, vote.second);
   });
-  ranked.resize(std::min<std::size_t>(ranked.size(), 4));
+  ranked.resize(std::min(ranked.size(), max_ways));
+  std::vector<Found> ways;
+  for (const auto& [charge, weight] : ranked) ways.push_back(follow({charge, weight / all}));
+  for (std::size_t i = 0; i < ways.size(); ++i) {
+    if (ways[i].limit) ways[i].limit->share = ranked[i].second / all;
+  }
+  return ways;
+}
+
+LimitFinder::Found LimitFinder::of_failures(std::span<const TracedOperation> failed,
+                                            const Charges& usual) const {
   Found best;
   double best_share = 0;
   std::map<ResourceKey, double> shares;
-  for (const auto& [charge, weight] : ranked) {
-    Found found = follow({charge, weight / all});
-    const bool guards = !found.limit && charge.kind == Charge::Kind::refusal && best_share > 0;
+  for (Found& found : each_of_failures(failed, usual, 4)) {
+    const bool guards =
+        !found.limit && found.delay->charge.kind == Charge::Kind::refusal && best_share > 0;
     const double share =
-        found.limit ? shares[found.limit->usage.key] += weight / all : weight / all;
+        found.limit ? shares[found.limit->usage.key] += *found.limit->share : found.delay->share;
     if (guards || share <= best_share) continue;
     if (found.limit) found.limit->share = share;
     best = std::move(found);

@@ -22,6 +22,9 @@ class LimitFinder {
   };
   /// `usual`: the mean charges of a request while all is well; empty if it never is.
   Found of_failures(std::span<const TracedOperation> failed, const Charges& usual) const;
+  /// What each of the commonest ways to fail leads to, with its share of the failures.
+  std::vector<Found> each_of_failures(std::span<const TracedOperation> failed, const Charges& usual,
+                                      std::size_t max_ways) const;
   Found of_latency(const Charges& charges, const Charges& usual) const;
   /// Without sampled requests: among the resources of the services that `from` reach.
   std::optional<Limit> deepest_saturated(std::span<const OwnerId> from) const;

@@ -43,6 +43,12 @@ bool has_staged_rate(const WorkloadSettings& workload) {
   return has_stages(workload) && !std::holds_alternative<ClosedLoop>(workload.arrivals);
 }
 
+/// Whether its load is the same throughout the run, but for chance.
+bool is_steady(const WorkloadSettings& workload) {
+  return !has_own_peaks(workload) && !has_stages(workload) && workload.start == Time{} &&
+         workload.stop == never && workload.later.empty();
+}
+
 }  // namespace
 
 bool has_own_peaks(const WorkloadSettings& workload) {
@@ -69,6 +75,7 @@ double offered_load(const Evidence& evidence, TimeWindow time) {
 /// least likely: for a burst, that is the burst.
 std::optional<Surge> find_surge(const Evidence& evidence, TimeWindow harm) {
   const Scenario& scenario = evidence.run.scenario();
+  if (std::ranges::all_of(scenario.workloads, is_steady)) return std::nullopt;
   if (std::ranges::any_of(scenario.workloads, has_staged_rate)) {
     const Duration interval = evidence.run.interval();
     const auto surge = find_staged_surge(scenario, {harm.from - 2 * interval, harm.from + interval},
@@ -189,6 +196,15 @@ std::vector<std::size_t> positions_of(std::span<const FaultSpan> faults) {
   std::ranges::transform(faults, positions.begin(), &FaultSpan::fault);
   std::ranges::sort(positions);
   return positions;
+}
+
+void blame_earlier_faults(const Run& run, Episode& episode) {
+  const Trigger found = suspects_of(run, {episode.from(), episode.from()}, Duration::zero());
+  add_suspects(episode.trigger, found.earlier);
+  add_suspects(episode.trigger, found.faults);
+  if (episode.trigger.faults.empty()) return;
+  episode.trigger.fault = episode.trigger.faults.back();
+  episode.trigger.late = true;
 }
 
 void anchor_trigger(Episode& episode, Time onset) {

@@ -26,6 +26,9 @@ std::vector<std::size_t> positions_of(std::span<const FaultSpan> faults);
 /// Sets the trigger's `fault`, and lets the episode begin no earlier than its faults.
 void anchor_trigger(Episode& episode, Time onset);
 
+/// Makes suspects of the faults that began before an episode that has no trigger.
+void blame_earlier_faults(const Run& run, Episode& episode);
+
 /// How long after a fault or other harm new harm may still be due to it.
 Duration grace_of(const Run& run);
 

@@ -5,6 +5,8 @@
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/addresses.hpp"
 #include "sim/model/request.hpp"
+#include "sim/model/stateless.hpp"
+#include "sim/scenario/scenario.hpp"
 
 namespace faultline {
 namespace {
@@ -31,6 +33,14 @@ constexpr ObstacleKind client_backs_off{
     "{clients} still waited for TCP to retransmit on their connection to {node}"};
 constexpr ObstacleKind peer_backs_off{
     "stalled_connection", "{node} still waited for TCP to retransmit on its connection to a peer"};
+
+constexpr ObstacleKind in_rotation{"in_rotation",
+                                   "{service} kept sending requests to {node}, which was {state}"};
+constexpr ObstacleKind only_node{"unreachable", "{node} was {state}"};
+
+const char* state_of(const Endpoint& node, const char* if_running) {
+  return node.paused() ? "paused" : node.up() ? if_running : "down";
+}
 
 Obstacle tcp_backoff(const Inquiry& inquiry, std::span<const EndpointId> group) {
   const TcpLayer* const tcp = TcpLayer::of(inquiry.world);
@@ -177,8 +187,15 @@ std::uint64_t RequestSampler::follow(const Departure& message) {
                     message.from, message.to, message.key});
   // A commit may wait for replicas to which nothing is sent.
   if (!blocked_.empty() && blocked_.back().operation == operation &&
-      blocked_.back().from == message.at)
-    spans_.back().has_peers = blocked_.back().obstacle.kind->name == obstacles::silent_replica.name;
+      blocked_.back().from == message.at) {
+    BlockedAttempt& attempt = blocked_.back();
+    spans_.back().has_peers = attempt.obstacle.kind->name == obstacles::silent_replica.name;
+    const Endpoint& to = world_.endpoint(message.to);
+    if (!to.up() || to.paused() || !world_.connected(message.from, message.to)) {
+      attempt.silent = message.to;
+      attempt.silent_state = state_of(to, "cut off");
+    }
+  }
   spans_.back().paused = world_.endpoint(message.to).paused();
   return tag(spans_.size() - 1, SpanPart::request);
 }
@@ -218,6 +235,46 @@ Obstacle RequestSampler::obstacle_at(const Inquiry& inquiry, EndpointId peer) co
   return world_.endpoint(peer).node()->obstacle(inquiry);
 }
 
+/// What a name, or one behind it, has to do with a request to a node that is out of reach.
+Obstacle RequestSampler::stale_address(const Inquiry& inquiry, std::uint32_t name) const {
+  const Service& service = *deployed_[name];
+  if (service.resolver() == nullptr) return {};
+  for (const std::uint32_t behind : scenario_->services[name].upstreams) {
+    if (const Obstacle found = stale_address(inquiry, behind)) return found;
+  }
+  for (std::size_t i = 0; i < service.size(); ++i) {
+    if (const Node* const node = service.endpoint(i).node()) return node->obstacle(inquiry);
+  }
+  return {};
+}
+
+/// Who sent a request to a node that is out of reach: a name, a balancer, or the caller itself.
+Obstacle RequestSampler::misdirection(const Inquiry& inquiry, OperationId operation) const {
+  const ServiceSettings* caller = nullptr;
+  std::vector<std::uint32_t> called;
+  if (index_of(inquiry.client) < services_.size()) {
+    caller = &scenario_->services[services_[index_of(inquiry.client)]];
+    called = caller->upstreams;
+  } else {
+    called = {target_of(*scenario_, history_.operations.get(operation, &Operation::workload))};
+  }
+  for (const std::uint32_t name : called) {
+    if (const Obstacle found = stale_address(inquiry, name)) return found;
+  }
+  const std::span<const EndpointId> group = group_of(inquiry.asked);
+  if (group.size() == 1) return {.kind = &only_node, .node = inquiry.asked};
+  if (inquiry.count_reached(inquiry.client, group) == 0) return inquiry.obstacle_among(group);
+  if (caller == nullptr || !implements(*caller->model, Stateless::interface_name) ||
+      caller->model->parameters().find("check_every") == nullptr) {
+    return {.kind = &obstacles::dead_node, .node = inquiry.asked};
+  }
+  return {.kind = &in_rotation,
+          .setting = "check_every",
+          .remedy = "x0.5",
+          .node = inquiry.asked,
+          .behind = inquiry.client};
+}
+
 std::uint32_t RequestSampler::inquire(const Inquiry& inquiry, EndpointId peer) {
   if (index_of(peer) >= services_.size()) return 0;
   const Cause cause = world_.cause;
@@ -232,6 +289,11 @@ std::uint32_t RequestSampler::inquire(const Inquiry& inquiry, EndpointId peer) {
   }
   if (attempt.weight == 0) return 0;
   attempt.obstacle = obstacle_at(inquiry, peer);
+  if (!attempt.obstacle && inquiry.asked != no_endpoint &&
+      !inquiry.reaches(inquiry.client, inquiry.asked)) {
+    attempt.obstacle = misdirection(inquiry, attempt.operation);
+    attempt.is_misdirected = true;
+  }
   if (!attempt.obstacle) attempt.obstacle = tcp_backoff(inquiry, group_of(peer));
   Inquiry wider = inquiry;
   if (!attempt.obstacle &&
@@ -245,7 +307,7 @@ std::uint32_t RequestSampler::inquire(const Inquiry& inquiry, EndpointId peer) {
     const Endpoint& node = world_.endpoint(attempt.obstacle.node);
     const char* const apart =
         attempt.obstacle.kind == &obstacles::dead_node ? "cut off from them" : "cut off";
-    attempt.state = node.paused() ? "paused" : node.up() ? apart : "down";
+    attempt.state = state_of(node, apart);
     if (attempt.obstacle.kind->name == obstacles::disk_stall.name) {
       wider.counts_usual_syncs = true;
       attempt.other_slow_disks = static_cast<std::uint32_t>(

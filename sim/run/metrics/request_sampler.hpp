@@ -17,6 +17,8 @@
 
 namespace faultline {
 
+struct Scenario;
+
 /// One request from a client or a service to a node of another service. Messages between the nodes
 /// of a service are part of the span in which they were sent.
 struct RequestSpan {
@@ -66,6 +68,9 @@ struct BlockedAttempt {
   const char* state = "";              ///< of the obstacle's node
   bool is_usual = false;               ///< the obstacle is a disk that is as slow as ever
   std::uint32_t other_slow_disks = 0;  ///< of a disk stall: among that node's peers
+  EndpointId silent = no_endpoint;     ///< the node that it was sent to, if that was out of reach
+  const char* silent_state = "";
+  bool is_misdirected = false;  ///< that is its obstacle, and no store has said more
 };
 
 class RequestSampler : public MessageObserver {
@@ -104,10 +109,11 @@ class RequestSampler : public MessageObserver {
   std::uint32_t inquire(const Inquiry& inquiry, EndpointId peer) override;
   void end_attempt(std::uint32_t number, bool last) override;
   /// `of_store`: by service, whether its nodes are the replicas or the routers of a store.
-  void watch_obstacles(std::span<const std::unique_ptr<Service>> services,
+  void watch_obstacles(const Scenario& scenario, std::span<const std::unique_ptr<Service>> services,
                        std::vector<bool> of_store, Time from) {
     deployed_ = services;
     of_store_ = std::move(of_store);
+    scenario_ = &scenario;
     inquires_from = from;
   }
 
@@ -135,6 +141,8 @@ class RequestSampler : public MessageObserver {
   std::uint32_t weight_of(OperationId operation);
   std::span<const EndpointId> group_of(EndpointId node) const;
   Obstacle obstacle_at(const Inquiry& inquiry, EndpointId peer) const;
+  Obstacle misdirection(const Inquiry& inquiry, OperationId operation) const;
+  Obstacle stale_address(const Inquiry& inquiry, std::uint32_t name) const;
   /// The span that `cause` belongs to, if any.
   RequestSpan* span_for(Cause cause);
 
@@ -149,6 +157,7 @@ class RequestSampler : public MessageObserver {
   std::deque<RequestWait> waits_;
   std::span<const std::unique_ptr<Service>> deployed_;
   std::vector<bool> of_store_;
+  const Scenario* scenario_ = nullptr;
   std::deque<BlockedAttempt> blocked_;
 };
 

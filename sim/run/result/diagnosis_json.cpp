@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/components/transport/tcp_layer.hpp"
+#include "sim/core/cold_sort.hpp"
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/result/architecture.hpp"
@@ -86,6 +87,7 @@ class DiagnosisWriter {
                  {"stale", of.stale ? stale(*of.stale, of, result) : Json()},
                  {"metastable", of.metastable}};
     for (const Blockage& each : of.blockages) json["reasons"].push_back(blockage(each));
+    if (of.symptom.kind == Symptom::Kind::errors) json["causes"] = causes(of, json);
     if (of.delay && !is_service(of.of)) {
       json["delay"]["at_target"] =
           of.delay->charge.resource.of == target_of(scenario_, of.of - scenario_.services.size());
@@ -393,7 +395,8 @@ class DiagnosisWriter {
         obstacle.kind->text.find("{service}") == std::string_view::npos) {
       text += fmt::format(", and likewise in {} more shard{}", of.groups.size() - 1,
                           of.groups.size() > 2 ? "s" : "");
-    } else if (of.nodes.size() > 1 && (obstacle.kind == &obstacles::dead_node ||
+    } else if (of.nodes.size() > 1 && ((of.example.is_misdirected && !obstacle.setting.empty()) ||
+                                       obstacle.kind == &obstacles::dead_node ||
                                        obstacle.kind == &obstacles::isolated_node)) {
       text += fmt::format(", and to {} more such node{}", of.nodes.size() - 1,
                           of.nodes.size() > 2 ? "s" : "");
@@ -406,8 +409,11 @@ class DiagnosisWriter {
     if (of.reached.size() > 1 && obstacle.kind->name == obstacles::too_few_replicas.name)
       fill_in(text, "{have}", fmt::format("{} to {}", *of.reached.begin(), *of.reached.rbegin()));
     fill_in(text, "{clients}", callers(of.example));
-    if (obstacle.node != no_endpoint)
+    if (obstacle.node != no_endpoint) {
       fill_in(text, "{node}", run_.world().endpoint(obstacle.node).name());
+      fill_in(text, "{callee}",
+              scenario_.services[run_.recorder().service_of(obstacle.node)].hop_name());
+    }
     fill_in(text, "{state}", of.example.state);
     fill_in(text, "{have}", std::to_string(obstacle.have));
     fill_in(text, "{of}", std::to_string(obstacle.of));
@@ -423,6 +429,37 @@ class DiagnosisWriter {
             {"affected", of.requests},
             {"share", of.share},
             {"length", of.length ? Json(seconds(*of.length)) : Json()}};
+  }
+
+  /// `written`: the episode, with its limit and its delay.
+  Json causes(const Episode& of, const Json& written) const {
+    std::vector<Json> list;
+    for (const Blockage& each : of.causes.blocked) list.push_back(blockage(each));
+    const auto add = [&](std::uint64_t requests, const char* reason, const std::string& service,
+                         const std::string& text, std::string_view setting) {
+      if (requests == 0) return;
+      list.push_back(
+          {{"service", service},
+           {"reason", reason},
+           {"text", text},
+           {"setting", setting},
+           {"reached", 0},
+           {"needed", 0},
+           {"affected", requests},
+           {"share", static_cast<double>(requests) / static_cast<double>(of.symptom.affected)},
+           {"length", nullptr}});
+    };
+    if (of.limit) {
+      const Json& limit = written["limit"];
+      add(of.causes.by_limit, "limit", limit["of"], "",
+          limit["settings"].empty() ? "" : limit["settings"][0]["name"].get<std::string>());
+    } else if (of.delay) {
+      add(of.causes.by_delay, "delay", written["delay"]["of"], "", "");
+    }
+    cold_sort(list, std::greater{},
+              [](const Json& each) { return each["affected"].get<std::uint64_t>(); });
+    add(of.causes.unknown, "unknown", "", "the cause was not found", "");
+    return list;
   }
 
   /// Whether it deploys a release that has an `error_rate`.
@@ -459,6 +496,7 @@ class DiagnosisWriter {
                    : of.has_rivals() ? "untested"
                                      : "no_rival"},
          {"together", of.together}});
+    if (of.late) json["late"] = true;
     for (const FaultSpan& each : of.faults) json["faults"].push_back(fault(each));
     return json;
   }
