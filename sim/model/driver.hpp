@@ -14,6 +14,8 @@
 
 namespace faultline {
 
+struct Inquiry;
+
 class Driver {
  public:
   Driver() = default;
@@ -23,6 +25,8 @@ class Driver {
 
   /// The caller stops waiting after `timeout`; the driver may go on.
   virtual Task<Response> call(Request request, Duration timeout) = 0;
+  /// For the diagnosis: a node that is out of reach, and whose answer the driver still waits for.
+  virtual EndpointId stalled_node(const Inquiry& /*inquiry*/) const { return no_endpoint; }
 };
 
 }  // namespace faultline

@@ -17,6 +17,8 @@ constexpr ObstacleKind partition_offline{
     "no_candidate", "partitions of {service} had no leader, as none of their in-sync replicas ran"};
 constexpr ObstacleKind silent_broker{"detection",
                                      "{service} had not yet given up on the silent broker {node}"};
+constexpr ObstacleKind stalled_producer{
+    "stalled_connection", "producers still waited for an answer from {node}, which was {state}"};
 constexpr ObstacleKind slow_replica{
     "replica_behind",
     "commits of {service} waited for every in-sync replica, and a slow one stayed in sync"};
@@ -91,9 +93,7 @@ Obstacle obstacle_at(const BrokerContext& own, const Inquiry& inquiry, Partition
   return own.monitor.commits_slowly(partition) ? Obstacle{&slow_replica, "acks", "1"} : Obstacle{};
 }
 
-}  // namespace
-
-Obstacle obstacle_to_publishing(const BrokerContext& broker, const Inquiry& inquiry) {
+Obstacle obstacle_in_cluster(const BrokerContext& broker, const Inquiry& inquiry) {
   const auto* const publish = inquiry.request.body().as<messaging::Publish>();
   const messaging::TopicId topic =
       publish != nullptr && publish->topic
@@ -109,6 +109,15 @@ Obstacle obstacle_to_publishing(const BrokerContext& broker, const Inquiry& inqu
     if (const Obstacle found = obstacle_at(broker, inquiry, first + i)) return found;
   }
   return {};
+}
+
+}  // namespace
+
+Obstacle obstacle_to_publishing(const BrokerContext& broker, const Inquiry& inquiry) {
+  const Obstacle found = obstacle_in_cluster(broker, inquiry);
+  if (found || inquiry.asked == no_endpoint || inquiry.reaches(inquiry.client, inquiry.asked))
+    return found;
+  return {&stalled_producer, "request_timeout", "x0.1", inquiry.asked};
 }
 
 }  // namespace faultline::commit_log

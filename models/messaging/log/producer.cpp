@@ -2,6 +2,7 @@
 
 #include "models/messaging/log/metrics.hpp"
 #include "models/messaging/log/monitor.hpp"
+#include "sim/model/obstacle.hpp"
 
 namespace faultline::commit_log {
 
@@ -26,6 +27,14 @@ LogProducer::LogProducer(Endpoint& endpoint, const Upstream& log)
       buffer_(endpoint, producer_buffer, static_cast<double>(settings_.buffer_size),
               log.nodes.front()),
       emptied_(endpoint) {}
+
+EndpointId LogProducer::stalled_node(const Inquiry& inquiry) const {
+  for (const auto& [broker, sender] : senders_) {
+    if (sender.in_flight > 0 && !inquiry.reaches(inquiry.client, brokers_[broker]))
+      return brokers_[broker];
+  }
+  return no_endpoint;
+}
 
 /// Records without a key stay with one partition for a batch's worth of bytes.
 PartitionId LogProducer::partition_of(RecordId id) {

@@ -16,6 +16,8 @@ class LogProducer : public messaging::Producer {
  public:
   LogProducer(Endpoint& endpoint, const Upstream& log);
 
+  EndpointId stalled_node(const Inquiry& inquiry) const override;
+
  protected:
   void send(RecordId id) override { append(id, partition_of(id)); }
   PartitionId partition_of(RecordId id);

@@ -51,15 +51,11 @@ Task<Addresses> Dns::look_up(EndpointId from) {
 
 Obstacle Dns::obstacle(const Inquiry& inquiry) const {
   if (!records_) return {};
-  const std::span<const EndpointId> servers = records_->servers();
-  const auto asked = std::ranges::find(servers, inquiry.asked);
-  if (asked == servers.end() || inquiry.reaches(inquiry.client, *asked) ||
-      inquiry.count_reached(inquiry.client, servers) == 0) {
-    return {};
-  }
-  Obstacle found{&naming::stale_record, "check_every", R"("1s")", *asked};
+  const auto server = naming::dead_address_in(records_->servers(), inquiry);
+  if (!server) return {};
+  Obstacle found{&naming::stale_record, "check_every", R"("1s")", inquiry.asked};
   found.behind = context_.endpoint().id();
-  if (records_->alive(static_cast<std::size_t>(asked - servers.begin()))) return found;
+  if (records_->alive(*server)) return found;
   // The address has been withdrawn, and the client has it from a cache.
   found.setting = parameters_.client.least_ttl > parameters_.ttl ? "client_min_ttl" : "ttl";
   found.remedy = "x0.1";

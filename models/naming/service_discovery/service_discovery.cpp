@@ -165,4 +165,15 @@ Task<Addresses> ServiceDiscovery::look_up(EndpointId) {
   co_return answer;
 }
 
+Obstacle ServiceDiscovery::obstacle(const Inquiry& inquiry) const {
+  const auto instance = naming::dead_address_in(instances_.nodes, inquiry);
+  if (!instance) return {};
+  const bool is_registered = leases_.heard(*instance).has_value();
+  return {.kind = &naming::stale_record,
+          .setting = is_registered ? "lease" : "ttl",
+          .remedy = "x0.5",
+          .node = inquiry.asked,
+          .behind = context_.endpoint().id()};
+}
+
 }  // namespace faultline::service_discovery

@@ -114,6 +114,8 @@ class ServiceDiscovery : public ModelNode<ServiceDiscovery> {
 
   void start() override;
   Task<Addresses> look_up(EndpointId from) override;
+  /// Of a request that went to an instance that is out of reach, while another is in reach.
+  Obstacle obstacle(const Inquiry& inquiry) const override;
   /// It knows addresses, and nothing else.
   Task<Response> serve(Request) override { co_return refused(Error::unavailable); }
   bool ready() const override { return ready_; }

@@ -44,8 +44,9 @@ EndpointId leader_known_to(Endpoint& router, EndpointId replica) {
   const World& world = caller_.endpoint_.world();
   if (world.tracer == nullptr) return;
   if (blocked_ != 0) world.tracer->end_attempt(blocked_, false);
-  blocked_ = world.tracer->inquire({world, request_, caller_.endpoint_.id(), node, connecting},
-                                   node != no_endpoint ? node : caller_.peer_);
+  Inquiry inquiry{world, request_, caller_.endpoint_.id(), node, connecting};
+  if (caller_.driver_) inquiry.asked = caller_.driver_->stalled_node(inquiry);
+  blocked_ = world.tracer->inquire(inquiry, node != no_endpoint ? node : caller_.peer_);
 }
 
 // ---- the first attempt --------------------------------------------------------------------------

@@ -33,6 +33,10 @@ bool counts(const Run& run, const Episode& episode, const BlockedAttempt& attemp
 /// else the one whose failure its caller passed on. Null if there is neither.
 const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operation& operation,
                                        const Attempts& attempts, Time end) {
+  const BlockedAttempt* const last = attempts.back();
+  const bool failed_by_last = !was_served(operation) && ledger.failed_its_caller(*last);
+  // The caller went on without the services that it had called before.
+  if (failed_by_last && last->is_misdirected && operation.error != Error::timeout) return last;
   const auto length = [&](const BlockedAttempt* each) {
     return std::max(std::min(each->to, end) - each->from, Duration::zero());
   };
@@ -46,8 +50,7 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
     return std::pair(by_kind.at(each->obstacle.kind), length(each));
   };
   if (2 * blocked > end - operation.intended) return std::ranges::max(attempts, {}, weight);
-  return !was_served(operation) && ledger.failed_its_caller(*attempts.back()) ? attempts.back()
-                                                                              : nullptr;
+  return failed_by_last ? last : nullptr;
 }
 
 /// The blocked attempts that hold places in pools, of the callee or of the caller.

@@ -44,9 +44,9 @@ bool has_staged_rate(const WorkloadSettings& workload) {
 }
 
 /// Whether its load is the same throughout the run, but for chance.
-bool is_steady(const WorkloadSettings& workload) {
+bool is_steady(const Scenario& scenario, const WorkloadSettings& workload) {
   return !has_own_peaks(workload) && !has_stages(workload) && workload.start == Time{} &&
-         workload.stop == never && workload.later.empty();
+         workload.stop >= Time{scenario.duration} && workload.later.empty();
 }
 
 }  // namespace
@@ -75,7 +75,8 @@ double offered_load(const Evidence& evidence, TimeWindow time) {
 /// least likely: for a burst, that is the burst.
 std::optional<Surge> find_surge(const Evidence& evidence, TimeWindow harm) {
   const Scenario& scenario = evidence.run.scenario();
-  if (std::ranges::all_of(scenario.workloads, is_steady)) return std::nullopt;
+  const auto steady = [&](const WorkloadSettings& each) { return is_steady(scenario, each); };
+  if (std::ranges::all_of(scenario.workloads, steady)) return std::nullopt;
   if (std::ranges::any_of(scenario.workloads, has_staged_rate)) {
     const Duration interval = evidence.run.interval();
     const auto surge = find_staged_surge(scenario, {harm.from - 2 * interval, harm.from + interval},

@@ -36,6 +36,8 @@ constexpr ObstacleKind peer_backs_off{
 
 constexpr ObstacleKind in_rotation{"in_rotation",
                                    "{service} kept sending requests to {node}, which was {state}"};
+constexpr ObstacleKind reconnecting{"reconnecting",
+                                    "{clients} had no working connection to {service}"};
 constexpr ObstacleKind only_node{"unreachable", "{node} was {state}"};
 
 const char* state_of(const Endpoint& node, const char* if_running) {
@@ -295,6 +297,7 @@ std::uint32_t RequestSampler::inquire(const Inquiry& inquiry, EndpointId peer) {
     attempt.is_misdirected = true;
   }
   if (!attempt.obstacle) attempt.obstacle = tcp_backoff(inquiry, group_of(peer));
+  if (!attempt.obstacle && inquiry.connecting) attempt.obstacle = {&reconnecting};
   Inquiry wider = inquiry;
   if (!attempt.obstacle &&
       2 * world_.endpoint(peer).machine().usual_sync() > Inquiry::min_disk_stall) {

@@ -451,10 +451,13 @@ class DiagnosisWriter {
     };
     if (of.limit) {
       const Json& limit = written["limit"];
-      add(of.causes.by_limit, "limit", limit["of"], "",
+      add(of.causes.by_limit, "limit", limit["of"],
+          fmt::format("the limit was the {} of {}", of.limit->usage.key.kind->noun,
+                      limit["of"].get<std::string>()),
           limit["settings"].empty() ? "" : limit["settings"][0]["name"].get<std::string>());
     } else if (of.delay) {
-      add(of.causes.by_delay, "delay", written["delay"]["of"], "", "");
+      add(of.causes.by_delay, "delay", written["delay"]["of"],
+          "requests failed or were held up at " + written["delay"]["of"].get<std::string>(), "");
     }
     cold_sort(list, std::greater{},
               [](const Json& each) { return each["affected"].get<std::uint64_t>(); });

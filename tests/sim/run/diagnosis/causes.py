@@ -1,0 +1,117 @@
+#!/usr/bin/python3
+"""Every failed request has a cause, and harm that a fault caused has that fault as its trigger.
+
+Usage: causes.py PROGRAM"""
+import json
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
+from program import ProgramCase, output, result_of  # noqa: E402
+
+
+def design(services, target, *faults, duration="60s", rate="60/s", **users):
+    return {"duration": duration, "services": services, "faults": list(faults),
+            "workloads": {"users": {"target": target, "arrivals": {"constant": rate}, **users}}}
+
+
+def application(*steps, **settings):
+    return {"model": "application", "endpoints": {"page": list(steps)}, **settings}
+
+
+def episodes(scenario, *words):
+    """`scenario` may be the name of a store."""
+    result = (json.loads(output("run", scenario, "--json", *words)) if isinstance(scenario, str)
+              else result_of(scenario, *words))
+    return result["diagnosis"]["episodes"]
+
+
+class Causes(ProgramCase):
+    def causes(self, episode):
+        """The failures by reason, service and setting; they add up, and come largest first."""
+        sizes = [each["affected"] for each in episode["causes"] if each["reason"] != "unknown"]
+        self.assertEqual(sizes, sorted(sizes, reverse=True))
+        self.assertEqual(sum(each["affected"] for each in episode["causes"]),
+                         episode["symptom"]["affected"])
+        return {(each["reason"], each["service"], each["setting"]): each["affected"]
+                for each in episode["causes"]}
+
+    def test_a_balancer_sends_to_a_dead_node_until_its_checks_fail(self):
+        services = {"lb": {"preset": "alb", "upstream": "api"},
+                    "api": application({"work": "2ms"}, nodes=3)}
+        crash = {"at": "10s", "crash": {"target": "api/0", "host": True}}
+        episode = episodes(design(services, "lb", crash, duration="100s"))[0]
+        self.assertEqual(list(self.causes(episode)), [("in_rotation", "lb", "check_every")])
+
+    def test_dns_points_to_a_dead_region_until_its_checks_fail_and_then_for_the_ttl(self):
+        services = {"name": {"model": "dns", "upstream": "shop", "answers": "failover",
+                             "ttl": "40s", "check_every": "2s", "on": "us-west-2"},
+                    "shop": {"model": "microservice", "on": ["us-east-1", "eu-west-1"]}}
+        scenario = design(services, "name", {"at": "10s", "crash": "us-east-1"},
+                          **{"from": "us-west-2", "sessions": 5, "mix": {"get": 1}})
+        scenario["topology"] = {"regions": {"us-east-1": 1, "eu-west-1": 1, "us-west-2": 1}}
+        causes = self.causes(episodes(scenario)[0])
+        self.assertEqual(list(causes)[:2], [("stale_record", "name", "ttl"),
+                                            ("stale_record", "name", "check_every")])
+        # Three checks, 2 s apart, fail 4 to 6 s after the crash, plus the timeout of the last.
+        self.assertTrue(4 * 60 < causes["stale_record", "name", "check_every"] < 9 * 60, causes)
+
+    def test_a_pool_hangs_on_a_dead_leader_after_the_failover(self):
+        services = {"api": application({"put": "db"}, pool_size=5, pool_timeout="5s",
+                                       timeout="100s", client="driver"),
+                    "db": {"preset": "postgres"}}
+        crash = {"at": "20s", "crash": {"target": "db/leader", "host": True}}
+        episode = episodes(design(services, "api", crash, duration="140s", rate="20/s",
+                                  timeout="10s"))[0]
+        stages = {each["reason"]: each["length"] for each in episode["reasons"]}
+        self.assertLess(stages["detection"], 33)  # the lock's ttl is 30 s
+        self.assertAlmostEqual(sum(stages.values()), 100, delta=1)
+        self.assertEqual(next(iter(self.causes(episode))), ("hung_pool", "api", "timeout"))
+
+    def test_a_service_gives_up_on_a_slow_one(self):
+        services = {"api": application({"get": "db"}, timeout="100ms"),
+                    "db": {"model": "microservice", "nodes": 1}}
+        episode = episodes(design(services, "api"), "--slow", "db/0:200ms@10s+20s")[0]
+        self.assertAlmostEqual(self.causes(episode)["timeout", "api", "timeout"], 20 * 60, delta=15)
+
+    def test_an_overload_is_explained_by_its_limit(self):
+        services = {"api": application({"work": "100ms"}, nodes=1)}
+        episode = episodes(design(services, "api", duration="20s", rate="200/s"))[0]
+        self.assertEqual(episode["reasons"], [])
+        self.assertEqual(episode["causes"][0]["reason"], "limit")
+        self.assertGreater(max(self.causes(episode).values()),
+                           0.9 * episode["symptom"]["affected"])
+
+    def test_a_producer_waits_for_a_dead_broker_after_its_partitions_have_moved(self):
+        services = {"api": application({"publish": "kafka/orders"}),
+                    "kafka": {"preset": "kafka", "nodes": 3, "topics": {"orders": 6}}}
+        crash = {"at": "10s", "crash": {"target": "kafka/1", "host": True}}
+        causes = self.causes(episodes(design(services, "api", crash))[0])
+        self.assertEqual(next(iter(causes)), ("stalled_connection", "kafka", "request_timeout"))
+
+
+class Stores(ProgramCase):
+    def test_the_stages_of_an_outage_add_up_to_it(self):
+        episode = episodes("etcd", "--partition", "no-majority@6s+10s", "--load", "60/s",
+                           "--seed", "4")[0]
+        self.assertAlmostEqual(sum(each["length"] or 0 for each in episode["reasons"]),
+                               episode["symptom"]["outage"])
+
+    def test_reads_wait_for_a_connection_too(self):
+        episode = episodes("zookeeper", "--partition", "leader", "--load", "60/s")[0]
+        unknown = sum(each["share"] for each in episode["causes"] if each["reason"] == "unknown")
+        self.assertLess(unknown, 0.02)
+
+    def test_late_reads_of_rolled_back_writes_are_due_to_the_partition(self):
+        for episode in episodes("redis", "--partition", "minority", "--load", "60/s"):
+            self.assertEqual(episode["trigger"]["kind"], "partition")
+
+    def test_a_steady_load_has_no_surge(self):
+        episode = episodes("leader_follower:ap", "--crash", "leader@3s+3s", "--load", "10/s",
+                           "--duration", "8s", "--keys", "3")[0]
+        self.assertIsNone(episode["trigger"]["load"])
+
+
+if __name__ == "__main__":
+    unittest.main()
