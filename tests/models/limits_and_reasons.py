@@ -339,7 +339,7 @@ class Routing(Case):
                 run = Run({"name": {"model": model, "nodes": 1, "upstream": "web", "ttl": "1s"},
                            "web": {"model": "microservice", "nodes": 2}},
                           steady(100, client="naive"), [{"at": "5s", "crash": "web/1"}])
-                self.assert_named(run, "name still handed out the address of", setting)
+                self.assert_named(run, "name still pointed clients to web/1", setting)
 
 
 if __name__ == "__main__":

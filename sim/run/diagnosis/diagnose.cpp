@@ -371,6 +371,7 @@ class Diagnostician {
     std::vector<TracedOperation> operations;
     std::vector<TimeWindow> calm;
     Charges usual;
+    std::vector<TracedOperation> affected;
     if (episode.symptom.kind == Symptom::Kind::lag) {
       const TimeWindow before{evidence_.without_faults().from,
                               std::min(evidence_.without_faults().to, episode.from())};
@@ -389,7 +390,7 @@ class Diagnostician {
       std::erase_if(healthy,
                     [](const TracedOperation& each) { return !was_served(each.operation); });
       usual = mean_charges(ledger(), healthy);
-      const std::vector<TracedOperation> affected = affected_in(episode, bad);
+      affected = affected_in(episode, bad);
       auto [limit, delay] = episode.symptom.kind == Symptom::Kind::errors
                                 ? finder.of_failures(affected, usual)
                                 : finder.of_latency(mean_charges(ledger(), affected), usual);
@@ -408,8 +409,9 @@ class Diagnostician {
       auto blocked = find_blockages(
           run_, ledger(), finders_[episode.of - scenario_.services.size()].baseline(), episode);
       if (episode.symptom.kind == Symptom::Kind::errors) {
-        episode.causes = count_causes(run_, finder, episode, affected_in(episode, episode.windows),
-                                      std::move(blocked), usual);
+        if (outlasts_trigger(episode)) affected = affected_in(episode, episode.windows);
+        episode.causes =
+            count_causes(run_, finder, episode, std::move(affected), std::move(blocked), usual);
       }
       drop_bystanders(episode);
     }

@@ -55,6 +55,21 @@ Obstacle tcp_backoff(const Inquiry& inquiry, std::span<const EndpointId> group) 
 
 }  // namespace
 
+void RequestSampler::watch_obstacles(const Scenario& scenario,
+                                     std::span<const std::unique_ptr<Service>> services,
+                                     std::vector<bool> of_store, Time from) {
+  scenario_ = &scenario;
+  deployed_ = services;
+  of_store_ = std::move(of_store);
+  inquires_from = from;
+  for (const ServiceSettings& each : scenario.services) {
+    is_balancer_.push_back(implements(*each.model, Stateless::interface_name) &&
+                           each.model->parameters().find("check_every") != nullptr);
+  }
+  for (std::size_t i = 0; i < scenario.workloads.size(); ++i)
+    targets_.push_back(target_of(scenario, i));
+}
+
 void RequestSampler::count_call(const Departure& message) {
   if (index_of(message.to) >= services_.size()) return;
   const std::size_t service = services_[index_of(message.to)];
@@ -252,22 +267,19 @@ Obstacle RequestSampler::stale_address(const Inquiry& inquiry, std::uint32_t nam
 
 /// Who sent a request to a node that is out of reach: a name, a balancer, or the caller itself.
 Obstacle RequestSampler::misdirection(const Inquiry& inquiry, OperationId operation) const {
-  const ServiceSettings* caller = nullptr;
-  std::vector<std::uint32_t> called;
-  if (index_of(inquiry.client) < services_.size()) {
-    caller = &scenario_->services[services_[index_of(inquiry.client)]];
-    called = caller->upstreams;
-  } else {
-    called = {target_of(*scenario_, history_.operations.get(operation, &Operation::workload))};
-  }
+  const std::size_t caller = index_of(inquiry.client);
+  const bool is_service = caller < services_.size();
+  const std::span<const std::uint32_t> called =
+      is_service ? std::span(scenario_->services[services_[caller]].upstreams)
+                 : std::span(targets_).subspan(
+                       history_.operations.get(operation, &Operation::workload), 1);
   for (const std::uint32_t name : called) {
     if (const Obstacle found = stale_address(inquiry, name)) return found;
   }
   const std::span<const EndpointId> group = group_of(inquiry.asked);
   if (group.size() == 1) return {.kind = &only_node, .node = inquiry.asked};
   if (inquiry.count_reached(inquiry.client, group) == 0) return inquiry.obstacle_among(group);
-  if (caller == nullptr || !implements(*caller->model, Stateless::interface_name) ||
-      caller->model->parameters().find("check_every") == nullptr) {
+  if (!is_service || !is_balancer_[services_[caller]]) {
     return {.kind = &obstacles::dead_node, .node = inquiry.asked};
   }
   return {.kind = &in_rotation,

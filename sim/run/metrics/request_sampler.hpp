@@ -110,12 +110,7 @@ class RequestSampler : public MessageObserver {
   void end_attempt(std::uint32_t number, bool last) override;
   /// `of_store`: by service, whether its nodes are the replicas or the routers of a store.
   void watch_obstacles(const Scenario& scenario, std::span<const std::unique_ptr<Service>> services,
-                       std::vector<bool> of_store, Time from) {
-    deployed_ = services;
-    of_store_ = std::move(of_store);
-    scenario_ = &scenario;
-    inquires_from = from;
-  }
+                       std::vector<bool> of_store, Time from);
 
   const std::vector<RequestSpan>& spans() const { return spans_; }
   /// In the order in which they began.
@@ -158,6 +153,8 @@ class RequestSampler : public MessageObserver {
   std::span<const std::unique_ptr<Service>> deployed_;
   std::vector<bool> of_store_;
   const Scenario* scenario_ = nullptr;
+  std::vector<bool> is_balancer_;       ///< by service: it checks the health of its upstream nodes
+  std::vector<std::uint32_t> targets_;  ///< by workload
   std::deque<BlockedAttempt> blocked_;
 };
 
