@@ -49,6 +49,19 @@ Task<Addresses> Dns::look_up(EndpointId from) {
   co_return answer;
 }
 
+Obstacle Dns::obstacle(const Inquiry& inquiry) const {
+  if (!records_) return {};
+  const auto server = naming::dead_address_in(records_->servers(), inquiry);
+  if (!server) return {};
+  Obstacle found{&naming::stale_record, "check_every", R"("1s")", inquiry.asked};
+  found.behind = context_.endpoint().id();
+  if (records_->alive(*server)) return found;
+  // The address has been withdrawn, and the client has it from a cache.
+  found.setting = parameters_.client.least_ttl > parameters_.ttl ? "client_min_ttl" : "ttl";
+  found.remedy = "x0.1";
+  return found;
+}
+
 Addresses Dns::from_records(EndpointId from) {
   const World& world = context_.endpoint().world();
   const auto distance = [&](EndpointId server) {
