@@ -1,25 +1,19 @@
 #include "sim/experiment/cap/observation.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <set>
 
-#include "sim/experiment/cap/verdict.hpp"
-#include "sim/experiment/findings/diagnosis_findings.hpp"
-#include "sim/experiment/findings/harms.hpp"
-#include "sim/experiment/findings/loss_findings.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/history_queries.hpp"
+#include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/result.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline::cap {
 namespace {
-
-/// A client with a long timeout may sit out a failover.
-constexpr Duration max_wait = std::chrono::seconds(5);
 
 /// The endpoints of applications that use the store, and whether they write to it.
 std::map<OperationKind, bool> endpoints_using(const RunHistory& history, std::uint32_t store) {
@@ -57,50 +51,38 @@ double share_served(const std::vector<ClientRequest>& requests, double from) {
 }
 
 /// Of requests during a partition, in order. Its last quarter is its steady state.
-Json access_json(const std::vector<ClientRequest>& requests, double began) {
-  if (requests.empty()) return nullptr;
-  const double steady_from = began + 0.75 * (requests.back().at - began);
-  const double steady = share_served(requests, steady_from);
-  const double share = share_served(requests, began);
-  Json access = {{"availability", share},
-                 {"steady", steady},
-                 {"after", nullptr},
-                 {"until", nullptr},
-                 {"text", wording::whole_percent(share)}};
-  if (steady > 0 && steady < 1) return access;
-  const bool serves = steady == 1;
+Access access_of(const std::vector<ClientRequest>& requests, double began) {
+  Access access;
+  if (requests.empty()) return access;
+  access.availability = share_served(requests, began);
+  access.steady = share_served(requests, began + 0.75 * (requests.back().at - began));
+  if (access.steady > 0 && access.steady < 1) return access;
+  const bool serves = access.steady == 1;
   double changed = 0;
   for (const ClientRequest& each : requests) {
     if (each.served != serves) changed = each.at - began;
   }
-  access[serves ? "after" : "until"] = changed;
-  access["text"] = serves ? "yes" : "no";
+  (serves ? access.after : access.until) = changed;
   if (changed < min_interruption) return access;
   const auto earlier = std::ranges::upper_bound(requests, began + changed, {}, &ClientRequest::at);
-  const double meanwhile = share_served({requests.begin(), earlier}, began);
-  const std::string time = wording::rounded(changed, changed < 100 ? 2 : 3) + " s";
-  if (serves) {
-    access["text"] = meanwhile < 0.25 ? "after " + time : "all after " + time;
-  } else {
-    access["text"] = (meanwhile < 0.75 ? "some for " : "only for ") + time;
-  }
+  access.until_then = share_served({requests.begin(), earlier}, began);
   return access;
 }
 
 /// With the mean of all workloads, since the seed decides which of them are cut off.
-Json mean_harms(const Json& result) {
-  const Json measured = measure_harms(result);
-  Json means = Json::object();
+summary::Harms mean_harms(const summary::Summary& run) {
+  summary::Harms means;
   std::map<std::string, double> counts;
-  for (const auto& [name, reading] : measured.items()) {
-    const std::size_t of = name.rfind(" of ");
-    const bool is_of_workload =
-        of != std::string::npos && result["workloads"].contains(name.substr(of + 4));
-    const std::string title = is_of_workload ? name.substr(0, of) : name;
-    Json& mean = *means.emplace(title, Json(reading)).first;
-    const double count = ++counts[title];
-    for (const char* key : {"value", "low", "high"})
-      mean[key] = std::lerp(number_at(mean, {key}), number_at(reading, {key}), 1 / count);
+  for (summary::Harm harm : summary::measure_harms(run)) {
+    const std::size_t of = harm.name.rfind(" of ");
+    if (of != std::string::npos && run.workloads.contains(harm.name.substr(of + 4)))
+      harm.name.resize(of);
+    const double count = ++counts[harm.name];
+    for (const auto part : {&summary::Harm::value, &summary::Harm::low, &summary::Harm::high}) {
+      const double mean = means[harm.name].*part;
+      if (count > 1) harm.*part = mean + (harm.*part - mean) / count;
+    }
+    means.add(std::move(harm));
   }
   return means;
 }
@@ -108,19 +90,23 @@ Json mean_harms(const Json& result) {
 class StoreObservation {
  public:
   StoreObservation(const TestedStore& store, const Scenario& scenario)
-      : store_(store), watched_(scenario), run_(watched_.simulate()), analysis_(analyse(run_)) {
+      : store_(store),
+        watched_(scenario),
+        run_(watched_.simulate()),
+        analysis_(analyse(run_)),
+        summary_(summary::read_summary(analysis_.result)) {
     const RunHistory& history = run_.history();
     const auto endpoints = endpoints_using(history, store.position());
     for (const Operation& each : history.operations) {
       if (each.part || each.workload >= scenario.workloads.size()) continue;
       const auto endpoint = endpoints.find(each.kind);
       if (endpoint == endpoints.end() && is_custom(each.kind) && !endpoints.empty()) continue;
-      // An abort by a conflict is an answer.
-      requests_.push_back({seconds(each.intended), seconds(each.latency()),
-                           store.site_of_workload[each.workload],
-                           endpoint != endpoints.end() ? endpoint->second : changes_data(each.kind),
-                           (each.outcome == Outcome::ok || each.error == Error::conflict) &&
-                               each.latency() <= max_wait});
+      const summary::Workload& workload =
+          summary_.workloads[scenario.workloads[each.workload].name];
+      requests_.push_back(
+          {seconds(each.intended), seconds(each.latency()), store.site_of_workload[each.workload],
+           endpoint != endpoints.end() ? endpoint->second : changes_data(each.kind),
+           is_served(each, from_seconds(workload.deadline.value_or(seconds(default_deadline))))});
     }
     std::ranges::stable_sort(requests_, {}, &ClientRequest::at);
     for (OperationId id = 0; id < analysis_.stale.size(); ++id) {
@@ -131,11 +117,12 @@ class StoreObservation {
     }
   }
 
-  Json calm() const {
+  Calm calm() const {
     const Phase& first = run_.phases().front();
     const auto undisturbed = during({seconds(first.from), seconds(first.to - first.from)},
                                     [](const ClientRequest&) { return true; });
-    Json json = consistency(first.to);
+    Calm calm;
+    observe_consistency(calm, first.to);
     for (const bool writes : {false, true}) {
       std::map<std::size_t, std::vector<double>> by_site;
       for (const ClientRequest& each : undisturbed) {
@@ -146,34 +133,33 @@ class StoreObservation {
         std::ranges::sort(latencies);
         mean += latencies[latencies.size() / 2] / static_cast<double>(by_site.size());
       }
-      json[writes ? "write_latency" : "read_latency"] = by_site.empty() ? Json() : Json(mean);
+      if (!by_site.empty()) (writes ? calm.write_latency : calm.read_latency) = mean;
     }
-    json["replicas"] = run_.services()[store_.position()]->replica_nodes(0).size();
-    json["availability"] = share_served(undisturbed, 0);
-    return json;
+    calm.replicas =
+        static_cast<double>(run_.services()[store_.position()]->replica_nodes(0).size());
+    calm.availability = share_served(undisturbed, 0);
+    return calm;
   }
 
-  Json partitioned(const NetworkPartition& partition, const PartitionTiming& timing) const {
-    Json json = {
-        {"name", partition.name},          {"full", partition.full},
-        {"seed", run_.scenario().seed},    {"from", timing.at},
-        {"to", timing.at + timing.length}, {"duration", seconds(run_.scenario().duration)}};
-    json["availability"] =
-        share_served(during(timing, [](const ClientRequest&) { return true; }), 0);
-    for (const ClientSide& side : partition.sides) json["sides"].push_back(side_json(side, timing));
-    json.update(consistency(never));
-    json["not_recovered"] = not_recovered(timing);
-    json["failed_over"] =
-        number_at(result(), {"services", store_.service, "phases", "all", "leader_changes"}) > 0;
+  Row partitioned(const NetworkPartition& partition, const PartitionTiming& timing) const {
+    Row row;
+    row.name = partition.name;
+    row.full = partition.full;
+    row.from = timing.at;
+    row.to = timing.at + timing.length;
+    row.duration = seconds(run_.scenario().duration);
+    row.availability = share_served(during(timing, [](const ClientRequest&) { return true; }), 0);
+    for (const ClientSide& side : partition.sides) row.sides.push_back(side_of(side, timing));
+    observe_consistency(row, never);
+    row.not_recovered = not_recovered(timing);
+    row.failed_over = summary_.services[store_.service].all().numbers("leader_changes") > 0;
     const Json& healings =
-        member_at(result(), {"services", store_.service, "convergence", "after"});
-    json["converged_after"] = healings.empty() ? Json(0) : healings.front().at("converged_after");
-    return json;
+        member_at(analysis_.result, {"services", store_.service, "convergence", "after"});
+    row.converged_after = healings.empty() ? 0 : number_at(healings.front(), {"converged_after"});
+    return row;
   }
 
  private:
-  const Json& result() const { return analysis_.result; }
-
   bool is_of_store(const Operation& each) const {
     return keeper_of(run_.scenario(), run_.history(), each) == store_.position();
   }
@@ -221,28 +207,30 @@ class StoreObservation {
     return kinds;
   }
 
-  Json side_json(const ClientSide& side, const PartitionTiming& timing) const {
+  Side side_of(const ClientSide& clients, const PartitionTiming& timing) const {
     constexpr std::size_t bins = 60;
-    const auto is_here = [&](std::size_t site) { return std::ranges::count(side.sites, site) > 0; };
+    const auto is_here = [&](std::size_t site) {
+      return std::ranges::count(clients.sites, site) > 0;
+    };
     const auto bin_of = [&](const ClientRequest& each) {
       return std::min(static_cast<std::size_t>(each.at / seconds(run_.scenario().duration) * bins),
                       bins - 1);
     };
-    Json json = {{"name", side.name}, {"cause", ""}, {"workloads", Json::array()}};
+    Side side;
+    side.name = clients.name;
     for (std::size_t i = 0; i < store_.site_of_workload.size(); ++i) {
       if (is_here(store_.site_of_workload[i]))
-        json["workloads"].push_back(run_.scenario().workloads[i].name);
+        side.workloads.push_back(run_.scenario().workloads[i].name);
     }
     for (const bool writes : {false, true}) {
       const auto counts = [&](const ClientRequest& each) {
         return each.writes == writes && is_here(each.site);
       };
-      Json& access = json[writes ? "writes" : "reads"] =
-          access_json(during(timing, counts), timing.at);
-      if (access.is_null()) continue;
-      std::vector<int> served(bins);
-      std::vector<int> refused(bins);
-      std::vector<int> wrong(bins);
+      Access& access = writes ? side.writes : side.reads;
+      access = access_of(during(timing, counts), timing.at);
+      std::vector<double> served(bins);
+      std::vector<double> refused(bins);
+      std::vector<double> wrong(bins);
       for (const ClientRequest& each : requests_) {
         if (counts(each)) ++(each.served ? served : refused)[bin_of(each)];
       }
@@ -251,26 +239,21 @@ class StoreObservation {
         --served[bin_of(each)];
         ++wrong[bin_of(each)];
       }
-      access["timeline"] = {
-          {"served", served}, {writes ? "lost" : "stale", wrong}, {"refused", refused}};
+      access.timeline["served"].assign(served.begin(), served.end());
+      access.timeline["refused"].assign(refused.begin(), refused.end());
+      access.timeline[writes ? "lost" : "stale"].assign(wrong.begin(), wrong.end());
     }
-    for (const Json& episode : member_at(result(), {"diagnosis", "episodes"})) {
-      if (std::ranges::count(json["workloads"], episode.at("of")) == 0 ||
-          reasons_text(episode).empty())
-        continue;
-      const Json& filled = member_at(episode, {"filled"});
-      json["cause"] =
-          reasons_text(episode) +
-          (filled.is_null() ? "" : "; waiting requests shut out others at " + limit_text(filled));
-      break;
+    for (const summary::Episode& each : summary_.diagnosis.episodes) {
+      if (std::ranges::count(side.workloads, each.of) > 0 && !each.reasons.empty())
+        side.cause.push_back({each.reasons, each.filled});
     }
-    return json;
+    return side;
   }
 
   /// Reads count from the end of the warm-up.
-  Json consistency(Time until) const {
-    std::uint64_t reads = 0;
-    std::uint64_t stale = 0;
+  void observe_consistency(Observed& seen, Time until) const {
+    double reads = 0;
+    double stale = 0;
     for (OperationId id = 0; id < run_.history().operations.size(); ++id) {
       const Operation read = run_.history().operations[id];
       if (!answered_read(read) || !is_of_store(read) ||
@@ -279,56 +262,57 @@ class StoreObservation {
       ++reads;
       if (id < analysis_.stale.size() && analysis_.stale[id]) ++stale;
     }
-    Json json = {{"reads", reads}, {"stale_reads", stale}, {"verdicts", Json::object()}};
-    for (const char* metric : {"lost_writes", "rolled_back_writes", "discarded_writes"}) {
-      json[metric] = member_at(result(), {"services", store_.service, "phases", "all", metric});
+    const summary::Service& service = summary_.services[store_.service];
+    seen.reads = reads;
+    seen.stale_reads = stale;
+    seen.lost_writes = service.all().lost_writes;
+    seen.rolled_back_writes = service.all().rolled_back_writes;
+    seen.discarded_writes = service.all().discarded_writes;
+    seen.dirty_reads = service.dirty_reads.value_or(0);
+    seen.harms = mean_harms(summary_);
+    seen.guaranteed = service.guaranteed;
+    const auto note_cache = [&](const summary::StaleSource& source) {
+      if (stale > 0 && source.source == "cache") seen.stale_cache = source.of;
+    };
+    for (const auto& [workload, source] : summary_.diagnosis.stale) note_cache(source);
+    for (const summary::Episode& each : summary_.diagnosis.episodes) {
+      if (each.stale) note_cache(*each.stale);
     }
-    json["dirty_reads"] = run_.recorder().losses(store_.position()).dirty_reads.size();
-    json["harms"] = mean_harms(result());
-    json["guaranteed"] = member_at(result(), {"services", store_.service, "guaranteed"});
-    for (const char* list : {"stale", "episodes"}) {
-      for (const Json& each : member_at(result(), {"diagnosis", list})) {
-        const Json& source = each.contains("stale") ? each["stale"] : each;
-        if (stale > 0 && member_at(source, {"source"}) == "cache")
-          json["stale_cache"] = source["of"];
-      }
-    }
-    const auto loss = finding_of_losses(result());
-    json["loss_cause"] = loss && loss->of == store_.service ? loss->cause : "";
-    for (const Json& level : member_at(result(), {"consistency", store_.service, "levels"})) {
-      // Some bound of staleness always holds.
-      if (level.at("level") != "bounded_staleness")
-        json["verdicts"][string_at(level, {"level"})] = level.at("verdict");
-    }
-    return json;
+    if (seen.has_lost()) seen.loss_cause = summary_.diagnosis.losses(store_.service);
+    seen.verdicts = summary::read_record<std::vector<Observed::Level>>(
+        member_at(analysis_.result, {"consistency", store_.service, "levels"}));
+    // Some bound of staleness always holds.
+    std::erase_if(seen.verdicts,
+                  [](const auto& each) { return each.level == "bounded_staleness"; });
   }
 
   const TestedStore& store_;
   WatchedRun watched_;
   const Run& run_;
   Analysis analysis_;
+  summary::Summary summary_;
   std::vector<ClientRequest> requests_;   ///< the clients' requests, in order
   std::vector<ClientRequest> anomalies_;  ///< stale reads and lost writes
 };
 
 }  // namespace
 
-Json observe_leader(const TestedStore& store, const Scenario& scenario) {
+Measured observe_leader(const TestedStore& store, const Scenario& scenario) {
   WatchedRun watched(scenario);
   const Service& service = *watched.simulate().services()[store.position()];
   std::vector<std::size_t> leaders;
   for (std::size_t i = 0; i < service.size(); ++i) {
     if (service.up(i) && service.node(i)->gauges().leads) leaders.push_back(i);
   }
-  return leaders.size() == 1 ? Json(leaders.front()) : Json();
+  return leaders.size() == 1 ? static_cast<double>(leaders.front()) : Measured::unknown;
 }
 
-Json observe_calm(const TestedStore& store, const Scenario& scenario) {
+Calm observe_calm(const TestedStore& store, const Scenario& scenario) {
   return StoreObservation(store, scenario).calm();
 }
 
-Json observe_partition(const TestedStore& store, const Scenario& scenario,
-                       const NetworkPartition& partition, const PartitionTiming& timing) {
+Row observe_partition(const TestedStore& store, const Scenario& scenario,
+                      const NetworkPartition& partition, const PartitionTiming& timing) {
   return StoreObservation(store, scenario).partitioned(partition, timing);
 }
 

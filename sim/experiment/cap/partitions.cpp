@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/cap/answer.hpp"
 #include "sim/experiment/resilience/drill.hpp"
 
 namespace faultline::cap {

@@ -10,11 +10,6 @@
 
 namespace faultline::cap {
 
-/// The names that identify a side in cap.json, as far as the verdict tells sides apart.
-inline constexpr const char* minority_clients = "minority";
-inline constexpr const char* majority_clients = "majority";
-inline constexpr const char* all_clients = "all";
-
 /// Clients that are in the same position.
 struct ClientSide {
   std::string name;

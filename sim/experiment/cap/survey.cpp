@@ -1,15 +1,13 @@
 #include "sim/experiment/cap/survey.hpp"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <tuple>
 
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/experiment/cap/observation.hpp"
-#include "sim/experiment/cap/verdict.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline::cap {
 namespace {
@@ -25,38 +23,65 @@ bool orders_by_clock(const ServiceSettings& service) {
          is_set_to(service, "versions", "last_writer_wins");
 }
 
-std::string setup_text(const TestedStore& store, const PartitionTiming& timing) {
+Setup setup_of(const TestedStore& store, const PartitionTiming& timing) {
   const ServiceSettings& service = store.scenario.services[store.position()];
-  std::vector<std::string> places;
-  places.reserve(store.sites.size());
+  Setup setup{store.of_design, store.spans_regions, static_cast<double>(service.copies),
+              static_cast<double>(service.nodes_each()), timing.length};
   for (const StoreSite& site : store.sites) {
-    if (!site.nodes.empty()) places.push_back(site.place);
+    if (!site.nodes.empty()) setup.places.push_back(site.place);
   }
-  std::string text = service.copies > 1 ? fmt::format("{} shards of ", service.copies) : "";
-  text += wording::counted(static_cast<double>(service.nodes_each()), "node") + " in ";
-  text += store.spans_regions      ? wording::listed(places)
-          : store.clients_at_sites ? fmt::format("{} zones", places.size())
-                                   : "one zone, so that no client is on a minority's side";
-  text += fmt::format("; partitions of {:g} s", timing.length);
   if (service.library != nullptr && service.client_assumption.empty()) {
-    text += "; clients behave as " + service.library->name;
-    if (service.library->ordered)
-      text += ", whose reads wait behind a stuck write while the server would still answer them";
-    if (service.library->discovery == LibrarySettings::Discovery::round_robin)
-      text += ", which goes on asking nodes that are cut off";
-    if (!store.of_design)
-      text += " (for a well-tuned client: --set /workloads/clients/client=failover)";
+    setup.library = service.library->name;
+    setup.ordered = service.library->ordered;
+    setup.round_robin = service.library->discovery == LibrarySettings::Discovery::round_robin;
   }
-  if (orders_by_clock(service))
-    text += "; wall clocks order its writes, so a wrong one breaks any guarantee";
-  std::vector<std::string> assumed = service.failover_assumptions;
-  if (!store.of_design) std::erase(assumed, service.client_assumption);
-  if (!assumed.empty()) text += "; assumes " + wording::listed(assumed);
-  return text;
+  setup.assumes = service.failover_assumptions;
+  if (!store.of_design) std::erase(setup.assumes, service.client_assumption);
+  return setup;
 }
 
-Json run_partitions(const TestedStore& store, const Registry& registry,
-                    const PartitionOptions& options, Progress& progress) {
+/// The strongest that none of these runs violated: "linearizable", ..., "none"; "unchecked" if no
+/// check could decide.
+std::string strongest_guarantee(const std::vector<Observed>& runs) {
+  if (std::ranges::any_of(runs, [](const Observed& run) { return run.rolled_back_writes > 0; }))
+    return "not_durable";
+  bool violated = false;
+  for (const Observed::Level& each : runs.front().verdicts) {
+    const auto verdict = [&](const Observed& run) { return run.verdict_of(each.level); };
+    if (std::ranges::count(runs, std::optional(summary::Verdict::valid), verdict) ==
+        std::ssize(runs)) {
+      if (!violated && std::ranges::any_of(runs, &Observed::has_lost)) return "not_durable";
+      return violated || each.level != "convergence" ? each.level : "unchecked";
+    }
+    violated |= std::ranges::count(runs, std::optional(summary::Verdict::invalid), verdict) > 0;
+  }
+  return violated ? "none" : "unchecked";
+}
+
+/// Of the trials of one partition with the weakest guarantee, the median by availability.
+Row typical_trial(std::vector<Row> rows) {
+  std::vector<Trial> trials;
+  for (Row& each : rows) {
+    each.guarantee = strongest_guarantee({each});
+    trials.push_back({each.seed, each.availability, each.stale_reads, each.lost_writes,
+                      each.guarantee, each.not_recovered});
+  }
+  const auto harm = [](const Row& run) {
+    return std::tuple(
+        run.has_lost(),
+        std::ranges::count(run.verdicts, summary::Verdict::invalid, &Observed::Level::verdict),
+        run.not_recovered.size());
+  };
+  const auto worst = harm(*std::ranges::max_element(rows, {}, harm));
+  std::erase_if(rows, [&](const Row& run) { return harm(run) < worst; });
+  std::ranges::stable_sort(rows, {}, [](const Row& run) { return run.availability.value; });
+  Row typical = rows[(rows.size() - 1) / 2];
+  typical.trials = trials;
+  return typical;
+}
+
+Survey run_partitions(const TestedStore& store, const Registry& registry,
+                      const PartitionOptions& options, Progress& progress) {
   const auto read = [&](const Json& json) { return read_derived(json, store.name, registry); };
   const auto timing = [&](std::size_t trial) {
     PartitionTiming usual = timing_of(store, trial, options.trials);
@@ -73,8 +98,8 @@ Json run_partitions(const TestedStore& store, const Registry& registry,
   const std::vector<Json> before = run_all(
       store.name, scenarios.size(), options.jobs, store.name + " without a partition",
       [&](std::size_t i) {
-        return i < options.trials ? observe_leader(store, scenarios[i])
-                                  : observe_calm(store, scenarios[i]);
+        return i < options.trials ? summary::json_of(observe_leader(store, scenarios[i]))
+                                  : summary::json_of(observe_calm(store, scenarios[i]));
       },
       progress);
 
@@ -88,49 +113,109 @@ Json run_partitions(const TestedStore& store, const Registry& registry,
       scenarios.push_back(read(plan.back().scenario));
     }
   }
-  std::vector<Json> runs = run_all(
+  const std::vector<Json> runs = run_all(
       store.name, plan.size(), options.jobs, store.name + " in partitions",
       [&](std::size_t i) {
-        return observe_partition(store, scenarios[i], plan[i].partition, plan[i].timing);
+        return summary::json_of(
+            observe_partition(store, scenarios[i], plan[i].partition, plan[i].timing));
       },
       progress);
 
-  Json by_name;
+  Survey found;
+  found.calm = summary::read_record<Calm>(before.back());
+  found.calm.scenario = calm;
+  Names names;
+  summary::Keyed<std::vector<Row>> by_name;
+  std::vector<Observed> all;
+  bool failed_over = false;
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    runs[i]["scenario"] = plan[i].scenario;
-    by_name[plan[i].partition.name].push_back(runs[i]);
+    auto row = summary::read_record<Row>(runs[i]);
+    row.seed = scenarios[i].seed;
+    row.scenario = plan[i].scenario;
+    failed_over |= row.failed_over;
+    if (!by_name.contains(row.name)) names.push_back(row.name);
+    by_name[row.name].push_back(row);
+    all.push_back(row);
   }
-  runs.push_back(before.back());
-  Json result = {{"name", store.name},
-                 {"service", store.service},
-                 {"setup", setup_text(store, timing(0))},
-                 {"runs", runs.size()},
-                 {"guarantee", strongest_guarantee(runs)},
-                 {"calm", before.back()}};
+  all.push_back(found.calm);
+  for (const std::string& name : names) found.partitions.push_back(typical_trial(by_name[name]));
   const ServiceSettings& service = store.scenario.services[store.position()];
-  result["is_pair"] =
-      service.hosts.size() == 2 && !before.front().is_null() &&
-      std::ranges::none_of(runs, [](const Json& run) { return run.value("failed_over", false); });
-  result["too_short"] = timing(0).length < longest_timer_of(store) + 10;
-  result["clients_on_all_sides"] = store.clients_at_sites;
-  result["needs_clocks"] = orders_by_clock(service);
-  result["calm"]["scenario"] = calm;
-  for (const Json& trials : by_name)
-    result["partitions"].push_back(typical_trial(trials.get<std::vector<Json>>()));
-  const Json& promised = before.back().at("guaranteed");
-  result["guaranteed"] = promised == result["guarantee"] && !store.by_itself ? promised : Json();
-  return result;
+  found.name = store.name;
+  found.service = store.service;
+  found.setup = setup_of(store, timing(0));
+  found.runs = all.size();
+  found.guarantee = strongest_guarantee(all);
+  if (found.calm.guaranteed == found.guarantee && !store.by_itself)
+    found.guaranteed = found.guarantee;
+  found.is_pair = service.hosts.size() == 2 && !before.front().is_null() && !failed_over;
+  found.too_short = timing(0).length < longest_timer_of(store) + 10;
+  found.clients_on_all_sides = store.clients_at_sites;
+  found.needs_clocks = orders_by_clock(service);
+  return found;
+}
+
+/// The harms that are worse without a partition, or in any partition that both surveys have.
+Names worse_in(const Survey& before, const Survey& after) {
+  Names names;
+  const auto compare = [&](const Observed& was, const Observed& is) {
+    for (const summary::WorseHarm& harm : summary::worse_harms(was.harms, is.harms)) {
+      const std::string& kind = harm.is.kind().kind;
+      // In a partition, latency is that of the side which happens to be served.
+      if (kind == "latency" && !is.name.empty()) continue;
+      const std::string name = kind == "guarantee" ? "consistency" : harm.name;
+      if (std::ranges::count(names, name) == 0) names.push_back(name);
+    }
+  };
+  compare(before.calm, after.calm);
+  for (const Row& was : before.partitions) {
+    for (const Row& is : after.partitions) {
+      if (was.name == is.name) compare(was, is);
+    }
+  }
+  return names;
+}
+
+std::vector<Names> edits_between(const TestedStore& from, const TestedStore& to) {
+  std::vector<Names> edits;
+  for (const Json& edit :
+       Json::diff(from.base["services"][from.service], to.base["services"][to.service])) {
+    edits.push_back({edit.at("path").get<std::string>().substr(1),
+                     edit.contains("value") ? edit["value"].dump() : ""});
+  }
+  return edits;
 }
 
 }  // namespace
 
-Json survey(const TestedStore& store, const Registry& registry, const PartitionOptions& options,
-            Progress& progress) {
-  Json result = run_partitions(store, registry, options, progress);
+Answer survey(const TestedStore& store, const Registry& registry, const PartitionOptions& options,
+              Progress& progress) {
+  Answer answer{run_partitions(store, registry, options, progress)};
   if (store.by_itself)
-    result["by_itself"] = run_partitions(*store.by_itself, registry, options, progress);
-  add_verdict(result);
-  return result;
+    answer.by_itself = run_partitions(*store.by_itself, registry, options, progress);
+  return answer;
+}
+
+void add_alternatives(Answer& answer, const TestedStore& store, const Registry& registry,
+                      const PartitionOptions& options, Progress& progress) {
+  if (answer.direct().cap_class() != "neither") return;
+  std::vector<Alternative>& tried = answer.alternatives.emplace();
+  for (const TestedStore& each :
+       reconfigured(store.by_itself ? *store.by_itself : store, registry)) {
+    if (std::ranges::count_if(tried, &Alternative::has_class) == 2) break;
+    const auto run = [&](std::size_t trials) {
+      const Survey other =
+          run_partitions(each, registry, {options.jobs, trials, options.length}, progress);
+      return Alternative{each.name, other.cap_class(), other.needs_clocks,
+                         worse_in(answer.direct(), other)};
+    };
+    const auto is_new = [&](const Alternative& other) {
+      return other.has_class() && std::ranges::count(tried, other.cap, &Alternative::cap) == 0;
+    };
+    Alternative other = run(1);  // one seed rules out most of them
+    if (is_new(other) && options.trials > 1) other = run(options.trials);
+    if (store.of_design) other.edits = edits_between(store, each);
+    if (is_new(other) || !other.has_class()) tried.push_back(other);
+  }
 }
 
 }  // namespace faultline::cap

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "sim/experiment/cap/answer.hpp"
 #include "sim/experiment/cap/store.hpp"
 #include "sim/experiment/jobs/progress.hpp"
 
@@ -14,8 +15,13 @@ struct PartitionOptions {
   std::optional<double> length{};  ///< of a partition in seconds; none: by the store's timers
 };
 
-/// One of the "stores" of cap.json (docs/reference/tools/cap.md). Throws Unfinished, BadInput.
-Json survey(const TestedStore& store, const Registry& registry, const PartitionOptions& options,
-            Progress& progress);
+/// Throws Unfinished, BadInput.
+Answer survey(const TestedStore& store, const Registry& registry, const PartitionOptions& options,
+              Progress& progress);
+
+/// For a store that is neither CP nor AP: the configurations that are, and what they cost. Throws
+/// likewise.
+void add_alternatives(Answer& answer, const TestedStore& store, const Registry& registry,
+                      const PartitionOptions& options, Progress& progress);
 
 }  // namespace faultline::cap

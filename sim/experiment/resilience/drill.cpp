@@ -7,14 +7,14 @@
 #include <span>
 
 #include "sim/core/random.hpp"
-#include "sim/experiment/findings/harms.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
-#include "sim/experiment/resilience/cause.hpp"
+#include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 
 namespace faultline::resilience {
 namespace {
@@ -129,21 +129,24 @@ Scenario drill_scenario(Scenario scenario, const Schedule& schedule, const Failu
 struct Sent {
   double at;
   double latency;
-  bool failed;
+  bool failed;  ///< it was not served
+  bool late;    ///< only because its answer came after the deadline
   std::uint16_t workload;
 };
 
 /// The requests of the scenario's clients, in the order in which they were due.
 class SentRequests {
  public:
-  explicit SentRequests(const Run& run) {
+  SentRequests(const Run& run, const summary::Summary& result) {
     const auto& workloads = run.scenario().workloads;
     for (const Operation& each : run.history().operations) {
       if (each.part || each.workload >= workloads.size()) continue;
       if (is_passive(workloads[each.workload])) continue;
-      // An abort by a conflict is an answer.
-      const bool failed = !each.answered() && each.error != Error::conflict;
-      all_.push_back({seconds(each.intended), seconds(each.latency()), failed, each.workload});
+      const Measured deadline = result.workloads[workloads[each.workload].name].deadline;
+      const bool failed =
+          !is_served(each, from_seconds(deadline.value_or(seconds(default_deadline))));
+      all_.push_back({seconds(each.intended), seconds(each.latency()), failed,
+                      failed && was_served(each), each.workload});
     }
     std::ranges::stable_sort(all_, {}, &Sent::at);
   }
@@ -152,27 +155,29 @@ class SentRequests {
     const auto first = std::ranges::lower_bound(all_, from, {}, &Sent::at);
     return {first, std::ranges::lower_bound(first, all_.end(), to, {}, &Sent::at)};
   }
-  std::ptrdiff_t failed(double from, double to) const {
-    return std::ranges::count(between(from, to), true, &Sent::failed);
+  double count(double from, double to) const {
+    return static_cast<double>(between(from, to).size());
+  }
+  double failed(double from, double to) const {
+    return static_cast<double>(std::ranges::count(between(from, to), true, &Sent::failed));
   }
   double failed_share(double from, double to) const {
-    return static_cast<double>(failed(from, to)) /
-           static_cast<double>(std::max<std::size_t>(1, between(from, to).size()));
+    return failed(from, to) / std::max(1.0, count(from, to));
   }
-  /// Of successful requests.
+  /// Of answered requests.
   double p95(double from, double to) const {
     std::vector<double> latencies;
     for (const Sent& each : between(from, to)) {
-      if (!each.failed) latencies.push_back(each.latency);
+      if (!each.failed || each.late) latencies.push_back(each.latency);
     }
     std::ranges::sort(latencies);
     return latencies.empty() ? 0 : latencies[latencies.size() * 95 / 100];
   }
-  /// [from, to, share that failed] of each few requests with failures, in seconds after `origin`.
-  Json errors(double from, double to, double origin) const {
+  /// In seconds after `origin`.
+  std::vector<DrillResult::Errors> errors(double from, double to, double origin) const {
     constexpr std::size_t bin_size = 10;
     const auto sent = between(from, to);
-    Json bins = Json::array();
+    std::vector<DrillResult::Errors> bins;
     for (std::size_t first = 0; first < sent.size(); first += bin_size) {
       const auto bin = sent.subspan(first, std::min(bin_size, sent.size() - first));
       const double until = first + bin_size < sent.size() ? sent[first + bin_size].at : to;
@@ -188,12 +193,40 @@ class SentRequests {
   std::vector<Sent> all_;
 };
 
-Json violated_checks(const Json& result) {
-  Json names = Json::array();
-  for (const auto& [name, check] : result["checks"].items()) {
-    if (check["verdict"] == "invalid") names.push_back(name);
+Names violated_checks(const summary::Summary& result) {
+  Names names;
+  for (const summary::Check& check : result.checks) {
+    if (check.violated()) names.push_back(check.name);
   }
   return names;
+}
+
+/// The event with which the errors ended before the repair. Others only coincide with them.
+std::optional<summary::Event> ending_event(const summary::Episode& episode) {
+  const double began = episode.trigger.from;
+  if (!(episode.to < episode.trigger.to)) return std::nullopt;
+  double nearest = 0.05 * (episode.to - began) + 0.1;
+  std::optional<summary::Event> found;
+  for (const summary::Event& event : episode.events) {
+    if (!(event.at >= began && std::abs(event.at - episode.to) < nearest)) continue;
+    nearest = std::abs(event.at - episode.to);
+    found.emplace(event).at = event.at - began;
+  }
+  return found;
+}
+
+/// Of the worst episode of errors, or of late answers, that overlaps this time.
+ErrorCause cause_of_errors(const summary::Summary& result, const SentRequests& sent, double from,
+                           double to) {
+  const bool any_late = std::ranges::any_of(sent.between(from, to), &Sent::late);
+  for (const summary::Episode& each : result.diagnosis.episodes) {
+    const bool fails = each.is(summary::SymptomKind::errors) ||
+                       (any_late && each.is(summary::SymptomKind::latency));
+    if (!fails || each.to < from || each.from > to) continue;
+    return {each.reasons, each.limit, each.amplifier,
+            from <= each.trigger.from ? ending_event(each) : std::nullopt, each.delay};
+  }
+  return {};
 }
 
 NodeRoles roles_in(const Run& run, const Json& result) {
@@ -227,38 +260,36 @@ bool backlog_grows(const SentRequests& sent, const Schedule& schedule) {
   return in_quarter(2) > 1.1 * in_quarter(1) + rise && in_quarter(3) > 1.1 * in_quarter(2) + rise;
 }
 
-std::string phase_of_failure(const Json& result) {
+std::string phase_of_failure(const summary::Summary& result) {
   std::string phase = "all";
-  for (const Json& each : result["phases"]) {
-    if (is_during_fault(string_at(each, {"name"}))) phase = string_at(each, {"name"});
+  for (const summary::Summary::Phase& each : result.phases) {
+    if (is_during_fault(each.name)) phase = each.name;
   }
   return phase;
 }
 
 /// Latency is that during the failure. A drill has no confidence intervals, so all but medians are
 /// taken to vary up to twice their value.
-Json harms_of_drill(const Json& result) {
-  Json harms = measure_harms(result, phase_of_failure(result));
-  for (Json& each : harms) {
-    if (each["harm"] != "latency.p50") each["high"] = 2 * number_at(each, {"value"});
+summary::Harms harms_of_drill(const summary::Summary& result) {
+  summary::Harms harms = summary::measure_harms(result, phase_of_failure(result));
+  for (summary::Harm& each : harms) {
+    if (each.harm != "latency.p50") each.high = 2 * each.value;
   }
   return harms;
 }
 
-/// By consumer: its longest "lag", its "dead_letters", and the records that it "processed" while
-/// requests were "answered": during the failure, or in all of a drill without one.
-Json consumers_in(const Json& result, const SentRequests& sent, const Schedule& schedule) {
+summary::Named<DrillResult::Consumer> consumers_in(const summary::Summary& result,
+                                                   const SentRequests& sent,
+                                                   const Schedule& schedule) {
   const std::string phase = phase_of_failure(result);
   const double from = phase == "all" ? schedule.lead / 2 : schedule.lead;
   const double to = phase == "all" ? schedule.end() : schedule.repair();
-  Json consumers = Json::object();
-  for (const auto& [name, service] : result["services"].items()) {
-    const Json& all = member_at(service, {"phases", "all"});
-    if (!all.contains("consumer_lag_time")) continue;
-    consumers[name] = {{"lag", all["consumer_lag_time"]},
-                       {"dead_letters", member_at(all, {"dead_letters"})},
-                       {"processed", member_at(service, {"phases", phase, "processed"})},
-                       {"answered", std::ssize(sent.between(from, to)) - sent.failed(from, to)}};
+  summary::Named<DrillResult::Consumer> consumers;
+  for (const summary::Service& each : result.services) {
+    if (std::ranges::count(each.figures, "consumer_lag_time") == 0) continue;
+    consumers.add({each.name, each.all().numbers("consumer_lag_time"),
+                   each.all().numbers("dead_letters"), each.phases[phase].numbers("processed"),
+                   sent.count(from, to) - sent.failed(from, to)});
   }
   return consumers;
 }
@@ -266,7 +297,7 @@ Json consumers_in(const Json& result, const SentRequests& sent, const Schedule& 
 }  // namespace
 
 Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settings,
-                      const Json& baseline, bool full_load) {
+                      const Baseline& baseline, bool full_load) {
   Schedule schedule;
   const double duration = seconds(scenario.duration);
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
@@ -274,7 +305,7 @@ Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settin
     const double expected = expected_arrivals(workload, Time{scenario.duration}) -
                             expected_arrivals(workload, Time{scenario.warmup});
     const double rate = expected > 0 ? expected / seconds(scenario.duration - scenario.warmup)
-                                     : baseline["rates"][i].get<double>();
+                                     : baseline.rates[i].value;
     schedule.rates.push_back(is_passive(workload) ? 0 : rate);
     schedule.tail = std::max(schedule.tail, 1 + seconds(workload.timeout) *
                                                     static_cast<double>(workload.retry.attempts));
@@ -302,77 +333,66 @@ Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settin
   return schedule;
 }
 
-Json observe_baseline(const Scenario& scenario) {
+Baseline observe_baseline(const Scenario& scenario) {
   WatchedRun watched(scenario);
   const Run& run = watched.simulate();
-  const Json result = analyse(run).result;
-  const SentRequests sent(run);
+  const summary::Summary result = summary::read_summary(analyse(run).result);
+  const SentRequests sent(run, result);
   const double end = seconds(scenario.duration);
   double from = seconds(scenario.warmup);
-  for (const Json& episode : member_at(result, {"diagnosis", "episodes"})) {
-    if (member_at(episode, {"trigger", "kind"}) == "start" && episode["ongoing"] == false) {
-      from = std::max(from, std::min(episode["to"].get<double>() + 1e-6, end / 2));
-    }
+  for (const summary::Episode& episode : result.diagnosis.episodes) {
+    if (episode.trigger.kind == "start" && !episode.ongoing)
+      from = std::max(from, std::min(episode.to + 1e-6, end / 2));
   }
   std::vector<double> rates(scenario.workloads.size());
   for (const Sent& each : sent.between(from, end)) rates[each.workload] += 1 / (end - from);
-  Json cost;
-  if (result.contains("cost")) {
-    const Json& phases = result["workloads"].front()["phases"];
-    cost = {{"monthly", member_at(phases, {billed_phase(result), "cost", "monthly"})},
-            {"currency", result["cost"]["currency"]}};
-  }
-  return {{"requests", sent.between(from, end).size()},
-          {"failed", sent.failed(from, end)},
-          {"rates", rates},
-          {"cost", cost},
-          {"violated", violated_checks(result)},
-          {"cause", cause_of_errors(result, from, end).text}};
+  std::optional<MonthlyCost> cost;
+  if (result.cost) cost = {result.bill().monthly, result.cost->currency};
+  return {sent.count(from, end),        sent.failed(from, end),
+          {rates.begin(), rates.end()}, cost,
+          violated_checks(result),      cause_of_errors(result, sent, from, end)};
 }
 
-Json observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
-                   double slow_factor) {
+DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
+                          double slow_factor) {
   const Scenario scenario = drill_scenario(base, schedule, failures, slow_factor);
   WatchedRun watched(scenario);
   const Run& run = watched.simulate();
-  const Json result = analyse(run).result;
-  const SentRequests sent(run);
+  const Json document = analyse(run).result;
+  const summary::Summary result = summary::read_summary(document);
+  const SentRequests sent(run, result);
   const double steady = schedule.window_start() + schedule.window / 2;
   const double in_flight = schedule.lead - std::min(schedule.tail, schedule.lead / 2);
-  double after_repair = 0;
-  for (const Json& bin : sent.errors(schedule.repair(), schedule.end(), 0)) {
-    after_repair += (bin[1].get<double>() - bin[0].get<double>()) * bin[2].get<double>();
-  }
-  const ErrorCause lasting = cause_of_errors(result, steady, schedule.window_end());
   const double third = schedule.hold / 3;
-  return {{"requests", sent.between(steady, schedule.window_end()).size()},
-          {"failed", sent.failed(steady, schedule.window_end())},
-          {"backlog_grows", backlog_grows(sent, schedule)},
-          {"hold", schedule.hold},
-          {"onset", sent.errors(in_flight, schedule.window_start(), schedule.lead)},
-          {"settled", sent.failed_share(schedule.window_start() - third, schedule.window_start())},
-          {"return", after_repair},
-          {"unrecovered", sent.failed_share(schedule.end() - third / 2, schedule.end())},
-          {"lost_writes", total_of_services(result, "lost_writes")},
-          {"rolled_back_writes", total_of_services(result, "rolled_back_writes")},
-          {"discarded_writes", total_of_services(result, "discarded_writes")},
-          {"violated", violated_checks(result)},
-          {"cause", cause_of_errors(result, in_flight, schedule.end()).text},
-          {"lasting_cause", lasting.text},
-          {"lasting_limit", lasting.is_limit},
-          {"consumers", consumers_in(result, sent, schedule)},
-          {"harms", harms_of_drill(result)},
-          {"roles", roles_in(run, result)}};
+  DrillResult seen;
+  seen.requests = sent.count(steady, schedule.window_end());
+  seen.failed = sent.failed(steady, schedule.window_end());
+  seen.backlog_grows = backlog_grows(sent, schedule);
+  seen.hold = schedule.hold;
+  seen.onset = sent.errors(in_flight, schedule.window_start(), schedule.lead);
+  seen.settled = sent.failed_share(schedule.window_start() - third, schedule.window_start());
+  seen.after_repair = 0;
+  for (const auto& [from, to, share] : sent.errors(schedule.repair(), schedule.end(), 0))
+    seen.after_repair = seen.after_repair + (to - from) * share;
+  seen.unrecovered = sent.failed_share(schedule.end() - third / 2, schedule.end());
+  seen.lost_writes = result.total("lost_writes");
+  seen.rolled_back_writes = result.total("rolled_back_writes");
+  seen.discarded_writes = result.total("discarded_writes");
+  seen.violated = violated_checks(result);
+  seen.cause = cause_of_errors(result, sent, in_flight, schedule.end());
+  seen.lasting_cause = cause_of_errors(result, sent, steady, schedule.window_end());
+  seen.consumers = consumers_in(result, sent, schedule);
+  seen.harms = harms_of_drill(result);
+  seen.roles = roles_in(run, document);
+  return seen;
 }
 
-double onset_loss(const Json& observed, double mttr) {
+double onset_loss(const DrillResult& observed, double mttr) {
   // The integral of the probability that the component is still down.
   const auto down_until = [&](double at) { return at < 0 ? at : -mttr * std::expm1(-at / mttr); };
-  double loss = -observed["settled"].get<double>() * down_until(observed["hold"].get<double>());
-  for (const Json& bin : observed["onset"]) {
-    loss += bin[2].get<double>() *
-            (down_until(bin[1].get<double>()) - down_until(bin[0].get<double>()));
-  }
+  double loss = -observed.settled * down_until(observed.hold);
+  for (const auto& [from, to, share] : observed.onset)
+    loss += share * (down_until(to) - down_until(from));
   return std::max(0.0, loss);
 }
 

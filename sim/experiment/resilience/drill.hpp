@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/experiment/resilience/failure_modes.hpp"
+#include "sim/experiment/resilience/year.hpp"
 
 namespace faultline::resilience {
 
@@ -27,35 +28,57 @@ struct Schedule {
   double end() const { return repair() + hold; }
 };
 
-/// `baseline`: of observe_baseline().
+/// The scenario's own run, after the system has started.
+struct Baseline {
+  Measured requests, failed;
+  std::vector<Measured> rates;  ///< by workload
+  std::optional<MonthlyCost> cost;
+  Names violated;  ///< checks
+  ErrorCause cause;
+  FAULTLINE_FIELDS(requests, failed, rates, cost, violated, cause)
+};
+
+/// What a drill shows. Its `requests` are those of the second half of the window, and its `cause`
+/// is that of the worst errors.
+struct DrillResult : Baseline {
+  /// A few requests, of which a `share` failed.
+  struct Errors {
+    Measured from, to, share;
+    FAULTLINE_FIELDS(from, to, share)
+  };
+  struct Consumer {
+    std::string name;
+    Measured lag, dead_letters;
+    Measured processed, answered;  ///< records and requests, during the failure if there is one
+    FAULTLINE_FIELDS(lag, dead_letters, processed, answered)
+  };
+  bool backlog_grows = false;  ///< latency was still rising in the window
+  Measured hold;
+  std::vector<Errors> onset;  ///< in seconds after the failure
+  Measured settled;           ///< the share that failed in the last third of the hold
+  Measured after_repair;      ///< the seconds of full outage that the errors then amount to
+  Measured unrecovered;       ///< the share that failed at the end
+  Measured lost_writes, rolled_back_writes, discarded_writes;
+  ErrorCause lasting_cause;  ///< of the errors in the window
+  summary::Named<Consumer> consumers;
+  summary::Harms harms;
+  NodeRoles roles;  ///< at the end
+  FAULTLINE_FIELDS(requests, failed, violated, cause, backlog_grows, hold, onset, settled,
+                   after_repair, unrecovered, lost_writes, rolled_back_writes, discarded_writes,
+                   lasting_cause, consumers, harms, roles)
+};
+
 Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settings,
-                      const Json& baseline, bool full_load);
+                      const Baseline& baseline, bool full_load);
 
-/// Simulates `scenario`, in a child process. The result has
-///   "requests", "failed"   after the system has started
-///   "rates"                by workload
-///   "cost"                 "monthly" and "currency"; null without a bill
-///   "violated"             the names of checks
-///   "cause"                of the failed requests, if the diagnosis has one
-Json observe_baseline(const Scenario& scenario);
-
-/// Simulates a drill, in a child process. The result has
-///   "requests", "failed"   in the second half of the window
-///   "backlog_grows"        whether latency was still rising then
-///   "onset"                [from, to, share that failed], in seconds after the failure
-///   "settled"              the share that failed in the last third of the hold
-///   "return"               the seconds of full outage that the errors after the repair amount to
-///   "unrecovered"          the share that failed at the end
-///   "cause"                of the worst errors
-///   "lasting_cause"        of those in the window; "lasting_limit": whether it is a resource
-///   "hold", "lost_writes", "rolled_back_writes", "discarded_writes", "violated"
-///   "roles"                NodeRoles at the end
-Json observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
-                   double slow_factor);
+// Each of these simulates, and so needs a process of its own.
+Baseline observe_baseline(const Scenario& scenario);
+DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
+                          double slow_factor);
 
 /// The seconds of full outage that a drill's errors amount to before its steady state, beyond those
 /// of that state. A repair after an exponential time with the mean `mttr` may cut them short.
-double onset_loss(const Json& observed, double mttr);
+double onset_loss(const DrillResult& observed, double mttr);
 
 /// The longest timeout, interval or TTL of a service. Those above ten minutes are about retention
 /// and housekeeping, and not about failover.

@@ -2,6 +2,7 @@
 // and the links between them.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -12,6 +13,9 @@ namespace faultline::resilience {
 
 /// What a node does while nothing has failed.
 enum class NodeRole : std::uint8_t { absent, leader, follower, active, idle };
+constexpr auto names_of(NodeRole) {
+  return std::array{"absent", "leader", "follower", "active", "idle"};
+}
 /// By service and node.
 using NodeRoles = std::vector<std::vector<NodeRole>>;
 

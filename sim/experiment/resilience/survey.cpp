@@ -5,21 +5,14 @@
 #include <optional>
 #include <set>
 
-#include <fmt/format.h>
-
 #include "sim/core/cold_sort.hpp"
-#include "sim/experiment/findings/harms.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/resilience/drill.hpp"
 #include "sim/experiment/resilience/states.hpp"
-#include "sim/experiment/resilience/summary.hpp"
-#include "sim/run/result/architecture.hpp"
-#include "sim/run/result/result.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline::resilience {
 namespace {
@@ -38,17 +31,17 @@ constexpr double longer_window = 10;
 struct Drill {
   Failures failures;
   Schedule schedule;
-  Json observed{};
-  std::vector<Json> repeated{};  ///< the same at other instants
+  DrillResult observed{};
+  std::vector<DrillResult> repeated{};  ///< the same at other instants
 };
 
-double failed_share(const Json& observed) {
-  return observed["failed"].get<double>() / std::max(1.0, observed["requests"].get<double>());
+double failed_share(const Baseline& observed) {
+  return observed.failed / std::max(1.0, observed.requests.value);
 }
 
-double standard_error(const Json& observed) {
+double standard_error(const Baseline& observed) {
   const double share = failed_share(observed);
-  return std::sqrt(share * (1 - share) / std::max(1.0, observed["requests"].get<double>()));
+  return std::sqrt(share * (1 - share) / std::max(1.0, observed.requests.value));
 }
 
 class Survey {
@@ -69,9 +62,9 @@ class Survey {
     separate_managed_nodes(drilled_, managed_);
   }
 
-  Json conduct() {
+  Year conduct() {
     run_without_failures();
-    design_.emplace(drilled_, settings_, managed_, control_["roles"].get<NodeRoles>());
+    design_.emplace(drilled_, settings_, managed_, control_.roles);
     std::vector<Failures> singles;
     for (const FailureMode& mode : design_->modes()) singles.push_back({&mode.components.front()});
     add_drills(singles, "failure modes");
@@ -92,13 +85,15 @@ class Survey {
  private:
   // ---- runs -------------------------------------------------------------------------------------
 
-  std::vector<Json> run(std::size_t count, const std::string& label,
-                        const std::function<Json(std::size_t)>& work) {
+  template <class Work, class Result = std::invoke_result_t<Work, std::size_t>>
+  std::vector<Result> run(std::size_t count, const std::string& label, Work work) {
     runs_ += count;
-    return run_all(drilled_.name, count, options_.jobs, label, work, progress_);
+    const auto as_json = [&](std::size_t i) { return summary::json_of(work(i)); };
+    return summary::read_record<std::vector<Result>>(
+        Json(run_all(drilled_.name, count, options_.jobs, label, as_json, progress_)));
   }
 
-  std::vector<Json> run(const std::vector<Drill>& drills, const std::string& label) {
+  std::vector<DrillResult> run(const std::vector<Drill>& drills, const std::string& label) {
     return run(drills.size(), label, [&](std::size_t i) {
       return observe_drill(drilled_, drills[i].schedule, drills[i].failures, settings_.slow_factor);
     });
@@ -107,7 +102,7 @@ class Survey {
   void run_without_failures() {
     const std::string label = "without failures";
     baseline_ = run(1, label, [&](std::size_t) { return observe_baseline(subject_.calm); }).front();
-    if (baseline_["requests"] == 0) {
+    if (baseline_.requests == 0) {
       refuse(drilled_.name,
              "its clients send no request after the warm-up, so there is no availability to "
              "measure (add a workload with \"arrivals\", or raise its rate)");
@@ -130,17 +125,17 @@ class Survey {
       // Only the steady state of an overlap counts.
       if (failures.size() > 1) batch.back().schedule.resolution /= 2;
     }
-    std::vector<Json> observed = run(batch, label);
+    std::vector<DrillResult> observed = run(batch, label);
     // A queue that still grows leads to timeouts later than the window shows.
     std::vector<Drill> longer;
     std::vector<std::size_t> positions;
     for (std::size_t i = 0; i < batch.size(); ++i) {
-      if (observed[i]["backlog_grows"] == false) continue;
+      if (!observed[i].backlog_grows) continue;
       positions.push_back(i);
       longer.push_back(batch[i]);
       longer.back().schedule.window *= longer_window;
     }
-    std::vector<Json> again = run(longer, "growing queues");
+    std::vector<DrillResult> again = run(longer, "growing queues");
     for (std::size_t i = 0; i < positions.size(); ++i) observed[positions[i]] = std::move(again[i]);
     for (std::size_t i = 0; i < batch.size(); ++i) {
       known_.push_back({design_->footprint(all[i]), lasting_loss(observed[i])});
@@ -182,7 +177,7 @@ class Survey {
           schedule_.hold / 6 * static_cast<double>(i % repeats + 1) / (repeats + 1);
       if (schedule_.resolution > 0) drill.schedule.window = 0;
     }
-    std::vector<Json> observed = run(batch, "failover at other instants");
+    std::vector<DrillResult> observed = run(batch, "failover at other instants");
     for (std::size_t i = 0; i < observed.size(); ++i) {
       drills_[costly[i / repeats]].repeated.push_back(std::move(observed[i]));
     }
@@ -191,7 +186,7 @@ class Survey {
   // ---- from runs to a year ----------------------------------------------------------------------
 
   /// The share of the otherwise successful requests that fail in the steady state.
-  Ranged lasting_loss(const Json& observed) const {
+  Ranged lasting_loss(const DrillResult& observed) const {
     const double usual = failed_share(control_);
     const double excess = failed_share(observed) - usual;
     if (excess <= 4 * standard_error(control_) + usual / 10 || usual == 1) return {};
@@ -202,8 +197,8 @@ class Survey {
   bool is_lasting(std::size_t drill) const { return known_[drill].loss.value >= min_lasting_loss; }
 
   /// The share that still fails long after the repair.
-  double unrecovered(const Json& observed) const {
-    const double excess = observed["unrecovered"].get<double>() - 2 * background();
+  double unrecovered(const DrillResult& observed) const {
+    const double excess = observed.unrecovered - 2 * background();
     return excess >= 10 * min_lasting_loss ? excess : 0;
   }
   double background() const { return std::max(failed_share(baseline_), failed_share(control_)); }
@@ -211,8 +206,8 @@ class Survey {
   /// The seconds of full outage that one failure costs in detection, failover and return.
   Ranged transient(std::size_t mode) const {
     const double mttr = design_->modes()[mode].rate.mttr;
-    const auto loss_of = [&](const Json& observed) {
-      const double on_return = observed["return"].get<double>() - control_["return"].get<double>();
+    const auto loss_of = [&](const DrillResult& observed) {
+      const double on_return = observed.after_repair - control_.after_repair;
       // What does not recover by itself needs a second repair.
       return onset_loss(observed, mttr) + std::max(0.0, on_return) + unrecovered(observed) * mttr;
     };
@@ -220,7 +215,7 @@ class Survey {
     const double first = loss_of(drill.observed);
     if (drill.repeated.empty()) return {first / 2, first, first * 1.5};
     Ranged loss{first, first, first};
-    for (const Json& observed : drill.repeated) {
+    for (const DrillResult& observed : drill.repeated) {
       const double next = loss_of(observed);
       loss = {std::min(loss.low, next), loss.value + next, std::max(loss.high, next)};
     }
@@ -253,119 +248,89 @@ class Survey {
 
   // ---- the result -------------------------------------------------------------------------------
 
-  std::string cause_of(std::size_t position) const {
+  ModeCause cause_of(std::size_t position) const {
     const Drill& drill = drills_[position];
-    std::string cause = drill.observed["cause"].get<std::string>();
-    if (is_lasting(position)) {
-      cause = drill.observed["lasting_cause"].get<std::string>();
-      // The loss of a whole cache overloads what is behind it, which the diagnosis names.
-      const std::vector<std::string> gone = design_->wiped_out(drill.failures);
-      if (!gone.empty()) {
-        const bool overloads = drill.observed["lasting_limit"] == true;
-        cause = fmt::format("no node of {} is left{}", wording::listed(gone),
-                            overloads ? "; " + cause : "");
-      }
-      if (gone.size() > 1 && gone.size() == drilled_.services.size())
-        cause = drill.failures.size() == 1 ? "all services run only there" : "no node is left";
-      if (cause.empty()) cause = "cause not found";
-    }
-    if (unrecovered(drill.observed) == 0) return cause;
-    return cause + (cause.empty() ? "" : "; ") + "it does not recover after the repair";
+    ModeCause cause;
+    cause.lasting = is_lasting(position);
+    cause.errors = cause.lasting ? drill.observed.lasting_cause : drill.observed.cause;
+    if (cause.lasting) cause.wiped_out = design_->wiped_out(drill.failures);
+    const std::size_t gone = cause.wiped_out.size();
+    cause.wipes_out_all = gone > 1 && gone == drilled_.services.size();
+    cause.is_overlap = drill.failures.size() > 1;
+    cause.unrecovered = unrecovered(drill.observed) > 0;
+    if (!cause.lasting && !cause.is_overlap) cause.consumers = harms_to_consumers(drill.observed);
+    return cause;
   }
 
-  Json new_violations(const Json& observed) const {
-    Json names = Json::array();
-    for (const Json& name : observed["violated"]) {
-      const auto has = [&](const Json& run) {
-        return std::find(run["violated"].begin(), run["violated"].end(), name) !=
-               run["violated"].end();
-      };
-      if (!has(baseline_) && !has(control_)) names.push_back(name);
-    }
-    return names;
-  }
-
-  /// "mailer stalls and gives up records"; empty if consumers fare as without a failure.
-  std::string harm_to_consumers(const Json& observed) const {
+  std::vector<ConsumerHarm> harms_to_consumers(const DrillResult& observed) const {
     constexpr double min_records = 20;
     constexpr double min_lag = 10;
-    std::string text;
-    for (const auto& [name, own] : observed["consumers"].items()) {
-      const Json& calm = member_at(control_, {"consumers", name});
-      const double due = number_at(calm, {"processed"}) * number_at(own, {"answered"}) /
-                         std::max(1.0, number_at(calm, {"answered"}));
-      std::vector<std::string> harms;
-      if (due >= min_records && number_at(own, {"processed"}) < due / 4) {
-        harms.emplace_back("stalls");
-      } else if (number_at(own, {"lag"}) > 2 * number_at(calm, {"lag"}) + min_lag) {
-        harms.emplace_back("falls behind");
-      }
-      if (number_at(own, {"dead_letters"}) > 2 * number_at(calm, {"dead_letters"})) {
-        harms.emplace_back("gives up records");
-      }
-      if (!harms.empty())
-        text += fmt::format("{}{} {}", text.empty() ? "" : "; ", name, wording::listed(harms));
+    std::vector<ConsumerHarm> harms;
+    for (const DrillResult::Consumer& own : observed.consumers) {
+      const DrillResult::Consumer& calm = control_.consumers[own.name];
+      const double due = calm.processed * own.answered / std::max(1.0, calm.answered.value);
+      const bool stalls = due >= min_records && own.processed < due / 4;
+      const bool lags = own.lag > 2 * calm.lag + min_lag;
+      const bool gives_up = own.dead_letters > 2 * calm.dead_letters;
+      if (stalls || lags || gives_up)
+        harms.push_back({own.name, stalls, lags && !stalls, gives_up});
     }
-    return text;
+    return harms;
   }
 
-  Json row(std::size_t position) const {
-    const Drill& drill = drills_[position];
-    const double loss = known_[position].loss.value;
-    Json row = {{"name", design_->name_of(drill.failures)},
-                {"kind", "overlap"},
-                {"single_point_of_failure", false},
-                {"availability", 1 - loss},
-                {"lasting_loss", loss},
-                {"lost_writes", drill.observed["lost_writes"]},
-                {"rolled_back_writes", drill.observed["rolled_back_writes"]},
-                {"discarded_writes", drill.observed["discarded_writes"]},
-                {"violated", new_violations(drill.observed)},
-                {"cause", cause_of(position)}};
-    row["harms"] = Json::array();
-    for (const WorseHarm& harm : worse_harms(control_["harms"], drill.observed["harms"])) {
-      const Json& key = drill.observed["harms"][harm.name]["harm"];
-      const bool is_in_row =
-          key == "availability" || key == "lost_writes" || harm.kind == "guarantee";
-      // A replica lags for as long as the drill cuts it off; consumers are judged below.
-      if (!is_in_row && harm.kind != "lag") row["harms"].push_back(harm.text);
+  Mode row(std::size_t position) const {
+    const DrillResult& observed = drills_[position].observed;
+    Mode row;
+    row.name = design_->name_of(drills_[position].failures);
+    row.lasting_loss = known_[position].loss.value;
+    row.availability = 1 - row.lasting_loss;
+    row.lost_writes = observed.lost_writes;
+    row.rolled_back_writes = observed.rolled_back_writes;
+    row.discarded_writes = observed.discarded_writes;
+    row.cause = cause_of(position);
+    for (const std::string& name : observed.violated) {
+      if (std::ranges::count(baseline_.violated, name) +
+              std::ranges::count(control_.violated, name) ==
+          0)
+        row.violated.push_back(name);
     }
+    row.harms = summary::worse_harms(control_.harms, observed.harms);
+    std::erase_if(row.harms, [](const summary::WorseHarm& each) {
+      const summary::HarmKind& kind = each.is.kind();
+      const bool is_in_row =
+          kind.name == "availability" || kind.name == "lost_writes" || kind.kind == "guarantee";
+      // A replica lags for as long as the drill cuts it off, and consumers are part of the cause.
+      return is_in_row || kind.kind == "lag";
+    });
     double share = steady_.parts[position];
     if (position < design_->modes().size()) {
       const FailureMode& mode = design_->modes()[position];
-      const double outage = loss * mode.rate.mttr + transient(position).value;
+      const double outage = row.lasting_loss * mode.rate.mttr + transient(position).value;
       share += transient_share(position).value;
-      Json nodes = Json::array();
+      row.name = mode.name;
+      row.kind = failure_kinds[static_cast<std::size_t>(mode.kind())].key;
+      row.single_point_of_failure = is_lasting(position);
+      row.availability = std::max(0.0, 1 - outage / mode.rate.mttr);
+      row.single = {outage,
+                    transient(position).value,
+                    mode.components.size(),
+                    mode.rate.mtbf,
+                    mode.rate.mttr,
+                    mode.rate.assumed,
+                    failures_per_second(position) * seconds_per_year};
       for (const Component& component : mode.components) {
-        for (const NodeRef node : design_->nodes_on(component.hosts)) {
-          nodes.push_back(drilled_.services[node.service].node_name(node.number));
-        }
-      }
-      row.update({{"name", mode.name},
-                  {"kind", failure_kinds[static_cast<std::size_t>(mode.kind())].key},
-                  {"single_point_of_failure", is_lasting(position)},
-                  {"availability", std::max(0.0, 1 - outage / mode.rate.mttr)},
-                  {"outage", outage},
-                  {"transient", transient(position).value},
-                  {"count", mode.components.size()},
-                  {"nodes", mode.kind() == FailureKind::link ? Json::array() : nodes},
-                  {"mtbf", mode.rate.mtbf},
-                  {"mttr", mode.rate.mttr},
-                  {"default_rate", mode.rate.assumed},
-                  {"per_year", failures_per_second(position) * seconds_per_year}});
-      if (const std::string harm = harm_to_consumers(drill.observed);
-          !harm.empty() && !is_lasting(position)) {
-        const std::string cause = cause_of(position);
-        row.update({{"consumers", harm}, {"cause", cause.empty() ? harm : cause + "; " + harm}});
+        if (component.kind == FailureKind::link) continue;
+        for (const NodeRef node : design_->nodes_on(component.hosts))
+          row.single->nodes.push_back(drilled_.services[node.service].node_name(node.number));
       }
     }
-    row["downtime"] = share * (1 - usual_loss().value) * seconds_per_year;
+    row.downtime = share * (1 - usual_loss().value) * seconds_per_year;
     return row;
   }
 
   /// The share of requests that fail without any failure. An overload that the scenario's own run
   /// is too short to show appears in the control, and the first scale-out only in that run.
-  const Json& usual() const {
+  const Baseline& usual() const {
     const bool later = failed_share(control_) > 2 * failed_share(baseline_) + min_lasting_loss;
     return schedule_.autoscaled || (later && schedule_.resolution == 0) ? control_ : baseline_;
   }
@@ -375,42 +340,28 @@ class Survey {
     return {std::max(0.0, share - error), share, std::min(1.0, share + error)};
   }
 
-  Json result() const {
-    Json rows = Json::array();
-    for (std::size_t i = 0; i < drills_.size(); ++i) rows.push_back(row(i));
+  Year result() const {
     const Ranged own = usual_loss();
     const Ranged failing = total();
     const auto both = [](double a, double b) { return (a + (1 - a) * b) * seconds_per_year; };
-    std::vector<std::string> managed;
+    Year year;
+    year.scenario = drilled_.name;
+    year.seed = drilled_.seed;
+    year.downtime = {both(own.value, failing.value), both(own.low, failing.low),
+                     both(own.high, failing.high), steady_.unresolved * seconds_per_year};
+    year.without_failures = {usual().requests, usual().failed, own.value * seconds_per_year,
+                             baseline_.violated, usual().cause};
+    for (std::size_t i = 0; i < drills_.size(); ++i) year.modes.push_back(row(i));
     for (std::size_t i = 0; i < managed_.size(); ++i) {
-      if (managed_[i]) managed.push_back(drilled_.services[i].name);
+      if (managed_[i]) year.managed.push_back(drilled_.services[i].name);
     }
-    const Json year = {{"faultline", version},
-                       {"scenario", drilled_.name},
-                       {"seed", drilled_.seed},
-                       {"downtime",
-                        {{"value", both(own.value, failing.value)},
-                         {"low", both(own.low, failing.low)},
-                         {"high", both(own.high, failing.high)},
-                         {"not_simulated", steady_.unresolved * seconds_per_year}}},
-                       {"without_failures",
-                        {{"requests", usual()["requests"]},
-                         {"failed", usual()["failed"]},
-                         {"downtime", own.value * seconds_per_year},
-                         {"cause", usual()["cause"]},
-                         {"violated", baseline_["violated"]}}},
-                       {"modes", rows},
-                       {"managed", managed},
-                       {"cost", baseline_["cost"]},
-                       {"drills",
-                        {{"runs", runs_},
-                         {"for", schedule_.hold},
-                         {"thinned", schedule_.resolution > 0},
-                         {"window", schedule_.window},
-                         {"rates", schedule_.rates},
-                         {"failed_without_failure", failed_share(control_)}}},
-                       {"architecture", architecture_of(subject_.calm)}};
-    return summarised(year, subject_.scenario, settings_);
+    year.cost = baseline_.cost;
+    year.drills = {
+        runs_,           schedule_.hold,        schedule_.resolution > 0, schedule_.window,
+        schedule_.rates, failed_share(control_)};
+    year.settings = settings_;
+    complete(year, subject_.scenario);
+    return year;
   }
 
   const Subject& subject_;
@@ -419,8 +370,8 @@ class Survey {
   ResilienceSettings settings_;
   std::vector<bool> managed_;
   Scenario drilled_;
-  Json baseline_;  ///< the scenario's own run
-  Json control_;   ///< a drill in which nothing fails
+  Baseline baseline_;
+  DrillResult control_;  ///< a drill in which nothing fails
   Schedule schedule_;
   std::optional<Design> design_;
   std::vector<Drill> drills_;      ///< one for each mode, then the overlaps
@@ -451,7 +402,7 @@ Subject read_subject(const Document& document, const Registry& registry,
   return {std::move(scenario), read_scenario(calm, registry, folder)};
 }
 
-Json survey(const Subject& subject, const Registry& registry, const SurveyOptions& options,
+Year survey(const Subject& subject, const Registry& registry, const SurveyOptions& options,
             Progress& progress) {
   return Survey(subject, registry, options, progress).conduct();
 }

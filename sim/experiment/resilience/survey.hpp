@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/experiment/jobs/batch.hpp"
+#include "sim/experiment/resilience/year.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -25,9 +26,8 @@ struct Subject {
 /// Paths in `document` are relative to `folder`. Throws BadInput.
 Subject read_subject(const Document& document, const Registry& registry, const std::string& folder);
 
-/// The content of resilience.json (docs/reference/tools/resilience.md). Throws Unfinished,
-/// BadInput.
-Json survey(const Subject& subject, const Registry& registry, const SurveyOptions& options,
+/// Throws Unfinished, BadInput.
+Year survey(const Subject& subject, const Registry& registry, const SurveyOptions& options,
             Progress& progress);
 
 }  // namespace faultline::resilience

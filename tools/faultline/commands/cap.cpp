@@ -10,13 +10,14 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/cap/alternatives.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/cap/survey.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/findings/cap.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/overlay.hpp"
@@ -112,6 +113,67 @@ void number_namesakes(std::vector<TestedStore>& stores) {
   }
 }
 
+/// A run in cap.json. Its keys are there even if they are empty.
+Json run_json(const Observed& run, Json json) {
+  json["verdicts"] = Json::object();
+  for (const auto& [level, verdict] : run.verdicts)
+    json["verdicts"][level] = summary::json_of(verdict);
+  json.emplace("guaranteed", nullptr);
+  json["loss_cause"] = findings::loss_cause_text(run.loss_cause);
+  json["scenario"] = run.scenario;
+  return json;
+}
+
+Json row_json(const Row& row) {
+  Json json = run_json(row, summary::json_of(row));
+  json.update({{"seed", row.seed},
+               {"not_recovered", row.not_recovered},
+               {"trials", summary::json_of(row.trials)}});
+  for (Json& trial : json["trials"]) trial.emplace("not_recovered", Json::array());
+  for (std::size_t i = 0; i < row.sides.size(); ++i) {
+    const Side& side = row.sides[i];
+    Json& own = json["sides"][i];
+    own.update({{"cause", findings::cause_text(side)}, {"workloads", side.workloads}});
+    for (const auto& [key, access] : {std::pair("reads", &side.reads), {"writes", &side.writes}}) {
+      own[key]["text"] = findings::access_text(*access);
+      if (!access->availability.known()) own[key] = nullptr;
+    }
+  }
+  return json;
+}
+
+Json survey_json(const Survey& store, const std::string& preface) {
+  Json json = summary::json_of(store);
+  json.emplace("guaranteed", nullptr);
+  json["setup"] = preface + findings::setup_text(store);
+  json["calm"] = run_json(store.calm, summary::json_of(store.calm));
+  for (const Row& row : store.partitions) json["partitions"].push_back(row_json(row));
+  return json;
+}
+
+Json store_json(const Answer& store, const std::string& preface) {
+  Json json = survey_json(store, preface);
+  if (store.by_itself) json["by_itself"] = survey_json(*store.by_itself, "");
+  const summary::Pacelc letters = store.direct().pacelc();
+  const std::string& by_abadi =
+      letters.partition_by_abadi.empty() ? letters.partition : letters.partition_by_abadi;
+  json.update({{"cap", store.direct().cap_class()},
+               {"pacelc", fmt::format("P{:?<1}/E{:?<1}", by_abadi, letters.otherwise)},
+               {"measured_pacelc", summary::json_of(letters)},
+               {"evidence", findings::evidence_text(store)}});
+  for (const findings::Finding& each : findings::findings_of_store(store)) {
+    json["findings"].push_back(each.text());
+    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
+  }
+  if (!store.alternatives) return json;
+  json["alternatives"] = Json::object();
+  for (const Alternative& each : *store.alternatives) {
+    if (each.has_class())
+      json["alternatives"][each.cap] = {{"name", each.name}, {"worse", each.worse}};
+  }
+  return json;
+}
+
 /// Names a file for the scenario of each row, and returns them by those names.
 std::map<std::string, Json> name_files(Json& stores) {
   std::map<std::string, Json> files;
@@ -145,21 +207,21 @@ int survey_stores(const CapOptions& options) {
   }
   catch_interrupts();
   Json result = {{"faultline", version}, {"seeds", how.trials}};
+  std::string preface;
+  for (const std::string& each : run.overrides) preface.insert(0, "with " + each + ": ");
+  std::vector<Answer> answers;
   for (const TestedStore& store : stores) {
-    result["stores"].push_back(survey(store, registry(), how, console()));
+    Answer& answer = answers.emplace_back(survey(store, registry(), how, console()));
     // --variants shows them all anyway.
     if (!options.variants || store.of_design)
-      add_alternatives(result["stores"].back(), store, registry(), how, console());
-  }
-  for (Json& store : result["stores"]) {
-    for (const std::string& each : run.overrides)
-      store["setup"].get_ref<std::string&>().insert(0, "with " + each + ": ");
+      add_alternatives(answer, store, registry(), how, console());
+    result["stores"].push_back(store_json(answer, preface));
   }
   const std::map<std::string, Json> files = name_files(result["stores"]);
   if (run.json) {
     print_json(result);
   } else {
-    fmt::print("{}", cap_summary(result, run.verbose));
+    fmt::print("{}", cap_summary(answers, preface, run.verbose));
   }
   std::cout.flush();
   if (!held) return exit_ok;

@@ -10,16 +10,17 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/findings/loss_findings.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/experiment/resilience/summary.hpp"
 #include "sim/experiment/resilience/survey.hpp"
+#include "sim/findings/clauses.hpp"
+#include "sim/findings/resilience.hpp"
+#include "sim/run/result/architecture.hpp"
 #include "sim/run/result/manifest.hpp"
+#include "sim/run/result/result.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/summary/guesses.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/import_check.hpp"
@@ -32,63 +33,121 @@ namespace faultline {
 namespace resilience {
 namespace {
 
+using findings::long_duration;
 using terminal::Table;
 using terminal::Tone;
 
-std::string duration_at(const Json& json, std::initializer_list<std::string> keys) {
-  return long_duration(number_at(json, keys));
+/// The findings of a design, among the caveats of the import that made it.
+struct Told {
+  findings::Findings all;
+  std::string self_check;
+
+  Told(const Year& year, const Scenario& scenario) {
+    Json caveats = {{"findings", Json::array({nullptr})}};  // null holds the place of the findings
+    repeat_self_check(scenario, caveats);
+    self_check = caveats.value("self_check", "");
+    for (const Json& each : caveats["findings"]) {
+      if (each.is_null()) {
+        std::ranges::move(findings::findings_of_year(year), std::back_inserter(all));
+      } else {
+        all.push_back(
+            {.harm = each.get<std::string>(), .id = "import_caveat", .fields = Json::object()});
+      }
+    }
+  }
+};
+
+/// A row of resilience.json. Its keys are there even if they are empty.
+Json mode_json(const Mode& mode) {
+  Json json = summary::json_of(mode);
+  json.update({{"violated", mode.violated},
+               {"cause", findings::cause_text(mode.cause)},
+               {"harms", Json::array()}});
+  for (const summary::WorseHarm& each : mode.harms)
+    json["harms"].push_back(findings::worse_text(each));
+  if (mode.single) {
+    json.update(summary::json_of(*mode.single));
+    json["nodes"] = mode.single->nodes;
+  }
+  if (!mode.cause.consumers.empty())
+    json["consumers"] = findings::consumers_text(mode.cause.consumers);
+  return json;
 }
 
-bool is_harmless(const Json& row) {
-  return row["downtime"] == 0 && row["lost_writes"] == 0 && row["violated"].empty() &&
-         row["harms"].empty() && !row.contains("consumers");
+Json year_json(const Year& year, const Told& told, const Subject& subject) {
+  Json json = {{"faultline", version}};
+  json.update(summary::json_of(year));
+  json["without_failures"].update({{"violated", year.without_failures.violated},
+                                   {"cause", findings::cause_text(year.without_failures.cause)}});
+  json["drills"]["for"] = year.drills.hold;
+  json.update(
+      {{"managed", year.managed},
+       {"cost", summary::json_of(year.cost)},
+       {"modes", Json::array()},
+       {"architecture", architecture_of(subject.calm)},
+       {"relays", false},  // a released key: no preset relays where its real system does not
+       {"notes", findings::notes_of_year(year)},
+       {"expectations", summary::json_of(year.expectations)}});
+  for (const Mode& mode : year.modes) json["modes"].push_back(mode_json(mode));
+  for (std::size_t i = 0; i < year.expectations.size(); ++i)
+    json["expectations"][i]["found"] = findings::found_text(year.expectations[i]);
+  if (const Json guesses = open_guesses(subject.scenario); !guesses.is_null())
+    json.update({{"guesses", guesses}, {"rests_on", Json::array()}});
+  for (const summary::Guess& each : year.guesses.open) json["rests_on"].push_back(each.pointer);
+  for (const findings::Finding& each : told.all) {
+    json["findings"].push_back(each.text());
+    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
+  }
+  if (!told.self_check.empty()) json["self_check"] = told.self_check;
+  return json;
+}
+
+bool is_harmless(const Mode& mode) {
+  return mode.downtime == 0 && mode.lost_writes == 0 && mode.violated.empty() &&
+         mode.harms.empty() && mode.cause.consumers.empty();
 }
 
 /// What a failure does to data, and the cause of its errors.
-std::string remarks_on(const Json& row) {
-  std::string text = row["cause"].get<std::string>();
+std::string remarks_on(const Mode& mode) {
+  std::string text = findings::cause_text(mode.cause);
   const auto add = [&](const std::string& more) { text += (text.empty() ? "" : "; ") + more; };
-  if (const auto lost = row["lost_writes"].get<double>(); lost > 0) {
-    add(wording::counted(lost, "write") + " lost" + kinds_of_loss_text(row));
+  if (mode.lost_writes > 0) {
+    add(wording::counted(mode.lost_writes, "write") + " lost" +
+        findings::kinds_of_loss_text(mode.rolled_back_writes, mode.discarded_writes));
   }
-  if (const Json& violated = row["violated"]; !violated.empty()) {
-    add(fmt::format("violates {}{}", violated[0].get<std::string>(),
+  if (const Names& violated = mode.violated; !violated.empty()) {
+    add(fmt::format("violates {}{}", violated[0],
                     violated.size() > 1 ? fmt::format(" and {} more", violated.size() - 1) : ""));
   }
-  for (const Json& harm : row["harms"]) add(harm);
+  for (const summary::WorseHarm& harm : mode.harms) add(findings::worse_text(harm));
   return text;
 }
 
-std::string modes_table(const Json& result) {
+std::string modes_table(const Year& year) {
   Table table({"failure", "availability", "outage", "a year", "share"});
   table.add_column("cause; other harms", Table::Align::left);
-  std::vector<std::string> harmless;
-  bool has_single_point = false;
-  for (const Json& row : result["modes"]) {
-    const bool overlap = row["kind"] == "overlap";
-    const auto name = row["name"].get<std::string>();
-    if (is_harmless(row)) {
-      if (!overlap) harmless.push_back(name);
+  Names harmless;
+  for (const Mode& mode : year.modes) {
+    if (is_harmless(mode)) {
+      if (mode.single) harmless.push_back(mode.name);
       continue;
     }
-    const bool single_point = row["single_point_of_failure"].get<bool>();
-    has_single_point |= single_point;
-    table.add({(single_point ? "! " : "  ") + name,
-               wording::percent(row["availability"].get<double>()),
-               overlap ? "overlap" : duration_at(row, {"outage"}), duration_at(row, {"downtime"}),
-               wording::whole_percent(row["share"].get<double>()), remarks_on(row)});
-    if (single_point) table.tint(0, Tone::bad);
+    table.add({(mode.single_point_of_failure ? "! " : "  ") + mode.name,
+               wording::percent(mode.availability),
+               mode.single ? long_duration(mode.single->outage) : "overlap",
+               long_duration(mode.downtime), wording::whole_percent(mode.share), remarks_on(mode)});
+    if (mode.single_point_of_failure) table.tint(0, Tone::bad);
   }
   std::string text;
-  if (!std::all_of(result["modes"].begin(), result["modes"].end(), is_harmless)) {
+  if (!std::ranges::all_of(year.modes, is_harmless)) {
+    const bool has_single_point = year.modes.front().single_point_of_failure;
     text = "\n" + table.text() +
            layout::wrap("  ",
                         std::string(has_single_point ? "! single point of failure. " : "") +
                             "Availability and outage are those of one failure, until its repair.",
                         2);
   }
-  const Json& calm = result["without_failures"];
-  if (number_at(calm, {"failed"}) > 0.99 * number_at(calm, {"requests"})) {
+  if (year.without_failures.failed > 0.99 * year.without_failures.requests) {
     return text + layout::wrap(
                       "  ",
                       "The harm of failures is unknown, since requests already fail without them.",
@@ -98,73 +157,63 @@ std::string modes_table(const Json& result) {
   return text + terminal::filled(harmless, ", ", "  no harm: ");
 }
 
-std::string expectation_lines(const Json& result, const std::string& prefix) {
+std::string expectation_lines(const Year& year, const std::string& prefix) {
   std::string text;
-  for (const Json& each : result["expectations"]) {
-    const bool met = each["met"].get<bool>();
-    const std::string line = fmt::format("{}{} (found {})", prefix, each["text"].get<std::string>(),
-                                         each["found"].get<std::string>());
-    text +=
-        tinted(terminal::paragraph(line, met ? "met   " : "UNMET "), met ? Tone::good : Tone::bad);
+  for (const Year::Judged& each : year.expectations) {
+    const std::string line =
+        fmt::format("{}{} (found {})", prefix, each.text, findings::found_text(each));
+    text += tinted(terminal::paragraph(line, each.met ? "met   " : "UNMET "),
+                   each.met ? Tone::good : Tone::bad);
   }
   return text;
 }
 
-std::string bullets(const std::vector<std::string>& sentences) {
+std::string bullets(const findings::Findings& all) {
   std::string text;
-  for (const std::string& each : sentences) text += layout::wrap("- ", each, 2);
+  for (const findings::Finding& each : all) text += layout::wrap("- ", each.text(), 2);
   return text;
 }
 
-std::string design_text(const Json& result) {
-  std::string text =
-      bullets(result["findings"].get<std::vector<std::string>>()) + modes_table(result);
-  text += fmt::format("\n{}  (seed {}, {} runs)\n", result["scenario"].get<std::string>(),
-                      result["seed"].dump(), result["drills"]["runs"].dump());
-  for (const Json& note : result["notes"]) text += layout::wrap("  ", note.get<std::string>(), 4);
-  return text + (result["expectations"].empty() ? "" : "\n") + expectation_lines(result, "");
+std::string design_text(const Year& year, const Told& told) {
+  std::string text = bullets(told.all) + modes_table(year);
+  text += fmt::format("\n{}  (seed {}, {} runs)\n", year.scenario, year.seed, year.drills.runs);
+  for (const std::string& note : findings::notes_of_year(year)) text += layout::wrap("  ", note, 4);
+  return text + (year.expectations.empty() ? "" : "\n") + expectation_lines(year, "");
 }
 
-std::string designs_text(const Json& results) {
+std::string designs_text(const std::vector<Year>& years, const std::vector<Told>& told) {
   Table table({"", "nines", "downtime a year", "range", "critical hosts", "writes lost a year",
                "cost a month"});
   std::string caveats;
   std::string details;
   std::string expectations;
-  std::vector<std::string> notes;
-  for (const Json& result : results) {
-    const auto name = result["scenario"].get<std::string>();
-    const Json& metrics = result["metrics"];
-    const Json& monthly = member_at(result, {"cost", "monthly"});
-    table.add({name, nines_text(metrics["nines"].get<double>()), duration_at(metrics, {"downtime"}),
-               duration_at(result, {"downtime", "low"}) + " to " +
-                   duration_at(result, {"downtime", "high"}),
-               metrics["single_points_of_failure"].dump(),
-               wording::rounded(metrics["lost_writes"].get<double>(), 2),
-               monthly.is_number() ? wording::number(monthly.get<double>()) + " " +
-                                         result["cost"]["currency"].get<std::string>()
-                                   : "-"});
-    auto findings = result["findings"].get<std::vector<std::string>>();
-    if (const std::string caveat = string_at(result, {"self_check"}); !caveat.empty()) {
-      std::erase(findings, caveat);
-      caveats += bullets({fmt::format("{}: {}", name, caveat)});
-    }
-    if (findings.size() > 1) details += layout::wrap("  ", name + ": " + findings[1], 4);
-    expectations += expectation_lines(result, name + ": ");
-    for (const Json& note : result["notes"]) {
-      const auto has_it = [&](const Json& other) {
-        return std::find(other["notes"].begin(), other["notes"].end(), note) !=
-               other["notes"].end();
+  Names notes;
+  for (std::size_t i = 0; i < years.size(); ++i) {
+    const Year& year = years[i];
+    const std::string prefix = year.scenario + ": ";
+    table.add({year.scenario, findings::nines_text(year.metrics.nines),
+               long_duration(year.downtime.value),
+               long_duration(year.downtime.low) + " to " + long_duration(year.downtime.high),
+               std::to_string(year.metrics.single_points_of_failure),
+               wording::rounded(year.metrics.lost_writes, 2),
+               year.cost && year.cost->monthly.known()
+                   ? wording::number(year.cost->monthly) + " " + year.cost->currency
+                   : "-"});
+    if (!told[i].self_check.empty()) caveats += layout::wrap("- ", prefix + told[i].self_check, 2);
+    if (const findings::Findings own = findings::findings_of_year(year); own.size() > 1)
+      details += layout::wrap("  ", prefix + own[1].text(), 4);
+    expectations += expectation_lines(year, prefix);
+    for (const std::string& note : findings::notes_of_year(year)) {
+      const auto has_it = [&](const Year& other) {
+        return std::ranges::count(findings::notes_of_year(other), note) > 0;
       };
-      const std::string line =
-          (std::all_of(results.begin(), results.end(), has_it) ? "" : name + ": ") +
-          note.get<std::string>();
+      const std::string line = (std::ranges::all_of(years, has_it) ? "" : prefix) + note;
       if (std::ranges::count(notes, line) == 0) notes.push_back(line);
     }
   }
   table.drop_columns_of({"-"}, 6);
-  std::string text =
-      caveats + bullets(findings_of_designs(results)) + "\n" + table.text() + details + "\n";
+  std::string text = caveats + bullets(findings::findings_of_designs(years)) + "\n" + table.text() +
+                     details + "\n";
   for (const std::string& note : notes) text += layout::wrap("  ", note, 4);
   return text + (expectations.empty() ? "" : "\n") + expectations;
 }
@@ -211,28 +260,30 @@ int survey_all(const RunOptions& run, const ResilienceOptions& options) {
   for (std::size_t i = 0; i < subjects.size() && !run.out.empty(); ++i)
     held.emplace_back(folders[i]);
   catch_interrupts();
+  std::vector<Year> years;
+  std::vector<Told> told;
   Json results = Json::array();
   int status = exit_ok;
   for (std::size_t i = 0; i < subjects.size(); ++i) {
-    Json result = survey(
+    Year year = survey(
         subjects[i], registry(),
         {static_cast<std::size_t>(run.jobs), options.max_overlaps, options.full_load}, console());
     const auto is_namesake = [&](const Subject& other) {
       return other.scenario.name == subjects[i].scenario.name;
     };
     if (std::ranges::count_if(subjects, is_namesake) > 1) {
-      result["scenario"] = std::filesystem::path(folders[i]).filename().string();
+      year.scenario = std::filesystem::path(folders[i]).filename().string();
     }
-    for (const Json& each : result["expectations"]) {
-      if (each["met"] == false) status = exit_unmet;
-    }
-    repeat_self_check(subjects[i].scenario, result);
-    results.push_back(std::move(result));
+    if (!std::ranges::all_of(year.expectations, &Year::Judged::met)) status = exit_unmet;
+    told.emplace_back(year, subjects[i].scenario);
+    results.push_back(year_json(year, told.back(), subjects[i]));
+    years.push_back(std::move(year));
   }
   if (run.json) {
     print_json(results.size() == 1 ? results[0] : results);
   } else {
-    fmt::print("{}", results.size() == 1 ? design_text(results[0]) : designs_text(results));
+    fmt::print("{}",
+               results.size() == 1 ? design_text(years[0], told[0]) : designs_text(years, told));
   }
   std::cout.flush();
   for (std::size_t i = 0; i < held.size(); ++i) {

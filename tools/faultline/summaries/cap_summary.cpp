@@ -1,12 +1,13 @@
 #include "tools/faultline/summaries/cap_summary.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <vector>
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/findings/cap.hpp"
+#include "sim/findings/clauses.hpp"
 
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
@@ -24,50 +25,40 @@ Table left_aligned(const Cells& headings) {
   return table;
 }
 
-std::string access_text(const Json& side, const char* kind) {
-  return side.at(kind).is_null() ? "-" : string_at(side, {kind, "text"});
-}
+std::string time_text(Measured time) { return time.known() ? wording::duration(time) : "-"; }
 
-std::string time_text(const Json& time, const char* otherwise) {
-  return time.is_null() ? otherwise : wording::duration(time.get<double>());
-}
-
-std::string guarantee_text(const Json& run) {
-  const std::string name = string_at(run, {"guarantee"});
+std::string guarantee_text(const std::string& name) {
   if (name == "not_durable") return "durability violated";
   return name == "convergence" ? "eventual" : wording::in_words(name);
 }
 
-std::string count_text(const Json& count) {
-  return count.is_number() ? wording::number(count.get<double>()) : "-";
-}
+std::string count_text(Measured count) { return count.known() ? wording::number(count) : "-"; }
 
-std::string one_store(const Json& store) {
+std::string one_store(const Answer& store) {
   std::string text;
-  for (const Json& each : store.at("findings"))
-    text += layout::wrap("- ", each.get<std::string>(), 2);
-  text += layout::wrap(
-      "",
-      fmt::format("PACELC {}: {}.", string_at(store, {"pacelc"}), string_at(store, {"evidence"})),
-      2);
+  for (const findings::Finding& each : findings::findings_of_store(store))
+    text += layout::wrap("- ", each.text(), 2);
+  text += layout::wrap("",
+                       fmt::format("PACELC {}: {}.", findings::pacelc_text(store.direct().pacelc()),
+                                   findings::evidence_text(store)),
+                       2);
   Table table = left_aligned(
       {"partition", "clients", "can read", "can write", "stale", "lost", "not violated"});
-  for (const Json& row : store.at("partitions")) {
+  for (const Row& row : store.partitions) {
     // The last column has two lines, as most rows do.
-    Cells afterwards{guarantee_text(row)};
-    if (const Json& time = row.at("converged_after"); time != 0)
-      afterwards.push_back(time.is_null() ? "did not converge"
-                                          : "converged " + time_text(time, ""));
-    const Json& sides = row.at("sides");
-    for (std::size_t i = 0; i < std::max(sides.size(), afterwards.size()); ++i) {
+    Cells afterwards{guarantee_text(row.guarantee)};
+    if (const Measured time = row.converged_after; time != 0)
+      afterwards.push_back(time.known() ? "converged " + time_text(time) : "did not converge");
+    for (std::size_t i = 0; i < std::max(row.sides.size(), afterwards.size()); ++i) {
       Cells cells(7);
       if (i == 0)
-        cells = {string_at(row, {"name"}),          "", "", "", count_text(row.at("stale_reads")),
-                 count_text(row.at("lost_writes")), ""};
-      if (i < sides.size())
-        std::ranges::copy(Cells{string_at(sides[i], {"name"}), access_text(sides[i], "reads"),
-                                access_text(sides[i], "writes")},
-                          cells.begin() + 1);
+        cells = {row.name, "", "", "", count_text(row.stale_reads), count_text(row.lost_writes),
+                 ""};
+      if (i < row.sides.size()) {
+        cells[1] = row.sides[i].name;
+        cells[2] = findings::access_text(row.sides[i].reads);
+        cells[3] = findings::access_text(row.sides[i].writes);
+      }
       if (i < afterwards.size()) cells.back() = afterwards[i];
       table.add(cells);
     }
@@ -76,58 +67,58 @@ std::string one_store(const Json& store) {
 }
 
 /// A column for each store. Its first partition stands for the others.
-std::string side_by_side(const Json& stores) {
+std::string side_by_side(const std::vector<Answer>& stores) {
   std::string text;
   Cells names{""};
-  for (const Json& store : stores) {
-    const Json& findings = store.at("findings");
-    const std::size_t of_class = findings.size() - 2;  // the table stands for the last two
+  for (const Answer& store : stores) {
+    const findings::Findings all = findings::findings_of_store(store);
+    const std::size_t of_class = all.size() - 2;  // the table stands for the last two
     for (std::size_t i = 0; stores.size() <= 4 && i < of_class; ++i)
-      text += layout::wrap("- ", findings[i].get<std::string>(), 2);
-    names.push_back(string_at(store, {"name"}));
+      text += layout::wrap("- ", all[i].text(), 2);
+    names.push_back(store.name);
   }
   Table table = left_aligned(names);
   const auto add = [&](const std::string& title, auto cell) {
     Cells cells{title};
-    for (const Json& store : stores) cells.push_back(cell(store));
+    for (const Answer& store : stores) cells.push_back(cell(store));
     table.add(cells);
   };
-  const auto most = [](const char* metric) {
-    return [metric](const Json& store) {
-      Json highest;
-      for (const Json& row : store.at("partitions")) highest = std::max(highest, row.at(metric));
+  const auto most = [](Measured Observed::*metric) {
+    return [metric](const Answer& store) {
+      Measured highest;
+      for (const Row& row : store.partitions)
+        highest = std::fmax(highest.value, (row.*metric).value);
       return count_text(highest);
     };
   };
-  const auto blank = [](const Json&) { return ""; };
-  add("CAP, PACELC",
-      [](const Json& s) { return string_at(s, {"cap"}) + ", " + string_at(s, {"pacelc"}); });
-  add("no partition", blank);
-  for (const std::string kind : {"read", "write"}) {
-    add("  " + kind + " latency",
-        [&](const Json& s) { return time_text(s.at("calm").at(kind + "_latency"), "-"); });
-  }
-  add("  stale reads", [](const Json& s) {
-    return wording::percent(number_at(s, {"calm", "stale_reads"}) /
-                            std::max(1.0, number_at(s, {"calm", "reads"})));
+  const auto blank = [](const Answer&) { return ""; };
+  add("CAP, PACELC", [](const Answer& s) {
+    return s.direct().cap_class() + ", " + findings::pacelc_text(s.direct().pacelc());
   });
-  add("first partition",
-      [](const Json& s) { return string_at(s.at("partitions").front(), {"name"}); });
+  add("no partition", blank);
+  add("  read latency", [](const Answer& s) { return time_text(s.calm.read_latency); });
+  add("  write latency", [](const Answer& s) { return time_text(s.calm.write_latency); });
+  add("  stale reads", [](const Answer& s) {
+    return wording::percent(s.calm.stale_reads / std::max(1.0, s.calm.reads.value));
+  });
+  add("first partition", [](const Answer& s) { return s.partitions.front().name; });
   for (const bool cut_off : {true, false}) {
-    for (const char* kind : {"reads", "writes"}) {
-      add(fmt::format("  {}: {}", cut_off ? "cut off" : "others", kind), [&](const Json& s) {
-        const Json& sides = s.at("partitions").front().at("sides");
-        return cut_off && sides.size() == 1
-                   ? "-"
-                   : access_text(cut_off ? sides.front() : sides.back(), kind);
-      });
+    for (const bool writes : {false, true}) {
+      add(fmt::format("  {}: {}", cut_off ? "cut off" : "others", writes ? "writes" : "reads"),
+          [&](const Answer& s) {
+            const std::vector<Side>& sides = s.partitions.front().sides;
+            const Side& side = cut_off ? sides.front() : sides.back();
+            return cut_off && sides.size() == 1
+                       ? "-"
+                       : findings::access_text(writes ? side.writes : side.reads);
+          });
     }
   }
   add("worst partition", blank);
-  add("  stale reads", most("stale_reads"));
-  add("  lost writes", most("lost_writes"));
-  add("  not violated", [](const Json& s) {
-    return guarantee_text(s) + (s.at("guaranteed").is_null() ? "" : " (guaranteed)");
+  add("  stale reads", most(&Observed::stale_reads));
+  add("  lost writes", most(&Observed::lost_writes));
+  add("  not violated", [](const Answer& s) {
+    return guarantee_text(s.guarantee) + (s.guaranteed.empty() ? "" : " (guaranteed)");
   });
   return text + (text.empty() ? "" : "\n") + table.text() + "\n";
 }
@@ -135,13 +126,13 @@ std::string side_by_side(const Json& stores) {
 }  // namespace
 }  // namespace cap
 
-std::string cap_summary(const Json& result, bool verbose) {
-  const Json& stores = result.at("stores");
+std::string cap_summary(const std::vector<cap::Answer>& stores, const std::string& preface,
+                        bool verbose) {
   std::string text = stores.size() > 1 ? cap::side_by_side(stores) : "";
   Json by_setup;
-  for (const Json& store : stores) {
+  for (const cap::Answer& store : stores) {
     if (verbose || stores.size() == 1) text += cap::one_store(store);
-    by_setup[string_at(store, {"setup"})].push_back(store.at("name"));
+    by_setup[preface + findings::setup_text(store)].push_back(store.name);
   }
   for (const auto& [setup, names] : by_setup.items()) {
     text += layout::wrap(

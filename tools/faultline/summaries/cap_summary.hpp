@@ -1,13 +1,15 @@
-// cap.json on a terminal.
+// The answers of `cap` on a terminal.
 #pragma once
 
 #include <string>
+#include <vector>
 
-#include "sim/scenario/json/json.hpp"
+#include "sim/experiment/cap/answer.hpp"
 
 namespace faultline {
 
-/// `verbose`: several stores have their own tables, too.
-std::string cap_summary(const Json& result, bool verbose);
+/// `preface`: what stands before each setup. `verbose`: several stores have their own tables, too.
+std::string cap_summary(const std::vector<cap::Answer>& stores, const std::string& preface,
+                        bool verbose);
 
 }  // namespace faultline

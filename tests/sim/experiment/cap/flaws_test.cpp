@@ -28,8 +28,7 @@ std::string class_with() {
   // Otherwise a leader that is cut off steps down before another is elected.
   if (Protocol::name == "raft") design.set("/services/db/check_quorum", "false");
   testing::RecordedProgress progress;
-  return survey(stores_in(design, false, flawed, ".").front(), flawed, {}, progress)["cap"]
-      .get<std::string>();
+  return survey(stores_in(design, false, flawed, ".").front(), flawed, {}, progress).cap_class();
 }
 
 TEST_CASE("cap catches a Raft leader that reads without a majority") {
