@@ -290,6 +290,10 @@ Names notes_of_year(const Year& year) {
       rates_note(year.settings),
       "Downtime is the share of failed requests times a year. Failures are independent; bad "
       "deploys, bugs and operator errors are not counted."};
+  if (year.missed_deadline.known()) {
+    notes.push_back(fmt::format("A request counts as failed if its answer took longer than {}.",
+                                long_duration(year.missed_deadline)));
+  }
   if (!year.managed.empty()) {
     notes.push_back(
         fmt::format("Managed, so down only with a region or at a rate given in \"resilience\": {}.",

@@ -3,6 +3,7 @@
 
     tests/plugin/hunting.py FAULTLINE COMPILER [FLAG...]
 """
+import json
 import os
 import subprocess
 import sys
@@ -74,9 +75,13 @@ class Hunting(unittest.TestCase):
             self.assertIn("cannot be written", ask(f"hunt raft --out {out}", status=2))
 
     def test_cap_says_that_service_did_not_come_back(self):
-        line = "cap caspaxos --plugin ./p.so --seeds 1"
-        self.assertIn("did not recover: most writes", ask(line, "stays_read_only"))
-        self.assertNotIn("did not recover", ask(line))
+        def stuck(*flaw):
+            text = ask("cap caspaxos --plugin ./p.so --seeds 1 --json", *flaw)
+            store, = json.loads(text)["stores"]
+            return [each["fields"]["kinds"] for each in store["finding_fields"]
+                    if each["id"] == "cap_not_recovered"]
+        self.assertEqual(stuck("stays_read_only"), [["writes"]])
+        self.assertEqual(stuck(), [])
 
 
 if __name__ == "__main__":

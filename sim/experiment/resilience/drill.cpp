@@ -142,15 +142,17 @@ class SentRequests {
     for (const Operation& each : run.history().operations) {
       if (each.part || each.workload >= workloads.size()) continue;
       if (is_passive(workloads[each.workload])) continue;
-      const Measured deadline = result.workloads[workloads[each.workload].name].deadline;
-      const bool failed =
-          !is_served(each, from_seconds(deadline.value_or(seconds(default_deadline))));
+      const double deadline = result.workloads[workloads[each.workload].name].deadline.value_or(
+          seconds(default_deadline));
+      const bool failed = !is_served(each, from_seconds(deadline));
       all_.push_back({seconds(each.intended), seconds(each.latency()), failed,
                       failed && was_served(each), each.workload});
+      if (all_.back().late) missed_deadline_ = deadline;
     }
     std::ranges::stable_sort(all_, {}, &Sent::at);
   }
 
+  Measured missed_deadline() const { return missed_deadline_; }
   std::span<const Sent> between(double from, double to) const {
     const auto first = std::ranges::lower_bound(all_, from, {}, &Sent::at);
     return {first, std::ranges::lower_bound(first, all_.end(), to, {}, &Sent::at)};
@@ -191,6 +193,7 @@ class SentRequests {
 
  private:
   std::vector<Sent> all_;
+  Measured missed_deadline_;
 };
 
 Names violated_checks(const summary::Summary& result) {
@@ -350,7 +353,8 @@ Baseline observe_baseline(const Scenario& scenario) {
   if (result.cost) cost = {result.bill().monthly, result.cost->currency};
   return {sent.count(from, end),        sent.failed(from, end),
           {rates.begin(), rates.end()}, cost,
-          violated_checks(result),      cause_of_errors(result, sent, from, end)};
+          violated_checks(result),      cause_of_errors(result, sent, from, end),
+          sent.missed_deadline()};
 }
 
 DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
@@ -381,6 +385,7 @@ DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const 
   seen.violated = violated_checks(result);
   seen.cause = cause_of_errors(result, sent, in_flight, schedule.end());
   seen.lasting_cause = cause_of_errors(result, sent, steady, schedule.window_end());
+  seen.missed_deadline = sent.missed_deadline();
   seen.consumers = consumers_in(result, sent, schedule);
   seen.harms = harms_of_drill(result);
   seen.roles = roles_in(run, document);

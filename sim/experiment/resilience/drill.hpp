@@ -35,7 +35,8 @@ struct Baseline {
   std::optional<MonthlyCost> cost;
   Names violated;  ///< checks
   ErrorCause cause;
-  FAULTLINE_FIELDS(requests, failed, rates, cost, violated, cause)
+  Measured missed_deadline;  ///< unknown if no answer came too late
+  FAULTLINE_FIELDS(requests, failed, rates, cost, violated, cause, missed_deadline)
 };
 
 /// What a drill shows. Its `requests` are those of the second half of the window, and its `cause`
@@ -63,9 +64,9 @@ struct DrillResult : Baseline {
   summary::Named<Consumer> consumers;
   summary::Harms harms;
   NodeRoles roles;  ///< at the end
-  FAULTLINE_FIELDS(requests, failed, violated, cause, backlog_grows, hold, onset, settled,
-                   after_repair, unrecovered, lost_writes, rolled_back_writes, discarded_writes,
-                   lasting_cause, consumers, harms, roles)
+  FAULTLINE_FIELDS(requests, failed, violated, cause, missed_deadline, backlog_grows, hold, onset,
+                   settled, after_repair, unrecovered, lost_writes, rolled_back_writes,
+                   discarded_writes, lasting_cause, consumers, harms, roles)
 };
 
 Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settings,

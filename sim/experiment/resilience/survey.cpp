@@ -360,6 +360,9 @@ class Survey {
         runs_,           schedule_.hold,        schedule_.resolution > 0, schedule_.window,
         schedule_.rates, failed_share(control_)};
     year.settings = settings_;
+    year.missed_deadline = baseline_.missed_deadline;
+    for (const Drill& each : drills_)
+      year.missed_deadline = year.missed_deadline.value_or(each.observed.missed_deadline);
     complete(year, subject_.scenario);
     return year;
   }

@@ -127,6 +127,7 @@ struct Year {
   ResilienceSettings settings;
   summary::Guesses guesses;  ///< that it rests on
   Names failover_assumptions;
+  Measured missed_deadline;  ///< unknown if no answer came too late
   bool imported = false, has_cache = false;
   Names left_out;                                          ///< keys of the scenario
   std::size_t run_expectations = 0;                        ///< which only `run` judges

@@ -75,7 +75,9 @@ class Findings(ImportCase):
         self.assertEqual(modes["crash of mail"]["downtime"], 0)
         self.assertEqual(modes["crash of broker"]["consumers"], "consumer stalls")
         self.assertNotIn("consumers", modes["slowdown of api"])
-        self.assertRegex(" ".join(year["findings"]), "Background work suffers.*crash of mail")
+        work, = (each for each in year["finding_fields"] if each["id"] == "background_work")
+        self.assertIn("crash of mail",
+                      [mode for group in work["fields"]["groups"] for mode in group["modes"]])
         self.assertNotIn(ZONES, " ".join(year["findings"]))
 
     def test_failed_processing_names_the_timeout(self):

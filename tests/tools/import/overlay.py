@@ -144,7 +144,8 @@ class Guesses(Case):
 
     def test_single_point_of_failure(self) -> None:
         result = self.result("resilience", "mine.json", "--max-overlaps", "0")
-        self.assertIn("a guess: nodes 1 of orders", result["findings"][0])
+        guess, = result["finding_fields"][0]["fields"]["guesses"]["open"]
+        self.assertEqual((guess["pointer"], guess["value"]), (NODES, "1"))
         self.assertIn('"optional"', " ".join(result["findings"]))
 
 

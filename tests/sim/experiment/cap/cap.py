@@ -33,10 +33,20 @@ def named(items, name):
     return next(each for each in items if each["name"] == name)
 
 
+def fields(store, position, finding):
+    """Of the finding at that position, which must have that ID."""
+    assert len(store["finding_fields"]) == len(store["findings"])
+    found = store["finding_fields"][position]
+    assert found["id"] == finding, found
+    return found["fields"]
+
+
 class Classes(ProgramCase):
     def test_each_quorum_stops_the_writes_of_every_side(self):
         store, = cap("cassandra:EACH_QUORUM", "--regions", "3", "--seeds", "1").values()
-        self.assertIn("clients on any side could not write", store["findings"][0])
+        refused = fields(store, 0, "cap_class")["refused"]
+        self.assertTrue(refused["on_all_sides"])
+        self.assertEqual(refused["denied"]["never"], ["write"])
 
     def test_no_store_is_linearizable_and_available_on_both_sides(self):
         available = 0
@@ -56,13 +66,20 @@ class Classes(ProgramCase):
                               "redis": "neither PA/EC"}.items():
             self.assertEqual("{cap} {pacelc}".format(**all_stores()[name]), classes, name)
 
+    def test_the_measured_letter_and_that_of_abadi(self):
+        for name, letters in {"cassandra": ("A", "L", None), "multi_paxos": ("C", "C", None),
+                              "mongodb": ("-", "C", "A"), "zookeeper": ("-", "L", "C")}.items():
+            measured = all_stores()[name]["measured_pacelc"]
+            self.assertEqual(tuple(map(measured.get, ["partition", "else", "partition_by_abadi"])),
+                             letters, name)
+
     def test_a_global_quorum_costs_a_round_trip_and_the_minority(self):
         wide, local = cap("cassandra:QUORUM", "cassandra:local_quorum", "--regions", "3",
                           "--seeds", "1").values()
         self.assertEqual((wide["cap"], local["cap"]), ("CP", "AP"))
         self.assertAlmostEqual(wide["calm"]["write_latency"], 0.072, delta=0.006)
         self.assertAlmostEqual(local["calm"]["write_latency"], 0.0027, delta=0.0003)
-        self.assertIn("clocks", wide["findings"][0])
+        self.assertTrue(fields(wide, 0, "cap_class")["needs_clocks"])
 
     def test_the_class_does_not_depend_on_the_cluster(self):
         for name, *words in (("redis", "--nodes", "4"), ("mongodb:w:1", "--regions", "2"),
@@ -102,7 +119,7 @@ class Verdicts(ProgramCase):
             "db": {"preset": "etcd"}, "memo": {"model": "cache"}, "api": api})
         self.assertEqual((store["cap"], store["pacelc"]), ("CP", "PC/EC"))
         self.assertGreater(store["partitions"][0]["stale_reads"], 0)
-        self.assertIn("from the cache memo", store["findings"][1])
+        self.assertEqual(fields(store, 1, "cap_users")["anomaly"]["stale_cache"], "memo")
         self.assertIsNone(store["guaranteed"])
 
     def test_a_split_loses_no_write_if_one_region_writes(self):
@@ -125,9 +142,11 @@ class Verdicts(ProgramCase):
 
     def test_neither_names_the_configuration_with_a_class_and_its_price(self):
         etcd, redis = cap("etcd:serializable", "redis", "--seeds", "1").values()
-        self.assertIn("PC means only", etcd["findings"][0])
-        self.assertRegex(etcd["findings"][1], "^etcd is CP, but worse in .*read latency")
-        self.assertIn("PA means only", redis["findings"][0])
+        self.assertEqual(fields(etcd, 0, "cap_class")["pacelc"]["partition_by_abadi"], "C")
+        other = fields(etcd, 1, "cap_alternatives")["tried"][0]
+        self.assertEqual((other["name"], other["cap"]), ("etcd", "CP"))
+        self.assertIn("median read latency", other["worse"])
+        self.assertEqual(fields(redis, 0, "cap_class")["pacelc"]["partition_by_abadi"], "A")
         self.assertEqual(redis["alternatives"], {})  # not even with WAIT
 
     def test_luck_is_no_guarantee(self):
@@ -179,6 +198,10 @@ class Rows(ProgramCase):
                              row["lost_writes"])
             self.assertEqual(sum(each["phases"]["all"]["stale_reads"]
                                  for each in result["workloads"].values()), row["stale_reads"])
+
+    def test_a_mean_with_an_unbounded_latency_has_no_upper_bound(self):
+        row = named(all_stores()["mongodb"]["partitions"], "leader in minority")
+        self.assertIsNone(row["harms"]["median write latency"]["high"])
 
     def test_jobs_change_nothing(self):
         self.assertEqual(cap("quorum"), cap("quorum", "-j", "2"))

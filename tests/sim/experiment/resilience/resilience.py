@@ -64,6 +64,15 @@ class Resilience(ProgramCase):
     def mode(self, result, name):
         return next(row for row in result["modes"] if row["name"] == name)
 
+    def largest_part(self, result):
+        self.assertEqual(len(result["finding_fields"]), len(result["findings"]))
+        self.assertEqual(result["finding_fields"][1]["id"], "downtime_part")
+        return result["finding_fields"][1]["fields"]
+
+    def assert_cpu_is_the_limit(self, part):
+        limit = part["cause"]["errors"]["limit"]
+        self.assertEqual((limit["of"], limit["resource"]), ("a", "cpu"))
+
     def test_series(self):
         result = self.survey(design({"a": {"nodes": 1, "upstream": "b"},
                                      "b": {"nodes": 1, "upstream": "c"}, "c": {"nodes": 1}}))
@@ -119,7 +128,7 @@ class Resilience(ProgramCase):
         # Each of two servers has 4 cores for 200 requests a second; one gets 220.
         result = self.survey(design({"a": {"nodes": 2, "work": "20ms"}}, rate="220/s"))
         self.assertTrue(result["modes"][0]["single_point_of_failure"])
-        self.assertIn("a: CPU", result["modes"][0]["cause"])
+        self.assert_cpu_is_the_limit(self.largest_part(result))
 
     def test_a_thinned_load_finds_a_slight_overload(self):
         scenario = design({"a": {"nodes": 2, "work": "0.2ms"}}, rate="23000/s",
@@ -127,11 +136,26 @@ class Resilience(ProgramCase):
         result = self.survey(scenario)
         self.assertTrue(result["drills"]["thinned"])
         self.assertTrue(result["modes"][0]["single_point_of_failure"])
-        self.assertRegex(result["modes"][0]["cause"], "a: CPU|CPU of a")
+        errors = self.largest_part(result)["cause"]["errors"]
+        blamed = errors.get("limit") or errors["delay"]
+        self.assertEqual((blamed["of"], blamed["noun"]), ("a", "CPU"))
 
     def test_overloaded_without_a_failure(self):
-        text = self.call("resilience", self.write(design({"a": {"nodes": 1, "work": "400ms"}})))
-        self.assertRegex(" ".join(text.split("\n")[:3]), r"^- 0\.0\d nines.*design itself.*a: +CPU")
+        result = self.survey(design({"a": {"nodes": 1, "work": "400ms"}}))
+        self.assertLess(result["metrics"]["nines"], 0.1)
+        self.assertNotIn("mode", self.largest_part(result))
+        self.assert_cpu_is_the_limit(self.largest_part(result))
+
+    def test_a_late_answer_is_downtime(self):
+        """On a slow host, each request takes 10 s instead of 100 ms. None times out."""
+        scenario = design({"a": {"nodes": 1, "work": "100ms"}})
+        scenario["workloads"]["users"].update(arrivals={"constant": "0.2/s"}, timeout="30s")
+        scenario["resilience"].update({"crash": False, "for": "60s",
+                                       "slow": {"mtbf": "90h", "mttr": "10h", "factor": 0.01}})
+        result = self.survey(scenario)
+        self.unavailable(result, 0.1)
+        self.assertEqual(self.largest_part(result)["cause"]["errors"]["delay"]["of"], "a")
+        self.assertIn("longer than 5 s", " ".join(result["notes"]))
 
     def test_hosts_without_a_node(self):
         scenario = design({"a": {"nodes": 4}})
