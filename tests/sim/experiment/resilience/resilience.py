@@ -148,8 +148,8 @@ class Resilience(ProgramCase):
 
     def test_a_late_answer_is_downtime(self):
         """On a slow host, each request takes 10 s instead of 100 ms. None times out."""
-        scenario = design({"a": {"nodes": 1, "work": "100ms"}})
-        scenario["workloads"]["users"].update(arrivals={"constant": "0.2/s"}, timeout="30s")
+        scenario = design({"a": {"nodes": 1, "work": "100ms", "cores": 128}})
+        scenario["workloads"]["users"].update(arrivals={"constant": "10/s"}, timeout="30s")
         scenario["resilience"].update({"crash": False, "for": "60s",
                                        "slow": {"mtbf": "90h", "mttr": "10h", "factor": 0.01}})
         result = self.survey(scenario)
