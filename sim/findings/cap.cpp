@@ -208,7 +208,7 @@ struct CapNotRecovered {
 
   static std::optional<CapNotRecovered> of(const cap::Survey& store) {
     for (const cap::Row& row : store.partitions) {
-      for (const cap::Trial& each : row.trials) {
+      for (const cap::BriefTrial& each : row.trials) {
         if (!each.not_recovered.empty())
           return {{store.name, row.name, each.seed, each.not_recovered, row.duration - row.to}};
       }
@@ -334,7 +334,7 @@ Finding finding_of_partitions(const cap::Survey& store) {
 
 }  // namespace
 
-Findings findings_of_store(const cap::Answer& store) {
+Findings findings_of_store(const cap::StoreAnswer& store) {
   const cap::Survey& direct = store.direct();
   Findings all{finding(CapClass{
       direct.name, direct.cap_class(), direct.pacelc(), direct.doubt(), StoreAnomaly::of(direct),
@@ -351,7 +351,7 @@ Findings findings_of_store(const cap::Answer& store) {
   return all;
 }
 
-std::string evidence_text(const cap::Answer& store) {
+std::string evidence_text(const cap::StoreAnswer& store) {
   const summary::Pacelc letters = store.direct().pacelc();
   const cap::Calm& calm = store.direct().calm;
   const char* const in_partition = letters.partition.empty()  ? "nothing showed a choice"

@@ -9,10 +9,10 @@
 namespace faultline::findings {
 
 /// The class comes first. The last two are on its partitions and on its run without one.
-Findings findings_of_store(const cap::Answer& store);
+Findings findings_of_store(const cap::StoreAnswer& store);
 
 /// Why it has its two letters of PACELC.
-std::string evidence_text(const cap::Answer& store);
+std::string evidence_text(const cap::StoreAnswer& store);
 /// "3 nodes in 3 zones; partitions of 70 s; ..."
 std::string setup_text(const cap::Survey& store);
 /// "yes", "after 12 s", "66 %"; "-" if the side sent no such request.

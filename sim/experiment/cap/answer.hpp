@@ -75,7 +75,7 @@ struct Calm : Observed {
                    guaranteed, stale_cache, loss_cause)
 };
 
-struct Trial {
+struct BriefTrial {
   std::uint64_t seed = 0;
   Measured availability, stale_reads, lost_writes;
   std::string guarantee;
@@ -91,7 +91,7 @@ struct Row : Observed {
   Names not_recovered;
   std::string guarantee;
   std::uint64_t seed = 0;
-  std::vector<Trial> trials;  ///< that it stands for
+  std::vector<BriefTrial> trials;  ///< that it stands for
   FAULTLINE_FIELDS(name, full, from, to, duration, sides, not_recovered, failed_over,
                    converged_after, guarantee, availability, reads, stale_reads, dirty_reads,
                    lost_writes, rolled_back_writes, discarded_writes, verdicts, harms, guaranteed,
@@ -147,7 +147,7 @@ struct Alternative {
   bool has_class() const { return cap == "CP" || cap == "AP"; }
 };
 
-struct Answer : Survey {
+struct StoreAnswer : Survey {
   std::optional<Survey> by_itself{};  ///< with direct clients, if a design's own are not such
   /// Those that were tried, with at most one CP and one AP.
   std::optional<std::vector<Alternative>> alternatives{};

@@ -60,7 +60,7 @@ std::string strongest_guarantee(const std::vector<Observed>& runs) {
 
 /// Of the trials of one partition with the weakest guarantee, the median by availability.
 Row typical_trial(std::vector<Row> rows) {
-  std::vector<Trial> trials;
+  std::vector<BriefTrial> trials;
   for (Row& each : rows) {
     each.guarantee = strongest_guarantee({each});
     trials.push_back({each.seed, each.availability, each.stale_reads, each.lost_writes,
@@ -187,15 +187,15 @@ std::vector<Names> edits_between(const TestedStore& from, const TestedStore& to)
 
 }  // namespace
 
-Answer survey(const TestedStore& store, const Registry& registry, const PartitionOptions& options,
-              Progress& progress) {
-  Answer answer{run_partitions(store, registry, options, progress)};
+StoreAnswer survey(const TestedStore& store, const Registry& registry,
+                   const PartitionOptions& options, Progress& progress) {
+  StoreAnswer answer{run_partitions(store, registry, options, progress)};
   if (store.by_itself)
     answer.by_itself = run_partitions(*store.by_itself, registry, options, progress);
   return answer;
 }
 
-void add_alternatives(Answer& answer, const TestedStore& store, const Registry& registry,
+void add_alternatives(StoreAnswer& answer, const TestedStore& store, const Registry& registry,
                       const PartitionOptions& options, Progress& progress) {
   if (answer.direct().cap_class() != "neither") return;
   std::vector<Alternative>& tried = answer.alternatives.emplace();

@@ -16,12 +16,12 @@ struct PartitionOptions {
 };
 
 /// Throws Unfinished, BadInput.
-Answer survey(const TestedStore& store, const Registry& registry, const PartitionOptions& options,
-              Progress& progress);
+StoreAnswer survey(const TestedStore& store, const Registry& registry,
+                   const PartitionOptions& options, Progress& progress);
 
 /// For a store that is neither CP nor AP: the configurations that are, and what they cost. Throws
 /// likewise.
-void add_alternatives(Answer& answer, const TestedStore& store, const Registry& registry,
+void add_alternatives(StoreAnswer& answer, const TestedStore& store, const Registry& registry,
                       const PartitionOptions& options, Progress& progress);
 
 }  // namespace faultline::cap

@@ -151,7 +151,7 @@ Json survey_json(const Survey& store, const std::string& preface) {
   return json;
 }
 
-Json store_json(const Answer& store, const std::string& preface) {
+Json store_json(const StoreAnswer& store, const std::string& preface) {
   Json json = survey_json(store, preface);
   if (store.by_itself) json["by_itself"] = survey_json(*store.by_itself, "");
   const summary::Pacelc letters = store.direct().pacelc();
@@ -209,9 +209,9 @@ int survey_stores(const CapOptions& options) {
   Json result = {{"faultline", version}, {"seeds", how.trials}};
   std::string preface;
   for (const std::string& each : run.overrides) preface.insert(0, "with " + each + ": ");
-  std::vector<Answer> answers;
+  std::vector<StoreAnswer> answers;
   for (const TestedStore& store : stores) {
-    Answer& answer = answers.emplace_back(survey(store, registry(), how, console()));
+    StoreAnswer& answer = answers.emplace_back(survey(store, registry(), how, console()));
     // --variants shows them all anyway.
     if (!options.variants || store.of_design)
       add_alternatives(answer, store, registry(), how, console());

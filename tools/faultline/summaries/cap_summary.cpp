@@ -34,7 +34,7 @@ std::string guarantee_text(const std::string& name) {
 
 std::string count_text(Measured count) { return count.known() ? wording::number(count) : "-"; }
 
-std::string one_store(const Answer& store) {
+std::string one_store(const StoreAnswer& store) {
   std::string text;
   for (const findings::Finding& each : findings::findings_of_store(store))
     text += layout::wrap("- ", each.text(), 2);
@@ -67,10 +67,10 @@ std::string one_store(const Answer& store) {
 }
 
 /// A column for each store. Its first partition stands for the others.
-std::string side_by_side(const std::vector<Answer>& stores) {
+std::string side_by_side(const std::vector<StoreAnswer>& stores) {
   std::string text;
   Cells names{""};
-  for (const Answer& store : stores) {
+  for (const StoreAnswer& store : stores) {
     const findings::Findings all = findings::findings_of_store(store);
     const std::size_t of_class = all.size() - 2;  // the table stands for the last two
     for (std::size_t i = 0; stores.size() <= 4 && i < of_class; ++i)
@@ -80,32 +80,32 @@ std::string side_by_side(const std::vector<Answer>& stores) {
   Table table = left_aligned(names);
   const auto add = [&](const std::string& title, auto cell) {
     Cells cells{title};
-    for (const Answer& store : stores) cells.push_back(cell(store));
+    for (const StoreAnswer& store : stores) cells.push_back(cell(store));
     table.add(cells);
   };
   const auto most = [](Measured Observed::*metric) {
-    return [metric](const Answer& store) {
+    return [metric](const StoreAnswer& store) {
       Measured highest;
       for (const Row& row : store.partitions)
         highest = std::fmax(highest.value, (row.*metric).value);
       return count_text(highest);
     };
   };
-  const auto blank = [](const Answer&) { return ""; };
-  add("CAP, PACELC", [](const Answer& s) {
+  const auto blank = [](const StoreAnswer&) { return ""; };
+  add("CAP, PACELC", [](const StoreAnswer& s) {
     return s.direct().cap_class() + ", " + findings::pacelc_text(s.direct().pacelc());
   });
   add("no partition", blank);
-  add("  read latency", [](const Answer& s) { return time_text(s.calm.read_latency); });
-  add("  write latency", [](const Answer& s) { return time_text(s.calm.write_latency); });
-  add("  stale reads", [](const Answer& s) {
+  add("  read latency", [](const StoreAnswer& s) { return time_text(s.calm.read_latency); });
+  add("  write latency", [](const StoreAnswer& s) { return time_text(s.calm.write_latency); });
+  add("  stale reads", [](const StoreAnswer& s) {
     return wording::percent(s.calm.stale_reads / std::max(1.0, s.calm.reads.value));
   });
-  add("first partition", [](const Answer& s) { return s.partitions.front().name; });
+  add("first partition", [](const StoreAnswer& s) { return s.partitions.front().name; });
   for (const bool cut_off : {true, false}) {
     for (const bool writes : {false, true}) {
       add(fmt::format("  {}: {}", cut_off ? "cut off" : "others", writes ? "writes" : "reads"),
-          [&](const Answer& s) {
+          [&](const StoreAnswer& s) {
             const std::vector<Side>& sides = s.partitions.front().sides;
             const Side& side = cut_off ? sides.front() : sides.back();
             return cut_off && sides.size() == 1
@@ -117,7 +117,7 @@ std::string side_by_side(const std::vector<Answer>& stores) {
   add("worst partition", blank);
   add("  stale reads", most(&Observed::stale_reads));
   add("  lost writes", most(&Observed::lost_writes));
-  add("  not violated", [](const Answer& s) {
+  add("  not violated", [](const StoreAnswer& s) {
     return guarantee_text(s.guarantee) + (s.guaranteed.empty() ? "" : " (guaranteed)");
   });
   return text + (text.empty() ? "" : "\n") + table.text() + "\n";
@@ -126,11 +126,11 @@ std::string side_by_side(const std::vector<Answer>& stores) {
 }  // namespace
 }  // namespace cap
 
-std::string cap_summary(const std::vector<cap::Answer>& stores, const std::string& preface,
+std::string cap_summary(const std::vector<cap::StoreAnswer>& stores, const std::string& preface,
                         bool verbose) {
   std::string text = stores.size() > 1 ? cap::side_by_side(stores) : "";
   Json by_setup;
-  for (const cap::Answer& store : stores) {
+  for (const cap::StoreAnswer& store : stores) {
     if (verbose || stores.size() == 1) text += cap::one_store(store);
     by_setup[preface + findings::setup_text(store)].push_back(store.name);
   }

@@ -9,7 +9,7 @@
 namespace faultline {
 
 /// `preface`: what stands before each setup. `verbose`: several stores have their own tables, too.
-std::string cap_summary(const std::vector<cap::Answer>& stores, const std::string& preface,
+std::string cap_summary(const std::vector<cap::StoreAnswer>& stores, const std::string& preface,
                         bool verbose);
 
 }  // namespace faultline
