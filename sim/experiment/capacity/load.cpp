@@ -9,7 +9,7 @@
 
 #include "sim/core/text.hpp"
 #include "sim/core/units.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/multiply_load.hpp"
@@ -200,30 +200,25 @@ std::uint64_t LoadedScenario::sessions(std::size_t workload, double factor) cons
   return scaled_count(full.is_number() ? full.get<double>() : settings.sessions, factor);
 }
 
-std::vector<std::string> LoadedScenario::notes() const {
-  std::vector<std::string> notes;
-  if (short_runs_) {
-    notes.emplace_back(
-        "runs are shortened as the load rises, which can overstate the capacity by a tenth or so "
-        "(--trials 3 runs the whole duration)");
-  }
+std::vector<std::pair<std::string, Treatment>> LoadedScenario::treatments() const {
+std::vector<std::pair<std::string, Treatment>> notes;
   for (std::size_t i = 0; i < base_.workloads.size(); ++i) {
     const WorkloadSettings& workload = base_.workloads[i];
-    const auto note = [&](const char* text) { notes.push_back(workload.name + ": " + text); };
+    const auto note = [&](Treatment how) { notes.emplace_back(workload.name, how); };
     if (std::ranges::count(varied_, i) == 0) {
-      note("stays as in the scenario, and is not counted in the load");
+      note(Treatment::fixed);
       continue;
     }
-    if (has_operation_limit(workload)) note("max_operations is lifted");
+    if (has_operation_limit(workload)) note(Treatment::unlimited);
     const auto* trace = std::get_if<TraceArrivals>(&workload.arrivals);
     if (trace != nullptr && trace->totals.empty()) {
-      note("the trace is sampled, or its requests are repeated within half a second");
+      note(Treatment::sampled);
     } else if (has_stages(workload) && sessions(i, 1) > 0) {
-      note("its sessions are those at the peak of its stages, and its load is the mean");
+      note(Treatment::peak_sessions);
     } else if (trace != nullptr || has_stages(workload) ||
                std::holds_alternative<BurstArrivals>(workload.arrivals) ||
                std::holds_alternative<DiurnalArrivals>(workload.arrivals)) {
-      note("its load is the mean over the run, and its peaks grow in proportion");
+      note(Treatment::mean_load);
     }
   }
   return notes;

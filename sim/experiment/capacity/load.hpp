@@ -17,6 +17,9 @@ struct RunSize {
   double idle = 0;  ///< before the load begins, for first elections
 };
 
+/// What is done to a workload, other than multiplying a steady load.
+enum class Treatment : std::uint8_t { fixed, unlimited, sampled, peak_sessions, mean_load };
+
 /// Multiplies the rates of open-loop workloads and the sessions of closed loops, and samples or
 /// repeats the requests of traces. Workloads that only listen stay as they are.
 class LoadedScenario {
@@ -48,8 +51,9 @@ class LoadedScenario {
   double rate(std::size_t workload) const;
   /// The sessions of a closed loop at full size; 0 of any other workload.
   std::uint64_t sessions(std::size_t workload, double factor) const;
-  /// What a reader should know about how the load is changed.
-  std::vector<std::string> notes() const;
+  bool has_short_runs() const { return short_runs_; }
+/// By the name of the workload.
+std::vector<std::pair<std::string, Treatment>> treatments() const;
 
  private:
   /// Values by JSON pointer.

@@ -7,7 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
@@ -79,13 +80,11 @@ Json simulate_probe(const Scenario& scenario, bool checks) {
 }
 
 /// The highest p99 of any endpoint or consumer.
-double longest_latency(const Json& result) {
+double longest_latency(const summary::Summary& run) {
   double longest = 0;
-  for (const Json& service : member_at(result, {"services"})) {
-    for (const auto& [name, value] : member_at(service, {"phases", "all"}).items()) {
-      if (value.is_number() && (name.ends_with("latency_p99") || name == "end_to_end_p99")) {
-        longest = std::max(longest, value.get<double>());
-      }
+  for (const summary::Service& service : run.services) {
+    for (const auto& [name, value] : service.all().numbers) {
+      if (name.ends_with("latency_p99") || name == "end_to_end_p99") longest = std::fmax(longest, value);
     }
   }
   return longest;
@@ -104,19 +103,17 @@ std::string label_of(const std::vector<LoadProbe>& probes) {
 
 double Measurement::utilisation(const std::string& phase, bool with_queue) const {
   double highest = 0;
-  for (const Json& resource : member_at(result, {"resources", phase})) {
-    if (with_queue && resource["refused"] > 0 && resource["waiting"] == 0) continue;
-    highest = std::max(highest, resource["utilisation"].get<double>());
+  for (const Limit& resource : shown.resources(phase)) {
+    if (with_queue && resource.refused > 0 && resource.waiting == 0) continue;
+    highest = std::fmax(highest, resource.utilisation);
   }
   return std::round(highest * 1e6) / 1e6;  // it was sampled in single precision
 }
 
 std::string normal_phase(const LoadedScenario& scenario, const Measurement& run) {
   const bool active = std::ranges::all_of(scenario.varied(), [&](std::size_t i) {
-    const std::string& name = scenario.base().workloads[i].name;
-    const Json& phases = member_at(run.result, {"workloads", name, "phases"});
-    const bool idle = phases.contains("before") && number_at(phases, {"all", "operations"}) == 0;
-    return idle || baseline_phase(phases) == "before";
+    const summary::Workload& own = run.shown.workloads[scenario.base().workloads[i].name];
+    return own.before().operations > 0 || (own.phases.contains("before") && own.all().operations == 0);
   });
   return active ? "before" : "all";
 }
@@ -151,12 +148,13 @@ void Runner::forget_shorter(double factor) {
 }
 
 void Runner::add(const LoadProbe& probe, Json result) {
-  Measurement run{probe, 0, std::move(result), scenario_.length(probe.factor, size_)};
+  Measurement run{probe, 0, std::move(result), {}, scenario_.length(probe.factor, size_)};
+run.shown = summary::read_summary(run.result);
   const std::string phase = normal_phase(scenario_, run);
   for (const std::size_t i : scenario_.varied()) {
     const std::string& name = scenario_.base().workloads[i].name;
     run.load += scenario_.sessions(i, 1) > 0
-                    ? number_at(run.result, {"workloads", name, "phases", phase, "throughput"})
+                    ? run.shown.workloads[name].phases[phase].numbers("throughput").value
                     : probe.factor * scenario_.rate(i);
   }
   done_.push_back(std::move(run));
@@ -165,7 +163,7 @@ void Runner::add(const LoadProbe& probe, Json result) {
 std::vector<const Measurement*> Runner::measure(const std::vector<LoadProbe>& probes) {
   std::vector<LoadProbe> open;
   std::vector<Scenario> scenarios;
-  const double latency = done_.empty() ? 0 : longest_latency(done_.front().result);
+  const double latency = done_.empty() ? 0 : longest_latency(done_.front().shown);
   for (const LoadProbe& probe : probes) {
     if (find(probe) != nullptr) continue;
     const auto twin = std::ranges::find_if(done_, [&](const Measurement& each) {

@@ -6,7 +6,8 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/record_json.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier.hpp"
 #include "sim/scenario/scaling/scale_load.hpp"
@@ -103,21 +104,26 @@ Objective default_on(const char* kind, const std::string& subject, const std::st
 
 }  // namespace
 
-Json Objective::value(const Measurement& run) const {
-  if (expectation) return run.result["expectations"][*expectation]["value"];
-  if (is_stability()) return std::max(run.utilisation(phase, true), run.utilisation("all", true));
-  const Json::json_pointer at(pointer);
-  return run.result.contains(at) ? run.result[at] : Json();
+Json json_of(const Reading& reading) {
+  return reading.verdict.empty() ? summary::json_of(reading.number) : Json(reading.verdict);
+}
+
+Reading Objective::value(const Measurement& run) const {
+  if (is_stability()) return {std::max(run.utilisation(phase, true), run.utilisation("all", true))};
+  // The user may name any value of a result.
+  const Json::json_pointer at(expectation ? fmt::format("/expectations/{}/value", *expectation) : pointer);
+  const Json found = run.result.contains(at) ? run.result[at] : Json();
+  return {number_at(found, {}), string_at(found, {})};
 }
 
 bool Objective::met(const Measurement& run) const {
-  const Json found = value(run);
+  const auto [number, verdict] = value(run);
   // A checker that gives up has found nothing wrong with the system.
-  if (metric.empty()) return found != "invalid";
+  if (metric.empty()) return verdict != "invalid";
   if (expectation) return run.result["expectations"][*expectation]["met"].get<bool>();
   // Under another seed, random faults may leave no phase before them.
-  if (!found.is_number()) return source == Source::by_default;
-  return below ? found.get<double>() < bound : found.get<double>() > bound;
+  if (!number.known()) return source == Source::by_default;
+  return below ? number < bound : number > bound;
 }
 
 bool Objectives::met(const Measurement& run) const {
@@ -180,10 +186,10 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
   const bool times_stated =
       std::ranges::any_of(used, [](const Objective& each) { return each.unit == Unit::duration; });
   const auto add_latency = [&](Objective objective) {
-    const Json unloaded = objective.value(light);
-    if (times_stated || !unloaded.is_number() || unloaded == 0) return;
+    const double unloaded = objective.value(light).number;
+if (times_stated || !(unloaded > 0)) return;
     objective.unit = Unit::duration;
-    objective.bound = default_slowdown * unloaded.get<double>();
+    objective.bound = default_slowdown * unloaded;
     objective.text += fmt::format(": below {}, {} times that at light load",
                                   wording::duration(objective.bound), default_slowdown);
     used.push_back(std::move(objective));
@@ -202,10 +208,10 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
       return each.metric == "availability" && is_about(each, base, workload);
     });
     Objective success = default_on("workloads", workload.name, phase, "availability");
-    const Json unloaded = success.value(light);
-    if (has_own || !unloaded.is_number()) continue;
+    const Measured unloaded = success.value(light).number;
+if (has_own || !unloaded.known()) continue;
     // Failures at light load are not for lack of capacity. Twice as many, and 1 %, are.
-    const double failing = 1 - unloaded.get<double>();
+    const double failing = 1 - unloaded;
     const bool relaxed = failing >= 1 - default_availability;
     success.below = false;
     success.bound = relaxed ? std::max(0.0, 0.99 - 2 * failing) : default_availability;

@@ -10,6 +10,13 @@
 
 namespace faultline::capacity {
 
+/// A number, or the verdict of a check.
+struct Reading {
+  Measured number{};
+  std::string verdict{};
+};
+Json json_of(const Reading& reading);
+
 struct Objective {
   enum class Source : std::uint8_t { expect, where, by_default };
 
@@ -23,17 +30,18 @@ struct Objective {
   bool below = true;
   double bound = 0;
 
-  /// A number, the verdict of a check, or null.
-  Json value(const Measurement& run) const;
+  Reading value(const Measurement& run) const;
   bool met(const Measurement& run) const;
   bool is_stability() const { return pointer.empty() && !expectation; }
   bool is_lag_growth() const { return pointer.starts_with("/lag_growth/"); }
 };
 
+constexpr auto names_of(Objective::Source) { return std::array{"expect", "--where", "default"}; }
+
 struct Objectives {
   struct SetAside {
-    std::string text;
-    std::string why;
+    std::string text, why;
+FAULTLINE_FIELDS(text, why)
   };
   std::vector<Objective> used;
   std::vector<SetAside> set_aside;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/core/statistics/interval.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/run/result/service_usage.hpp"
 
 namespace faultline::capacity {
@@ -82,8 +82,7 @@ class Search {
     phase_ = normal_phase(scenario_, *run);
     double operations = 0;
     for (const std::size_t i : scenario_.varied()) {
-      const std::string& name = scenario_.base().workloads[i].name;
-      operations += number_at(run->result, {"workloads", name, "phases", "all", "operations"});
+      operations += run->shown.workloads[scenario_.base().workloads[i].name].all().operations;
     }
     operations = std::max(1.0, operations * simulated_fraction(scenario_.base())) / run->factor;
     ceiling_ = options_.max_load && run->load > 0 ? *options_.max_load / run->load * run->factor
@@ -127,13 +126,12 @@ class Search {
     if (whole_operations(std::min(ceiling_, projected)) <= max_whole_operations) return;
     double latency = 0;
     double failing = 0;
-    for (const Json& workload : light.result["workloads"]) {
-      latency = std::max(latency, number_at(workload, {"phases", "all", "latency", "p99"}));
-      failing = std::max(failing, 1 - number_at(workload, {"phases", "all", "availability"}));
+    for (const summary::Workload& workload : light.shown.workloads) {
+      latency = std::fmax(latency, workload.all().latency.p99);
+      failing = std::fmax(failing, 1 - workload.all().availability);
     }
-    for (const Json& service : light.result["services"]) {
-      latency = std::max(latency, number_at(service, {"phases", "all", "replication_lag_mean"}));
-    }
+    for (const summary::Service& service : light.shown.services)
+      latency = std::fmax(latency, service.all().numbers("replication_lag_mean"));
     const bool throttles = std::ranges::any_of(base.as_run["services"], [](const Json& each) {
       return !member_at(each, {"key_read_limit"}).is_null() ||
              !member_at(each, {"key_write_limit"}).is_null();
@@ -177,8 +175,8 @@ class Search {
   }
 
   bool drops_requests(const Measurement& run) const {
-    return std::ranges::any_of(run.result["workloads"], [&](const Json& workload) {
-      return number_at(workload, {"phases", phase_, "availability"}) < 0.999;
+    return std::ranges::any_of(run.shown.workloads, [&](const summary::Workload& workload) {
+      return workload.phases[phase_].availability < 0.999;
     });
   }
 
@@ -281,8 +279,8 @@ class Search {
     const double knee = std::min(ceiling_, 1.2 * first.met->factor);
     // Clients do not notice saturated followers: only a higher load shows what they do to the lag.
     const bool lags = std::ranges::any_of(
-        member_at(runs.back()->result, {"resources", phase_}), [](const Json& each) {
-          return each["resource"] == "apply_threads" && each["utilisation"] >= saturation;
+        runs.back()->shown.resources(phase_), [](const Limit& each) {
+          return each.resource == "apply_threads" && each.utilisation >= saturation;
         });
     if (knee > 1.08 * runs.back()->factor &&
         (lags || runs.back()->utilisation(phase_) < saturation)) {

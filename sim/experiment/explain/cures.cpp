@@ -2,12 +2,11 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/model/key_layout.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 extern const std::string_view cure_table;  // by the name of each file's folder
@@ -25,18 +24,19 @@ const Json& declared(std::string_view model, const char* key) {
 
 }  // namespace
 
-std::set<std::string> reasons_at(const ServiceSettings& service, const Json& episode,
-                                 const Json& diagnosis, const Scenario& scenario) {
+std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern, const Diagnosis& diagnosis, const Scenario& scenario) {
   // A router can cure what is wrong with its shards.
   const bool is_router = implements(*service.model, ShardRouter::interface_name);
   const std::string& name = is_router ? scenario.services[service.upstreams[0]].name : service.name;
-  const auto is_here = [&](const char* part) { return string_at(episode, {part, "of"}) == name; };
-  const std::string fault = string_at(episode, {"trigger", "kind"});
+  const Episode& episode = concern.episode;
+  const Symptom& symptom = concern.symptom;
+  const std::string& fault = episode.trigger.kind;
   std::set<std::string> found;
-  for (const Json& each : member_at(episode, {"reasons"})) {
-    const std::string reason = each.at("reason");
-    if (each.at("service") == name && number_at(each, {"share"}) >= 0.1)
-      found.insert({reason, reason + ":" + (fault.empty() ? "no_fault" : fault)});
+  for (const summary::Cause& each : episode.reasons) {
+    // These only stand for other parts of the episode, and "limit:disk" would name a resource.
+    if (each.reason == "unknown" || each.reason == "limit" || each.reason == "delay") continue;
+    if (each.service == name && each.share >= 0.1)
+      found.insert({each.reason, each.reason + ":" + (fault.empty() ? "no_fault" : fault)});
   }
   const auto leads_to = [&](const std::string& from, const std::string& to) {
     const auto position = [&](const std::string& own) {
@@ -46,41 +46,38 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Json& epi
     return std::max(position(from), position(to)) < scenario.services.size() &&
            reaches(scenario.services, position(from), position(to));
   };
-  if (const std::string of = string_at(episode, {"of"});
-      episode.contains("count") &&
-      (of == name || of == service.name ||
-       leads_to(string_at(scenario.as_run, {"workloads", of, "target"}), name))) {
-    found.insert(string_at(episode, {"symptom", "metric"}));
-    if (found.contains("uneven"))
-      found.insert(string_at(diagnosis, {"sharding", name, "hot_shard", "reason"}));
+  const auto add_uneven = [&] {
+    const auto& hot = diagnosis.sharding[name].hot_shard;
+    found.insert({"uneven", hot ? hot->reason : ""});
+  };
+  if (symptom.kind == Symptom::Kind::count &&
+      (symptom.of == name || symptom.of == service.name ||
+       leads_to(string_at(scenario.as_run, {"workloads", symptom.of, "target"}), name))) {
+    found.insert(symptom.metric);
+    if (symptom.metric == "uneven") add_uneven();
   }
-  if (!is_here("limit") && leads_to(name, string_at(episode, {"limit", "of"})))
-    found.insert({"upstream", "upstream:" + string_at(episode, {"limit", "resource"})});
-  if (is_here("stale") || string_at(episode, {"stale", "filled_from"}) == name) {
-    found.insert("stale:" +
-                 (is_here("stale") ? string_at(episode, {"stale", "source"}) : "replica"));
-    const Json& busy = member_at(diagnosis, {"bottleneck"});
-    if (string_at(busy, {"of"}) == name && busy.at("saturated") == true)
-      found.insert("stale:" + string_at(busy, {"resource"}));
-  }
-  if (episode.contains("loss") && episode.at("of") == name) {
-    const std::string cause = string_at(episode, {"loss", "cause"});
+  if (symptom.kind == Symptom::Kind::loss && symptom.of == name) {
+    const std::string& cause = diagnosis.losses(name).cause;
     found.insert("lost:" + (cause.empty() ? "records" : cause));
   }
-  if (is_here("limit")) {
-    const Json& limit = episode.at("limit");
-    const bool by_fault = member_at(episode, {"trigger", "fault"}).is_string();
-    if (!by_fault) found.insert("limit:" + string_at(limit, {"resource"}));
-    if (number_at(limit, {"elsewhere"}) < 0.8 * number_at(limit, {"utilisation"}) &&
-        limit.at("on") != limit.at("out_of")) {
-      found.insert({"uneven", string_at(diagnosis, {"sharding", name, "hot_shard", "reason"})});
-    }
-    if (by_fault && !member_at(episode, {"delay"}).is_null() && !service.model->keeps_data() &&
+  const auto stale = episode.stale.value_or(summary::StaleSource());
+  if (stale.of == name || stale.filled_from == name) {
+    found.insert("stale:" + (stale.of == name ? stale.source : "replica"));
+    if (const auto& busy = diagnosis.bottleneck; busy && busy->of == name && busy->saturated)
+      found.insert("stale:" + busy->resource);
+  }
+  if (const auto& limit = episode.limit; limit && limit->of == name) {
+    const bool by_fault = !episode.trigger.fault.empty();
+    if (!by_fault) found.insert("limit:" + limit->resource);
+    if (limit->elsewhere < 0.8 * limit->utilisation && limit->on != limit->out_of) add_uneven();
+    if (by_fault && !episode.delay.kind.empty() && !service.model->keeps_data() &&
         !service.upstreams.empty() && !is_router)
       found.insert("hung_upstream");
+  } else if (limit && leads_to(name, limit->of)) {
+    found.insert({"upstream", "upstream:" + limit->resource});
   }
-  if (is_here("delay") || is_here("stale"))
-    found.insert(string_at(episode, {"symptom", "kind"}) + ":" + fault);
+  if (episode.delay.of == name || stale.of == name)
+    found.insert(summary::json_of(episode.symptom.kind).get<std::string>() + ":" + fault);
   return found;
 }
 
@@ -114,99 +111,37 @@ std::size_t count_regions(const ServiceSettings& service, const Scenario& scenar
   return regions.size();
 }
 
-Json measure_counts(const Json& result, const std::vector<std::string>& findings) {
-  Json all = Json::object();
-  for (const auto& [metric, count] : declared(all_models, "counts").items()) {
-    for (const auto& subject : member_at(result, {count.at("of")}).items()) {
-      const auto read = [&](const Json& path) {
-        if (path.is_null()) return Json();
-        const Json::json_pointer at(fmt::format(fmt::runtime(path.get<std::string>()),
-                                                pointer_to("", subject.key()).substr(1)));
-        return result.contains(at) ? result[at] : Json();
-      };
-      const Json total = read(count.at("at"));
-      const Json less = read(member_at(count, {"less"}));
-      if (!total.is_number()) continue;
-      const double value = total.get<double>() - (less.is_number() ? less.get<double>() : 0);
-      const std::string name = string_at(count, {"label"}) + " of " + subject.key();
-      Json episode = {{"count", name},
-                      {"of", subject.key()},
-                      {"from", result["warmup"]},
-                      {"to", result["duration"]}};
-      Json symptom = episode;
-      symptom.update({{"kind", "count"},
-                      {"metric", metric},
-                      {"label", count.at("label")},
-                      {"unit", count.value("unit", "none")},
-                      {"usual", 0},
-                      {"value", value},
-                      {"series", Json::array()}});
-      if (count.contains("min_value")) symptom["min_value"] = count["min_value"];
-      episode["symptom"] = std::move(symptom);
-      const Json fact = read(count.value("if", count.at("at")));
-      if (value > count.value("min_value", 0.0) &&
-          (count.contains("is") ? std::ranges::count(count["is"], fact) > 0 : !fact.is_null())) {
-        const std::string words = count.value("finding", name);
-        const auto said = std::ranges::find_if(findings, [&](const std::string& each) {
-          return each.find(words) != std::string::npos;
-        });
-        episode["text"] = said != findings.end()
-                              ? *said
-                              : "The run has no episode, so this tests the " + name + ".";
-      }
-      all[name] = std::move(episode);
-    }
-  }
-  return all;
-}
-
 bool can_pass_by_luck(const std::string& check) {
   return std::ranges::count(declared(all_models, "lucky_checks"),
                             Json(check.substr(0, check.find(" of ")))) > 0;
 }
 
-std::vector<Json> standing_episodes(const Json& observed, const Scenario& scenario) {
+std::vector<Concern> standing_concerns(const Observation& observed, const Scenario& scenario) {
   constexpr double min_remote_latency = 0.02;
-  std::vector<Json> found;
-  const auto add = [&](const std::string& of, Json symptom, Json episode) {
-    const Json span = {
-        {"of", of}, {"from", seconds(scenario.warmup)}, {"to", seconds(scenario.duration)}};
-    symptom.update(span);
-    symptom.update({{"usual", 0}, {"regions", Json::array()}});
-    episode.update(span);
-    episode["symptom"] = std::move(symptom);
-    found.push_back(std::move(episode));
-  };
+  const Summary& run = observed.run;
+  std::vector<Concern> found;
   for (const WorkloadSettings& workload : scenario.workloads) {
-    const Json& stale = member_at(observed, {"diagnosis", "stale", workload.name});
-    if (const std::string why = string_at(stale, {"because"}); !why.empty()) {
-      add(workload.name,
-          {{"kind", "staleness"},
-           {"metric", "stale_fraction"},
-           {"unit", "fraction"},
-           {"min_value", 0}},
-          {{"stale", stale},
-           {"text", "The run has no episode, but some reads were stale: " + why + "."}});
+    const auto add = [&](Symptom::Kind kind, const char* metric, const char* unit) -> Concern& {
+      return found.emplace_back(
+          Concern{{}, {kind, workload.name, metric, "", unit, run.warmup, run.duration}});
+    };
+    if (const auto& source = run.diagnosis.stale(workload.name); !source.because.empty()) {
+      Concern& stale = add(Symptom::Kind::staleness, "stale_fraction", "fraction");
+      stale.symptom.min_value = 0;
+      stale.episode.stale = source;
     }
     const auto store =
         std::ranges::find(scenario.services, workload.target, &ServiceSettings::name);
     if (store == scenario.services.end() || count_regions(*store, scenario) < 2) continue;
     for (const std::string kind : {"put", "get"}) {
-      const Json reason = {{"service", store->name}, {"reason", "distance:" + kind}, {"share", 1}};
-      add(workload.name,
-          {{"kind", "latency"},
-           {"metric", "latency.p99"},
-           {"unit", "duration"},
-           {"kinds", Json::array({kind})},
-           {"min_value", min_remote_latency}},
-          {{"reasons", Json::array({reason})},
-           {"text", "The run has no episode, but " + store->name +
-                        " spans regions, which can add to its usual latency."}});
+      Concern& far = add(Symptom::Kind::latency, "latency.p99", "duration");
+      far.symptom.min_value = min_remote_latency;
+      far.symptom.kinds = {kind};
+      far.episode.reasons = {{store->name, "distance:" + kind, "", "", {}, 1, {}}};
     }
   }
-  for (const Json& count : observed["counts"]) {
-    const bool is_mild = count["symptom"].contains("min_value");
-    if (count.contains("text")) found.insert(is_mild ? found.end() : found.begin(), count);
+  for (const Symptom& count : observed.counts) {
+    if (count.is_harm) found.insert(count.min_value ? found.end() : found.begin(), {{}, count});
   }
   return found;
 }

@@ -6,13 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/scenario.hpp"
+#include "sim/experiment/explain/observation.hpp"
 
 namespace faultline::explain {
 
-/// What an episode of `diagnosis` says of a service, in the names that cures list under "for".
-std::set<std::string> reasons_at(const ServiceSettings& service, const Json& episode,
-                                 const Json& diagnosis, const Scenario& scenario);
+/// What a concern says of a service, in the names that cures list under "for".
+std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern, const Diagnosis& diagnosis, const Scenario& scenario);
 
 /// The cures of any of these reasons: the model's own, then those for all models.
 std::vector<Json> declared_cures(const ServiceSettings& service,
@@ -26,15 +25,10 @@ bool is_adjustable(const ServiceSettings& service, const std::string& setting);
 
 std::size_t count_regions(const ServiceSettings& service, const Scenario& scenario);
 
-/// Reads the declared "counts" of a result, by names such as "lost updates of users". Each is an
-/// episode of the whole run; it has a "text" if it is a harm there. `findings` are sentences.
-Json measure_counts(const Json& result, const std::vector<std::string>& findings);
-
 /// Whether a run can pass this check by luck, if it violates another such check.
 bool can_pass_by_luck(const std::string& check);
 
-/// Episodes to test in a run that has none: its counts, its few stale reads, and latency between
-/// regions. Each has the "symptom" that observe() takes; a mild one matters above its "min_value".
-std::vector<Json> standing_episodes(const Json& observed, const Scenario& scenario);
+/// What to test in a run without an episode: counts, few stale reads, and latency between regions.
+std::vector<Concern> standing_concerns(const Observation& observed, const Scenario& scenario);
 
 }  // namespace faultline::explain

@@ -11,81 +11,78 @@
 
 #include "sim/check/consistency/staleness.hpp"
 #include "sim/experiment/attribution/attribution.hpp"
-#include "sim/experiment/explain/cures.hpp"
-#include "sim/experiment/findings/findings.hpp"
-#include "sim/experiment/findings/harms.hpp"
-#include "sim/experiment/findings/no_cost.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
-#include "sim/run/metrics/latency.hpp"
+#include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/summary/guesses.hpp"
+#include "sim/summary/read.hpp"
+#include "sim/summary/record_json.hpp"
 #include "sim/summary/wording.hpp"
 
 namespace faultline::explain {
 namespace {
 
-constexpr std::array<std::pair<const char*, double>, 3> tail_quantiles{
-    {{"latency.p99", 0.99}, {"latency.p999", 0.999}, {"latency.max", 1}}};
+using Kind = Symptom::Kind;
 
-Json symptom_of(const Json& episode) {
-  const Json& symptom = episode.at("symptom");
-  const bool errors = symptom.at("kind") == "errors";
-  const bool latency = symptom.at("kind") == "latency";
-  const double usual = std::max(0.0, number_at(symptom, {"usual"}));
-  return {{"kind", symptom.at("kind")},
-          {"of", episode.at("of")},
-          {"metric", symptom.at("metric")},
-          {"unit", errors || symptom.at("kind") == "staleness" ? "fraction" : "duration"},
-          {"from", episode.at("from")},
-          {"to", episode.at("to")},
-          {"usual", errors ? 1 - usual : usual},
-          // The p99 of all requests may be that of a kind or a region that is always slower.
-          {"kinds", latency ? symptom.at("kinds") : Json::array()},
-          {"regions", latency ? symptom.at("regions") : Json::array()}};
+struct Tail {
+  const char *metric, *label;
+  double quantile;
+};
+constexpr std::array tails{Tail{"latency.p99", "p99 latency", 0.99},
+                           Tail{"latency.p999", "p99.9 latency", 0.999},
+                           Tail{"latency.max", "maximum latency", 1}};
+
+Symptom symptom_of(const Episode& episode) {
+  const summary::Symptom& own = episode.symptom;
+  const auto kind = static_cast<Kind>(own.kind);
+  const double usual = std::fmax(0, own.usual);
+  Symptom symptom{kind, episode.of, own.metric, own.metric, "duration", episode.from, episode.to};
+  symptom.usual = kind == Kind::errors ? 1 - usual : usual;
+  if (kind == Kind::errors || kind == Kind::staleness) symptom.unit = "fraction";
+  // The p99 of all requests may be that of a kind or a region that is always slower.
+  if (kind == Kind::latency) std::tie(symptom.kinds, symptom.regions) = {own.kinds, own.regions};
+  return symptom;
 }
 
-/// The symptom's metric in a sentence.
-std::string label_of(const Json& symptom) {
-  auto metric = symptom["metric"].get<std::string>();
-  if (symptom["kind"] == "loss") return "loss of writes";
-  if (symptom["kind"] == "lag") return "peak lag";
-  if (symptom["kind"] == "staleness") return "stale read rate";
-  if (symptom["kind"] != "latency") return metric;
-  if (metric == "latency.max") return "maximum latency";
-  return metric == "latency.p999" ? "p99.9 latency" : "p99 latency";
-}
-
-/// Availability and tail latencies of the requests that were in flight during the episode.
-Json request_metrics(const Run& run, const Json& symptom) {
-  const RunHistory& history = run.history();
-  const auto workload = std::ranges::find(history.workloads, symptom["of"].get<std::string>()) -
-                        history.workloads.begin();
-  const Time from{from_seconds(symptom["from"].get<double>())};
-  const Time to{from_seconds(symptom["to"].get<double>())};
-  const auto kinds = symptom["kinds"].get<std::vector<std::string>>();
-  const auto regions = symptom["regions"].get<std::vector<std::string>>();
-  const auto includes = [](const std::vector<std::string>& names, std::string_view name) {
+/// Measures the requests that were in flight during the episode. Stalls that are far apart may
+/// hold less than a hundredth of them, so the tail that first reaches `slow` becomes the metric.
+void measure_requests(const RunHistory& history, Duration deadline, Measured slow,
+                      Symptom& symptom) {
+  const auto workload =
+      std::ranges::find(history.workloads, symptom.of) - history.workloads.begin();
+  const Time from{from_seconds(symptom.from)};
+  const Time to{from_seconds(symptom.to)};
+  const auto includes = [](const Names& names, std::string_view name) {
     return names.empty() || std::find(names.begin(), names.end(), name) != names.end();
   };
-  OutcomeCounts counts;
+  double all = 0;
+  double served = 0;
+  double answered = 0;
   LatencyCollector collector(history.large());
   for (const Operation& operation : history.operations) {
     if (operation.workload != workload || operation.part) continue;
     if (operation.completed < from || operation.intended > to) continue;
-    if (!includes(kinds, name_of(operation.kind)) ||
-        !includes(regions, history.regions[operation.region])) {
+    if (!includes(symptom.kinds, name_of(operation.kind)) ||
+        !includes(symptom.regions, history.regions[operation.region])) {
       continue;
     }
-    counts.count(operation);
-    if (operation.answered()) collector.add(operation.latency());
+    ++all;
+    if (is_served(operation, deadline)) ++served;
+    if (!operation.answered()) continue;
+    ++answered;
+    collector.add(operation.latency());
   }
-  Json metrics = {{"availability", or_null(counts.availability())}};
+  symptom.value = served / all;
+  if (symptom.kind == Kind::errors) return;
+  symptom.failed = 1 - answered / all;
   const Latencies latencies = collector.take();
-  for (const auto& [name, share] : tail_quantiles) {
-    metrics[name] = latencies.empty() ? Json() : Json(seconds(quantile(latencies, share)));
+  for (const Tail& tail : tails) {
+    if (!slow.known() && symptom.metric != tail.metric) continue;
+    symptom.metric = tail.metric;
+    symptom.label = tail.label;
+    symptom.value = latencies.empty() ? Measured::unknown : seconds(quantile(latencies, tail.quantile));
+    if (symptom.value >= slow) break;
   }
-  return metrics;
 }
 
 /// The rows that a workload lacks if services read for it: `goodput` counts those reads.
@@ -120,215 +117,138 @@ Series indirect_staleness(const Run& run, const std::string& name) {
   return rows;
 }
 
-/// Adds the symptom's "series"; returns its peak for lag, and otherwise its mean over requests.
-/// Null if the episode's time has no sample.
-Json follow_series(const Run& run, const Series& series, Json& symptom) {
-  const bool lag = symptom["kind"] == "lag";
-  const auto of = symptom["of"].get<std::string>();
-  const auto metric =
-      symptom["kind"] == "latency" ? "latency_p99" : symptom["metric"].get<std::string>();
+/// Sets the symptom's series, and as its value the peak of lag, or else the mean over requests.
+void follow_series(const Run& run, const Series& series, Symptom& symptom) {
+  const bool lag = symptom.kind == Kind::lag;
+  const std::string metric = symptom.kind == Kind::latency ? "latency_p99" : symptom.metric;
   const double interval = seconds(run.interval());
-  Json points = Json::array();
+  symptom.series.clear();
   double goodput = 0;  // a workload's row of it comes first in each interval
-  std::optional<double> peak;
+  double peak = Measured::unknown;
   double sum = 0;
   double weight = 0;
   for (const SeriesRow& row : series) {
-    if (row.name != of || row.scope != (lag ? "service" : "workload")) continue;
+    if (row.name != symptom.of || row.scope != (lag ? "service" : "workload")) continue;
     if (row.metric == "goodput") goodput = row.value;
     if (row.metric != metric) continue;
     const double at = seconds(row.at);
-    points.push_back({at + interval / 2, row.value});
-    if (at + interval <= symptom["from"] || at >= symptom["to"]) continue;
-    peak = std::max(peak.value_or(0), row.value);
+    symptom.series.push_back({at + interval / 2, row.value});
+    if (at + interval <= symptom.from || at >= symptom.to) continue;
+    peak = std::fmax(peak, row.value);
     sum += goodput * row.value;
     weight += goodput;
   }
-  symptom["series"] = std::move(points);
-  if (lag) return or_null(peak);
-  return weight > 0 ? Json(sum / weight) : Json();
+  symptom.value = lag ? peak : sum / weight;
 }
 
-/// Where lost writes are the worst harm of a run, they stand in for its first episode.
-void lead_with_losses(const Json& result, const std::vector<Finding>& findings, Json& episodes) {
-  if (findings.empty()) return;
-  const bool of_records = findings[0].rank == Finding::Rank::anomaly;
-  const char* const metric = of_records ? "lost_records" : "lost_writes";
-  if (!of_records && findings[0].chart != "consistency") return;
-  const Json& service = member_at(result, {"services", findings[0].of});
-  if (!(number_at(service, {"phases", "all", metric}) > 0) ||
-      member_at(service, {"consumes"}).is_string())
-    return;
-  const Json& loss = member_at(result, {"diagnosis", "losses", findings[0].of});
-  episodes.insert(episodes.begin(), Json{{"of", findings[0].of},
-                                         {"from", result["warmup"]},
-                                         {"to", result["duration"]},
-                                         {"symptom", {{"kind", "loss"}, {"metric", metric}}},
-                                         {"loss", loss},
-                                         {"text", findings[0].text()}});
-}
-
-/// A median of the whole run shifts with who is served during a fault, so it is taken before.
-Json harms_with_calm_medians(const Json& result) {
-  const Json usual = measure_harms(result, "before");
-  Json all = measure_harms(result);
-  for (const auto& [name, reading] : usual.items()) {
-    if (reading["harm"] == "latency.p50") all[name] = reading;
+/// Their metrics are the names that cures list under "for".
+std::vector<Symptom> measure_counts(const Summary& run) {
+  std::vector<Symptom> all{
+      {.label = "lost writes", .value = run.total("lost_writes") + run.total("lost_records")}};
+  const auto add = [&](const char* metric, const std::string& label, const std::string& of,
+                       Measured value, bool matters, const char* unit = "none",
+                       std::optional<Measured> min_value = {}) {
+    Symptom count{Kind::count, of, metric, label, unit, run.warmup, run.duration, value};
+    count.count = label + " of " + of;
+    count.min_value = min_value;
+    count.is_harm = matters && value > min_value.value_or(0);
+    if (value.known()) all.push_back(std::move(count));
+  };
+  const Diagnosis& diagnosis = run.diagnosis;
+  const std::string trigger = diagnosis.episodes.empty() ? "" : diagnosis.episodes[0].trigger.kind;
+  const bool none_died = std::ranges::count(Names{"pause", "slow", "link", "disk"}, trigger) > 0;
+  for (const auto& each : run.workloads)
+    add("lost_updates", "lost updates", each.name, each.all().lost_updates, true);
+  for (const auto& each : run.services) {
+    const auto& total = each.all().numbers;
+    const summary::Sharding& shards = diagnosis.sharding[each.name];
+    add("missed_records", "missed records", each.name, total("lost_records"), !each.consumes.empty());
+    add("duplicate_effects", "duplicate effects", each.name, total("duplicate_effects"), true);
+    if (!shards.reshardings.empty())
+      add("keys_moved", "moved keys", each.name, shards.reshardings[0].moved, true, "fraction");
+    add("leader_changes", "leader changes", each.name,
+        total("leader_changes") - each.phases["before"].numbers("leader_changes").value_or(0), none_died);
+    add("uneven", "busiest node's request rate", each.name, each.all().request_rate_max,
+        shards.hot_shard.has_value(), "none", 0);
   }
+  for (const auto& each : run.workloads)
+    add("tail_latency", "p99 latency", each.name, each.all().latency.p99, true, "duration", 0.05);
   return all;
 }
 
 }  // namespace
 
-Json observe(const Scenario& scenario, const Json& tested) {
-  const auto attributor = tested.is_null() ? make_attributor(scenario) : nullptr;
+Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
+  const auto attributor = tested ? nullptr : make_attributor(scenario);
   WatchedRun watched(scenario);
   const Run& run = watched.simulate();
   Analysis analysis = analyse(run, attributor.get());
   add_guesses(analysis.result, run.scenario());
-  const Json& result = analysis.result;
-  Json seen = {{"diagnosis", member_at(result, {"diagnosis"})},
-               {"faults", result["faults"]},
-               {"duration", result["duration"]},
-               {"services", services_for_caveats(result)},
-               {"symptom", tested},
-               {"cost", nullptr},
-               {"lost", total_of_services(result, "lost_writes") +
-                            total_of_services(result, "lost_records")},
-               {"harms", harms_with_calm_medians(result)}};
-  const auto findings = tested.is_null() ? findings_of_run(result) : std::vector<Finding>();
-  std::vector<std::string> texts;
-  for (const Finding& each : findings) {
-    texts.push_back(each.text());
-    if (each.tone == Finding::Tone::bad || each.rank == Finding::Rank::harm)
-      seen.emplace("bad", each.text());
-    const bool is_loss = each.chart == "consistency" && !each.cause.empty() &&
-                         member_at(result, {"diagnosis", "losses"}).contains(each.of);
-    if (is_loss || each.rank == Finding::Rank::anomaly) seen.emplace("data_harm", each.text());
+  const Summary shown = summary::read_summary(analysis.result);
+  const std::vector<Episode>& episodes = shown.diagnosis.episodes;
+  if (!tested && episodes.empty()) return {{"result", analysis.result}, {"symptom", nullptr}};
+  Symptom symptom = tested ? *tested : symptom_of(episodes[0]);
+  follow_series(run, analysis.series, symptom);
+  if (symptom.kind == Kind::loss) {
+    symptom.value = shown.services[symptom.of].all().numbers(symptom.metric);
+  } else if (symptom.kind == Kind::lag) {
+    symptom.label = "peak lag";
+  } else if (symptom.kind == Kind::staleness) {
+    symptom.label = "stale read rate";
+    if (!symptom.value.known()) follow_series(run, indirect_staleness(run, symptom.of), symptom);
+  } else if (symptom.kind != Kind::count) {
+    const Measured deadline = shown.workloads[symptom.of].deadline;
+    measure_requests(run.history(), deadline.known() ? from_seconds(deadline) : default_deadline,
+                     tested ? Measured::unknown : 0.9 * episodes[0].symptom.value, symptom);
   }
-  seen["counts"] = measure_counts(result, texts);
-  if (result.contains("guesses")) seen["guesses"] = result["guesses"];
-  if (result.contains("cost")) {
-    // Every workload has the bill of the whole design.
-    const Json& phase = member_at(result["workloads"].front(), {"phases", billed_phase(result)});
-    seen["cost"] = {{"monthly", member_at(phase, {"cost", "monthly"})},
-                    {"currency", member_at(result, {"cost", "currency"})}};
+  return {{"result", analysis.result}, {"symptom", summary::json_of(symptom)}};
+}
+
+Observation read_observation(const Json& observed) {
+  Observation seen{summary::read_summary(observed["result"]),
+                   summary::read_record<Symptom>(observed["symptom"]), {}, {}};
+  seen.counts = measure_counts(seen.run);
+  if (seen.symptom.kind == Kind::count) seen.symptom.value = seen.count(seen.symptom.count).value;
+  seen.harms = measure_harms(seen.run);
+  // A median of the whole run shifts with who is served during a fault, so it is taken before.
+  for (const summary::Harm& usual : measure_harms(seen.run, "before")) {
+    if (usual.harm == "latency.p50") seen.harms.add(usual);
   }
-  if (tested.contains("count")) {
-    seen["symptom"]["value"] = member_at(seen, {"counts", tested["count"], "symptom", "value"});
-    return seen;
-  }
-  Json& episodes = seen["diagnosis"]["episodes"];
-  if (tested.is_null()) lead_with_losses(result, findings, episodes);
-  if (tested.is_null() && episodes.empty()) return seen;
-  Json symptom = tested.is_null() ? symptom_of(episodes[0]) : tested;
-  Json value = follow_series(run, analysis.series, symptom);
-  if (symptom["kind"] == "loss") {
-    symptom["unit"] = "none";
-    value = member_at(result, {"services", symptom["of"], "phases", "all", symptom["metric"]});
-  } else if (symptom["kind"] == "staleness" && value.is_null()) {
-    value = follow_series(run, indirect_staleness(run, symptom["of"].get<std::string>()), symptom);
-  } else if (symptom["kind"] == "errors" || symptom["kind"] == "latency") {
-    const Json metrics = request_metrics(run, symptom);
-    if (tested.is_null() && symptom["kind"] == "latency") {
-      // Stalls that are far apart may hold less than a hundredth of the requests between them.
-      const double slow = 0.9 * number_at(episodes[0], {"symptom", "value"});
-      for (const auto& [name, share] : tail_quantiles) {
-        symptom["metric"] = name;
-        if (number_at(metrics, {name}) >= slow) break;
-      }
-    }
-    value = member_at(metrics, {symptom["metric"].get<std::string>()});
-    if (symptom["kind"] == "latency") {
-      const double failed = 1 - number_at(metrics, {"availability"});
-      symptom["failed"] = std::isnan(failed) ? Json() : Json(failed);
-    }
-  }
-  symptom["label"] = label_of(symptom);
-  symptom["value"] = std::move(value);
-  seen["symptom"] = std::move(symptom);
   return seen;
 }
 
-std::string measurement_problem(const Json& before, const Json& after) {
-  const auto label = before["symptom"]["label"].get<std::string>();
+const Symptom& Observation::count(const std::string& name) const {
+  const auto found = std::ranges::find(counts, name, &Symptom::count);
+  return found == counts.end() ? summary::nothing<Symptom>() : *found;
+}
+
+const Episode* Observation::remaining() const {
+  for (const Episode& episode : run.diagnosis.episodes) {
+    const auto kind = static_cast<Kind>(episode.symptom.kind);
+    // A timeout or a bounded queue turns errors into latency, and back.
+    const bool alike = kind == symptom.kind || std::max(kind, symptom.kind) == Kind::latency;
+    const bool overlaps = episode.from < symptom.to && episode.to > symptom.from;
+    if (alike && overlaps && episode.of == symptom.of) return &episode;
+  }
+  return nullptr;
+}
+
+std::string measurement_problem(const Symptom& before, const Symptom& after) {
   // Latency is that of answered requests, so it falls if the slow ones fail instead.
-  const double failed = number_at(after, {"symptom", "failed"});
-  const bool hidden = failed > 1.25 * number_at(before, {"symptom", "failed"}) + 0.01;
-  if (hidden || failed == 1) {
+  if (after.failed > 1.25 * before.failed + 0.01 || after.failed == 1) {
     return fmt::format("in its run {} of the requests failed, which {} leaves out",
-                       wording::percent(failed), label);
+                       wording::percent(after.failed), before.label);
   }
   if (std::isfinite(effect_on(before, after))) return "";
-  return fmt::format("in its run, {} could not be measured", label);
+  return fmt::format("in its run, {} could not be measured", before.label);
 }
 
-double effect_on(const Json& before, const Json& after) {
-  const Json& symptom = before["symptom"];
-  const double ideal = symptom["kind"] == "errors" ? 1 : 0;
-  const double was = std::abs(number_at(symptom, {"value"}) - ideal);
-  const double is = std::abs(number_at(after, {"symptom", "value"}) - ideal);
-  const double usual = std::min(std::abs(number_at(symptom, {"usual"}) - ideal), was / 2);
+double effect_on(const Symptom& before, const Symptom& after) {
+  const double ideal = before.kind == Kind::errors ? 1 : 0;
+  const double was = std::abs(before.value - ideal);
+  const double is = std::abs(after.value - ideal);
+  const double usual = std::min(std::abs(before.usual - ideal), was / 2);
   return std::min((was - is) / (was - usual), 1.0);
-}
-
-const Json& remaining_episode(const Json& observed) {
-  static const Json none;
-  const Json& symptom = observed["symptom"];
-  // A timeout or a bounded queue turns one of these into the other.
-  const auto of_requests = [](const Json& kind) { return kind == "errors" || kind == "latency"; };
-  for (const Json& episode : member_at(observed, {"diagnosis", "episodes"})) {
-    const Json& kind = member_at(episode, {"symptom", "kind"});
-    const bool alike =
-        kind == symptom["kind"] || (of_requests(kind) && of_requests(symptom["kind"]));
-    const bool overlaps = episode["from"] < symptom["to"] && episode["to"] > symptom["from"];
-    if (alike && overlaps && episode["of"] == symptom["of"]) return episode;
-  }
-  return none;
-}
-
-std::vector<std::string> harms(const Json& before, const Json& after) {
-  std::vector<std::string> all;
-  if (const Json& left = member_at(remaining_episode(after), {"symptom"});
-      before["symptom"]["kind"] == "errors" && member_at(left, {"kind"}) == "latency") {
-    all.push_back(
-        fmt::format("leaves requests that take {}", wording::duration(number_at(left, {"value"}))));
-  }
-  for (const Json& episode : member_at(after, {"diagnosis", "episodes"})) {
-    const auto overlaps = [&](const Json& known) {
-      return known["from"] <= episode["to"] && known["to"] >= episode["from"];
-    };
-    const double outage = number_at(episode, {"symptom", "outage"});
-    if (outage > 1 &&
-        std::ranges::none_of(member_at(before, {"diagnosis", "episodes"}), overlaps)) {
-      all.push_back(fmt::format("has an outage of {} at another time", wording::duration(outage)));
-      break;
-    }
-  }
-  Json known = before["harms"];
-  bool was_violated = false;
-  bool has_new_risk = false;
-  for (const auto& [name, was] : known.items()) {
-    const Json& why = member_at(after, {"harms", name, "why"});
-    was_violated |= can_pass_by_luck(name) && was["value"] == 1;
-    has_new_risk |= !was.contains("why") && !why.is_null();
-    if (member_at(was, {"why"}) != why) was["high"] = 0;  // a new reason is worth telling
-  }
-  for (const auto& [name, was] : known.items()) {
-    if (was_violated && !has_new_risk && can_pass_by_luck(name)) was["high"] = 1;
-  }
-  for (const WorseHarm& harm : worse_harms(known, after["harms"])) {
-    if (harm.kind == "cost") continue;  // every remedy has its "cost_change"
-    all.push_back((known[harm.name].contains("why") ? "still " : "") + harm.text);
-  }
-  return all;
-}
-
-std::string quantity_text(const Json& value, const Json& unit) {
-  if (!value.is_number()) return "not measured";
-  const auto number = value.get<double>();
-  if (unit == "duration") return wording::duration(number);
-  return unit == "fraction" ? wording::percent(number) : wording::number(number);
 }
 
 }  // namespace faultline::explain

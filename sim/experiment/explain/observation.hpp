@@ -1,39 +1,70 @@
 // What `explain` keeps of a run: the symptom during one episode, and what a remedy may harm.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
+#include "sim/summary/harms.hpp"
 
 namespace faultline::explain {
 
-/// Simulates `scenario`, in a child process. `tested` is the "symptom" of the first observation;
-/// null in the first run, which takes that of its worst episode. The result has
-///   "diagnosis", "faults", "duration"   as in result.json
-///   "symptom"    "kind", "of", "metric", "label", "unit", "from", "to", "usual", "series" and
-///                "value", which is null if it cannot be measured; of latency also the share of
-///                requests that "failed". Null if the first run is healthy
-///   "cost"       "monthly" and "currency"; null without a bill
-///   "harms"      of the whole run, from measure_harms(); medians are those before any fault
-///   "counts"     from measure_counts()
-///   "bad", "data_harm"   the run's first bad finding, and its first loss or anomaly, if any
-Json observe(const Scenario& scenario, const Json& tested);
+using summary::Diagnosis, summary::Episode, summary::Limit, summary::Measured, summary::Names,
+    summary::Summary;
 
-/// Why the symptom of `after` cannot be compared with that of `before`; empty if it can.
-std::string measurement_problem(const Json& before, const Json& after);
+/// What every run is measured by.
+struct Symptom {
+  /// Those of episodes, then those of the whole run.
+  enum class Kind : std::uint8_t { errors, latency, staleness, lag, loss, count };
+
+  Kind kind{};
+  std::string of{}, metric{}, label{}, unit = "none";
+  Measured from{}, to{}, value{}, usual = 0;
+  Names kinds{}, regions{};             ///< of latency: the affected requests
+  Measured failed{};                    ///< of latency: the share of requests that it leaves out
+  std::optional<Measured> min_value{};  ///< of a mild one, which matters only above that
+  std::string count{};                  ///< the name of a count: "lost updates of users"
+  bool is_harm = false;                 ///< of a count: it is worth a cure in its run
+  std::vector<std::vector<Measured>> series{};
+  FAULTLINE_FIELDS(kind, of, metric, label, unit, from, to, value, usual, kinds, regions, failed,
+                   min_value, count, series)
+};
+
+constexpr auto names_of(Symptom::Kind) {
+  return std::array{"errors", "latency", "staleness", "lag", "loss", "count"};
+}
+
+/// What is to be cured. The episode of a loss or a count is empty.
+struct Concern {
+  Episode episode{};
+  Symptom symptom{};
+  std::optional<std::size_t> position{};  ///< of the episode, if the diagnosis has it
+};
+
+struct Observation {
+  Summary run;
+  Symptom symptom;
+  summary::Harms harms;         ///< of the whole run; medians are those before any fault
+  std::vector<Symptom> counts;  ///< of the whole run
+
+  /// The empty name stands for all lost writes and records.
+  const Symptom& count(const std::string& name) const;
+  /// The episode that the run still has in place of the tested one; null if there is none.
+  const Episode* remaining() const;
+  bool meets_a_limit() const { return remaining() != nullptr && remaining()->limit; }
+};
+
+/// Simulates `scenario`, in a child process, and returns its "result" and its "symptom". Without
+/// `tested`, that is the symptom of its worst episode.
+Json observe(const Scenario& scenario, const std::optional<Symptom>& tested);
+Observation read_observation(const Json& observed);
+
+/// Why `after` cannot be compared with `before`; empty if it can.
+std::string measurement_problem(const Symptom& before, const Symptom& after);
 
 /// The share of the symptom that is gone in `after`: 1 all of it, negative if it has grown.
 /// Not finite if either has no value.
-double effect_on(const Json& before, const Json& after);
-
-/// The episode that `observed` still has in place of the tested one; null if there is none.
-const Json& remaining_episode(const Json& observed);
-
-/// What is clearly worse in `after`: "raises lost writes of db from 0 to 12".
-std::vector<std::string> harms(const Json& before, const Json& after);
-
-/// A value in a unit of result.json: "12.3 ms", "99.2 %".
-std::string quantity_text(const Json& value, const Json& unit);
+double effect_on(const Symptom& before, const Symptom& after);
 
 }  // namespace faultline::explain

@@ -7,7 +7,7 @@
 
 #include "sim/experiment/explain/cures.hpp"
 #include "sim/experiment/explain/scaling.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/scenario/json/document.hpp"
 
 namespace faultline::explain {

@@ -9,9 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/experiment/explain/cures.hpp"
-#include "sim/experiment/explain/observation.hpp"
 #include "sim/experiment/explain/scaling.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/trials/trials.hpp"
@@ -61,25 +59,21 @@ Rerun with_step(const Rerun& base, const Intervention& step) {
 class Investigation {
  public:
   Investigation(const Document& document, const Registry& registry, const std::string& folder,
-                const RerunLimits& limits, Progress& progress)
+                const RerunOptions& options, Progress& progress)
       : document_(document),
         registry_(registry),
         folder_(folder),
-        limits_(limits),
+        options_(options),
         progress_(progress) {}
 
   Outcomes conduct() {
-    Rerun baseline;
-    simulate({&baseline}, {read_scenario(document_, registry_, folder_)}, "the scenario as it is");
-    if (baseline.observed.is_null() && found_.status == exit_ok) found_.status = exit_bad_input;
-    found_.baseline = std::move(baseline.observed);
-    if (!found_.baseline.is_null() && found_.baseline["symptom"].is_null()) find_standing_symptom();
-    if (!found_.baseline.is_null()) prefer_missed_writes();
-    tested_ = member_at(found_.baseline, {"symptom"});
+    found_.baseline = observe_as_it_is();
+    if (!found_.baseline && found_.status == exit_ok) found_.status = exit_bad_input;
+    if (found_.baseline) choose_concern();
+    if (!found_.concern) return std::move(found_);
+    tested_ = found_.concern->symptom;
     // Without a value, or with an ideal one, no effect is a number.
-    if (tested_.is_null() || !std::isfinite(effect_on(found_.baseline, found_.baseline))) {
-      return std::move(found_);
-    }
+    if (!std::isfinite(effect_on(*tested_, *tested_))) return std::move(found_);
     try_suspects();
     measure_noise();
     while (try_combinations()) measure_noise();
@@ -89,13 +83,13 @@ class Investigation {
 
  private:
   double noise() const { return found_.noise.value_or(min_noise); }
-  std::size_t runs_left() const { return limits_.max_runs - found_.runs; }
+  std::size_t runs_left() const { return options_.max_runs - found_.runs; }
 
   /// Whether one clearly works and meets no further limit, so that more runs would add little.
   bool has_textbook_cure() const {
     return std::ranges::any_of(found_.reruns, [](const Rerun& each) {
       return each.effect > max_noise && !each.steps[0].cure.empty() &&
-             member_at(remaining_episode(each.observed), {"limit"}).is_null();
+             !each.observed->meets_a_limit();
     });
   }
 
@@ -124,55 +118,62 @@ class Investigation {
     return with_step(base, step);
   }
 
+  std::optional<Observation> observe_as_it_is() {
+    Rerun rerun;
+    simulate({&rerun}, {read_scenario(document_, registry_, folder_)}, "the scenario as it is");
+    return std::move(rerun.observed);
+  }
+
   /// Measures another symptom in the scenario as it is, and tests that one if it is there.
-  bool adopt(const Json& symptom) {
-    if (runs_left() < 2 || interrupted()) return false;
-    tested_ = symptom;
-    Rerun again;
-    simulate({&again}, {read_scenario(document_, registry_, folder_)}, "the scenario as it is");
-    const bool shows =
-        number_at(again.observed, {"symptom", "value"}) > symptom.value("min_value", 0.0);
-    if (shows) found_.baseline["symptom"] = again.observed["symptom"];
-    return shows;
+  bool adopt(Concern concern) {
+    if (concern.symptom.kind != Symptom::Kind::count) {
+      if (runs_left() < 2 || interrupted()) return false;
+      tested_ = concern.symptom;
+      const std::optional<Observation> again = observe_as_it_is();
+      if (!again || !(again->symptom.value > tested_->min_value.value_or(0))) return false;
+      concern.symptom = again->symptom;
+    }
+    found_.concern = std::move(concern);
+    found_.has_whole_run_concern = true;
+    return true;
   }
 
-  /// After a crash, conflicts and stale reads both come from missed writes. The reads show better
-  /// whether a replica catches up.
-  void prefer_missed_writes() {
-    Json& episodes = found_.baseline["diagnosis"]["episodes"];
-    if (episodes.size() < 2 || string_at(episodes[0], {"loss", "cause"}) != "conflict") return;
-    const auto next = std::find_if(episodes.begin(), episodes.end(), [](const Json& each) {
-      return !member_at(each, {"stale"}).is_null() &&
-             string_at(each, {"trigger", "kind"}) == "crash";
-    });
-    if (next == episodes.end()) return;
-    Json symptom = {
-        {"kind", "staleness"}, {"metric", "stale_fraction"}, {"unit", "fraction"}, {"usual", 0}};
-    for (const char* key : {"of", "from", "to"}) symptom[key] = next->at(key);
-    if (adopt(symptom)) episodes[0].swap(*next);
-  }
-
-  void find_standing_symptom() {
-    const Scenario scenario = read_scenario(document_, registry_, folder_);
-    for (const Json& episode : standing_episodes(found_.baseline, scenario)) {
-      if (remedies_for(episode, found_.baseline["diagnosis"], scenario, document_.root(), registry_)
-              .empty())
-        continue;
-      if (episode.contains("count")) found_.baseline["symptom"] = episode["symptom"];
-      if (!episode.contains("count") && !adopt(episode["symptom"])) continue;
-      found_.baseline["diagnosis"]["episodes"].push_back(episode);
-      return;
+  /// Lost writes if they are the worst harm, or else the worst episode, or else a standing harm.
+  void choose_concern() {
+    const Summary& run = found_.baseline->run;
+    const std::vector<Episode>& episodes = run.diagnosis.episodes;
+    found_.triage = options_.triage(run);
+    if (const auto& [is_harmed, of, metric] = found_.triage; !of.empty()) {
+      found_.concern = {{}, {Symptom::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
+                             run.duration, run.services[of].all().numbers(metric)}};
+      found_.has_whole_run_concern = true;
+      // After a crash, conflicts and stale reads both come from missed writes. The reads show
+      // better whether a replica catches up.
+      const auto stale = std::ranges::find_if(episodes, [](const Episode& each) {
+        return each.stale && each.trigger.kind == "crash";
+      });
+      if (stale == episodes.end() || run.diagnosis.losses(of).cause != "conflict") return;
+      adopt({*stale,
+             {Symptom::Kind::staleness, stale->of, "stale_fraction", "", "fraction", stale->from, stale->to},
+             static_cast<std::size_t>(stale - episodes.begin())});
+    } else if (!episodes.empty()) {
+      found_.concern = {episodes[0], found_.baseline->symptom, 0};
+    } else {
+      const Scenario scenario = read_scenario(document_, registry_, folder_);
+      for (const Concern& each : standing_concerns(*found_.baseline, scenario)) {
+        const auto cures = remedies_for(each, run.diagnosis, scenario, document_.root(), registry_);
+        if (!cures.empty() && adopt(each)) return;
+      }
     }
   }
 
   void try_suspects() {
-    const Json& diagnosis = found_.baseline["diagnosis"];
-    const Json& episode = diagnosis["episodes"][0];
+    const Diagnosis& diagnosis = found_.baseline->run.diagnosis;
     const Scenario scenario = full_size(document_);
     std::vector<Rerun> batch;
     Rerun without_amplifier;
     for (const Intervention& step :
-         remedies_for(episode, diagnosis, scenario, document_.root(), registry_)) {
+         remedies_for(*found_.concern, diagnosis, scenario, document_.root(), registry_)) {
       batch.push_back(with_valid_step({}, step));
       if (step.amplifier && step.obstacle.empty()) {
         without_amplifier = with_step(without_amplifier, batch.back().steps.front());
@@ -181,20 +182,21 @@ class Investigation {
     // Retries at several levels multiply, and those of one level may be enough for a storm.
     without_amplifier.depth = 1;
     if (without_amplifier.steps.size() > 1) batch.push_back(std::move(without_amplifier));
-    const auto guard_against = [&](const Json& harm) {
+    const auto guard_against = [&](const Symptom& harm) {
       for (const Intervention& step :
-           remedies_for(harm, diagnosis, scenario, document_.root(), registry_))
+           remedies_for({{}, harm}, diagnosis, scenario, document_.root(), registry_))
         batch.emplace_back(with_valid_step({Purpose::safeguard}, step)).count =
-            string_at(harm, {"count"});
+            harm.count;
     };
-    for (const auto& [of, loss] : member_at(diagnosis, {"losses"}).items())
-      guard_against({{"of", of}, {"loss", loss}});
-    for (const Json& count : found_.baseline["counts"]) {
-      if (count.contains("text") && !count["symptom"].contains("min_value")) guard_against(count);
+    for (const auto& [of, loss] : diagnosis.losses) {
+      if (!loss.cause.empty()) guard_against({Symptom::Kind::loss, of});
+    }
+    for (const Symptom& count : found_.baseline->counts) {
+      if (count.is_harm && !count.min_value) guard_against(count);
     }
     // With few runs, the likeliest remedy and the trigger matter most.
     bool first = true;
-    for (const Intervention& step : trigger_tests(episode, scenario, document_.root())) {
+    for (const Intervention& step : trigger_tests(found_.concern->episode, scenario, document_.root())) {
       const bool early = std::exchange(first, false) && !batch.empty();
       batch.insert(early ? batch.begin() + 1 : batch.end(), with_step({Purpose::trigger}, step));
     }
@@ -204,7 +206,7 @@ class Investigation {
   /// Adds the suspects of its own diagnosis to the most promising remedy, unless one is enough.
   bool try_combinations() {
     const auto is_remedy = [](const Rerun& each) {
-      return each.purpose == Purpose::remedy && !each.observed.is_null();
+      return each.purpose == Purpose::remedy && each.observed;
     };
     double highest = 0;
     for (const Rerun& each : found_.reruns) {
@@ -220,8 +222,7 @@ class Investigation {
       if (each.steps.size() > 1 && each.effect > noise() && !found_.helps(each)) continue;
       if (each.followed || each.depth == max_depth || each.steps.back().minor) continue;
       // A limit may be too small even when it is doubled, and may hide the next one.
-      const bool limited = !member_at(remaining_episode(each.observed), {"limit"}).is_null();
-      if (!limited && each.effect <= noise()) continue;
+      if (!each.observed->meets_a_limit() && each.effect <= noise()) continue;
       if (best == nullptr || each.effect > std::max(best->effect, noise())) best = &each;
     }
     if (best == nullptr || interrupted() || has_textbook_cure()) return false;
@@ -231,10 +232,12 @@ class Investigation {
       return false;
     }
     best->followed = true;
-    const Document document = document_of(*best);
+    const Episode* remaining = best->observed->remaining();
+if (remaining == nullptr) return true;
+const Document document = document_of(*best);
     std::vector<Rerun> batch;
     for (const Intervention& step :
-         remedies_for(remaining_episode(best->observed), best->observed["diagnosis"],
+         remedies_for({*remaining}, best->observed->run.diagnosis,
                       full_size(document), document.root(), registry_)) {
       if (std::ranges::count(best->steps, step.idea(), &Intervention::cure) > 0) continue;
       Rerun next = with_valid_step(*best, step);
@@ -284,7 +287,7 @@ class Investigation {
     simulate(open, scenarios, "other seeds");
     double spread = 0;
     for (const Rerun& each : reruns) {
-      if (each.observed.is_null()) return;
+      if (!each.observed) return;
       spread = std::max(spread, std::abs(each.effect));
     }
     found_.noise = std::clamp(2 * spread, min_noise, max_noise);
@@ -329,19 +332,22 @@ class Investigation {
     simulate(open, scenarios, label);
   }
 
-  void record(Json observed, Rerun& rerun) const {
-    const bool is_baseline = member_at(found_.baseline, {"symptom"}).is_null();
-    rerun.obstacle = is_baseline ? "" : measurement_problem(found_.baseline, observed);
-    if (!rerun.obstacle.empty()) return;
-    if (!is_baseline) rerun.effect = effect_on(found_.baseline, observed);
-    rerun.observed = std::move(observed);
+  void record(Json observed, Rerun& rerun) {
+    Observation seen = read_observation(observed);
+    if (!found_.baseline) found_.result = std::move(observed["result"]);
+    if (!found_.reruns.empty()) {
+      rerun.obstacle = measurement_problem(*tested_, seen.symptom);
+      if (!rerun.obstacle.empty()) return;
+      rerun.effect = effect_on(*tested_, seen.symptom);
+    }
+    rerun.observed = std::move(seen);
   }
 
   void simulate(const std::vector<Rerun*>& open, const std::vector<Scenario>& scenarios,
                 const std::string& label) {
     if (open.empty()) return;
     std::vector<BatchResult> results = run_batch(
-        open.size(), limits_.jobs, label,
+        open.size(), options_.jobs, label,
         [&](std::size_t i) { return observe(scenarios[i], tested_); }, progress_);
     for (std::size_t i = 0; i < open.size(); ++i) {
       Rerun& rerun = *open[i];
@@ -367,9 +373,9 @@ class Investigation {
   const Document& document_;
   const Registry& registry_;
   const std::string& folder_;
-  RerunLimits limits_;
+  RerunOptions options_;
   Progress& progress_;
-  Json tested_;
+  std::optional<Symptom> tested_;
   bool tried_other_seeds_ = false;
   std::set<std::set<std::string>> seen_;
   Outcomes found_;
@@ -384,27 +390,22 @@ std::string Rerun::text() const {
   return fmt::format("{}", fmt::join(texts, " and "));
 }
 
-double Rerun::counted(const Json& seen) const {
-  return count.empty() ? number_at(seen, {"lost"})
-                       : number_at(seen, {"counts", count, "symptom", "value"});
-}
-
 bool Rerun::removes(double noise) const {
-  const Json& kind = member_at(observed, {"symptom", "kind"});
-  if (kind != "latency" && kind != "lag") return effect >= 1 - min_gain;
+  const bool is_latency = observed->symptom.kind == Symptom::Kind::latency;
+if (!is_latency && observed->symptom.kind != Symptom::Kind::lag) return effect >= 1 - min_gain;
   // A tail latency does not fall to the usual median, by which its effect is measured.
   const double enough =
-      kind == "latency" && !observed["symptom"].contains("min_value") ? noise : 1 - min_noise;
-  return effect > enough && remaining_episode(observed).is_null();
+      is_latency && !observed->symptom.min_value ? noise : 1 - min_noise;
+  return effect > enough && observed->remaining() == nullptr;
 }
 
 bool Rerun::cures(double noise) const {
-  return (removes(noise) || effect > 1 - min_noise) && remaining_episode(observed).is_null();
+  return (removes(noise) || effect > 1 - min_noise) && observed->remaining() == nullptr;
 }
 
 bool Outcomes::helps(const Rerun& rerun) const {
   if (rerun.purpose == Purpose::safeguard)
-    return rerun.counted(rerun.observed) < max_noise * rerun.counted(baseline);
+    return rerun.observed->count(rerun.count).value < max_noise * baseline->count(rerun.count).value;
   const double level = noise.value_or(min_noise);
   const auto has_step = [&](const Intervention& step) {
     return std::ranges::any_of(rerun.steps, [&](const Intervention& own) {
@@ -413,7 +414,7 @@ bool Outcomes::helps(const Rerun& rerun) const {
     });
   };
   const auto does_as_well = [&](const Rerun& part) {
-    if (&part == &rerun || part.observed.is_null() || !std::ranges::all_of(part.steps, has_step))
+    if (&part == &rerun || !part.observed || !std::ranges::all_of(part.steps, has_step))
       return false;
     if (rerun.cures(level) && !part.cures(level)) return false;
     return rerun.effect - part.effect <= std::max(level * (1 - part.effect), min_gain);
@@ -422,8 +423,8 @@ bool Outcomes::helps(const Rerun& rerun) const {
 }
 
 Outcomes gather_evidence(const Document& document, const Registry& registry,
-                         const std::string& folder, const RerunLimits& limits, Progress& progress) {
-  return Investigation(document, registry, folder, limits, progress).conduct();
+                         const std::string& folder, const RerunOptions& options, Progress& progress) {
+  return Investigation(document, registry, folder, options, progress).conduct();
 }
 
 }  // namespace faultline::explain

@@ -31,23 +31,31 @@ struct Rerun {
   std::vector<Assignment> assignments{};  ///< of all steps
   std::size_t depth = 1;                  ///< steps, counting those that repeat a subject
   std::string obstacle{};                 ///< why it was not run, or did not finish
-  Json observed{};                        ///< of observe(); null if there is an obstacle
+  std::optional<Observation> observed{};  ///< unless there is an obstacle
   double effect = 0;
   bool starved = false;   ///< no run was left for it
   bool followed = false;  ///< the suspects of its own diagnosis have been added to it
-  std::string count{};    ///< of a safeguard: its name in measure_counts(); empty for lost writes
+  std::string count{};    ///< of a safeguard: what it is to lower, for Observation::count()
 
   std::string text() const;
-  /// The value in `seen`, from observe(), of what this safeguard is to lower.
-  double counted(const Json& seen) const;
   /// Whether the symptom is gone, even if errors have only turned into latency.
   bool removes(double noise) const;
   /// Whether the symptom is gone, and the episode with it.
   bool cures(double noise) const;
 };
 
+/// How the findings of a run rank its harms.
+struct Triage {
+  bool is_harmed = false;
+  std::string service{}, metric{};  ///< that lost writes or records, if that is the worst harm
+};
+
 struct Outcomes {
-  Json baseline;  ///< of observe(); null if that run did not finish
+  std::optional<Observation> baseline;  ///< if that run finished
+  Json result;  ///< of that run
+  Triage triage;
+  std::optional<Concern> concern;  ///< unless the run is healthy
+  bool has_whole_run_concern = false;  ///< beside the episodes of the diagnosis
   std::deque<Rerun> reruns;
   std::optional<double> noise;  ///< if it was measured
   std::size_t runs = 0;
@@ -58,13 +66,14 @@ struct Outcomes {
   bool helps(const Rerun& rerun) const;
 };
 
-struct RerunLimits {
+struct RerunOptions {
   std::size_t max_runs = 20;
   std::size_t jobs = 1;
+Triage (*triage)(const Summary&) = nullptr;
 };
 
 /// Paths in `document` are relative to `folder`. Precondition: it is a valid scenario.
 Outcomes gather_evidence(const Document& document, const Registry& registry,
-                         const std::string& folder, const RerunLimits& limits, Progress& progress);
+                         const std::string& folder, const RerunOptions& options, Progress& progress);
 
 }  // namespace faultline::explain

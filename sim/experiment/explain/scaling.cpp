@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/explain/cures.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/model/resource_kind.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/json/json_parser.hpp"
@@ -253,13 +253,12 @@ Intervention faster_link(const std::string& name, const Scenario& scenario, cons
 
 }  // namespace
 
-std::vector<Intervention> scale_hardware(const Json& limit, const Scenario& scenario,
+std::vector<Intervention> scale_hardware(const Limit& limit, const Scenario& scenario,
                                          const Json& file) {
-  const auto resource = limit.at("resource").get<std::string>();
-  const auto of = limit.at("of").get<std::string>();
-  if (resource == resources::link.name) return {faster_link(of, scenario, file)};
-  const auto service = std::ranges::find(scenario.services, of, &ServiceSettings::name);
-  if (service == scenario.services.end() || !member_at(limit, {"to"}).is_null()) return {};
+  const std::string& resource = limit.resource;
+  if (resource == resources::link.name) return {faster_link(limit.of, scenario, file)};
+  const auto service = std::ranges::find(scenario.services, limit.of, &ServiceSettings::name);
+  if (service == scenario.services.end() || !limit.to.empty()) return {};
   if (!is_adjustable(*service, "nodes")) return {};
   const ServiceHosts hosts(written_service(scenario.services, *service), scenario, file);
   if (resource == resources::disk.name) {

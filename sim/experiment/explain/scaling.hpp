@@ -9,7 +9,7 @@
 namespace faultline::explain {
 
 /// Changes to the hardware under a `limit` of a diagnosis. `scenario` was read from `file`.
-std::vector<Intervention> scale_hardware(const Json& limit, const Scenario& scenario,
+std::vector<Intervention> scale_hardware(const Limit& limit, const Scenario& scenario,
                                          const Json& file);
 
 /// With further hosts, if it needs them.

@@ -15,7 +15,7 @@
 #include "sim/experiment/explain/cures.hpp"
 #include "sim/experiment/explain/replication.hpp"
 #include "sim/experiment/explain/scaling.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/model/registry.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
@@ -34,9 +34,7 @@ namespace {
 /// A setting of an episode, found in the scenario.
 class SuspectSetting {
  public:
-  SuspectSetting(const Json& setting, const std::string& name, const Scenario& scenario) {
-    const auto group = setting.at("group").get<std::string>();
-    const auto of = setting.at("of").get<std::string>();
+  SuspectSetting(const std::string& group, const std::string& of, const std::string& name, const Scenario& scenario) {
     const Json& owner = member_at(scenario.as_run, {group, of});
     pointer_ = pointer_to("/" + group, of);
     std::string key(standard_key(name));
@@ -64,7 +62,7 @@ class SuspectSetting {
       subject_ = service->part_of + " " + key;
     }
     if (name.ends_with("_min")) {
-      upper_ = std::make_shared<SuspectSetting>(setting, name.substr(0, name.size() - 3) + "max",
+      upper_ = std::make_shared<SuspectSetting>(group, of, name.substr(0, name.size() - 3) + "max",
                                                 scenario);
     }
     info_ = service->model->parameters().find(name);
@@ -161,12 +159,12 @@ class SuspectSetting {
 };
 
 /// Where only some nodes of a service are saturated: the routing of the services in front of it.
-std::vector<Intervention> steer_around(const Json& limit, const Scenario& scenario,
+std::vector<Intervention> steer_around(const Limit& limit, const Scenario& scenario,
                                        const Registry& registry) {
   std::vector<Intervention> changes;
-  if (!(number_at(limit, {"on"}) < number_at(limit, {"out_of"}))) return changes;
+  if (!(limit.on < limit.out_of)) return changes;
   const auto is_limited = [&](std::uint32_t service) {
-    return limit.at("of") == scenario.services[service].name;
+    return limit.of == scenario.services[service].name;
   };
   for (const ServiceSettings& front : scenario.services) {
     if (std::ranges::none_of(front.upstreams, is_limited)) continue;
@@ -174,7 +172,7 @@ std::vector<Intervention> steer_around(const Json& limit, const Scenario& scenar
       const auto* steering = dynamic_cast<const SteeringRules*>(rules);
       if (steering == nullptr) continue;
       for (const SteeringSetting& setting : steering->steering_of(front)) {
-        SuspectSetting({{"group", "services"}, {"of", front.name}}, setting.name, scenario)
+        SuspectSetting("services", front.name, setting.name, scenario)
             .add_changes(setting.value, changes);
       }
     }
@@ -217,7 +215,7 @@ class Prescription {
         const Json::json_pointer at(pointer_to("/workloads", workload.name) +
                                     (own.starts_with('/') ? own : ""));
         if (!scenario_.as_run.contains(at)) return;
-        SuspectSetting({{"group", "workloads"}, {"of", workload.name}}, name, scenario_)
+        SuspectSetting("workloads", workload.name, name, scenario_)
             .add_changes(own.starts_with('/') ? value_text(scenario_.as_run[at]) : own, parts);
       }
     }
@@ -246,6 +244,7 @@ class Prescription {
                .assignments = whole.assignments};
     whole.cure = cure.value("name", parts.front().subject);
     whole.risk = cure.value("price", parts.front().risk);
+whole.allows = cure.value("allows", "");
     changes.push_back(std::move(whole));
   }
 
@@ -254,7 +253,7 @@ class Prescription {
     return parse_strict(std::regex_replace(json.dump(), std::regex(pattern), with));
   }
   SuspectSetting setting(const std::string& name) const {
-    return {{{"group", "services"}, {"of", service_.name}}, name, scenario_};
+    return {"services", service_.name, name, scenario_};
   }
   Json fact(const std::string& name) const {
     if (name == "regions") return count_regions(service_, scenario_);
@@ -266,15 +265,16 @@ class Prescription {
   const Json& file_;
 };
 
-std::vector<Intervention> textbook_cures(const Json& episode, const Json& diagnosis,
+std::vector<Intervention> textbook_cures(const Concern& concern, const Diagnosis& diagnosis,
                                          const Scenario& scenario, const Json& file) {
   std::vector<Intervention> changes;
-  if (string_at(episode, {"stale", "source"}) + string_at(episode, {"loss", "cause"}) == "clock")
+  const auto& stale = concern.episode.stale;
+if (concern.symptom.kind == Symptom::Kind::loss ? diagnosis.losses(concern.symptom.of).cause == "clock" : stale && stale->source == "clock")
     changes.push_back(corrected_clocks(file));
   // A cluster's routers follow its shards, and have the better cures of uneven load.
   for (std::size_t i = scenario.services.size(); i-- > 0;) {
     const ServiceSettings& service = scenario.services[i];
-    const std::set<std::string> found = reasons_at(service, episode, diagnosis, scenario);
+    const std::set<std::string> found = reasons_at(service, concern, diagnosis, scenario);
     const bool of_lock = found.contains("lock_store") && !service.upstreams.empty();
     if (service.model->keeps_data() && (of_lock || found.contains("no_majority"))) {
       const ServiceSettings& voters = of_lock ? scenario.services[service.upstreams[0]] : service;
@@ -356,21 +356,19 @@ Intervention with_load(double factor, std::string subject, const Scenario& scena
 
 /// The scenario without each other workload that reaches the episode's limit, the latest to start
 /// first.
-std::vector<Intervention> without_competitors(const Json& episode, const Scenario& scenario,
+std::vector<Intervention> without_competitors(const Episode& episode, const Scenario& scenario,
                                               const Json& file) {
   constexpr std::size_t max_competitors = 3;
-  const auto position_of = [&](const Json& name) {
-    const auto is_named = [&](const ServiceSettings& each) { return name == each.name; };
-    return static_cast<std::uint32_t>(std::ranges::find_if(scenario.services, is_named) -
-                                      scenario.services.begin());
+  const auto position_of = [&](const std::string& name) { const auto at = std::ranges::find(scenario.services, name, &ServiceSettings::name);
+return static_cast<std::uint32_t>(at - scenario.services.begin());
   };
-  const std::uint32_t limited = position_of(member_at(episode, {"limit", "of"}));
+  const std::uint32_t limited = position_of(episode.limit ? episode.limit->of : "");
   if (limited == scenario.services.size()) return {};
   std::vector<const WorkloadSettings*> senders;
   for (const WorkloadSettings& workload : scenario.workloads) {
     const std::uint32_t target = position_of(workload.target);
     if (is_passive(workload) || target == scenario.services.size()) continue;
-    if (seconds(workload.start) >= number_at(episode, {"to"})) continue;
+    if (seconds(workload.start) >= episode.to) continue;
     if (reaches(scenario.services, target, limited)) senders.push_back(&workload);
   }
   if (senders.size() < 2) return {};
@@ -378,7 +376,7 @@ std::vector<Intervention> without_competitors(const Json& episode, const Scenari
   std::vector<Intervention> changes;
   for (const WorkloadSettings* workload : senders) {
     Json others = file.at("workloads");
-    if (episode.at("of") == workload->name || others.erase(workload->name) == 0) continue;
+    if (episode.of == workload->name || others.erase(workload->name) == 0) continue;
     changes.push_back({.subject = "without the workload " + workload->name,
                        .assignments = {Assignment{"/workloads", others}},
                        .competitor = true});
@@ -388,7 +386,7 @@ std::vector<Intervention> without_competitors(const Json& episode, const Scenari
 }
 
 /// Bursts and stages are levelled. Any other load shrinks until its peak is the usual load.
-Intervention without_surge(const Json& trigger, const Scenario& scenario) {
+Intervention without_surge(const summary::Trigger& trigger, const Scenario& scenario) {
   Intervention change{"no surge"};
   for_each_sender(scenario, [&](const WorkloadSettings& workload, const std::string& at,
                                 const Json& json) {
@@ -403,7 +401,7 @@ Intervention without_surge(const Json& trigger, const Scenario& scenario) {
         {at + "/arrivals/bursts/burst_rate", member_at(json, {"arrivals", "bursts", "rate"})});
   });
   if (!change.assignments.empty()) return change;
-  const double share = number_at(trigger, {"usual_load"}) / number_at(trigger, {"load"});
+  const double share = trigger.usual_load / trigger.load;
   const double factor = share >= 0.01 && share < 1 ? std::floor(100 * share) / 100 : 0.5;
   return with_load(factor, wording::whole_percent(factor) + " of the load", scenario);
 }
@@ -416,50 +414,51 @@ std::string Intervention::text() const {
   return from.empty() ? subject : fmt::format("{} {} → {}", subject, from, to);
 }
 
-std::vector<Intervention> remedies_for(const Json& episode, const Json& diagnosis,
+std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& diagnosis,
                                        const Scenario& scenario, const Json& file,
                                        const Registry& registry) {
   std::vector<std::vector<Intervention>> by_suspect;
-  for (const Json& setting : member_at(episode, {"settings"})) {
-    const auto name = setting.at("name").get<std::string>();
+  const Episode& episode = concern.episode;
+for (const summary::SettingRef& setting : episode.settings) { const std::string& name = setting.name;
+const auto sibling = [&](const std::string& key) { return SuspectSetting(setting.group, setting.of, key, scenario); };
     // A value that happens to give fresh reads in one run is no cure.
     const auto owner =
-        std::ranges::find(scenario.services, string_at(setting, {"of"}), &ServiceSettings::name);
-    if (setting.at("role") == "freshness" && !declared_cures(*owner, {"stale:replica"}).empty())
+        std::ranges::find(scenario.services, setting.of, &ServiceSettings::name);
+    if (setting.role == "freshness" && !declared_cures(*owner, {"stale:replica"}).empty())
       continue;
     std::vector<Intervention>& changes = by_suspect.emplace_back();
-    SuspectSetting(setting, name, scenario).add_changes(setting.value("remedy", ""), changes);
-    if (!changes.empty()) changes.front().amplifier = setting.at("role") == "amplifier";
+    sibling(name).add_changes(setting.remedy, changes);
+    if (!changes.empty()) changes.front().amplifier = setting.role == "amplifier";
     const bool detects =
-        std::ranges::any_of(member_at(episode, {"reasons"}), [&](const Json& each) {
-          return each.at("reason") == "detection" && each.at("setting") == name;
+        std::ranges::any_of(episode.reasons, [&](const summary::Cause& each) {
+          return each.reason == "detection" && each.setting == name;
         });
     if (detects && !changes.empty())
       changes.front().risk = "risks needless failovers after short pauses";
-    if (const SuspectSetting floor(setting, "min_" + name, scenario);
+    if (const SuspectSetting floor = sibling("min_" + name);
         floor.is_set() && !changes.empty()) {
       std::vector<Intervention> along;
-      floor.add_changes(setting.value("remedy", ""), along);
+      floor.add_changes(setting.remedy, along);
       if (!along.empty())
         std::ranges::copy(along.front().assignments,
                           std::back_inserter(changes.front().assignments));
     }
     const bool of_clients = name == "retry/attempts";
     if (name != reasons::retries.setting && !of_clients) continue;
-    const SuspectSetting budget(setting, "retry_budget", scenario);
+    const SuspectSetting budget = sibling("retry_budget");
     if (budget.is_parameter() || of_clients) budget.add_changes("0.1", changes);
-    const SuspectSetting breaker(setting, "breaker_failures", scenario);
+    const SuspectSetting breaker = sibling("breaker_failures");
     if (breaker.is_parameter() && !breaker.is_set()) breaker.add_changes("0.5", changes);
-    const SuspectSetting backoff(setting, of_clients ? "retry/backoff" : "retry_backoff", scenario);
+    const SuspectSetting backoff = sibling(of_clients ? "retry/backoff" : "retry_backoff");
     if (backoff.is_set()) backoff.add_changes("full_jitter", changes);
     for (Intervention& each : changes) each.cure = each.amplifier ? "" : each.subject;
   }
-  if (const Json& limit = member_at(episode, {"limit"}); !limit.is_null()) {
-    by_suspect.push_back(steer_around(limit, scenario, registry));
-    by_suspect.push_back(scale_hardware(limit, scenario, file));
+  if (episode.limit) {
+    by_suspect.push_back(steer_around(*episode.limit, scenario, registry));
+    by_suspect.push_back(scale_hardware(*episode.limit, scenario, file));
     for (Intervention& each : by_suspect.back()) each.risk = "needs more hardware";
   }
-  std::vector<Intervention> all = textbook_cures(episode, diagnosis, scenario, file);
+  std::vector<Intervention> all = textbook_cures(concern, diagnosis, scenario, file);
   for (Intervention& each : interleaved(by_suspect)) {
     if (each.amplifier || std::ranges::count(all, each.subject, &Intervention::cure) == 0)
       all.push_back(std::move(each));
@@ -467,17 +466,16 @@ std::vector<Intervention> remedies_for(const Json& episode, const Json& diagnosi
   return all;
 }
 
-std::vector<Intervention> trigger_tests(const Json& episode, const Scenario& scenario,
+std::vector<Intervention> trigger_tests(const Episode& episode, const Scenario& scenario,
                                         const Json& file) {
   std::vector<Intervention> changes;
-  const Json& trigger = member_at(episode, {"trigger"});
-  const Json& fault = member_at(trigger, {"fault"});
-  if (fault.is_string()) changes.push_back(without_fault(fault.get<std::string>(), scenario));
+  const summary::Trigger& trigger = episode.trigger;
+if (!trigger.fault.empty()) changes.push_back(without_fault(trigger.fault, scenario));
   const std::vector<Intervention> alone = without_competitors(episode, scenario, file);
   changes.insert(changes.end(), alone.begin(), alone.end());
-  if (member_at(trigger, {"load"}).is_number()) {
+  if (trigger.load.known()) {
     changes.push_back(without_surge(trigger, scenario));
-  } else if (!member_at(episode, {"limit"}).is_null()) {
+  } else if (episode.limit) {
     changes.push_back(with_load(0.5, "half the load", scenario));
   }
   return changes;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/scenario.hpp"
+#include "sim/experiment/explain/observation.hpp"
 
 namespace faultline::explain {
 
@@ -30,6 +30,7 @@ struct Intervention {
   bool one_fault = false;          ///< removes one of several faults
   std::vector<std::string> via{};  ///< the values that earlier steps gave the subject
   std::string risk{};              ///< what it gives up that no rerun can show
+  std::string allows{};  ///< the anomaly that `risk` names, as in a service's "risks"
   /// A smaller step, in case the reader refuses this one.
   std::shared_ptr<const Intervention> milder{};
   /// Of a textbook cure: the subject that it is mainly about. Empty for any other change.
@@ -41,16 +42,16 @@ struct Intervention {
   std::string text() const;
 };
 
-// `scenario` was read from `file`, at full size. `episode` is one of "diagnosis" in its result.
+// `scenario` was read from `file`, at full size. 
 
 /// The textbook cures of the episode, then changes to the settings and the hosts that it names.
-std::vector<Intervention> remedies_for(const Json& episode, const Json& diagnosis,
+std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& diagnosis,
                                        const Scenario& scenario, const Json& file,
                                        const Registry& registry);
 
 /// The scenario without the episode's fault, without each competing workload, and without its surge
 /// or with less load.
-std::vector<Intervention> trigger_tests(const Json& episode, const Scenario& scenario,
+std::vector<Intervention> trigger_tests(const Episode& episode, const Scenario& scenario,
                                         const Json& file);
 
 }  // namespace faultline::explain
