@@ -26,9 +26,11 @@ Crossing crossing_of(const Bracket& bracket, const Objectives& objectives) {
   for (std::size_t i = 0; i < objectives.used.size(); ++i) {
     const Objective& objective = objectives.used[i];
     if (objective.met(*bracket.missed)) continue;
-    const Measured from = bracket.met != nullptr ? objective.value(*bracket.met).number : Measured();
+    const Measured from =
+        bracket.met != nullptr ? objective.value(*bracket.met).number : Measured();
     const double rise = objective.value(*bracket.missed).number - from;
-    const double position = std::abs(rise) > 0 ? std::clamp((objective.bound - from) / rise, 0.0, 1.0) : 0;
+    const double position =
+        std::abs(rise) > 0 ? std::clamp((objective.bound - from) / rise, 0.0, 1.0) : 0;
     if (!first || position < first->position) first = Crossing{i, position};
   }
   return first.value_or(Crossing{});
@@ -37,13 +39,19 @@ Crossing crossing_of(const Bracket& bracket, const Objectives& objectives) {
 class Evaluation {
  public:
   Evaluation(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner)
-      : scenario_(scenario), found_(found), first_(found.brackets.front()), runs_(runner.of_trial(1)) {
+      : scenario_(scenario),
+        found_(found),
+        first_(found.brackets.front()),
+        runs_(runner.of_trial(1)) {
     answer_.runs = runner.simulated();
   }
 
   Answer answer() && {
     using enum Ending;
-    answer_.outcome = !first_.closed ? incomplete : first_.met == nullptr ? none : first_.missed == nullptr ? at_least : found;
+    answer_.outcome = !first_.closed             ? incomplete
+                      : first_.met == nullptr    ? none
+                      : first_.missed == nullptr ? at_least
+                                                 : found;
     answer_.recorded = {{"limit", nullptr}, {"bottlenecks", Json::array()}};
     phase_ = normal_phase(scenario_, *runs_.back());
     if (first_.missed != nullptr) {
@@ -57,12 +65,15 @@ class Evaluation {
     if (first_.met != nullptr) {
       answer_.capacity = estimate();
       rank_bottlenecks(run);
+      answer_.lag = growing_lag();
+      answer_.no_cpu = run.shown.services_without_cpu();
       const summary::Bill& bill = run.shown.workloads.front().all().cost;
       if (run.shown.cost && bill.monthly.known())
         answer_.cost = {bill.monthly, bill.per_million_requests, run.shown.cost->currency};
     }
     for (const Objective& each : found_.objectives.used) {
-      answer_.objectives.push_back({each.text, each.source, each.metric, std::string(name_of(each.unit)),
+      answer_.objectives.push_back(
+          {each.text, each.source, each.metric, std::string(name_of(each.unit)),
            each.metric.empty() ? Measured::unknown : each.bound, each.value(run), each.met(run)});
     }
     answer_.set_aside = found_.objectives.set_aside;
@@ -120,7 +131,8 @@ class Evaluation {
   /// The entry of one of the resources of `run` in its result.
   const Json& entry_of(const Limit& resource, const Measurement& run) const {
     const std::vector<Limit>& all = run.shown.resources(phase_);
-    const auto at = std::ranges::find_if(all, [&](const Limit& each) { return each.is_same(resource); });
+    const auto at =
+        std::ranges::find_if(all, [&](const Limit& each) { return each.is_same(resource); });
     return run.result["resources"][phase_][static_cast<std::size_t>(at - all.begin())];
   }
 
@@ -140,10 +152,12 @@ class Evaluation {
         const auto at = static_cast<std::size_t>(episode - run->shown.diagnosis.episodes.data());
         return take(*episode->limit, diagnosis["episodes"][at]["limit"], *run);
       }
-      if (const auto limit = run->shown.limit_in(phase_)) return take(*limit, diagnosis["bottleneck"], *run);
+      if (const auto limit = run->shown.limit_in(phase_))
+        return take(*limit, diagnosis["bottleneck"], *run);
     }
     for (const Limit& each : first_.missed->shown.resources(phase_)) {
-      if (answer_.is_idle && each.saturated) return take(each, entry_of(each, *first_.missed), *first_.missed);
+      if (answer_.is_idle && each.saturated)
+        return take(each, entry_of(each, *first_.missed), *first_.missed);
     }
   }
 
@@ -154,7 +168,8 @@ class Evaluation {
     const Measurement& lighter = nearest_run(runs_, first_.met->factor / 4);
     for (const Limit& same : lighter.shown.resources(phase_)) {
       const double projected = lighter.load / same.utilisation;
-      if (same.is_same(resource) && same.utilisation > 0 && projected > 1.25 * load) return projected;
+      if (same.is_same(resource) && same.utilisation > 0 && projected > 1.25 * load)
+        return projected;
     }
     return load;
   }
@@ -163,17 +178,20 @@ class Evaluation {
     const auto& busiest = run.shown.bottlenecks(phase_);
     const auto is_first = [&](const Limit& each) {
       if (answer_.limit) return each.is_same(*answer_.limit);
-      return !busiest.empty() && each.of == busiest[0].of && each.resource == busiest[0].resource && each.to.empty();
+      return !busiest.empty() && each.of == busiest[0].of && each.resource == busiest[0].resource &&
+             each.to.empty();
     };
     std::vector<Limit> all = run.shown.resources(phase_);
     std::erase_if(all, [](const Limit& each) { return each.utilisation < min_ranked_utilisation; });
     for (Limit& each : all)
       each.saturates_at = is_first(each) ? run.load / each.utilisation : saturating_load(each);
-    cold_sort(all, {}, [&](const Limit& each) { return is_first(each) ? 0 : each.saturates_at.value; });
+    cold_sort(all, {},
+              [&](const Limit& each) { return is_first(each) ? 0 : each.saturates_at.value; });
     for (const Limit& resource : all) {
       const auto same = [&](const Limit& each) {
         return each.of == resource.of || std::ranges::count(each.shared_with, resource.of) > 0 ||
-               (each.resource == resource.resource && std::ranges::count(resource.shared_with, each.of) > 0);
+               (each.resource == resource.resource &&
+                std::ranges::count(resource.shared_with, each.of) > 0);
       };
       if (std::ranges::any_of(answer_.bottlenecks, same)) continue;
       answer_.bottlenecks.push_back(resource);
@@ -181,6 +199,16 @@ class Evaluation {
       entry["saturates_at"] = resource.saturates_at.value;
       entry["waits_for_calls"] = false;  // a key of earlier releases
     }
+  }
+
+  std::optional<Answer::Lag> growing_lag() const {
+    for (const Measurement* run : runs_) {
+      for (const Objective& each : found_.objectives.used) {
+        if (run->factor > first_.met->factor && each.is_lag_growth() && !each.met(*run))
+          return {{Json::json_pointer(each.pointer).back(), run->load, each.value(*run).number}};
+      }
+    }
+    return std::nullopt;
   }
 
   Point point_of(const Measurement& run) const {
@@ -202,7 +230,8 @@ class Evaluation {
   void find_guesses(const Measurement& run) {
     Json guesses = open_guesses(scenario_.base());  // at the scenario's own load
     if (guesses.is_null()) return;
-    const Limit limit = answer_.limit.value_or(answer_.bottlenecks.empty() ? Limit() : answer_.bottlenecks[0]);
+    const Limit limit =
+        answer_.limit.value_or(answer_.bottlenecks.empty() ? Limit() : answer_.bottlenecks[0]);
     summary::Names list = limit.rests_on;
     const auto& services = scenario_.base().services;
     for (const ServiceSettings& service : services) {
@@ -216,8 +245,8 @@ class Evaluation {
     }
     guesses["busiest"] = member_at(run.result, {"guesses", "busiest"});
     answer_.guesses = summary::read_guesses(guesses);
-    answer_.rests_on = answer_.guesses.among(list);
-    answer_.recorded.update({{"guesses", guesses}, {"rests_on", only_open(list, guesses)}});
+    answer_.rests_on = only_open(list, guesses);
+    answer_.recorded.update({{"guesses", guesses}, {"rests_on", answer_.rests_on}});
   }
 
   const LoadedScenario& scenario_;

@@ -53,6 +53,11 @@ enum class Ending : std::uint8_t { found, at_least, none, incomplete };
 constexpr auto names_of(Ending) { return std::array{"found", "at_least", "none", "incomplete"}; }
 
 struct Answer {
+  struct Lag {
+    std::string service;
+    Measured load, growth;
+    FAULTLINE_FIELDS(service, load, growth)
+  };
   Ending outcome{};
   std::size_t runs = 0;
   std::string phase;  ///< of the curve and the bottlenecks
@@ -69,9 +74,11 @@ struct Answer {
   /// One resource of each service and link at capacity: the limit, then the others in the order of
   /// saturation. A service that shares a saturated host does not appear again.
   std::vector<Limit> bottlenecks;
-  bool is_idle = false;       ///< no resource is half busy where the objectives are first missed
-  summary::Guesses guesses;   ///< all that are open
-  summary::Guesses rests_on;  ///< those that decide the capacity
+  std::optional<Lag> lag;  ///< at the lowest load above the capacity at which followers fall behind
+  summary::Names no_cpu;   ///< services whose requests cost nothing
+  bool is_idle = false;    ///< no resource is half busy where the objectives are first missed
+  summary::Guesses guesses;  ///< all that are open
+  summary::Names rests_on;   ///< those that decide the capacity
   /// "limit", "bottlenecks", "guesses" and "rests_on", with all keys that they have in result.json.
   Json recorded;
 };

@@ -9,7 +9,6 @@
 
 #include "sim/core/text.hpp"
 #include "sim/core/units.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/multiply_load.hpp"
@@ -19,6 +18,7 @@
 #include "sim/scenario/workload/load_curve.hpp"
 #include "sim/scenario/workload/trace_shape.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline::capacity {
 namespace {
@@ -201,7 +201,7 @@ std::uint64_t LoadedScenario::sessions(std::size_t workload, double factor) cons
 }
 
 std::vector<std::pair<std::string, Treatment>> LoadedScenario::treatments() const {
-std::vector<std::pair<std::string, Treatment>> notes;
+  std::vector<std::pair<std::string, Treatment>> notes;
   for (std::size_t i = 0; i < base_.workloads.size(); ++i) {
     const WorkloadSettings& workload = base_.workloads[i];
     const auto note = [&](Treatment how) { notes.emplace_back(workload.name, how); };

@@ -52,8 +52,8 @@ class LoadedScenario {
   /// The sessions of a closed loop at full size; 0 of any other workload.
   std::uint64_t sessions(std::size_t workload, double factor) const;
   bool has_short_runs() const { return short_runs_; }
-/// By the name of the workload.
-std::vector<std::pair<std::string, Treatment>> treatments() const;
+  /// By the name of the workload.
+  std::vector<std::pair<std::string, Treatment>> treatments() const;
 
  private:
   /// Values by JSON pointer.

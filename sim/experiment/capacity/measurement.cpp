@@ -7,8 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/summary/look_up.hpp"
-#include "sim/summary/read.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
@@ -18,6 +16,8 @@
 #include "sim/run/result/service_usage.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/summary/guesses.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/summary/wording.hpp"
 
 namespace faultline::capacity {
@@ -84,7 +84,8 @@ double longest_latency(const summary::Summary& run) {
   double longest = 0;
   for (const summary::Service& service : run.services) {
     for (const auto& [name, value] : service.all().numbers) {
-      if (name.ends_with("latency_p99") || name == "end_to_end_p99") longest = std::fmax(longest, value);
+      if (name.ends_with("latency_p99") || name == "end_to_end_p99")
+        longest = std::fmax(longest, value);
     }
   }
   return longest;
@@ -113,7 +114,8 @@ double Measurement::utilisation(const std::string& phase, bool with_queue) const
 std::string normal_phase(const LoadedScenario& scenario, const Measurement& run) {
   const bool active = std::ranges::all_of(scenario.varied(), [&](std::size_t i) {
     const summary::Workload& own = run.shown.workloads[scenario.base().workloads[i].name];
-    return own.before().operations > 0 || (own.phases.contains("before") && own.all().operations == 0);
+    return own.before().operations > 0 ||
+           (own.phases.contains("before") && own.all().operations == 0);
   });
   return active ? "before" : "all";
 }
@@ -149,7 +151,7 @@ void Runner::forget_shorter(double factor) {
 
 void Runner::add(const LoadProbe& probe, Json result) {
   Measurement run{probe, 0, std::move(result), {}, scenario_.length(probe.factor, size_)};
-run.shown = summary::read_summary(run.result);
+  run.shown = summary::read_summary(run.result);
   const std::string phase = normal_phase(scenario_, run);
   for (const std::size_t i : scenario_.varied()) {
     const std::string& name = scenario_.base().workloads[i].name;

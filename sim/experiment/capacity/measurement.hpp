@@ -24,8 +24,8 @@ struct Measurement : LoadProbe {
   /// Of result.json: the metrics, "expectations", "cost", "phases", and the diagnosis with its
   /// resources. Those of a varying load are the resources at its peak.
   Json result;
-summary::Summary shown;  ///< by that result
-double length = 0;  ///< the seconds measured, if the run was sized by operations
+  summary::Summary shown;  ///< by that result
+  double length = 0;       ///< the seconds measured, if the run was sized by operations
 
   /// The utilisation of the busiest resource. `with_queue` leaves out those that only refuse.
   double utilisation(const std::string& phase, bool with_queue = false) const;

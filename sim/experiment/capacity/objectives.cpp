@@ -6,14 +6,14 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
-#include "sim/summary/look_up.hpp"
-#include "sim/summary/record_json.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier.hpp"
 #include "sim/scenario/scaling/scale_load.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/look_up.hpp"
+#include "sim/summary/record_json.hpp"
 #include "sim/summary/wording.hpp"
 
 namespace faultline::capacity {
@@ -111,7 +111,8 @@ Json json_of(const Reading& reading) {
 Reading Objective::value(const Measurement& run) const {
   if (is_stability()) return {std::max(run.utilisation(phase, true), run.utilisation("all", true))};
   // The user may name any value of a result.
-  const Json::json_pointer at(expectation ? fmt::format("/expectations/{}/value", *expectation) : pointer);
+  const Json::json_pointer at(expectation ? fmt::format("/expectations/{}/value", *expectation)
+                                          : pointer);
   const Json found = run.result.contains(at) ? run.result[at] : Json();
   return {number_at(found, {}), string_at(found, {})};
 }
@@ -187,7 +188,7 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
       std::ranges::any_of(used, [](const Objective& each) { return each.unit == Unit::duration; });
   const auto add_latency = [&](Objective objective) {
     const double unloaded = objective.value(light).number;
-if (times_stated || !(unloaded > 0)) return;
+    if (times_stated || !(unloaded > 0)) return;
     objective.unit = Unit::duration;
     objective.bound = default_slowdown * unloaded;
     objective.text += fmt::format(": below {}, {} times that at light load",
@@ -209,7 +210,7 @@ if (times_stated || !(unloaded > 0)) return;
     });
     Objective success = default_on("workloads", workload.name, phase, "availability");
     const Measured unloaded = success.value(light).number;
-if (has_own || !unloaded.known()) continue;
+    if (has_own || !unloaded.known()) continue;
     // Failures at light load are not for lack of capacity. Twice as many, and 1 %, are.
     const double failing = 1 - unloaded;
     const bool relaxed = failing >= 1 - default_availability;

@@ -41,7 +41,7 @@ constexpr auto names_of(Objective::Source) { return std::array{"expect", "--wher
 struct Objectives {
   struct SetAside {
     std::string text, why;
-FAULTLINE_FIELDS(text, why)
+    FAULTLINE_FIELDS(text, why)
   };
   std::vector<Objective> used;
   std::vector<SetAside> set_aside;

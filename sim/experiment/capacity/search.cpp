@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "sim/core/statistics/interval.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/run/result/service_usage.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline::capacity {
 namespace {
@@ -278,8 +278,8 @@ class Search {
     // The knee, if the objectives are missed well before it.
     const double knee = std::min(ceiling_, 1.2 * first.met->factor);
     // Clients do not notice saturated followers: only a higher load shows what they do to the lag.
-    const bool lags = std::ranges::any_of(
-        runs.back()->shown.resources(phase_), [](const Limit& each) {
+    const bool lags =
+        std::ranges::any_of(runs.back()->shown.resources(phase_), [](const Limit& each) {
           return each.resource == "apply_threads" && each.utilisation >= saturation;
         });
     if (knee > 1.08 * runs.back()->factor &&

@@ -24,7 +24,8 @@ const Json& declared(std::string_view model, const char* key) {
 
 }  // namespace
 
-std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern, const Diagnosis& diagnosis, const Scenario& scenario) {
+std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern,
+                                 const Diagnosis& diagnosis, const Scenario& scenario) {
   // A router can cure what is wrong with its shards.
   const bool is_router = implements(*service.model, ShardRouter::interface_name);
   const std::string& name = is_router ? scenario.services[service.upstreams[0]].name : service.name;

@@ -11,7 +11,8 @@
 namespace faultline::explain {
 
 /// What a concern says of a service, in the names that cures list under "for".
-std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern, const Diagnosis& diagnosis, const Scenario& scenario);
+std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern,
+                                 const Diagnosis& diagnosis, const Scenario& scenario);
 
 /// The cures of any of these reasons: the model's own, then those for all models.
 std::vector<Json> declared_cures(const ServiceSettings& service,

@@ -80,7 +80,8 @@ void measure_requests(const RunHistory& history, Duration deadline, Measured slo
     if (!slow.known() && symptom.metric != tail.metric) continue;
     symptom.metric = tail.metric;
     symptom.label = tail.label;
-    symptom.value = latencies.empty() ? Measured::unknown : seconds(quantile(latencies, tail.quantile));
+    symptom.value =
+        latencies.empty() ? Measured::unknown : seconds(quantile(latencies, tail.quantile));
     if (symptom.value >= slow) break;
   }
 }
@@ -162,12 +163,14 @@ std::vector<Symptom> measure_counts(const Summary& run) {
   for (const auto& each : run.services) {
     const auto& total = each.all().numbers;
     const summary::Sharding& shards = diagnosis.sharding[each.name];
-    add("missed_records", "missed records", each.name, total("lost_records"), !each.consumes.empty());
+    add("missed_records", "missed records", each.name, total("lost_records"),
+        !each.consumes.empty());
     add("duplicate_effects", "duplicate effects", each.name, total("duplicate_effects"), true);
     if (!shards.reshardings.empty())
       add("keys_moved", "moved keys", each.name, shards.reshardings[0].moved, true, "fraction");
     add("leader_changes", "leader changes", each.name,
-        total("leader_changes") - each.phases["before"].numbers("leader_changes").value_or(0), none_died);
+        total("leader_changes") - each.phases["before"].numbers("leader_changes").value_or(0),
+        none_died);
     add("uneven", "busiest node's request rate", each.name, each.all().request_rate_max,
         shards.hot_shard.has_value(), "none", 0);
   }
@@ -206,7 +209,9 @@ Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
 
 Observation read_observation(const Json& observed) {
   Observation seen{summary::read_summary(observed["result"]),
-                   summary::read_record<Symptom>(observed["symptom"]), {}, {}};
+                   summary::read_record<Symptom>(observed["symptom"]),
+                   {},
+                   {}};
   seen.counts = measure_counts(seen.run);
   if (seen.symptom.kind == Kind::count) seen.symptom.value = seen.count(seen.symptom.count).value;
   seen.harms = measure_harms(seen.run);

@@ -7,8 +7,8 @@
 
 #include "sim/experiment/explain/cures.hpp"
 #include "sim/experiment/explain/scaling.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/scenario/json/document.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline::explain {
 namespace {

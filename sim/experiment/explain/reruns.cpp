@@ -144,17 +144,18 @@ class Investigation {
     const std::vector<Episode>& episodes = run.diagnosis.episodes;
     found_.triage = options_.triage(run);
     if (const auto& [is_harmed, of, metric] = found_.triage; !of.empty()) {
-      found_.concern = {{}, {Symptom::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
-                             run.duration, run.services[of].all().numbers(metric)}};
+      found_.concern = {{},
+                        {Symptom::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
+                         run.duration, run.services[of].all().numbers(metric)}};
       found_.has_whole_run_concern = true;
       // After a crash, conflicts and stale reads both come from missed writes. The reads show
       // better whether a replica catches up.
-      const auto stale = std::ranges::find_if(episodes, [](const Episode& each) {
-        return each.stale && each.trigger.kind == "crash";
-      });
+      const auto stale = std::ranges::find_if(
+          episodes, [](const Episode& each) { return each.stale && each.trigger.kind == "crash"; });
       if (stale == episodes.end() || run.diagnosis.losses(of).cause != "conflict") return;
       adopt({*stale,
-             {Symptom::Kind::staleness, stale->of, "stale_fraction", "", "fraction", stale->from, stale->to},
+             {Symptom::Kind::staleness, stale->of, "stale_fraction", "", "fraction", stale->from,
+              stale->to},
              static_cast<std::size_t>(stale - episodes.begin())});
     } else if (!episodes.empty()) {
       found_.concern = {episodes[0], found_.baseline->symptom, 0};
@@ -185,8 +186,7 @@ class Investigation {
     const auto guard_against = [&](const Symptom& harm) {
       for (const Intervention& step :
            remedies_for({{}, harm}, diagnosis, scenario, document_.root(), registry_))
-        batch.emplace_back(with_valid_step({Purpose::safeguard}, step)).count =
-            harm.count;
+        batch.emplace_back(with_valid_step({Purpose::safeguard}, step)).count = harm.count;
     };
     for (const auto& [of, loss] : diagnosis.losses) {
       if (!loss.cause.empty()) guard_against({Symptom::Kind::loss, of});
@@ -196,7 +196,8 @@ class Investigation {
     }
     // With few runs, the likeliest remedy and the trigger matter most.
     bool first = true;
-    for (const Intervention& step : trigger_tests(found_.concern->episode, scenario, document_.root())) {
+    for (const Intervention& step :
+         trigger_tests(found_.concern->episode, scenario, document_.root())) {
       const bool early = std::exchange(first, false) && !batch.empty();
       batch.insert(early ? batch.begin() + 1 : batch.end(), with_step({Purpose::trigger}, step));
     }
@@ -233,12 +234,11 @@ class Investigation {
     }
     best->followed = true;
     const Episode* remaining = best->observed->remaining();
-if (remaining == nullptr) return true;
-const Document document = document_of(*best);
+    if (remaining == nullptr) return true;
+    const Document document = document_of(*best);
     std::vector<Rerun> batch;
-    for (const Intervention& step :
-         remedies_for({*remaining}, best->observed->run.diagnosis,
-                      full_size(document), document.root(), registry_)) {
+    for (const Intervention& step : remedies_for({*remaining}, best->observed->run.diagnosis,
+                                                 full_size(document), document.root(), registry_)) {
       if (std::ranges::count(best->steps, step.idea(), &Intervention::cure) > 0) continue;
       Rerun next = with_valid_step(*best, step);
       const auto undone = [](const Intervention& each) {
@@ -392,10 +392,9 @@ std::string Rerun::text() const {
 
 bool Rerun::removes(double noise) const {
   const bool is_latency = observed->symptom.kind == Symptom::Kind::latency;
-if (!is_latency && observed->symptom.kind != Symptom::Kind::lag) return effect >= 1 - min_gain;
+  if (!is_latency && observed->symptom.kind != Symptom::Kind::lag) return effect >= 1 - min_gain;
   // A tail latency does not fall to the usual median, by which its effect is measured.
-  const double enough =
-      is_latency && !observed->symptom.min_value ? noise : 1 - min_noise;
+  const double enough = is_latency && !observed->symptom.min_value ? noise : 1 - min_noise;
   return effect > enough && observed->remaining() == nullptr;
 }
 
@@ -405,7 +404,8 @@ bool Rerun::cures(double noise) const {
 
 bool Outcomes::helps(const Rerun& rerun) const {
   if (rerun.purpose == Purpose::safeguard)
-    return rerun.observed->count(rerun.count).value < max_noise * baseline->count(rerun.count).value;
+    return rerun.observed->count(rerun.count).value <
+           max_noise * baseline->count(rerun.count).value;
   const double level = noise.value_or(min_noise);
   const auto has_step = [&](const Intervention& step) {
     return std::ranges::any_of(rerun.steps, [&](const Intervention& own) {
@@ -423,7 +423,8 @@ bool Outcomes::helps(const Rerun& rerun) const {
 }
 
 Outcomes gather_evidence(const Document& document, const Registry& registry,
-                         const std::string& folder, const RerunOptions& options, Progress& progress) {
+                         const std::string& folder, const RerunOptions& options,
+                         Progress& progress) {
   return Investigation(document, registry, folder, options, progress).conduct();
 }
 

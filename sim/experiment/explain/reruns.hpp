@@ -52,9 +52,9 @@ struct Triage {
 
 struct Outcomes {
   std::optional<Observation> baseline;  ///< if that run finished
-  Json result;  ///< of that run
+  Json result;                          ///< of that run
   Triage triage;
-  std::optional<Concern> concern;  ///< unless the run is healthy
+  std::optional<Concern> concern;      ///< unless the run is healthy
   bool has_whole_run_concern = false;  ///< beside the episodes of the diagnosis
   std::deque<Rerun> reruns;
   std::optional<double> noise;  ///< if it was measured
@@ -69,11 +69,12 @@ struct Outcomes {
 struct RerunOptions {
   std::size_t max_runs = 20;
   std::size_t jobs = 1;
-Triage (*triage)(const Summary&) = nullptr;
+  Triage (*triage)(const Summary&) = nullptr;
 };
 
 /// Paths in `document` are relative to `folder`. Precondition: it is a valid scenario.
 Outcomes gather_evidence(const Document& document, const Registry& registry,
-                         const std::string& folder, const RerunOptions& options, Progress& progress);
+                         const std::string& folder, const RerunOptions& options,
+                         Progress& progress);
 
 }  // namespace faultline::explain

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/explain/cures.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/model/resource_kind.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/json/json_parser.hpp"
@@ -18,6 +17,7 @@
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/scaling/scale_load.hpp"
 #include "sim/scenario/schema/tables.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline::explain {
 namespace {

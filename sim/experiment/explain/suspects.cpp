@@ -15,7 +15,6 @@
 #include "sim/experiment/explain/cures.hpp"
 #include "sim/experiment/explain/replication.hpp"
 #include "sim/experiment/explain/scaling.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/model/registry.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
@@ -26,6 +25,7 @@
 #include "sim/scenario/steering.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/wording.hpp"
 
 namespace faultline::explain {
@@ -34,7 +34,8 @@ namespace {
 /// A setting of an episode, found in the scenario.
 class SuspectSetting {
  public:
-  SuspectSetting(const std::string& group, const std::string& of, const std::string& name, const Scenario& scenario) {
+  SuspectSetting(const std::string& group, const std::string& of, const std::string& name,
+                 const Scenario& scenario) {
     const Json& owner = member_at(scenario.as_run, {group, of});
     pointer_ = pointer_to("/" + group, of);
     std::string key(standard_key(name));
@@ -244,7 +245,7 @@ class Prescription {
                .assignments = whole.assignments};
     whole.cure = cure.value("name", parts.front().subject);
     whole.risk = cure.value("price", parts.front().risk);
-whole.allows = cure.value("allows", "");
+    whole.allows = cure.value("allows", "");
     changes.push_back(std::move(whole));
   }
 
@@ -269,7 +270,9 @@ std::vector<Intervention> textbook_cures(const Concern& concern, const Diagnosis
                                          const Scenario& scenario, const Json& file) {
   std::vector<Intervention> changes;
   const auto& stale = concern.episode.stale;
-if (concern.symptom.kind == Symptom::Kind::loss ? diagnosis.losses(concern.symptom.of).cause == "clock" : stale && stale->source == "clock")
+  if (concern.symptom.kind == Symptom::Kind::loss
+          ? diagnosis.losses(concern.symptom.of).cause == "clock"
+          : stale && stale->source == "clock")
     changes.push_back(corrected_clocks(file));
   // A cluster's routers follow its shards, and have the better cures of uneven load.
   for (std::size_t i = scenario.services.size(); i-- > 0;) {
@@ -359,8 +362,9 @@ Intervention with_load(double factor, std::string subject, const Scenario& scena
 std::vector<Intervention> without_competitors(const Episode& episode, const Scenario& scenario,
                                               const Json& file) {
   constexpr std::size_t max_competitors = 3;
-  const auto position_of = [&](const std::string& name) { const auto at = std::ranges::find(scenario.services, name, &ServiceSettings::name);
-return static_cast<std::uint32_t>(at - scenario.services.begin());
+  const auto position_of = [&](const std::string& name) {
+    const auto at = std::ranges::find(scenario.services, name, &ServiceSettings::name);
+    return static_cast<std::uint32_t>(at - scenario.services.begin());
   };
   const std::uint32_t limited = position_of(episode.limit ? episode.limit->of : "");
   if (limited == scenario.services.size()) return {};
@@ -419,24 +423,23 @@ std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& 
                                        const Registry& registry) {
   std::vector<std::vector<Intervention>> by_suspect;
   const Episode& episode = concern.episode;
-for (const summary::SettingRef& setting : episode.settings) { const std::string& name = setting.name;
-const auto sibling = [&](const std::string& key) { return SuspectSetting(setting.group, setting.of, key, scenario); };
+  for (const summary::SettingRef& setting : episode.settings) {
+    const std::string& name = setting.name;
+    const auto sibling = [&](const std::string& key) {
+      return SuspectSetting(setting.group, setting.of, key, scenario);
+    };
     // A value that happens to give fresh reads in one run is no cure.
-    const auto owner =
-        std::ranges::find(scenario.services, setting.of, &ServiceSettings::name);
-    if (setting.role == "freshness" && !declared_cures(*owner, {"stale:replica"}).empty())
-      continue;
+    const auto owner = std::ranges::find(scenario.services, setting.of, &ServiceSettings::name);
+    if (setting.role == "freshness" && !declared_cures(*owner, {"stale:replica"}).empty()) continue;
     std::vector<Intervention>& changes = by_suspect.emplace_back();
     sibling(name).add_changes(setting.remedy, changes);
     if (!changes.empty()) changes.front().amplifier = setting.role == "amplifier";
-    const bool detects =
-        std::ranges::any_of(episode.reasons, [&](const summary::Cause& each) {
-          return each.reason == "detection" && each.setting == name;
-        });
+    const bool detects = std::ranges::any_of(episode.reasons, [&](const summary::Cause& each) {
+      return each.reason == "detection" && each.setting == name;
+    });
     if (detects && !changes.empty())
       changes.front().risk = "risks needless failovers after short pauses";
-    if (const SuspectSetting floor = sibling("min_" + name);
-        floor.is_set() && !changes.empty()) {
+    if (const SuspectSetting floor = sibling("min_" + name); floor.is_set() && !changes.empty()) {
       std::vector<Intervention> along;
       floor.add_changes(setting.remedy, along);
       if (!along.empty())
@@ -470,7 +473,7 @@ std::vector<Intervention> trigger_tests(const Episode& episode, const Scenario& 
                                         const Json& file) {
   std::vector<Intervention> changes;
   const summary::Trigger& trigger = episode.trigger;
-if (!trigger.fault.empty()) changes.push_back(without_fault(trigger.fault, scenario));
+  if (!trigger.fault.empty()) changes.push_back(without_fault(trigger.fault, scenario));
   const std::vector<Intervention> alone = without_competitors(episode, scenario, file);
   changes.insert(changes.end(), alone.begin(), alone.end());
   if (trigger.load.known()) {

@@ -30,7 +30,7 @@ struct Intervention {
   bool one_fault = false;          ///< removes one of several faults
   std::vector<std::string> via{};  ///< the values that earlier steps gave the subject
   std::string risk{};              ///< what it gives up that no rerun can show
-  std::string allows{};  ///< the anomaly that `risk` names, as in a service's "risks"
+  std::string allows{};            ///< the anomaly that `risk` names, as in a service's "risks"
   /// A smaller step, in case the reader refuses this one.
   std::shared_ptr<const Intervention> milder{};
   /// Of a textbook cure: the subject that it is mainly about. Empty for any other change.
@@ -42,7 +42,7 @@ struct Intervention {
   std::string text() const;
 };
 
-// `scenario` was read from `file`, at full size. 
+// `scenario` was read from `file`, at full size.
 
 /// The textbook cures of the episode, then changes to the settings and the hosts that it names.
 std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& diagnosis,

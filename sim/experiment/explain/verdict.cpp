@@ -15,7 +15,8 @@ SideEffects measure_side_effects(const Outcomes& evidence, const Observation& af
   const Observation& before = *evidence.baseline;
   SideEffects all;
   if (const Episode* left = after.remaining(); left != nullptr &&
-      after.symptom.kind == Symptom::Kind::errors && left->is(summary::SymptomKind::latency))
+                                               after.symptom.kind == Symptom::Kind::errors &&
+                                               left->is(summary::SymptomKind::latency))
     all.slow_requests = left->symptom.value;
   for (const Episode& episode : after.run.diagnosis.episodes) {
     const auto overlaps = [&](const Episode& known) {
@@ -45,10 +46,15 @@ SideEffects measure_side_effects(const Outcomes& evidence, const Observation& af
 class Ranking {
  public:
   explicit Ranking(const Outcomes& evidence)
-      : evidence_(evidence), baseline_(*evidence.baseline), noise_(evidence.noise.value_or(min_noise)) {
+      : evidence_(evidence),
+        baseline_(*evidence.baseline),
+        noise_(evidence.noise.value_or(min_noise)) {
     for (const Rerun& each : evidence.reruns) {
       const bool trigger = each.purpose == Rerun::Purpose::trigger;
-      auto& list = !each.observed ? not_tried_ : trigger ? triggers_ : helps(each) ? remedies_ : no_help_;
+      auto& list = !each.observed ? not_tried_
+                   : trigger      ? triggers_
+                   : helps(each)  ? remedies_
+                                  : no_help_;
       list.push_back(&each);
     }
     // Those that lose data come last. Textbook cures that work keep their declared order. Of other
@@ -67,8 +73,8 @@ class Ranking {
   }
 
   Answer answer() const {
-    Answer all{verdict(), attempts(remedies_), attempts(no_help_), attempts(triggers_),
-               attempts(not_tried_), static_cast<double>(starved())};
+    Answer all{verdict(),           attempts(remedies_),  attempts(no_help_),
+               attempts(triggers_), attempts(not_tried_), static_cast<double>(starved())};
     if (proof() != nullptr) all.proof = attempt(*proof());
     if (confirmed_trigger() != nullptr) all.trigger = attempt(*confirmed_trigger());
     for (const Rerun* each : triggers_) {
@@ -143,7 +149,8 @@ class Ranking {
     own.safeguard = is_safeguard(&rerun);
     own.omits = rerun.steps[0].competitor || rerun.steps[0].one_fault;
     const Symptom& was = own.safeguard ? baseline_.count(rerun.count) : evidence_.concern->symptom;
-    const Symptom& is = own.safeguard ? rerun.observed->count(rerun.count) : rerun.observed->symptom;
+    const Symptom& is =
+        own.safeguard ? rerun.observed->count(rerun.count) : rerun.observed->symptom;
     own.shift = {was.label, was.unit, was.count, was.value, is.value};
     if (rerun.purpose == Rerun::Purpose::trigger) return own;
     own.cost_change = cost_change(rerun);

@@ -5,17 +5,32 @@
 
 namespace faultline::explain {
 
-enum class Verdict : std::uint8_t { confirmed, not_confirmed, trigger_confirmed, not_tested, healthy };
+enum class Verdict : std::uint8_t {
+  confirmed,
+  not_confirmed,
+  trigger_confirmed,
+  not_tested,
+  healthy
+};
 constexpr auto names_of(Verdict) {
   return std::array{"confirmed", "not_confirmed", "trigger_confirmed", "not_tested", "healthy"};
 }
 
 enum class Rating : std::uint8_t {
-  removes, reduces, adds_nothing, no_effect, worsens, saves_writes, loses_writes, cures_other, leaves_other
+  removes,
+  reduces,
+  adds_nothing,
+  no_effect,
+  worsens,
+  saves_writes,
+  loses_writes,
+  cures_other,
+  leaves_other
 };
 constexpr auto names_of(Rating) {
-  return std::array{"removes it", "reduces it", "adds nothing", "no effect", "worsens it",
-                    "saves writes", "still loses writes", "cures another harm", "leaves another harm"};
+  return std::array{"removes it",         "reduces it",         "adds nothing",
+                    "no effect",          "worsens it",         "saves writes",
+                    "still loses writes", "cures another harm", "leaves another harm"};
 }
 
 struct SideEffects {
@@ -25,7 +40,9 @@ struct SideEffects {
   Names risks{};                            ///< declared prices, which no run shows
   FAULTLINE_FIELDS(slow_requests, other_outage, worse, risks)
 
-  std::size_t count() const { return worse.size() + (slow_requests ? 1 : 0) + (other_outage ? 1 : 0); }
+  std::size_t count() const {
+    return worse.size() + (slow_requests ? 1 : 0) + (other_outage ? 1 : 0);
+  }
 };
 
 /// A rerun, judged. One with an obstacle has only its `change`.

@@ -13,17 +13,20 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/capacity/summary.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/core/statistics/interval.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
+#include "sim/findings/capacity.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/manifest.hpp"
+#include "sim/run/result/result.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/topology/shared_hosts.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
@@ -60,16 +63,45 @@ SearchOptions search_options(const CapacityOptions& options) {
   return search;
 }
 
+/// capacity.json
+Json document_of(const LoadedScenario& scenario, const TrialLimits& found, const Answer& answer) {
+  const Scenario& base = scenario.base();
+  Json json = {{"faultline", version},
+               {"scenario", base.name},
+               {"seed", base.seed},
+               {"confidence", usual_confidence}};
+  json.update(summary::json_of(answer));
+  json.update(answer.recorded);
+  // Records leave out what is empty, but readers of this file expect it.
+  for (const char* key : {"capacity", "limited_by"}) json.emplace(key, nullptr);
+  for (const char* key : {"objectives", "set_aside"}) json.emplace(key, Json::array());
+  if (answer.capacity) json["capacity"].emplace("workloads", Json::object());
+  for (Json& objective : json["objectives"]) objective.emplace("metric", "");
+  for (Json& point : json["curve"]) {
+    point.emplace("workloads", Json::object());
+    for (const char* key : {"values", "missed"}) point.emplace(key, Json::array());
+  }
+  if (base.scaled) json["extrapolation"] = extrapolation_of(base);
+  for (const findings::Finding& each : findings::findings_of_capacity(scenario, answer)) {
+    json["findings"].push_back(each.text());
+    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
+  }
+  json["notes"] = findings::notes_of_capacity(scenario, found);
+  json["as_run"] = base.as_run;
+  return json;
+}
+
 /// The positions of a few points that show the shape of the curve, and the two around the limit.
-std::set<std::size_t> shown_points(const Json& curve) {
+std::set<std::size_t> shown_points(const std::vector<Point>& curve) {
   std::size_t met = 0;
   for (std::size_t i = 0; i < curve.size(); ++i) {
-    if (curve[i]["missed"].empty()) met = i;
+    if (curve[i].missed.empty()) met = i;
   }
-  const auto factor = [&](std::size_t i) { return curve[i]["factor"].get<double>(); };
   std::set<std::size_t> shown{0, met, std::min(met + 1, curve.size() - 1)};
   for (const double share : {0.25, 0.5, 0.75, 0.9, 1.2}) {
-    const auto gap = [&](std::size_t i) { return std::abs(factor(i) - share * factor(met)); };
+    const auto gap = [&](std::size_t i) {
+      return std::abs(curve[i].factor - share * curve[met].factor);
+    };
     std::size_t nearest = 0;
     for (std::size_t i = 0; i < curve.size(); ++i) {
       if (gap(i) < gap(nearest)) nearest = i;
@@ -79,21 +111,9 @@ std::set<std::size_t> shown_points(const Json& curve) {
   return shown;
 }
 
-/// Of several workloads, the worst.
-std::string worst_cell(const Json& point, const std::string& metric) {
-  std::vector<double> values;
-  for (const Json& workload : point["workloads"]) {
-    if (workload[metric].is_number()) values.push_back(workload[metric].get<double>());
-  }
-  if (values.empty()) return "-";
-  return metric == "availability" ? wording::percent(std::ranges::min(values))
-                                  : wording::duration(std::ranges::max(values));
-}
-
-std::string curve_table(const Json& result) {
-  const Json& curve = result["curve"];
-  const auto phase = result["phase"].get<std::string>();
-  const std::string worst = curve[0]["workloads"].size() > 1 ? "worst " : "";
+std::string curve_table(const Answer& answer) {
+  const std::string& phase = answer.phase;
+  const std::string worst = answer.curve[0].workloads.size() > 1 ? "worst " : "";
   terminal::Table table;
   for (const std::string& title :
        std::vector<std::string>{phase == "all" ? "  load/s" : "  load/s, " + phase, "goodput/s",
@@ -101,57 +121,56 @@ std::string curve_table(const Json& result) {
     table.add_column(title);
   }
   table.add_column("objectives", terminal::Table::Align::left);
-  for (const std::size_t i : shown_points(curve)) {
-    const Json& point = curve[i];
+  for (const std::size_t i : shown_points(answer.curve)) {
+    const Point& point = answer.curve[i];
     std::string verdict = "met";
-    if (!point["missed"].empty()) {
-      const bool limits = std::ranges::count(point["missed"], result["limited_by"]) > 0;
-      const auto which = (limits ? result["limited_by"] : point["missed"][0]).get<std::size_t>();
-      const Json& objective = result["objectives"][which];
-      const auto metric = objective["metric"].get<std::string>();
-      const auto text = objective["text"].get<std::string>();
-      verdict =
-          fmt::format("missed: {} {}", metric.empty() ? text.substr(0, text.find(' ')) : metric,
-                      value_text(objective, point["values"][which]));
+    if (!point.missed.empty()) {
+      const bool limits =
+          std::count(point.missed.begin(), point.missed.end(), answer.limited_by) > 0;
+      const std::size_t which = limits ? *answer.limited_by : point.missed[0];
+      const Standing& own = answer.objectives[which];
+      verdict = fmt::format(
+          "missed: {} {}", own.metric.empty() ? own.text.substr(0, own.text.find(' ')) : own.metric,
+          findings::reading_text(point.values[which], own.unit));
     }
-    table.add({"  " + wording::number(point["load"].get<double>()),
-               wording::number(point["goodput"].get<double>()), worst_cell(point, "p50"),
-               worst_cell(point, "p99"), worst_cell(point, "availability"),
-               wording::whole_percent(point["utilisation"].get<double>()), verdict});
-    table.tint(6, point["missed"].empty() ? terminal::Tone::good : terminal::Tone::bad);
+    Point::Served least;
+    for (const Point::Served& each : point.workloads)
+      least = {"", std::fmax(least.p50, each.p50), std::fmax(least.p99, each.p99),
+               std::fmin(least.availability, each.availability)};
+    table.add({"  " + wording::number(point.load), wording::number(point.goodput),
+               wording::quantity(least.p50, "duration"), wording::quantity(least.p99, "duration"),
+               wording::quantity(least.availability, "fraction"),
+               wording::whole_percent(point.utilisation), verdict});
+    table.tint(6, point.missed.empty() ? terminal::Tone::good : terminal::Tone::bad);
   }
   return table.text();
 }
 
-std::string objective_lines(const Json& result) {
+std::string objective_lines(const Answer& answer) {
   std::string text = "objectives\n";
-  for (const Json& objective : result["objectives"]) {
-    text += layout::wrap(fmt::format("  {:<9}", objective["source"].get<std::string>()),
-                         objective["text"].get<std::string>(), 11);
-  }
-  if (!result["set_aside"].empty()) text += "expectations set aside\n";
-  for (const Json& each : result["set_aside"]) {
-    text += layout::wrap(
-        "  ",
-        fmt::format("{} ({})", each["text"].get<std::string>(), each["why"].get<std::string>()), 4);
-  }
+  for (const Standing& each : answer.objectives)
+    text += layout::wrap(fmt::format("  {:<9}", summary::json_of(each.source).get<std::string>()),
+                         each.text, 11);
+  if (!answer.set_aside.empty()) text += "expectations set aside\n";
+  for (const auto& [what, why] : answer.set_aside)
+    text += layout::wrap("  ", fmt::format("{} ({})", what, why), 4);
   return text;
 }
 
-std::string summary_text(const Json& result) {
+std::string summary_text(const Json& result, const Answer& answer) {
   const Json& scaled = member_at(result, {"extrapolation"});
   std::string text =
       layout::sentence(result["scenario"].get<std::string>()) + extrapolation_line(scaled) + "\n";
-  terminal::Tone tone = result["capacity"].is_null() ? terminal::Tone::bad : terminal::Tone::strong;
+  terminal::Tone tone = answer.capacity ? terminal::Tone::strong : terminal::Tone::bad;
   for (const Json& finding : result["findings"]) {
     text += terminal::tinted(layout::sentence(finding.get<std::string>()),
                              std::exchange(tone, terminal::Tone::plain));
   }
-  text += "\n" + curve_table(result) + "\n" + objective_lines(result) + "\n";
+  text += "\n" + curve_table(answer) + "\n" + objective_lines(answer) + "\n";
   for (const Json& note : result["notes"]) text += layout::sentence(note.get<std::string>());
   text += extrapolation_caveats(scaled) + wording::counted(result["runs"].get<double>(), "run");
-  if (member_at(result, {"capacity", "high"}).is_number()) {
-    const auto trials = result["capacity"]["trials"].get<std::size_t>();
+  if (answer.capacity && answer.capacity->high.known()) {
+    const double trials = answer.capacity->trials;
     text += trials > 1 ? fmt::format(
                              "; the range is the 95 % confidence interval of {} trials "
                              "(--trials narrows it)",
@@ -224,13 +243,14 @@ int find(const CapacityOptions& options) {
   const TrialLimits found = search(scenario, std::move(objectives), limits, runner);
   if (found.brackets.empty()) return found.status;
 
-  Json result = summarise(scenario, found, runner);
+  const Answer answer = answer_of(scenario, found, runner);
+  Json result = document_of(scenario, found, answer);
   repeat_self_check(scenario.base(), result);
   result["architecture"] = architecture_of(scenario.base());
   if (options.json) {
     print_json(result);
   } else {
-    fmt::print("{}{}", summary_text(result), shared_host_warnings(scenario.base()));
+    fmt::print("{}{}", summary_text(result, answer), shared_host_warnings(scenario.base()));
   }
   std::cout.flush();
   if (!options.out.empty()) {
@@ -238,8 +258,8 @@ int find(const CapacityOptions& options) {
     if (!options.json) fmt::print("{}", place);
   }
   if (found.status != exit_ok) return found.status;
-  if (result["outcome"] == "none") return exit_unmet;
-  return result["outcome"] == "found" ? exit_ok : exit_undecided;
+  if (answer.outcome == Ending::none) return exit_unmet;
+  return answer.outcome == Ending::found ? exit_ok : exit_undecided;
 }
 
 }  // namespace

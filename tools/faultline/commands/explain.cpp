@@ -1,6 +1,5 @@
 #include "tools/faultline/commands/explain.hpp"
 
-#include <cmath>
 #include <filesystem>
 #include <iostream>
 
@@ -10,16 +9,18 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/explain/observation.hpp"
-#include "sim/experiment/explain/verdict.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/trials/pilots.hpp"
+#include "sim/findings/clauses.hpp"
+#include "sim/findings/explain.hpp"
 #include "sim/run/result/manifest.hpp"
+#include "sim/run/result/result.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/scaling/scale_down.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
@@ -36,43 +37,133 @@ namespace faultline {
 namespace explain {
 namespace {
 
-std::string instant_text(const Json& seconds) {
-  const auto at = seconds.get<double>();
-  return wording::rounded(std::round(at * 100) / 100, at < 1000 ? 3 : 5) + " s";
+using findings::measured_text;
+using summary::json_of;
+
+/// "lost writes 12 → 0"
+std::string other_harm_text(const Attempt::Shift& shift) {
+  return fmt::format("{} {} → {}", shift.label, measured_text(shift.from, shift.unit),
+                     measured_text(shift.to, shift.unit));
 }
 
-std::string rerun_table(const Json& result) {
+/// `set`: the values of --set that made the scenario of its file.
+Json entry_of(const Attempt& attempt, Names set) {
+  const Rerun& rerun = *attempt.rerun;
+  for (const Assignment& each : rerun.assignments) set.push_back(each.text());
+  std::string arguments;
+  for (const std::string& each : set)
+    arguments += (arguments.empty() ? "--set " : " --set ") + shell_word(each);
+  Json json = {{"change", attempt.change}};
+  if (!rerun.assignments.empty()) json.update({{"set", set}, {"arguments", arguments}});
+  if (!rerun.observed) {
+    json["why"] = rerun.obstacle;
+    return json;
+  }
+  const Episode* left = rerun.observed->remaining();
+  json.update({{"value", json_of(rerun.observed->symptom.value)},
+               {"effect", rerun.effect},
+               {"outcome", json_of(attempt.outcome)},
+               {"cost_change", json_of(attempt.cost_change)},
+               {"harms", findings::price_texts(attempt.price)},
+               {"remains", left == nullptr ? Json() : Json(findings::episode_text(*left))}});
+  if (attempt.safeguard) json["other_harm"] = other_harm_text(attempt.shift);
+  if (attempt.best) json["best"] = true;
+  return json;
+}
+
+/// Adds "episode" and "symptom". A concern of the whole run is written like an episode.
+void add_concern(const Outcomes& evidence, Json& json) {
+  const auto& [episode, symptom, position] = *evidence.concern;
+  const Json& diagnosis = evidence.result["diagnosis"];
+  json["symptom"] = json_of(symptom);
+  for (const char* list : {"kinds", "regions", "series"})
+    json["symptom"].emplace(list, Json::array());
+  Json own = {{"of", symptom.of},
+              {"from", symptom.from.value},
+              {"to", symptom.to.value},
+              {"symptom", json["symptom"]},
+              {"text", findings::finding_of_concern(evidence).text()}};
+  if (symptom.kind == Symptom::Kind::loss)
+    own["loss"] = member_at(diagnosis, {"losses", symptom.of});
+  if (symptom.kind == Symptom::Kind::count) own["count"] = symptom.count;
+  if (episode.stale) own["stale"] = member_at(diagnosis, {"stale", symptom.of});
+  if (!episode.reasons.empty()) own["reasons"] = json_of(episode.reasons);
+  json["episode"] = position ? diagnosis["episodes"][*position] : own;
+}
+
+/// explain.json
+Json document_of(const Scenario& scenario, const Names& overrides, const Outcomes& evidence,
+                 const Answer& answer) {
+  const Summary& run = evidence.baseline->run;
+  Json json = {{"faultline", version},
+               {"scenario", scenario.name},
+               {"seed", scenario.seed},
+               {"verdict", json_of(answer.verdict)}};
+  for (const findings::Finding& each : findings::findings_of_explanation(evidence, answer)) {
+    json["findings"].push_back(each.text());
+    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
+  }
+  json.update({{"runs", evidence.runs},
+               {"episode", nullptr},
+               {"symptom", nullptr},
+               {"noise", or_null(evidence.noise)},
+               {"cost", nullptr}});
+  if (evidence.concern) add_concern(evidence, json);
+  if (run.cost)
+    json["cost"] = {{"monthly", json_of(run.bill().monthly)}, {"currency", run.cost->currency}};
+  for (const char* key : {"guesses", "duration", "faults"}) {
+    if (evidence.result.contains(key)) json[key] = evidence.result[key];
+  }
+  bool has_series = false;  // of one rerun, which the report draws beside that of the scenario
+  for (const auto& [key, attempts] : {std::pair("remedies", &answer.remedies),
+                                      {"no_help", &answer.no_help},
+                                      {"triggers", &answer.triggers},
+                                      {"not_tried", &answer.not_tried}}) {
+    Json& list = json[key] = Json::array();
+    for (const Attempt& each : *attempts) {
+      list.push_back(entry_of(each, overrides));
+      if (attempts != &answer.no_help && each.rerun->observed && !std::exchange(has_series, true))
+        list.back()["series"] = json_of(each.rerun->observed->symptom.series);
+    }
+  }
+  json["notes"] = findings::notes_of_explanation(evidence, answer);
+  if (scenario.scaled) json["extrapolation"] = extrapolation_of(scenario);
+  json["as_run"] = scenario.as_run;
+  return json;
+}
+
+std::string rerun_table(const Outcomes& evidence, const Answer& answer) {
   using terminal::Tone;
-  const Json& symptom = result["symptom"];
-  const Json& monthly = member_at(result, {"cost", "monthly"});
-  const bool billed = monthly.is_number();
-  terminal::Table table({"", symptom["label"].get<std::string>(),
-                         billed ? result["cost"]["currency"].get<std::string>() + " a month" : ""});
+  const Symptom& symptom = evidence.concern->symptom;
+  const Summary& run = evidence.baseline->run;
+  const bool billed = run.cost && run.bill().monthly.known();
+  terminal::Table table({"", symptom.label, billed ? run.cost->currency + " a month" : ""});
   table.add_column("effect", terminal::Table::Align::left);
   table.add_column("change", terminal::Table::Align::left);
-  table.add({"as it is", quantity_text(symptom["value"], symptom["unit"]),
-             billed ? wording::number(monthly.get<double>()) : "", "", ""});
-  const auto add = [&](const std::string& label, const Json& rerun, Tone tone) {
-    const Json& cost = rerun["cost_change"];
-    const std::string outcome = rerun.value("other_harm", string_at(rerun, {"outcome"}));
-    const bool is_spare = outcome == "adds nothing";
-    table.add({is_spare ? "helps too" : label, quantity_text(rerun["value"], symptom["unit"]),
-               cost.is_number() ? signed_amount(cost.get<double>()) : "",
-               is_spare ? "no clear gain" : outcome, rerun["change"].get<std::string>()});
-    table.tint(3, is_spare || rerun.contains("other_harm") ? Tone::plain : tone);
+  table.add({"as it is", measured_text(symptom.value, symptom.unit),
+             billed ? wording::number(run.bill().monthly) : "", "", ""});
+  const auto add = [&](const std::string& label, const Attempt& each, Tone tone) {
+    const bool is_spare = each.outcome == Rating::adds_nothing;
+    const std::string outcome =
+        each.safeguard ? other_harm_text(each.shift) : json_of(each.outcome).get<std::string>();
+    table.add({is_spare ? "helps too" : label,
+               measured_text(each.rerun->observed->symptom.value, symptom.unit),
+               each.cost_change.known() ? findings::signed_amount(each.cost_change) : "",
+               is_spare ? "no clear gain" : outcome, each.change});
+    table.tint(3, is_spare || each.safeguard ? Tone::plain : tone);
   };
   std::size_t rank = 0;
-  for (const Json& each : result["remedies"]) {
-    if (each.contains("best")) add(fmt::format("remedy {}", ++rank), each, Tone::good);
+  for (const Attempt& each : answer.remedies) {
+    if (each.best) add(fmt::format("remedy {}", ++rank), each, Tone::good);
   }
-  for (const Json& each : result["no_help"]) add("no help", each, Tone::bad);
-  for (const Json& each : result["triggers"]) add("trigger", each, Tone::plain);
+  for (const Attempt& each : answer.no_help) add("no help", each, Tone::bad);
+  for (const Attempt& each : answer.triggers) add("trigger", each, Tone::plain);
   table.drop_columns_of({""}, 2);
-  return fmt::format("\n{} from {} to {}\n{}", symptom["of"].get<std::string>(),
-                     instant_text(symptom["from"]), instant_text(symptom["to"]), table.text(2));
+  return fmt::format("\n{} from {} to {}\n{}", symptom.of, findings::instant_text(symptom.from),
+                     findings::instant_text(symptom.to), table.text(2));
 }
 
-std::string summary_text(const Json& result) {
+std::string summary_text(const Json& result, const Outcomes& evidence, const Answer& answer) {
   const Json& scaled = member_at(result, {"extrapolation"});
   std::string text =
       layout::sentence(fmt::format("{}  (seed {})", result["scenario"].get<std::string>(),
@@ -81,7 +172,7 @@ std::string summary_text(const Json& result) {
   for (const Json& finding : result["findings"]) {
     text += layout::wrap("- ", finding.get<std::string>(), 2);
   }
-  if (result["runs"] > 1) text += rerun_table(result);
+  if (evidence.runs > 1 && evidence.concern) text += rerun_table(evidence, answer);
   if (!result["remedies"].empty())
     text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
   std::size_t rank = 0;
@@ -149,17 +240,19 @@ int test_diagnosis(const ExplainOptions& options) {
     document.set("/warmup", print_duration(base.front().warmup));
   }
   catch_interrupts();
-  const Outcomes evidence = gather_evidence(
-      document, registry(), folder,
-      {static_cast<std::size_t>(options.max_runs), static_cast<std::size_t>(options.jobs)},
-      console());
-  if (evidence.baseline.is_null()) return evidence.status;
+  const Outcomes evidence =
+      gather_evidence(document, registry(), folder,
+                      {static_cast<std::size_t>(options.max_runs),
+                       static_cast<std::size_t>(options.jobs), findings::triage_of},
+                      console());
+  if (!evidence.baseline) return evidence.status;
 
-  const Json result = summarise(base.front(), overrides, evidence);
+  const Answer answer = rank_reruns(evidence);
+  const Json result = document_of(base.front(), overrides, evidence, answer);
   if (options.json) {
     print_json(result);
   } else {
-    fmt::print("{}", summary_text(result));
+    fmt::print("{}", summary_text(result, evidence, answer));
   }
   std::cout.flush();
   if (!options.out.empty()) {

@@ -1,0 +1,23 @@
+// What `explain` has found, in words.
+#pragma once
+
+#include "sim/experiment/explain/verdict.hpp"
+#include "sim/findings/finding.hpp"
+
+namespace faultline::findings {
+
+explain::Triage triage_of(const Summary& run);
+
+/// What was tested. Precondition: `evidence` has a concern.
+Finding finding_of_concern(const explain::Outcomes& evidence);
+Findings findings_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer);
+Names notes_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer);
+
+/// "raises lost writes of db from 0 to 12", "needs more hosts"
+Names price_texts(const explain::SideEffects& price);
+/// "12.3 ms", "99.2 %", "not measured"
+std::string measured_text(Measured value, const std::string& unit);
+/// "+1,400", "-3", "+0"
+std::string signed_amount(double amount);
+
+}  // namespace faultline::findings
