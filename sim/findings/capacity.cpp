@@ -1,5 +1,7 @@
 #include "sim/findings/capacity.hpp"
 
+#include <ranges>
+
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/findings/explain.hpp"
 #include "sim/findings/topics.hpp"
@@ -10,8 +12,7 @@ namespace {
 
 std::string load_text(double rate) { return wording::rounded(rate) + " requests/s"; }
 
-struct FoundCapacity {
-  Measured value, low, high, factor;
+struct FoundCapacity : capacity::Capacity {
   bool of_sessions = false;
   Names no_cpu;
   FAULTLINE_FINDING("capacity", value, low, high, factor, of_sessions, no_cpu)
@@ -23,119 +24,27 @@ struct FoundCapacity {
                                  : "at least " + load_text(value);
     return {fmt::format("Capacity: {}, {} times the scenario's {}{}.", size,
                         wording::rounded(factor, 2), of_sessions ? "sessions" : "load",
-                        no_cpu_clause(no_cpu)),
-            Tone::plain};
+                        no_cpu_clause(no_cpu))};
   }
 };
 
-struct NoCapacity {
-  Measured lowest_load;
-  bool finished = false;
-  FAULTLINE_FINDING("no_capacity", lowest_load, finished)
+Finding shares_of(const capacity::Capacity& found) {
+  Names parts;
+  for (const auto& [name, rate, sessions] : found.workloads)
+    parts.push_back(
+        (rate ? wording::rounded(*rate) + "/s" : wording::counted(*sessions, "session")) + " of " +
+        name);
+  return identified({"That is " + wording::listed(parts) + "."}, "shares", found.workloads);
+}
 
-  Finding text() const {
-    return {fmt::format("No load {}meets the objectives, down to {}.", finished ? "" : "so far ",
-                        load_text(lowest_load)),
-            Tone::bad};
-  }
-};
-
-struct MissedObjective {
-  capacity::Standing objective;
-  FAULTLINE_FINDING("missed_objective", objective)
-
-  Finding text() const {
-    return {fmt::format("Missed: {} (it is {}).", objective.text,
-                        reading_text(objective.value, objective.unit))};
-  }
-};
-
-struct CapacityShares {
-  summary::Named<capacity::Capacity::Share> workloads;
-  FAULTLINE_FINDING("capacity_shares", workloads)
-
-  Finding text() const {
-    Names parts;
-    for (const auto& [name, rate, sessions] : workloads)
-      parts.push_back(
-          (rate ? wording::rounded(*rate) + "/s" : wording::counted(*sessions, "session")) +
-          " of " + name);
-    return {"That is " + wording::listed(parts) + "."};
-  }
-};
-
-struct LimitedBy {
-  capacity::Standing objective;
-  FAULTLINE_FINDING("limited_by", objective)
-  Finding text() const { return {"Limited by " + objective.text + "."}; }
-};
-
-struct SearchEnded {
-  bool can_scale = false;
-  FAULTLINE_FINDING("search_ended", can_scale)
-
-  Finding text() const {
-    return {
-        fmt::format("The search ends there: raise --max-load, with a shorter duration{} to keep "
-                    "the runs small.",
-                    can_scale ? " or --scale" : "")};
-  }
-};
-
-struct GrowingLag {
-  capacity::Answer::Lag lag;
-  FAULTLINE_FINDING("growing_lag", lag)
-
-  Finding text() const {
-    return {fmt::format("At {}, the replication lag of {} keeps growing, by {} a second.",
-                        load_text(lag.load), lag.service, wording::duration(lag.growth))};
-  }
-};
-
-struct LimitAtLoad {
-  Limit limit;
-  std::string phase;
-  FAULTLINE_FINDING("limit_at_load", limit, phase)
-
-  Finding text() const {
-    return {fmt::format("At {}, the bottleneck{} is {}.", load_text(limit.load),
-                        wording::in_phase(phase), qualified_limit_text(limit))};
-  }
-};
-
-struct NothingBusy {
-  FAULTLINE_FINDING("nothing_busy", )
-  static Finding text() {
-    return {"No resource is even half busy at that load: look for bursts or a tight objective."};
-  }
-};
-
-struct Saturation {
-  Limit limit;
-  std::string phase;
-  bool is_first = false;
-  FAULTLINE_FINDING("saturation", limit, phase, is_first)
-
-  Finding text() const {
-    return {fmt::format("{}: {} ({}), at about {}/s{}.",
-                        is_first ? "First to saturate" + wording::in_phase(phase) : "Next",
-                        limit_owner(limit), limit_use(limit), wording::rounded(limit.saturates_at),
-                        basis_clause(limit.basis))};
-  }
-};
-
-struct CostAtCapacity {
-  capacity::Cost cost;
-  FAULTLINE_FINDING("cost_at_capacity", cost)
-
-  Finding text() const {
-    const auto& [monthly, per_million, currency] = cost;
-    return {fmt::format("Cost at capacity: {} {} a month{}.", wording::number(monthly), currency,
-                        per_million.known() ? fmt::format(", {} {} per million requests",
-                                                          wording::rounded(per_million), currency)
-                                            : "")};
-  }
-};
+Finding cost_at_capacity(const capacity::Cost& cost) {
+  const auto& [monthly, per_million, currency] = cost;
+  std::string text =
+      fmt::format("Cost at capacity: {} {} a month", wording::number(monthly), currency);
+  if (per_million.known())
+    text += fmt::format(", {} {} per million requests", wording::rounded(per_million), currency);
+  return identified({text + "."}, "cost_at_capacity", cost);
+}
 
 struct GuessedCapacity {
   Guesses guesses, other_limits{}, load{};
@@ -153,16 +62,29 @@ struct GuessedCapacity {
 std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
   const std::vector<Limit>& ranked = answer.bottlenecks;
   const std::optional<Limit>& limit = answer.limit;
-  const std::string phase = answer.phase == "before" || !answer.capacity ? "all" : answer.phase;
+  const std::string when =
+      answer.phase == "before" || !answer.capacity ? "" : wording::in_phase(answer.phase);
   // A limit without a utilisation, such as a lock, is not among the ranked.
   const bool is_ranked = !limit || (!ranked.empty() && ranked[0].is_same(*limit));
   const bool is_named = !is_ranked || (limit && !limit->settings.empty());
   if (!is_named && answer.outcome == capacity::Ending::found && answer.is_idle)
-    all.push_back(finding(NothingBusy{}));
+    all.push_back(identified(
+        {"No resource is even half busy at that load: look for bursts or a tight objective."},
+        "nothing_busy", summary::Keyed<bool>()));
   const std::size_t first = all.size();
-  if (is_named) all.push_back(finding(LimitAtLoad{*limit, phase}));
-  for (std::size_t i = 0; i < std::min<std::size_t>(ranked.size(), is_ranked ? 2 : 1); ++i)
-    all.push_back(finding(Saturation{ranked[i], phase, is_ranked && i == 0}));
+  if (is_named) {
+    const std::string text = fmt::format("At {}, the bottleneck{} is {}.", load_text(limit->load),
+                                         when, qualified_limit_text(*limit));
+    all.push_back(identified({text}, "limit", *limit));
+  }
+  for (const Limit& each : ranked | std::views::take(is_ranked ? 2 : 1)) {
+    const bool leads = is_ranked && &each == ranked.data();
+    const std::string text =
+        fmt::format("{}: {} ({}), at about {}/s{}.", leads ? "First to saturate" + when : "Next",
+                    limit_owner(each), limit_use(each), wording::rounded(each.saturates_at),
+                    basis_clause(each.basis));
+    all.push_back(identified({text}, leads ? "first_to_saturate" : "next_to_saturate", each));
+  }
   return first;
 }
 
@@ -171,25 +93,41 @@ std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
 Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
                               const capacity::Answer& answer) {
   Findings all;
+  const auto add = [&](std::string_view id, const auto& fields, const std::string& text) {
+    all.push_back(identified({text}, id, fields));
+  };
   GuessedCapacity guessed{answer.guesses.among(answer.rests_on)};
   if (const auto& found = answer.capacity) {
     const bool closed = std::ranges::all_of(
         scenario.varied(), [&](std::size_t i) { return scenario.sessions(i, 1) > 0; });
-    all.push_back(finding(FoundCapacity{found->value, found->low, found->high, found->factor,
-                                        closed, answer.no_cpu}));
+    all.push_back(finding(FoundCapacity{*found, closed, answer.no_cpu}));
     if (found->workloads.size() > 1 || found->workloads.front().sessions)
-      all.push_back(finding(CapacityShares{found->workloads}));
-    if (answer.limited_by) all.push_back(finding(LimitedBy{answer.objectives[*answer.limited_by]}));
-    if (answer.outcome == capacity::Ending::at_least)
-      all.push_back(finding(SearchEnded{can_scale_down(scenario.base())}));
-    if (answer.lag) all.push_back(finding(GrowingLag{*answer.lag}));
+      all.push_back(shares_of(*found));
+    if (answer.limited_by) {
+      const capacity::Standing& objective = answer.objectives[*answer.limited_by];
+      add("limited_by", objective, "Limited by " + objective.text + ".");
+    } else if (answer.outcome == capacity::Ending::at_least) {
+      add("search_ended", *found,
+          fmt::format("The search ends there: raise --max-load, with a shorter duration{} to keep "
+                      "the runs small.",
+                      can_scale_down(scenario.base()) ? " or --scale" : ""));
+    }
+    if (const auto& lag = answer.lag) {
+      add("growing_lag", *lag,
+          fmt::format("At {}, the replication lag of {} keeps growing, by {} a second.",
+                      load_text(lag->load), lag->service, wording::duration(lag->growth)));
+    }
     guessed.other_limits = answer.guesses.other_limits(answer.rests_on);
     guessed.load = answer.guesses.among(answer.guesses.with_load({}));
   } else {
-    all.push_back(
-        finding(NoCapacity{answer.curve[0].load, answer.outcome == capacity::Ending::none}));
+    add("no_capacity", answer.curve[0],
+        fmt::format("No load {}meets the objectives, down to {}.",
+                    answer.outcome == capacity::Ending::none ? "" : "so far ",
+                    load_text(answer.curve[0].load)));
     for (const capacity::Standing& each : answer.objectives) {
-      if (!each.met) all.push_back(finding(MissedObjective{each}));
+      if (!each.met)
+        add("missed", each,
+            fmt::format("Missed: {} (it is {}).", each.text, reading_text(each.value, each.unit)));
     }
   }
   const auto bottleneck = static_cast<std::ptrdiff_t>(add_bottlenecks(answer, all));
@@ -201,7 +139,7 @@ Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
       all.begin()[bottleneck].caveats += " " + caveats.harm;
     std::rotate(all.begin() + 1, all.begin() + bottleneck, all.begin() + bottleneck + 1);
   }
-  if (answer.cost) all.push_back(finding(CostAtCapacity{*answer.cost}));
+  if (answer.cost) all.push_back(cost_at_capacity(*answer.cost));
   return all;
 }
 

@@ -7,121 +7,53 @@
 namespace faultline::findings {
 namespace {
 
-using explain::Attempt;
+using explain::Rerun;
 
 /// "with db nodes 2 → 4, availability goes from 10.9 % to 100 %"
-std::string shift_text(const Attempt& attempt) {
-  const auto& [label, unit, count, from, to] = attempt.shift;
-  const bool is_plural = attempt.safeguard || (!count.empty() && label.ends_with('s'));
-  return fmt::format("{}{}, {} {} from {} to {}", attempt.omits ? "" : "with ", attempt.change,
-                     label, is_plural ? "go" : "goes", measured_text(from, unit),
-                     measured_text(to, unit));
+std::string shift_text(const Rerun& rerun) {
+  const bool omits = rerun.steps[0].competitor || rerun.steps[0].one_fault;
+  const bool is_count = rerun.is_safeguard() || !rerun.observed->symptom.count.empty();
+  return fmt::format("{}{}, {} {} from {} to {}", omits ? "" : "with ", rerun.change, rerun.label,
+                     is_count && rerun.label.ends_with('s') ? "go" : "goes",
+                     measured_text(rerun.from, rerun.unit), measured_text(rerun.to, rerun.unit));
 }
 
-std::string remedy_text(const Attempt& remedy) {
-  std::string text = shift_text(remedy);
-  if (remedy.cost_change.known())
-    text += fmt::format(" ({} {} a month)", signed_amount(remedy.cost_change), remedy.currency);
-  const Names price = price_texts(remedy.price);
-  return text + (price.empty() ? "." : fmt::format(", but it {}.", fmt::join(price, "; it ")));
+/// `lead`, then what a rerun changes, and at what price.
+Finding of_rerun(std::string_view id, const std::string& lead, const Rerun& rerun) {
+  std::string text = lead + shift_text(rerun);
+  if (rerun.cost_change.known())
+    text += fmt::format(" ({} {} a month)", signed_amount(rerun.cost_change), rerun.currency);
+  const Names price = price_texts(rerun.price);
+  if (!price.empty()) text += fmt::format(", but it {}", fmt::join(price, "; it "));
+  return identified({text + "."}, id, rerun);
 }
 
-/// A harm of the whole run about which no finding of the run tells.
-struct StandingConcern {
-  std::string count, stale_because, spans_regions;
-  FAULTLINE_FINDING("standing_concern", count, stale_because, spans_regions)
+struct NoChangeHelped {
+  std::size_t tried = 0;
+  std::optional<Rerun> trigger{};
+  FAULTLINE_FINDING("no_change_helped", tried, trigger)
 
   Finding text() const {
-    const std::string start = "The run has no episode, ";
-    if (!count.empty()) return {start + "so this tests the " + count + "."};
-    if (!stale_because.empty())
-      return {start + "but some reads were stale: " + stale_because + "."};
-    return {start + "but " + spans_regions + " spans regions, which can add to its usual latency."};
+    return {fmt::format("Not confirmed: no change to its suspects helped ({} tried).{}", tried,
+                        trigger ? " " + wording::sentence(shift_text(*trigger)) : "")};
   }
 };
 
-struct NothingToCure {
-  bool is_harmed = false;
-  FAULTLINE_FINDING("nothing_to_cure", is_harmed)
-
-  Finding text() const {
-    return {
-        is_harmed
-            ? "Not tested: explain knows no remedy for this."
-            : "Nothing to explain: the run has no episode of errors, latency, stale reads or lag."};
-  }
-};
-
-struct HarmlessBottleneck {
-  Limit limit;
-  FAULTLINE_FINDING("harmless_bottleneck", limit)
-  Finding text() const { return {"The bottleneck is " + qualified_limit_text(limit) + "."}; }
-};
-
-struct Confirmed {
-  Attempt remedy;
-  FAULTLINE_FINDING("confirmed", remedy)
-  Finding text() const { return {"Confirmed: " + remedy_text(remedy)}; }
-};
-
-struct BestRemedy {
-  Attempt remedy;
-  FAULTLINE_FINDING("best_remedy", remedy)
-  Finding text() const { return {"Best remedy: " + remedy_text(remedy)}; }
-};
-
-/// No change to a suspect has helped. The first field that has a value says why.
-struct Unconfirmed {
-  Measured starved;
-  std::optional<Attempt> remedy{};  ///< that helps without being a suspect
-  Measured tried{};
-  std::optional<Attempt> trigger{}, idle_trigger{};
-  std::string unmeasured{};  ///< the label of the symptom
-  Measured not_tried{};
-  FAULTLINE_FINDING("unconfirmed", starved, remedy, tried, trigger, idle_trigger, unmeasured,
-                    not_tried)
+struct NotTested {
+  double starved = 0;
+  std::string unmeasured;  ///< the label of a symptom that has no value
+  std::size_t not_tried = 0;
+  FAULTLINE_FINDING("not_tested", starved, unmeasured, not_tried)
 
   Finding text() const {
     if (starved > 0)
-      return {fmt::format("Not decided: --max-runs left {} to its suspects untried.",
-                          wording::counted(starved, "change"))};
-    if (remedy)
-      return {"Not confirmed: its suspects make no difference, but " + remedy_text(*remedy)};
-    if (tried > 0)
-      return {fmt::format("Not confirmed: no change to its suspects helped ({} tried).{}", tried,
-                          trigger ? " " + wording::sentence(shift_text(*trigger)) : "")};
-    if (trigger)
-      return {"Only the trigger is confirmed: " + shift_text(*trigger) +
-              ". No remedy could be tested."};
-    if (idle_trigger) return {"Not confirmed: " + shift_text(*idle_trigger) + "."};
+      return {"Not decided: --max-runs left " + wording::counted(starved, "change") +
+              " to its suspects untried."};
     if (!unmeasured.empty())
       return {"Not tested: " + unmeasured + " could not be measured during this episode."};
     return {not_tried > 0 ? "Not tested: no change could be run and measured."
                           : "Not tested: the diagnosis names nothing to change."};
   }
-};
-
-struct Safeguard {
-  Attempt remedy;
-  FAULTLINE_FINDING("safeguard", remedy)
-
-  Finding text() const {
-    const std::string& count = remedy.shift.count;
-    return {fmt::format("Against the {}: {}", count.empty() ? "loss of acknowledged writes" : count,
-                        remedy_text(remedy))};
-  }
-};
-
-struct CompetingWorkload {
-  Attempt trigger;
-  FAULTLINE_FINDING("competing_workload", trigger)
-  Finding text() const { return {"It takes a competing workload: " + shift_text(trigger) + "."}; }
-};
-
-struct RemainingEpisode {
-  Episode episode;
-  FAULTLINE_FINDING("remaining_episode", episode)
-  Finding text() const { return {"After the best remedy, this remains: " + episode_text(episode)}; }
 };
 
 template <class Predicate>
@@ -152,24 +84,38 @@ bool tells_of_count(const Finding& each, const explain::Symptom& count, const Su
 }
 
 Findings findings_without_concern(const Summary& run) {
-  Findings all;
-  if (const auto harm = first_finding(run, tells_of_harm)) all.push_back(*harm);
-  all.push_back(finding(NothingToCure{!all.empty()}));
+  Findings all{identified(
+      {"Nothing to explain: the run has no episode of errors, latency, stale reads or lag."},
+      "healthy", summary::Keyed<bool>())};
+  if (const auto harm = first_finding(run, tells_of_harm))
+    all = {*harm, identified({"Not tested: explain knows no remedy for this."}, "no_known_remedy",
+                             summary::Keyed<bool>())};
   const std::optional<Limit>& limit = run.diagnosis.bottleneck;
-  if (limit) all.push_back(finding(HarmlessBottleneck{*limit}));
+  if (limit)
+    all.push_back(identified({"The bottleneck is " + qualified_limit_text(*limit) + "."},
+                             "harmless_bottleneck", *limit));
   all.back().caveats += load_caveat(limit ? limit->basis : run.basis_of({}, false));
   return all;
 }
 
-Unconfirmed why_unconfirmed(const explain::Symptom& symptom, const explain::Answer& answer) {
-  Unconfirmed why{answer.starved};
-  if (!answer.remedies.empty() && !answer.remedies[0].safeguard) why.remedy = answer.remedies[0];
-  why.tried = static_cast<double>(answer.no_help.size());
-  why.trigger = answer.trigger;
-  if (!answer.trigger && !answer.triggers.empty()) why.idle_trigger = answer.triggers[0];
-  if (!std::isfinite(effect_on(symptom, symptom))) why.unmeasured = symptom.label;
-  why.not_tried = static_cast<double>(answer.not_tried.size());
-  return why;
+Finding finding_of_verdict(const explain::Symptom& symptom, const explain::Answer& answer) {
+  if (answer.proof != nullptr) return of_rerun("confirmed", "Confirmed: ", *answer.proof);
+  const NotTested untested{answer.starved,
+                           std::isfinite(effect_on(symptom, symptom)) ? "" : symptom.label,
+                           answer.not_tried.size()};
+  if (answer.starved > 0) return finding(untested);
+  if (!answer.remedies.empty() && !answer.remedies[0]->is_safeguard())
+    return of_rerun("other_remedy", "Not confirmed: its suspects make no difference, but ",
+                    *answer.remedies[0]);
+  NoChangeHelped none{answer.no_help.size()};
+  if (answer.trigger != nullptr) none.trigger = *answer.trigger;
+  if (none.tried > 0) return finding(none);
+  if (answer.triggers.empty()) return finding(untested);
+  if (!none.trigger)
+    return of_rerun("trigger_not_confirmed", "Not confirmed: ", *answer.triggers[0]);
+  Finding only = of_rerun("trigger_confirmed", "Only the trigger is confirmed: ", *none.trigger);
+  only.caveats = " No remedy could be tested.";
+  return only;
 }
 
 }  // namespace
@@ -197,9 +143,13 @@ Finding finding_of_concern(const explain::Outcomes& evidence) {
     return symptom.kind == explain::Symptom::Kind::loss ||
            (!symptom.count.empty() && tells_of_count(each, symptom, run));
   });
-  return own.value_or(
-      finding(StandingConcern{symptom.count, episode.stale ? episode.stale->because : "",
-                              episode.reasons.empty() ? "" : episode.reasons[0].service}));
+  if (own) return *own;
+  const std::string why = !symptom.count.empty() ? "so this tests the " + symptom.count
+                          : episode.stale
+                              ? "but some reads were stale: " + episode.stale->because
+                              : "but " + episode.reasons[0].service +
+                                    " spans regions, which can add to its usual latency";
+  return identified({"The run has no episode, " + why + "."}, "standing_harm", symptom);
 }
 
 Findings findings_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer) {
@@ -213,17 +163,22 @@ Findings findings_of_explanation(const explain::Outcomes& evidence, const explai
     return each.rank == Rank::anomaly || (each.id == "lost_writes" && !each.cause.empty());
   });
   if (also && also->fields != all[0].fields) all[0].caveats += " " + also->text();
-  all.push_back(answer.proof ? finding(Confirmed{*answer.proof})
-                             : finding(why_unconfirmed(symptom, answer)));
-  if (answer.proof && answer.proof->rerun != answer.remedies[0].rerun)
-    all.push_back(finding(BestRemedy{answer.remedies[0]}));
-  for (const Attempt& each : answer.remedies) {
-    if (each.best && each.safeguard) all.push_back(finding(Safeguard{each}));
+  all.push_back(finding_of_verdict(symptom, answer));
+  if (answer.remedies.empty()) return all;
+  const Rerun& best = *answer.remedies[0];
+  if (answer.proof != nullptr && answer.proof != &best)
+    all.push_back(of_rerun("best_remedy", "Best remedy: ", best));
+  for (const Rerun* each : std::span(answer.remedies).first(answer.best)) {
+    const std::string harm = each->count.empty() ? "loss of acknowledged writes" : each->count;
+    if (each->is_safeguard())
+      all.push_back(of_rerun("safeguard", "Against the " + harm + ": ", *each));
   }
-  if (answer.competitor) all.push_back(finding(CompetingWorkload{*answer.competitor}));
-  if (answer.remedies.empty() || answer.remedies[0].safeguard) return all;
-  if (const Episode* left = answer.remedies[0].rerun->observed->remaining())
-    all.push_back(finding(RemainingEpisode{*left}));
+  if (answer.competitor != nullptr && answer.proof != nullptr)
+    all.push_back(
+        of_rerun("competing_workload", "It takes a competing workload: ", *answer.competitor));
+  if (const Episode* left = best.observed->remaining(); left != nullptr && !best.is_safeguard())
+    all.push_back(identified({"After the best remedy, this remains: " + episode_text(*left)},
+                             "remains", *left));
   return all;
 }
 
@@ -231,7 +186,7 @@ Names notes_of_explanation(const explain::Outcomes& evidence, const explain::Ans
   Names notes;
   if (!answer.remedies.empty() || !answer.no_help.empty() || !answer.triggers.empty()) {
     notes.push_back(fmt::format("a change of up to {} of the symptom counts as no effect{}",
-                                wording::whole_percent(evidence.noise.value_or(explain::min_noise)),
+                                wording::whole_percent(evidence.level()),
                                 evidence.noise ? ", judged by two other seeds" : ""));
   }
   const auto affected = [&](const char* group, const Names& names) {
@@ -241,8 +196,8 @@ Names notes_of_explanation(const explain::Outcomes& evidence, const explain::Ans
   };
   if (evidence.concern) affected("kinds", evidence.concern->symptom.kinds);
   if (evidence.concern) affected("regions", evidence.concern->symptom.regions);
-  const auto in_doubt = [](const Attempt& each) {
-    return !each.safeguard && each.rerun->effect <= explain::max_noise;
+  const auto in_doubt = [](const Rerun* each) {
+    return !each->is_safeguard() && each->effect <= explain::max_noise;
   };
   if (!evidence.noise && std::ranges::any_of(answer.remedies, in_doubt))
     notes.emplace_back("the spread between seeds was not measured, so small effects may be noise");
@@ -258,11 +213,10 @@ Names notes_of_explanation(const explain::Outcomes& evidence, const explain::Ans
 
 Names price_texts(const explain::SideEffects& price) {
   Names all;
-  if (price.slow_requests)
-    all.push_back("leaves requests that take " + wording::duration(*price.slow_requests));
-  if (price.other_outage)
-    all.push_back("has an outage of " + wording::duration(*price.other_outage) +
-                  " at another time");
+  if (price.slow_requests.known())
+    all.push_back("leaves requests that take " + wording::duration(price.slow_requests));
+  if (price.other_outage.known())
+    all.push_back("has an outage of " + wording::duration(price.other_outage) + " at another time");
   for (const summary::WorseHarm& each : price.worse)
     all.push_back((each.was.why.empty() ? "" : "still ") + worse_text(each));
   all.insert(all.end(), price.risks.begin(), price.risks.end());

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "sim/experiment/explain/cures.hpp"
 #include "sim/experiment/explain/scaling.hpp"
@@ -82,7 +81,6 @@ class Investigation {
   }
 
  private:
-  double noise() const { return found_.noise.value_or(min_noise); }
   std::size_t runs_left() const { return options_.max_runs - found_.runs; }
 
   /// Whether one clearly works and meets no further limit, so that more runs would add little.
@@ -216,15 +214,15 @@ class Investigation {
     Rerun* best = nullptr;
     for (Rerun& each : found_.reruns) {
       if (!is_remedy(each)) continue;
-      if (each.cures(noise())) return false;
+      if (each.cures(found_.level())) return false;
       // Once the symptom is nearly gone, only the remedies that get so far are worth a further
       // step.
       if (highest > 1 - min_noise && each.effect <= 1 - min_noise) continue;
-      if (each.steps.size() > 1 && each.effect > noise() && !found_.helps(each)) continue;
+      if (each.steps.size() > 1 && each.effect > found_.level() && !found_.helps(each)) continue;
       if (each.followed || each.depth == max_depth || each.steps.back().minor) continue;
       // A limit may be too small even when it is doubled, and may hide the next one.
-      if (!each.observed->meets_a_limit() && each.effect <= noise()) continue;
-      if (best == nullptr || each.effect > std::max(best->effect, noise())) best = &each;
+      if (!each.observed->meets_a_limit() && each.effect <= found_.level()) continue;
+      if (best == nullptr || each.effect > std::max(best->effect, found_.level())) best = &each;
     }
     if (best == nullptr || interrupted() || has_textbook_cure()) return false;
     const std::size_t reserved = tried_other_seeds_ ? 1 : 1 + noise_runs;
@@ -268,7 +266,7 @@ class Investigation {
 
   void measure_noise() {
     const auto in_doubt = [](const Rerun& each) {
-      return each.purpose != Purpose::safeguard && std::abs(each.effect) > min_noise &&
+      return !each.is_safeguard() && std::abs(each.effect) > min_noise &&
              std::abs(each.effect) <= max_noise;
     };
     if (tried_other_seeds_ || has_textbook_cure() || runs_left() < noise_runs) return;
@@ -383,13 +381,6 @@ class Investigation {
 
 }  // namespace
 
-std::string Rerun::text() const {
-  std::vector<std::string> texts;
-  texts.reserve(steps.size());
-  for (const Intervention& step : steps) texts.push_back(step.text());
-  return fmt::format("{}", fmt::join(texts, " and "));
-}
-
 bool Rerun::removes(double noise) const {
   const bool is_latency = observed->symptom.kind == Symptom::Kind::latency;
   if (!is_latency && observed->symptom.kind != Symptom::Kind::lag) return effect >= 1 - min_gain;
@@ -403,10 +394,9 @@ bool Rerun::cures(double noise) const {
 }
 
 bool Outcomes::helps(const Rerun& rerun) const {
-  if (rerun.purpose == Purpose::safeguard)
+  if (rerun.is_safeguard())
     return rerun.observed->count(rerun.count).value <
            max_noise * baseline->count(rerun.count).value;
-  const double level = noise.value_or(min_noise);
   const auto has_step = [&](const Intervention& step) {
     return std::ranges::any_of(rerun.steps, [&](const Intervention& own) {
       return own.subject == step.subject &&
@@ -416,10 +406,10 @@ bool Outcomes::helps(const Rerun& rerun) const {
   const auto does_as_well = [&](const Rerun& part) {
     if (&part == &rerun || !part.observed || !std::ranges::all_of(part.steps, has_step))
       return false;
-    if (rerun.cures(level) && !part.cures(level)) return false;
-    return rerun.effect - part.effect <= std::max(level * (1 - part.effect), min_gain);
+    if (rerun.cures(level()) && !part.cures(level())) return false;
+    return rerun.effect - part.effect <= std::max(level() * (1 - part.effect), min_gain);
   };
-  return rerun.effect > level && std::ranges::none_of(reruns, does_as_well);
+  return rerun.effect > level() && std::ranges::none_of(reruns, does_as_well);
 }
 
 Outcomes gather_evidence(const Document& document, const Registry& registry,

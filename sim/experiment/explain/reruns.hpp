@@ -1,11 +1,7 @@
 // The runs that test a diagnosis: the scenario, then one change at a time, then combinations.
 #pragma once
 
-#include <cstdint>
 #include <deque>
-#include <optional>
-#include <string>
-#include <vector>
 
 #include "sim/experiment/explain/suspects.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
@@ -17,6 +13,15 @@ namespace faultline::explain {
 /// above `max_noise` always does. Between them, runs with other seeds decide.
 inline constexpr double min_noise = 0.1;
 inline constexpr double max_noise = 0.5;
+
+/// What is clearly worse than in the scenario as it is, but for the cost.
+struct SideEffects {
+  Measured slow_requests{};  ///< the latency that takes the place of errors
+  Measured other_outage{};   ///< the length of one at another time
+  std::vector<summary::WorseHarm> worse{};
+  Names risks{};  ///< declared prices, which no run shows
+  FAULTLINE_FIELDS(slow_requests, other_outage, worse, risks)
+};
 
 struct Rerun {
   enum class Purpose : std::uint8_t {
@@ -37,7 +42,13 @@ struct Rerun {
   bool followed = false;  ///< the suspects of its own diagnosis have been added to it
   std::string count{};    ///< of a safeguard: what it is to lower, for Observation::count()
 
-  std::string text() const;
+  // Set by rank_reruns(). The values are those of the symptom, or of a safeguard's count.
+  std::string change{}, outcome{}, label{}, unit{}, currency{};
+  Measured from{}, to{}, cost_change{};
+  SideEffects price{};
+  FAULTLINE_FIELDS(change, outcome, label, unit, from, to, effect, cost_change, currency, price)
+
+  bool is_safeguard() const { return purpose == Purpose::safeguard; }
   /// Whether the symptom is gone, even if errors have only turned into latency.
   bool removes(double noise) const;
   /// Whether the symptom is gone, and the episode with it.
@@ -62,6 +73,8 @@ struct Outcomes {
   bool out_of_runs = false;
   int status = exit_ok;
 
+  /// An effect counts only above it.
+  double level() const { return noise.value_or(min_noise); }
   /// Whether `rerun` does more than nothing, and more than each rerun that has a part of its steps.
   bool helps(const Rerun& rerun) const;
 };

@@ -3,13 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <filesystem>
-#include <iostream>
 #include <set>
 #include <utility>
-
-#include <CLI/CLI.hpp>
-#include <fmt/format.h>
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
@@ -20,16 +15,10 @@
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/findings/capacity.hpp"
 #include "sim/run/result/architecture.hpp"
-#include "sim/run/result/manifest.hpp"
-#include "sim/run/result/result.hpp"
-#include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
-#include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/topology/shared_hosts.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/import_check.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/run_options.hpp"
@@ -66,10 +55,9 @@ SearchOptions search_options(const CapacityOptions& options) {
 /// capacity.json
 Json document_of(const LoadedScenario& scenario, const TrialLimits& found, const Answer& answer) {
   const Scenario& base = scenario.base();
-  Json json = {{"faultline", version},
-               {"scenario", base.name},
-               {"seed", base.seed},
-               {"confidence", usual_confidence}};
+  Json json = answer_document(base, findings::findings_of_capacity(scenario, answer),
+                              findings::notes_of_capacity(scenario, found));
+  json["confidence"] = usual_confidence;
   json.update(summary::json_of(answer));
   json.update(answer.recorded);
   // Records leave out what is empty, but readers of this file expect it.
@@ -81,12 +69,6 @@ Json document_of(const LoadedScenario& scenario, const TrialLimits& found, const
     point.emplace("workloads", Json::object());
     for (const char* key : {"values", "missed"}) point.emplace(key, Json::array());
   }
-  if (base.scaled) json["extrapolation"] = extrapolation_of(base);
-  for (const findings::Finding& each : findings::findings_of_capacity(scenario, answer)) {
-    json["findings"].push_back(each.text());
-    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
-  }
-  json["notes"] = findings::notes_of_capacity(scenario, found);
   json["as_run"] = base.as_run;
   return json;
 }
@@ -180,24 +162,6 @@ std::string summary_text(const Json& result, const Answer& answer) {
   return text + "\n";
 }
 
-/// Returns the line that says where the results are.
-std::string write_results(const Json& result, const CapacityOptions& options, bool partial) {
-  std::string folder = options.out;
-  if (partial && std::filesystem::exists(folder + "/capacity.json")) {
-    folder = subfolder_for_partial(folder);
-  }
-  const auto write = [&] {
-    prepare_folder(folder);
-    Manifest manifest(folder);
-    write_json(manifest.claim("capacity.json"), result);
-    manifest.remove("capacity.html");
-  };
-  if (!try_to_write(write, console())) return "";
-  const bool drawn = !options.no_report && draw_report({folder}, console());
-  return drawn ? fmt::format("\nreport {}/capacity.html\n", folder)
-               : fmt::format("\nresults {}/capacity.json\n", folder);
-}
-
 /// A few traces determine the capacity far less than one short trial does. Whatever unfolds over
 /// time needs the whole duration all the same.
 bool allows_short_runs(const Json& written, const Scenario& scenario) {
@@ -247,16 +211,9 @@ int find(const CapacityOptions& options) {
   Json result = document_of(scenario, found, answer);
   repeat_self_check(scenario.base(), result);
   result["architecture"] = architecture_of(scenario.base());
-  if (options.json) {
-    print_json(result);
-  } else {
-    fmt::print("{}{}", summary_text(result, answer), shared_host_warnings(scenario.base()));
-  }
-  std::cout.flush();
-  if (!options.out.empty()) {
-    const std::string place = write_results(result, options, found.status != exit_ok);
-    if (!options.json) fmt::print("{}", place);
-  }
+  deliver_answer("capacity", result,
+                 summary_text(result, answer) + shared_host_warnings(scenario.base()), options,
+                 found.status != exit_ok);
   if (found.status != exit_ok) return found.status;
   if (answer.outcome == Ending::none) return exit_unmet;
   return answer.outcome == Ending::found ? exit_ok : exit_undecided;
@@ -292,13 +249,7 @@ CLI::App* add_capacity_command(CLI::App& app, CapacityOptions& options) {
   command->add_option(
       "--trials", options.trials,
       "searches with different seeds, for the interval; by default 3, and 7 if those disagree");
-  command->add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
-  command->add_option("--out", options.out, "write capacity.json and the report into this folder")
-      ->type_name("DIR");
-  CLI::Option* const open = command->add_flag(
-      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
-  command->add_flag("--json", options.json, "print capacity.json instead of text");
-  command->add_flag("--no-report", options.no_report, "write capacity.json only")->excludes(open);
+  add_answer_options(*command, options);
   command->footer(
       "Without objectives in the scenario: 99.9 % success, and p99 within 10 times that at light "
       "load.\n"

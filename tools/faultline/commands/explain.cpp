@@ -1,10 +1,5 @@
 #include "tools/faultline/commands/explain.hpp"
 
-#include <filesystem>
-#include <iostream>
-
-#include <CLI/CLI.hpp>
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
@@ -15,15 +10,10 @@
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/findings/clauses.hpp"
 #include "sim/findings/explain.hpp"
-#include "sim/run/result/manifest.hpp"
 #include "sim/run/result/result.hpp"
-#include "sim/run/result/write.hpp"
 #include "sim/scenario/reader/reader.hpp"
-#include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/summaries/extrapolation_summary.hpp"
@@ -41,19 +31,18 @@ using findings::measured_text;
 using summary::json_of;
 
 /// "lost writes 12 → 0"
-std::string other_harm_text(const Attempt::Shift& shift) {
-  return fmt::format("{} {} → {}", shift.label, measured_text(shift.from, shift.unit),
-                     measured_text(shift.to, shift.unit));
+std::string other_harm_text(const Rerun& rerun) {
+  return fmt::format("{} {} → {}", rerun.label, measured_text(rerun.from, rerun.unit),
+                     measured_text(rerun.to, rerun.unit));
 }
 
 /// `set`: the values of --set that made the scenario of its file.
-Json entry_of(const Attempt& attempt, Names set) {
-  const Rerun& rerun = *attempt.rerun;
+Json entry_of(const Rerun& rerun, Names set) {
   for (const Assignment& each : rerun.assignments) set.push_back(each.text());
   std::string arguments;
   for (const std::string& each : set)
     arguments += (arguments.empty() ? "--set " : " --set ") + shell_word(each);
-  Json json = {{"change", attempt.change}};
+  Json json = {{"change", rerun.change}};
   if (!rerun.assignments.empty()) json.update({{"set", set}, {"arguments", arguments}});
   if (!rerun.observed) {
     json["why"] = rerun.obstacle;
@@ -62,12 +51,11 @@ Json entry_of(const Attempt& attempt, Names set) {
   const Episode* left = rerun.observed->remaining();
   json.update({{"value", json_of(rerun.observed->symptom.value)},
                {"effect", rerun.effect},
-               {"outcome", json_of(attempt.outcome)},
-               {"cost_change", json_of(attempt.cost_change)},
-               {"harms", findings::price_texts(attempt.price)},
+               {"outcome", rerun.outcome},
+               {"cost_change", json_of(rerun.cost_change)},
+               {"harms", findings::price_texts(rerun.price)},
                {"remains", left == nullptr ? Json() : Json(findings::episode_text(*left))}});
-  if (attempt.safeguard) json["other_harm"] = other_harm_text(attempt.shift);
-  if (attempt.best) json["best"] = true;
+  if (rerun.is_safeguard()) json["other_harm"] = other_harm_text(rerun);
   return json;
 }
 
@@ -95,39 +83,29 @@ void add_concern(const Outcomes& evidence, Json& json) {
 Json document_of(const Scenario& scenario, const Names& overrides, const Outcomes& evidence,
                  const Answer& answer) {
   const Summary& run = evidence.baseline->run;
-  Json json = {{"faultline", version},
-               {"scenario", scenario.name},
-               {"seed", scenario.seed},
-               {"verdict", json_of(answer.verdict)}};
-  for (const findings::Finding& each : findings::findings_of_explanation(evidence, answer)) {
-    json["findings"].push_back(each.text());
-    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
-  }
-  json.update({{"runs", evidence.runs},
-               {"episode", nullptr},
-               {"symptom", nullptr},
-               {"noise", or_null(evidence.noise)},
-               {"cost", nullptr}});
+  Json json = answer_document(scenario, findings::findings_of_explanation(evidence, answer),
+                              findings::notes_of_explanation(evidence, answer));
+  json.update(
+      {{"verdict", answer.verdict}, {"runs", evidence.runs}, {"noise", or_null(evidence.noise)}});
+  for (const char* key : {"episode", "symptom", "cost"}) json[key] = nullptr;
   if (evidence.concern) add_concern(evidence, json);
   if (run.cost)
     json["cost"] = {{"monthly", json_of(run.bill().monthly)}, {"currency", run.cost->currency}};
   for (const char* key : {"guesses", "duration", "faults"}) {
     if (evidence.result.contains(key)) json[key] = evidence.result[key];
   }
-  bool has_series = false;  // of one rerun, which the report draws beside that of the scenario
-  for (const auto& [key, attempts] : {std::pair("remedies", &answer.remedies),
-                                      {"no_help", &answer.no_help},
-                                      {"triggers", &answer.triggers},
-                                      {"not_tried", &answer.not_tried}}) {
-    Json& list = json[key] = Json::array();
-    for (const Attempt& each : *attempts) {
-      list.push_back(entry_of(each, overrides));
-      if (attempts != &answer.no_help && each.rerun->observed && !std::exchange(has_series, true))
-        list.back()["series"] = json_of(each.rerun->observed->symptom.series);
-    }
-  }
-  json["notes"] = findings::notes_of_explanation(evidence, answer);
-  if (scenario.scaled) json["extrapolation"] = extrapolation_of(scenario);
+  const auto add = [&](const char* key, const Reruns& reruns) {
+    json[key] = Json::array();
+    for (const Rerun* each : reruns) json[key].push_back(entry_of(*each, overrides));
+  };
+  add("remedies", answer.remedies);
+  add("no_help", answer.no_help);
+  add("triggers", answer.triggers);
+  add("not_tried", answer.not_tried);
+  for (std::size_t i = 0; i < answer.best; ++i) json["remedies"][i]["best"] = true;
+  if (const Reruns& drawn = answer.best > 0 ? answer.remedies : answer.triggers; !drawn.empty())
+    json[answer.best > 0 ? "remedies" : "triggers"][0]["series"] =
+        json_of(drawn[0]->observed->symptom.series);
   json["as_run"] = scenario.as_run;
   return json;
 }
@@ -142,22 +120,19 @@ std::string rerun_table(const Outcomes& evidence, const Answer& answer) {
   table.add_column("change", terminal::Table::Align::left);
   table.add({"as it is", measured_text(symptom.value, symptom.unit),
              billed ? wording::number(run.bill().monthly) : "", "", ""});
-  const auto add = [&](const std::string& label, const Attempt& each, Tone tone) {
-    const bool is_spare = each.outcome == Rating::adds_nothing;
-    const std::string outcome =
-        each.safeguard ? other_harm_text(each.shift) : json_of(each.outcome).get<std::string>();
+  const auto add = [&](const std::string& label, const Rerun& each, Tone tone) {
+    const bool is_spare = each.outcome == "adds nothing";
+    const std::string outcome = each.is_safeguard() ? other_harm_text(each) : each.outcome;
     table.add({is_spare ? "helps too" : label,
-               measured_text(each.rerun->observed->symptom.value, symptom.unit),
+               measured_text(each.observed->symptom.value, symptom.unit),
                each.cost_change.known() ? findings::signed_amount(each.cost_change) : "",
                is_spare ? "no clear gain" : outcome, each.change});
-    table.tint(3, is_spare || each.safeguard ? Tone::plain : tone);
+    table.tint(3, is_spare || each.is_safeguard() ? Tone::plain : tone);
   };
-  std::size_t rank = 0;
-  for (const Attempt& each : answer.remedies) {
-    if (each.best) add(fmt::format("remedy {}", ++rank), each, Tone::good);
-  }
-  for (const Attempt& each : answer.no_help) add("no help", each, Tone::bad);
-  for (const Attempt& each : answer.triggers) add("trigger", each, Tone::plain);
+  for (std::size_t i = 0; i < answer.best; ++i)
+    add(fmt::format("remedy {}", i + 1), *answer.remedies[i], Tone::good);
+  for (const Rerun* each : answer.no_help) add("no help", *each, Tone::bad);
+  for (const Rerun* each : answer.triggers) add("trigger", *each, Tone::plain);
   table.drop_columns_of({""}, 2);
   return fmt::format("\n{} from {} to {}\n{}", symptom.of, findings::instant_text(symptom.from),
                      findings::instant_text(symptom.to), table.text(2));
@@ -173,45 +148,23 @@ std::string summary_text(const Json& result, const Outcomes& evidence, const Ans
     text += layout::wrap("- ", finding.get<std::string>(), 2);
   }
   if (evidence.runs > 1 && evidence.concern) text += rerun_table(evidence, answer);
-  if (!result["remedies"].empty())
+  if (answer.best > 0)
     text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
-  std::size_t rank = 0;
-  for (const Json& each : result["remedies"]) {
-    if (!each.contains("best")) break;
+  for (std::size_t i = 0; i < answer.best; ++i) {
     // In one line, however long, to be pasted.
-    text += fmt::format("  {}  {}\n", ++rank, each["arguments"].get<std::string>());
-    auto price = each["harms"].get<std::vector<std::string>>();
+    text += fmt::format("  {}  {}\n", i + 1, string_at(result["remedies"][i], {"arguments"}));
+    Names price = findings::price_texts(answer.remedies[i]->price);
     if (price.empty()) price.emplace_back("no harm showed in this run");
     text += layout::wrap("     price: ", fmt::format("{}", fmt::join(price, "; ")), 12);
   }
-  if (const std::size_t more = result["remedies"].size() - rank; more > 0)
+  if (const std::size_t more = answer.remedies.size() - answer.best; more > 0)
     text += fmt::format("  --json and the report have {} more that helped\n", more);
-  if (!result["not_tried"].empty()) text += "\nnot tested\n";
-  for (const Json& each : result["not_tried"]) {
-    text += layout::wrap(
-        "  ", each["change"].get<std::string>() + ": " + each["why"].get<std::string>(), 4);
-  }
-  std::string notes = wording::counted(result["runs"].get<double>(), "run");
+  if (!answer.not_tried.empty()) text += "\nnot tested\n";
+  for (const Rerun* each : answer.not_tried)
+    text += layout::wrap("  ", each->change + ": " + each->obstacle, 4);
+  std::string notes = wording::counted(static_cast<double>(evidence.runs), "run");
   for (const Json& note : result["notes"]) notes += "; " + note.get<std::string>();
   return text + "\n" + extrapolation_caveats(scaled) + layout::sentence(notes);
-}
-
-/// Returns the line that says where the results are.
-std::string write_results(const Json& result, const ExplainOptions& options, bool partial) {
-  std::string folder = options.out;
-  if (partial && std::filesystem::exists(folder + "/explain.json")) {
-    folder = subfolder_for_partial(folder);
-  }
-  const auto write = [&] {
-    prepare_folder(folder);
-    Manifest manifest(folder);
-    write_json(manifest.claim("explain.json"), result);
-    manifest.remove("explain.html");
-  };
-  if (!try_to_write(write, console())) return "";
-  const bool drawn = !options.no_report && draw_report({folder}, console());
-  return drawn ? fmt::format("\nreport {}/explain.html\n", folder)
-               : fmt::format("\nresults {}/explain.json\n", folder);
 }
 
 int test_diagnosis(const ExplainOptions& options) {
@@ -240,25 +193,16 @@ int test_diagnosis(const ExplainOptions& options) {
     document.set("/warmup", print_duration(base.front().warmup));
   }
   catch_interrupts();
-  const Outcomes evidence =
-      gather_evidence(document, registry(), folder,
-                      {static_cast<std::size_t>(options.max_runs),
-                       static_cast<std::size_t>(options.jobs), findings::triage_of},
-                      console());
+  Outcomes evidence = gather_evidence(document, registry(), folder,
+                                      {static_cast<std::size_t>(options.max_runs),
+                                       static_cast<std::size_t>(options.jobs), findings::triage_of},
+                                      console());
   if (!evidence.baseline) return evidence.status;
 
   const Answer answer = rank_reruns(evidence);
   const Json result = document_of(base.front(), overrides, evidence, answer);
-  if (options.json) {
-    print_json(result);
-  } else {
-    fmt::print("{}", summary_text(result, evidence, answer));
-  }
-  std::cout.flush();
-  if (!options.out.empty()) {
-    const std::string place = write_results(result, options, evidence.status == exit_interrupted);
-    if (!options.json) fmt::print("{}", place);
-  }
+  deliver_answer("explain", result, summary_text(result, evidence, answer), options,
+                 evidence.status == exit_interrupted);
   return evidence.status;
 }
 
@@ -273,13 +217,7 @@ CLI::App* add_explain_command(CLI::App& app, ExplainOptions& options) {
   command
       ->add_option("--max-runs", options.max_runs, "the maximum number of runs, the first included")
       ->capture_default_str();
-  command->add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
-  command->add_option("--out", options.out, "write explain.json and the report into this folder")
-      ->type_name("DIR");
-  CLI::Option* const open = command->add_flag(
-      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
-  command->add_flag("--json", options.json, "print explain.json instead of text");
-  command->add_flag("--no-report", options.no_report, "write explain.json only")->excludes(open);
+  add_answer_options(*command, options);
   command->footer(
       "Each remedy comes with its change in monthly cost and the --set that applies it.\n"
       "example: faultline explain scenarios/microservice/retry-storm.json -j 2 --open");

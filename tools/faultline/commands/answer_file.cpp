@@ -1,0 +1,63 @@
+#include "tools/faultline/commands/answer_file.hpp"
+
+#include <filesystem>
+#include <iostream>
+
+#include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/run/result/manifest.hpp"
+#include "sim/run/result/result.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/scaling/scale_down.hpp"
+
+#include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/run_options.hpp"
+#include "tools/faultline/terminal/console.hpp"
+
+namespace faultline {
+
+void add_answer_options(CLI::App& command, AnswerOptions& options) {
+  const std::string file = command.get_name() + ".json";
+  command.add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
+  command.add_option("--out", options.out, "write " + file + " and the report into this folder")
+      ->type_name("DIR");
+  CLI::Option* const open = command.add_flag(
+      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
+  command.add_flag("--json", options.json, "print " + file + " instead of text");
+  command.add_flag("--no-report", options.no_report, "write " + file + " only")->excludes(open);
+}
+
+Json answer_document(const Scenario& scenario, const findings::Findings& all,
+                     const findings::Names& notes) {
+  Json json = {{"faultline", version}, {"scenario", scenario.name}, {"seed", scenario.seed}};
+  for (const findings::Finding& each : all) {
+    json["findings"].push_back(each.text());
+    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
+  }
+  json["notes"] = notes;
+  if (scenario.scaled) json["extrapolation"] = extrapolation_of(scenario);
+  return json;
+}
+
+void deliver_answer(const std::string& name, const Json& document, const std::string& text,
+                    const AnswerOptions& options, bool partial) {
+  options.json ? print_json(document) : fmt::print("{}", text);
+  std::cout.flush();
+  std::string folder = options.out;
+  if (folder.empty()) return;
+  if (partial && std::filesystem::exists(folder + "/" + name + ".json"))
+    folder = subfolder_for_partial(folder);
+  const auto write = [&] {
+    prepare_folder(folder);
+    Manifest manifest(folder);
+    write_json(manifest.claim(name + ".json"), document);
+    manifest.remove(name + ".html");
+  };
+  if (!try_to_write(write, console())) return;
+  const bool drawn = !options.no_report && draw_report({folder}, console());
+  if (!options.json)
+    fmt::print("\n{} {}/{}.{}\n", drawn ? "report" : "results", folder, name,
+               drawn ? "html" : "json");
+}
+
+}  // namespace faultline
