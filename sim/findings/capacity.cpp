@@ -46,18 +46,6 @@ Finding cost_at_capacity(const capacity::Cost& cost) {
   return identified({text + "."}, "cost_at_capacity", cost);
 }
 
-struct GuessedCapacity {
-  Guesses guesses, other_limits{}, load{};
-  FAULTLINE_FINDING("guessed_capacity", guesses, other_limits, load)
-
-  Finding text() const {
-    std::string all = guess_caveat(guesses) +
-                      other_limits_caveat(other_limits, !guesses.open.empty()) +
-                      guess_caveat(load, "The multiple of the load");
-    return {all.erase(0, 1)};
-  }
-};
-
 /// Returns the position of the first finding about the bottleneck, or else one past the end.
 std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
   const std::vector<Limit>& ranked = answer.bottlenecks;
@@ -70,7 +58,7 @@ std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
   if (!is_named && answer.outcome == capacity::Ending::found && answer.is_idle)
     all.push_back(identified(
         {"No resource is even half busy at that load: look for bursts or a tight objective."},
-        "nothing_busy", summary::Keyed<bool>()));
+        "nothing_busy", no_fields));
   const std::size_t first = all.size();
   if (is_named) {
     const std::string text = fmt::format("At {}, the bottleneck{} is {}.", load_text(limit->load),
@@ -96,7 +84,8 @@ Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
   const auto add = [&](std::string_view id, const auto& fields, const std::string& text) {
     all.push_back(identified({text}, id, fields));
   };
-  GuessedCapacity guessed{answer.guesses.among(answer.rests_on)};
+  const Guesses own = answer.guesses.among(answer.rests_on);
+  std::string guessed = guess_caveat(own);
   if (const auto& found = answer.capacity) {
     const bool closed = std::ranges::all_of(
         scenario.varied(), [&](std::size_t i) { return scenario.sessions(i, 1) > 0; });
@@ -117,8 +106,9 @@ Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
           fmt::format("At {}, the replication lag of {} keeps growing, by {} a second.",
                       load_text(lag->load), lag->service, wording::duration(lag->growth)));
     }
-    guessed.other_limits = answer.guesses.other_limits(answer.rests_on);
-    guessed.load = answer.guesses.among(answer.guesses.with_load({}));
+    guessed += other_limits_caveat(answer.guesses.other_limits(answer.rests_on), !own.open.empty());
+    guessed += guess_caveat(answer.guesses.among(answer.guesses.with_load({})),
+                            "The multiple of the load");
   } else {
     add("no_capacity", answer.curve[0],
         fmt::format("No load {}meets the objectives, down to {}.",
@@ -132,11 +122,9 @@ Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
   }
   const auto bottleneck = static_cast<std::ptrdiff_t>(add_bottlenecks(answer, all));
   // Guesses follow the headline and the bottleneck, which then moves up to stay in sight.
-  if (const Finding caveats = finding(guessed); !caveats.harm.empty()) {
-    if (bottleneck == std::ssize(all))
-      all.push_back(caveats);
-    else
-      all.begin()[bottleneck].caveats += " " + caveats.harm;
+  if (!guessed.empty()) {
+    if (bottleneck < std::ssize(all)) all.begin()[bottleneck].caveats += guessed;
+    if (bottleneck == std::ssize(all)) add("guesses", own, guessed.substr(1));
     std::rotate(all.begin() + 1, all.begin() + bottleneck, all.begin() + bottleneck + 1);
   }
   if (answer.cost) all.push_back(cost_at_capacity(*answer.cost));

@@ -86,10 +86,10 @@ bool tells_of_count(const Finding& each, const explain::Symptom& count, const Su
 Findings findings_without_concern(const Summary& run) {
   Findings all{identified(
       {"Nothing to explain: the run has no episode of errors, latency, stale reads or lag."},
-      "healthy", summary::Keyed<bool>())};
+      "healthy", no_fields)};
   if (const auto harm = first_finding(run, tells_of_harm))
     all = {*harm, identified({"Not tested: explain knows no remedy for this."}, "no_known_remedy",
-                             summary::Keyed<bool>())};
+                             no_fields)};
   const std::optional<Limit>& limit = run.diagnosis.bottleneck;
   if (limit)
     all.push_back(identified({"The bottleneck is " + qualified_limit_text(*limit) + "."},
@@ -98,21 +98,22 @@ Findings findings_without_concern(const Summary& run) {
   return all;
 }
 
-Finding finding_of_verdict(const explain::Symptom& symptom, const explain::Answer& answer) {
-  if (answer.proof != nullptr) return of_rerun("confirmed", "Confirmed: ", *answer.proof);
-  const NotTested untested{answer.starved,
+Finding finding_of_verdict(const explain::Outcomes& found) {
+  const explain::Symptom& symptom = found.concern->symptom;
+  if (found.proof != nullptr) return of_rerun("confirmed", "Confirmed: ", *found.proof);
+  const NotTested untested{found.starved,
                            std::isfinite(effect_on(symptom, symptom)) ? "" : symptom.label,
-                           answer.not_tried.size()};
-  if (answer.starved > 0) return finding(untested);
-  if (!answer.remedies.empty() && !answer.remedies[0]->is_safeguard())
+                           found.not_tried.size()};
+  if (found.starved > 0) return finding(untested);
+  if (!found.remedies.empty() && !found.remedies[0]->is_safeguard())
     return of_rerun("other_remedy", "Not confirmed: its suspects make no difference, but ",
-                    *answer.remedies[0]);
-  NoChangeHelped none{answer.no_help.size()};
-  if (answer.trigger != nullptr) none.trigger = *answer.trigger;
+                    *found.remedies[0]);
+  NoChangeHelped none{found.no_help.size()};
+  if (found.trigger != nullptr) none.trigger = *found.trigger;
   if (none.tried > 0) return finding(none);
-  if (answer.triggers.empty()) return finding(untested);
+  if (found.triggers.empty()) return finding(untested);
   if (!none.trigger)
-    return of_rerun("trigger_not_confirmed", "Not confirmed: ", *answer.triggers[0]);
+    return of_rerun("trigger_not_confirmed", "Not confirmed: ", *found.triggers[0]);
   Finding only = of_rerun("trigger_confirmed", "Only the trigger is confirmed: ", *none.trigger);
   only.caveats = " No remedy could be tested.";
   return only;
@@ -130,11 +131,11 @@ explain::Triage triage_of(const Summary& run) {
   return {triage.is_harmed, service.name, metric};
 }
 
-Finding finding_of_concern(const explain::Outcomes& evidence) {
-  const Summary& run = evidence.baseline->run;
-  const Episode& episode = evidence.concern->episode;
-  const explain::Symptom& symptom = evidence.concern->symptom;
-  if (evidence.concern->position) {
+Finding finding_of_concern(const explain::Outcomes& found) {
+  const Summary& run = found.baseline->run;
+  const Episode& episode = found.concern->episode;
+  const explain::Symptom& symptom = found.concern->symptom;
+  if (found.concern->position) {
     Findings parts = findings_of_episode(episode, false);
     if (parts.size() > 1) parts[0].caveats += " " + parts[1].text();
     return parts[0];
@@ -152,62 +153,62 @@ Finding finding_of_concern(const explain::Outcomes& evidence) {
   return identified({"The run has no episode, " + why + "."}, "standing_harm", symptom);
 }
 
-Findings findings_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer) {
-  const Summary& run = evidence.baseline->run;
-  if (!evidence.concern) return findings_without_concern(run);
-  const explain::Symptom& symptom = evidence.concern->symptom;
-  Findings all{finding_of_concern(evidence)};
+Findings findings_of_explanation(const explain::Outcomes& found) {
+  const Summary& run = found.baseline->run;
+  if (!found.concern) return findings_without_concern(run);
+  const explain::Symptom& symptom = found.concern->symptom;
+  Findings all{finding_of_concern(found)};
   // A mild symptom must not hide any harm, and no symptom one to data.
   const auto also = first_finding(run, [&](const Finding& each) {
     if (symptom.min_value) return tells_of_harm(each);
     return each.rank == Rank::anomaly || (each.id == "lost_writes" && !each.cause.empty());
   });
   if (also && also->fields != all[0].fields) all[0].caveats += " " + also->text();
-  all.push_back(finding_of_verdict(symptom, answer));
-  if (answer.remedies.empty()) return all;
-  const Rerun& best = *answer.remedies[0];
-  if (answer.proof != nullptr && answer.proof != &best)
+  all.push_back(finding_of_verdict(found));
+  if (found.remedies.empty()) return all;
+  const Rerun& best = *found.remedies[0];
+  if (found.proof != nullptr && found.proof != &best)
     all.push_back(of_rerun("best_remedy", "Best remedy: ", best));
-  for (const Rerun* each : std::span(answer.remedies).first(answer.best)) {
+  for (const Rerun* each : std::span(found.remedies).first(found.best)) {
     const std::string harm = each->count.empty() ? "loss of acknowledged writes" : each->count;
     if (each->is_safeguard())
       all.push_back(of_rerun("safeguard", "Against the " + harm + ": ", *each));
   }
-  if (answer.competitor != nullptr && answer.proof != nullptr)
+  if (found.competitor != nullptr && found.proof != nullptr)
     all.push_back(
-        of_rerun("competing_workload", "It takes a competing workload: ", *answer.competitor));
+        of_rerun("competing_workload", "It takes a competing workload: ", *found.competitor));
   if (const Episode* left = best.observed->remaining(); left != nullptr && !best.is_safeguard())
     all.push_back(identified({"After the best remedy, this remains: " + episode_text(*left)},
                              "remains", *left));
   return all;
 }
 
-Names notes_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer) {
+Names notes_of_explanation(const explain::Outcomes& found) {
   Names notes;
-  if (!answer.remedies.empty() || !answer.no_help.empty() || !answer.triggers.empty()) {
+  if (!found.remedies.empty() || !found.no_help.empty() || !found.triggers.empty()) {
     notes.push_back(fmt::format("a change of up to {} of the symptom counts as no effect{}",
-                                wording::whole_percent(evidence.level()),
-                                evidence.noise ? ", judged by two other seeds" : ""));
+                                wording::whole_percent(found.level()),
+                                found.noise ? ", judged by two other seeds" : ""));
   }
   const auto affected = [&](const char* group, const Names& names) {
     if (!names.empty())
       notes.push_back(
           fmt::format("latency is that of the affected {} ({})", group, wording::listed(names)));
   };
-  if (evidence.concern) affected("kinds", evidence.concern->symptom.kinds);
-  if (evidence.concern) affected("regions", evidence.concern->symptom.regions);
+  if (found.concern) affected("kinds", found.concern->symptom.kinds);
+  if (found.concern) affected("regions", found.concern->symptom.regions);
   const auto in_doubt = [](const Rerun* each) {
     return !each->is_safeguard() && each->effect <= explain::max_noise;
   };
-  if (!evidence.noise && std::ranges::any_of(answer.remedies, in_doubt))
+  if (!found.noise && std::ranges::any_of(found.remedies, in_doubt))
     notes.emplace_back("the spread between seeds was not measured, so small effects may be noise");
   const std::size_t episodes =
-      evidence.baseline->run.diagnosis.episodes.size() + (evidence.has_whole_run_concern ? 1 : 0);
+      found.baseline->run.diagnosis.episodes.size() + (found.has_whole_run_concern ? 1 : 0);
   if (episodes > 1)
     notes.push_back(
         fmt::format("this is the worst of {} episodes; faultline run has the others", episodes));
-  if (evidence.out_of_runs) notes.emplace_back("a higher --max-runs would try more");
-  if (evidence.status == exit_interrupted) notes.emplace_back("partial result: interrupted");
+  if (found.out_of_runs) notes.emplace_back("a higher --max-runs would try more");
+  if (found.status == exit_interrupted) notes.emplace_back("partial result: interrupted");
   return notes;
 }
 

@@ -1,17 +1,19 @@
 // What `explain` has found, in words.
 #pragma once
 
-#include "sim/experiment/explain/verdict.hpp"
+#include "sim/experiment/explain/reruns.hpp"
 #include "sim/findings/finding.hpp"
 
 namespace faultline::findings {
 
+inline const summary::Keyed<bool> no_fields;
+
 explain::Triage triage_of(const Summary& run);
 
-/// What was tested. Precondition: `evidence` has a concern.
-Finding finding_of_concern(const explain::Outcomes& evidence);
-Findings findings_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer);
-Names notes_of_explanation(const explain::Outcomes& evidence, const explain::Answer& answer);
+/// What was tested. Precondition: `found` has a concern.
+Finding finding_of_concern(const explain::Outcomes& found);
+Findings findings_of_explanation(const explain::Outcomes& found);
+Names notes_of_explanation(const explain::Outcomes& found);
 
 /// "raises lost writes of db from 0 to 12", "needs more hosts"
 Names price_texts(const explain::SideEffects& price);

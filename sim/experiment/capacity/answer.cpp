@@ -36,53 +36,46 @@ Crossing crossing_of(const Bracket& bracket, const Objectives& objectives) {
   return first.value_or(Crossing{});
 }
 
-class Evaluation {
+class Evaluation : public Answer {
  public:
-  Evaluation(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner)
-      : scenario_(scenario),
-        found_(found),
-        first_(found.brackets.front()),
-        runs_(runner.of_trial(1)) {
-    answer_.runs = runner.simulated();
-  }
-
-  Answer answer() && {
+  Evaluation(const LoadedScenario& scenario, const TrialLimits& limits, const Runner& runner)
+      : scenario_(scenario), found_(limits), first_(limits.brackets[0]), runs_(runner.of_trial(1)) {
+    runs = runner.simulated();
     using enum Ending;
-    answer_.outcome = !first_.closed             ? incomplete
-                      : first_.met == nullptr    ? none
-                      : first_.missed == nullptr ? at_least
-                                                 : found;
-    answer_.recorded = {{"limit", nullptr}, {"bottlenecks", Json::array()}};
-    phase_ = normal_phase(scenario_, *runs_.back());
+    outcome = !first_.closed             ? incomplete
+              : first_.met == nullptr    ? none
+              : first_.missed == nullptr ? at_least
+                                         : found;
+    recorded = {{"limit", nullptr}, {"bottlenecks", Json::array()}};
+    phase = normal_phase(scenario_, *runs_.back());
     if (first_.missed != nullptr) {
-      answer_.limited_by = crossing_of(first_, found_.objectives).objective;
-      const std::string& phase = found_.objectives.used[*answer_.limited_by].phase;
-      if (runs_.front()->shown.resources.contains(phase)) phase_ = phase;
-      answer_.is_idle = first_.missed->utilisation(phase_) < half_busy;
+      limited_by = crossing_of(first_, found_.objectives).objective;
+      const std::string& its = found_.objectives.used[*limited_by].phase;
+      if (runs_.front()->shown.resources.contains(its)) phase = its;
+      is_idle = first_.missed->utilisation(phase) < half_busy;
       diagnose_limit();
     }
     const Measurement& run = first_.met != nullptr ? *first_.met : *first_.missed;
     if (first_.met != nullptr) {
-      answer_.capacity = estimate();
+      capacity = estimate();
       rank_bottlenecks(run);
-      answer_.lag = growing_lag();
-      answer_.no_cpu = run.shown.services_without_cpu();
+      lag = growing_lag();
+      no_cpu = run.shown.services_without_cpu();
       const summary::Bill& bill = run.shown.workloads.front().all().cost;
       if (run.shown.cost && bill.monthly.known())
-        answer_.cost = {bill.monthly, bill.per_million_requests, run.shown.cost->currency};
+        cost = {bill.monthly, bill.per_million_requests, run.shown.cost->currency};
     }
     for (const Objective& each : found_.objectives.used) {
-      answer_.objectives.push_back(
-          {each.text, each.source, each.metric, std::string(name_of(each.unit)),
-           each.metric.empty() ? Measured::unknown : each.bound, each.value(run), each.met(run)});
+      objectives.push_back({each.text, each.source, each.metric, std::string(name_of(each.unit)),
+                            each.metric.empty() ? Measured::unknown : each.bound, each.value(run),
+                            each.met(run)});
     }
-    answer_.set_aside = found_.objectives.set_aside;
+    set_aside = found_.objectives.set_aside;
     for (std::size_t i = 0; i < runs_.size(); ++i) {
       if (i == 0 || !scenario_.same(runs_[i - 1]->factor, runs_[i]->factor))
-        answer_.curve.push_back(point_of(*runs_[i]));
+        curve.push_back(point_of(*runs_[i]));
     }
     find_guesses(run);
-    return std::move(answer_);
   }
 
  private:
@@ -114,49 +107,49 @@ class Evaluation {
     const double high = std::max(load.value + spread, bracket_high / trials);
     double low = std::max(0.0, std::min(load.value - spread, bracket_low / trials));
     if (found_.confirmation) low = std::min(low, found_.confirmation->load);
-    Capacity capacity{load.value, low, bounded ? high : Measured::unknown, trials, factor};
+    Capacity own{load.value, low, bounded ? high : Measured::unknown, trials, factor};
     for (const std::size_t i : scenario_.varied()) {
       // Between two numbers of sessions, only the lower one is known to meet the objectives.
       const std::uint64_t sessions = scenario_.sessions(i, std::min(factor, first_.met->factor));
       const std::string& name = scenario_.base().workloads[i].name;
       if (sessions > 0) {
-        capacity.workloads.add({name, {}, static_cast<double>(sessions)});
+        own.workloads.add({name, {}, static_cast<double>(sessions)});
       } else if (scenario_.rate(i) > 0) {
-        capacity.workloads.add({name, factor * scenario_.rate(i)});
+        own.workloads.add({name, factor * scenario_.rate(i)});
       }
     }
-    return capacity;
+    return own;
   }
 
   /// The entry of one of the resources of `run` in its result.
   const Json& entry_of(const Limit& resource, const Measurement& run) const {
-    const std::vector<Limit>& all = run.shown.resources(phase_);
+    const std::vector<Limit>& all = run.shown.resources(phase);
     const auto at =
         std::ranges::find_if(all, [&](const Limit& each) { return each.is_same(resource); });
-    return run.result["resources"][phase_][static_cast<std::size_t>(at - all.begin())];
+    return run.result["resources"][phase][static_cast<std::size_t>(at - all.begin())];
   }
 
   /// An objective may be missed before anything is saturated; then a run just above it may tell.
   /// Failing that, where all else is idle, it is what is saturated without a utilisation: a lock.
   void diagnose_limit() {
     constexpr double max_excess = 1.25;
-    const auto take = [&](const Limit& limit, const Json& entry, const Measurement& run) {
-      answer_.limit.emplace(limit).load = run.load;
-      (answer_.recorded["limit"] = entry)["load"] = run.load;
+    const auto take = [&](const Limit& own, const Json& entry, const Measurement& run) {
+      limit.emplace(own).load = run.load;
+      (recorded["limit"] = entry)["load"] = run.load;
     };
     for (const Measurement* run : runs_) {
       if (run->factor < first_.missed->factor) continue;
       if (run->factor > max_excess * first_.missed->factor) break;
       const Json& diagnosis = run->result["diagnosis"];
-      if (const summary::Episode* episode = run->shown.limited_episode(phase_)) {
+      if (const summary::Episode* episode = run->shown.limited_episode(phase)) {
         const auto at = static_cast<std::size_t>(episode - run->shown.diagnosis.episodes.data());
         return take(*episode->limit, diagnosis["episodes"][at]["limit"], *run);
       }
-      if (const auto limit = run->shown.limit_in(phase_))
-        return take(*limit, diagnosis["bottleneck"], *run);
+      if (const auto& own = run->shown.limit_in(phase))
+        return take(*own, diagnosis["bottleneck"], *run);
     }
-    for (const Limit& each : first_.missed->shown.resources(phase_)) {
-      if (answer_.is_idle && each.saturated)
+    for (const Limit& each : first_.missed->shown.resources(phase)) {
+      if (is_idle && each.saturated)
         return take(each, entry_of(each, *first_.missed), *first_.missed);
     }
   }
@@ -166,7 +159,7 @@ class Evaluation {
   double saturating_load(const Limit& resource) const {
     const double load = first_.met->load / resource.utilisation;
     const Measurement& lighter = nearest_run(runs_, first_.met->factor / 4);
-    for (const Limit& same : lighter.shown.resources(phase_)) {
+    for (const Limit& same : lighter.shown.resources(phase)) {
       const double projected = lighter.load / same.utilisation;
       if (same.is_same(resource) && same.utilisation > 0 && projected > 1.25 * load)
         return projected;
@@ -175,13 +168,13 @@ class Evaluation {
   }
 
   void rank_bottlenecks(const Measurement& run) {
-    const auto& busiest = run.shown.bottlenecks(phase_);
+    const auto& busiest = run.shown.bottlenecks(phase);
     const auto is_first = [&](const Limit& each) {
-      if (answer_.limit) return each.is_same(*answer_.limit);
+      if (limit) return each.is_same(*limit);
       return !busiest.empty() && each.of == busiest[0].of && each.resource == busiest[0].resource &&
              each.to.empty();
     };
-    std::vector<Limit> all = run.shown.resources(phase_);
+    std::vector<Limit> all = run.shown.resources(phase);
     std::erase_if(all, [](const Limit& each) { return each.utilisation < min_ranked_utilisation; });
     for (Limit& each : all)
       each.saturates_at = is_first(each) ? run.load / each.utilisation : saturating_load(each);
@@ -193,9 +186,9 @@ class Evaluation {
                (each.resource == resource.resource &&
                 std::ranges::count(resource.shared_with, each.of) > 0);
       };
-      if (std::ranges::any_of(answer_.bottlenecks, same)) continue;
-      answer_.bottlenecks.push_back(resource);
-      Json& entry = answer_.recorded["bottlenecks"].emplace_back(entry_of(resource, run));
+      if (std::ranges::any_of(bottlenecks, same)) continue;
+      bottlenecks.push_back(resource);
+      Json& entry = recorded["bottlenecks"].emplace_back(entry_of(resource, run));
       entry["saturates_at"] = resource.saturates_at.value;
       entry["waits_for_calls"] = false;  // a key of earlier releases
     }
@@ -212,10 +205,10 @@ class Evaluation {
   }
 
   Point point_of(const Measurement& run) const {
-    Point point{run.factor, run.load, 0, run.utilisation(phase_)};
+    Point point{run.factor, run.load, 0, run.utilisation(phase)};
     for (const std::size_t i : scenario_.varied()) {
       const std::string& name = scenario_.base().workloads[i].name;
-      const summary::Requests& own = run.shown.workloads[name].phases[phase_];
+      const summary::Requests& own = run.shown.workloads[name].phases[phase];
       if (!(own.operations > 0)) continue;
       point.goodput += own.goodput;
       point.workloads.add({name, own.latency.p50, own.latency.p99, own.availability});
@@ -228,39 +221,36 @@ class Evaluation {
   }
 
   void find_guesses(const Measurement& run) {
-    Json guesses = open_guesses(scenario_.base());  // at the scenario's own load
-    if (guesses.is_null()) return;
-    const Limit limit =
-        answer_.limit.value_or(answer_.bottlenecks.empty() ? Limit() : answer_.bottlenecks[0]);
-    summary::Names list = limit.rests_on;
+    Json open = open_guesses(scenario_.base());  // at the scenario's own load
+    if (open.is_null()) return;
+    const Limit own = limit.value_or(bottlenecks.empty() ? Limit() : bottlenecks[0]);
+    summary::Names list = own.rests_on;
     const auto& services = scenario_.base().services;
     for (const ServiceSettings& service : services) {
-      if (service.name != limit.of || !service.model->consumes()) continue;
+      if (service.name != own.of || !service.model->consumes()) continue;
       for (const auto source : service.upstreams)
         list.push_back(service_pointer(services[source].name, "partitions"));
     }
     if (first_.missed != nullptr) {
-      const auto episodes = first_.missed->shown.episodes_in(phase_);
+      const auto episodes = first_.missed->shown.episodes_in(phase);
       if (!episodes.empty()) std::ranges::copy(episodes[0]->rests_on, std::back_inserter(list));
     }
-    guesses["busiest"] = member_at(run.result, {"guesses", "busiest"});
-    answer_.guesses = summary::read_guesses(guesses);
-    answer_.rests_on = only_open(list, guesses);
-    answer_.recorded.update({{"guesses", guesses}, {"rests_on", answer_.rests_on}});
+    open["busiest"] = member_at(run.result, {"guesses", "busiest"});
+    guesses = summary::read_guesses(open);
+    rests_on = only_open(list, open);
+    recorded.update({{"guesses", open}, {"rests_on", rests_on}});
   }
 
   const LoadedScenario& scenario_;
   const TrialLimits& found_;
   const Bracket& first_;
   std::vector<const Measurement*> runs_;  ///< of the first trial
-  Answer answer_;
-  std::string& phase_ = answer_.phase;
 };
 
 }  // namespace
 
 Answer answer_of(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner) {
-  return Evaluation(scenario, found, runner).answer();
+  return Evaluation(scenario, found, runner);
 }
 
 }  // namespace faultline::capacity

@@ -39,21 +39,13 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& 
     if (each.service == name && each.share >= 0.1)
       found.insert({each.reason, each.reason + ":" + (fault.empty() ? "no_fault" : fault)});
   }
-  const auto leads_to = [&](const std::string& from, const std::string& to) {
-    const auto position = [&](const std::string& own) {
-      const auto at = std::ranges::find(scenario.services, own, &ServiceSettings::name);
-      return static_cast<std::uint32_t>(at - scenario.services.begin());
-    };
-    return std::max(position(from), position(to)) < scenario.services.size() &&
-           reaches(scenario.services, position(from), position(to));
-  };
   const auto add_uneven = [&] {
     const auto& hot = diagnosis.sharding[name].hot_shard;
     found.insert({"uneven", hot ? hot->reason : ""});
   };
   if (symptom.kind == Symptom::Kind::count &&
       (symptom.of == name || symptom.of == service.name ||
-       leads_to(string_at(scenario.as_run, {"workloads", symptom.of, "target"}), name))) {
+       leads_to(scenario, string_at(scenario.as_run, {"workloads", symptom.of, "target"}), name))) {
     found.insert(symptom.metric);
     if (symptom.metric == "uneven") add_uneven();
   }
@@ -74,7 +66,7 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& 
     if (by_fault && !episode.delay.kind.empty() && !service.model->keeps_data() &&
         !service.upstreams.empty() && !is_router)
       found.insert("hung_upstream");
-  } else if (limit && leads_to(name, limit->of)) {
+  } else if (limit && leads_to(scenario, name, limit->of)) {
     found.insert({"upstream", "upstream:" + limit->resource});
   }
   if (episode.delay.of == name || stale.of == name)
@@ -103,6 +95,15 @@ bool is_adjustable(const ServiceSettings& service, const std::string& setting) {
   const Json& system = member_at(declared(all_models, "presets"), {service.preset});
   const Json& listed = member_at(system, {system.contains("only") ? "only" : "lacks"});
   return (std::count(listed.begin(), listed.end(), setting) > 0) == system.contains("only");
+}
+
+bool leads_to(const Scenario& scenario, const std::string& from, const std::string& to) {
+  const auto position = [&](const std::string& name) {
+    const auto at = std::ranges::find(scenario.services, name, &ServiceSettings::name);
+    return static_cast<std::uint32_t>(at - scenario.services.begin());
+  };
+  return std::max(position(from), position(to)) < scenario.services.size() &&
+         reaches(scenario.services, position(from), position(to));
 }
 
 std::size_t count_regions(const ServiceSettings& service, const Scenario& scenario) {

@@ -24,6 +24,9 @@ std::string declared_price(std::string_view model, const std::string& setting);
 /// Whether users of the real system can change this setting. "nodes" stands for all hardware.
 bool is_adjustable(const ServiceSettings& service, const std::string& setting);
 
+/// Whether requests to the service `from` can get to the service `to`. False of other names.
+bool leads_to(const Scenario& scenario, const std::string& from, const std::string& to);
+
 std::size_t count_regions(const ServiceSettings& service, const Scenario& scenario);
 
 /// Whether a run can pass this check by luck, if it violates another such check.

@@ -40,7 +40,8 @@ Symptom symptom_of(const Episode& episode) {
   symptom.usual = kind == Kind::errors ? 1 - usual : usual;
   if (kind == Kind::errors || kind == Kind::staleness) symptom.unit = "fraction";
   // The p99 of all requests may be that of a kind or a region that is always slower.
-  if (kind == Kind::latency) std::tie(symptom.kinds, symptom.regions) = {own.kinds, own.regions};
+  if (kind == Kind::latency)
+    std::tie(symptom.kinds, symptom.regions) = std::tie(own.kinds, own.regions);
   return symptom;
 }
 

@@ -55,6 +55,8 @@ struct Rerun {
   bool cures(double noise) const;
 };
 
+using Reruns = std::vector<const Rerun*>;
+
 /// How the findings of a run rank its harms.
 struct Triage {
   bool is_harmed = false;
@@ -73,6 +75,15 @@ struct Outcomes {
   bool out_of_runs = false;
   int status = exit_ok;
 
+  // Set by rank_reruns().
+  const char* verdict = "";
+  Reruns remedies, no_help, triggers, not_tried;
+  std::size_t best = 0;               ///< so many of the first remedies really differ
+  double starved = 0;                 ///< single changes to suspects that got no run
+  const Rerun* proof = nullptr;       ///< a change to a suspect that helps
+  const Rerun* trigger = nullptr;     ///< a test of the trigger that helps
+  const Rerun* competitor = nullptr;  ///< without that workload, the symptom is gone
+
   /// An effect counts only above it.
   double level() const { return noise.value_or(min_noise); }
   /// Whether `rerun` does more than nothing, and more than each rerun that has a part of its steps.
@@ -89,5 +100,8 @@ struct RerunOptions {
 Outcomes gather_evidence(const Document& document, const Registry& registry,
                          const std::string& folder, const RerunOptions& options,
                          Progress& progress);
+
+/// Judges and ranks the reruns (verdict.cpp). Precondition: there is a baseline.
+void rank_reruns(Outcomes& found);
 
 }  // namespace faultline::explain

@@ -362,18 +362,10 @@ Intervention with_load(double factor, std::string subject, const Scenario& scena
 std::vector<Intervention> without_competitors(const Episode& episode, const Scenario& scenario,
                                               const Json& file) {
   constexpr std::size_t max_competitors = 3;
-  const auto position_of = [&](const std::string& name) {
-    const auto at = std::ranges::find(scenario.services, name, &ServiceSettings::name);
-    return static_cast<std::uint32_t>(at - scenario.services.begin());
-  };
-  const std::uint32_t limited = position_of(episode.limit ? episode.limit->of : "");
-  if (limited == scenario.services.size()) return {};
   std::vector<const WorkloadSettings*> senders;
   for (const WorkloadSettings& workload : scenario.workloads) {
-    const std::uint32_t target = position_of(workload.target);
-    if (is_passive(workload) || target == scenario.services.size()) continue;
-    if (seconds(workload.start) >= episode.to) continue;
-    if (reaches(scenario.services, target, limited)) senders.push_back(&workload);
+    if (!episode.limit || is_passive(workload) || seconds(workload.start) >= episode.to) continue;
+    if (leads_to(scenario, workload.target, episode.limit->of)) senders.push_back(&workload);
   }
   if (senders.size() < 2) return {};
   cold_sort(senders, std::ranges::greater{}, &WorkloadSettings::start);

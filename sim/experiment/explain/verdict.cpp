@@ -1,17 +1,17 @@
-#include "sim/experiment/explain/verdict.hpp"
-
+// What the reruns say of the diagnosis (docs/reference/tools/explain.md).
 #include <algorithm>
 #include <cmath>
 #include <tuple>
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/experiment/explain/cures.hpp"
+#include "sim/experiment/explain/reruns.hpp"
 
 namespace faultline::explain {
 namespace {
 
-SideEffects measure_side_effects(const Outcomes& evidence, const Observation& after) {
-  const Observation& before = *evidence.baseline;
+SideEffects measure_side_effects(const Outcomes& found, const Observation& after) {
+  const Observation& before = *found.baseline;
   SideEffects all;
   const Episode* left = after.remaining();
   if (left != nullptr && after.symptom.kind == Symptom::Kind::errors &&
@@ -21,8 +21,7 @@ SideEffects measure_side_effects(const Outcomes& evidence, const Observation& af
     const auto overlaps = [&](const Episode& known) {
       return known.from <= episode.to && known.to >= episode.from;
     };
-    if (!all.other_outage.known() && episode.symptom.outage > 1 &&
-        !evidence.has_whole_run_concern &&
+    if (!all.other_outage.known() && episode.symptom.outage > 1 && !found.has_whole_run_concern &&
         std::ranges::none_of(before.run.diagnosis.episodes, overlaps))
       all.other_outage = episode.symptom.outage;
   }
@@ -51,19 +50,19 @@ const char* outcome_of(const Rerun& rerun, bool helps, double noise) {
   return rerun.effect < -noise ? "worsens it" : "no effect";
 }
 
-void judge_rerun(Rerun& rerun, const Outcomes& evidence) {
-  const Observation& before = *evidence.baseline;
+void judge_rerun(Rerun& rerun, const Outcomes& found) {
+  const Observation& before = *found.baseline;
   const Observation& after = *rerun.observed;
-  const Symptom& was = rerun.is_safeguard() ? before.count(rerun.count) : evidence.concern->symptom;
+  const Symptom& was = rerun.is_safeguard() ? before.count(rerun.count) : found.concern->symptom;
   std::tie(rerun.label, rerun.unit, rerun.from) = std::tie(was.label, was.unit, was.value);
   rerun.to = (rerun.is_safeguard() ? after.count(rerun.count) : after.symptom).value;
-  rerun.outcome = outcome_of(rerun, evidence.helps(rerun), evidence.level());
+  rerun.outcome = outcome_of(rerun, found.helps(rerun), found.level());
   if (rerun.purpose == Rerun::Purpose::trigger) return;
   rerun.cost_change = after.run.bill().monthly - before.run.bill().monthly;
   if (before.run.cost) rerun.currency = before.run.cost->currency;
-  rerun.price = measure_side_effects(evidence, after);
+  rerun.price = measure_side_effects(found, after);
   for (const Intervention& step : rerun.steps) {
-    if (step.risk.empty() || (!evidence.helps(rerun) && rerun.effect <= evidence.level())) continue;
+    if (step.risk.empty() || (!found.helps(rerun) && rerun.effect <= found.level())) continue;
     std::erase_if(rerun.price.worse, [&](const summary::WorseHarm& each) {
       return !step.allows.empty() && each.is.kind().risk == step.allows && each.was.why.empty();
     });
@@ -74,17 +73,16 @@ void judge_rerun(Rerun& rerun, const Outcomes& evidence) {
 
 /// Those that lose data come last. Textbook cures that work keep their declared order. Of other
 /// changes that do about as well, the harmless, the cheap and the simple come first.
-void sort_remedies(Reruns& remedies, const Outcomes& evidence) {
+void sort_remedies(Reruns& remedies, const Outcomes& found) {
   const Reruns tested = remedies;
   cold_sort(remedies, {}, [&](const Rerun* each) {
     const bool is_textbook = each->depth == 1 && !each->steps[0].cure.empty() &&
                              (each->effect > 1 - min_noise || each->is_safeguard());
-    const SideEffects seen = measure_side_effects(evidence, *each->observed);
+    const SideEffects seen = measure_side_effects(found, *each->observed);
     return std::tuple(
-        each->is_safeguard(),
-        each->observed->count("").value > 2 * evidence.baseline->count("").value,
-        is_textbook ? std::ranges::find(tested, each) : tested.end(),
-        !each->removes(evidence.level()), -std::round(20 * each->effect),
+        each->is_safeguard(), each->observed->count("").value > 2 * found.baseline->count("").value,
+        is_textbook ? std::ranges::find(tested, each) : tested.end(), !each->removes(found.level()),
+        -std::round(20 * each->effect),
         std::ssize(seen.worse) + seen.slow_requests.known() + seen.other_outage.known(),
         std::round(each->cost_change.value_or(0)), each->depth);
   });
@@ -117,58 +115,56 @@ std::size_t choose_best(Reruns& remedies, double noise) {
 
 /// A change to a suspect that helps, alone or beyond what the rest of its combination does: the
 /// likeliest suspect with a large effect, or else the best. Null if there is none.
-const Rerun* find_proof(const Reruns& remedies, const Outcomes& evidence) {
+const Rerun* find_proof(const Reruns& remedies, const Outcomes& found) {
   const auto control = std::ranges::find(remedies, Rerun::Purpose::control, &Rerun::purpose);
   const double rest = control == remedies.end() ? 0 : (*control)->effect;
   const auto proves = [&](const Rerun* each) {
     return each->purpose == Rerun::Purpose::remedy &&
-           (each->steps.size() == 1 || each->effect > rest + evidence.level());
+           (each->steps.size() == 1 || each->effect > rest + found.level());
   };
-  for (const Rerun& each : evidence.reruns) {
-    if (each.effect > max_noise && proves(&each) && evidence.helps(each)) return &each;
+  for (const Rerun& each : found.reruns) {
+    if (each.effect > max_noise && proves(&each) && found.helps(each)) return &each;
   }
-  const auto found = std::ranges::find_if(remedies, proves);
-  return found == remedies.end() ? nullptr : *found;
+  const auto best = std::ranges::find_if(remedies, proves);
+  return best == remedies.end() ? nullptr : *best;
 }
 
-const char* verdict_of(const Answer& answer, const Outcomes& evidence) {
-  if (!evidence.concern && evidence.triage.is_harmed) return "not_tested";
-  if (!evidence.concern || evidence.concern->symptom.min_value) return "healthy";
-  if (answer.proof != nullptr) return "confirmed";
-  if (answer.starved > 0) return "not_tested";
-  if (!answer.remedies.empty() || !answer.no_help.empty()) return "not_confirmed";
-  if (answer.triggers.empty()) return "not_tested";
-  return answer.trigger != nullptr ? "trigger_confirmed" : "not_confirmed";
+const char* verdict_of(const Outcomes& found) {
+  if (!found.concern && found.triage.is_harmed) return "not_tested";
+  if (!found.concern || found.concern->symptom.min_value) return "healthy";
+  if (found.proof != nullptr) return "confirmed";
+  if (found.starved > 0) return "not_tested";
+  if (!found.remedies.empty() || !found.no_help.empty()) return "not_confirmed";
+  if (found.triggers.empty()) return "not_tested";
+  return found.trigger != nullptr ? "trigger_confirmed" : "not_confirmed";
 }
 
 }  // namespace
 
-Answer rank_reruns(Outcomes& evidence) {
-  Answer answer;
-  for (Rerun& each : evidence.reruns) {
+void rank_reruns(Outcomes& found) {
+  for (Rerun& each : found.reruns) {
     for (const Intervention& step : each.steps)
       each.change += (each.change.empty() ? "" : " and ") + step.text();
     if (!each.observed) {
-      answer.not_tried.push_back(&each);
+      found.not_tried.push_back(&each);
       if (each.starved && each.purpose == Rerun::Purpose::remedy && each.depth == 1)
-        ++answer.starved;
+        ++found.starved;
       continue;
     }
-    judge_rerun(each, evidence);
+    judge_rerun(each, found);
     if (each.purpose != Rerun::Purpose::trigger) {
-      (evidence.helps(each) ? answer.remedies : answer.no_help).push_back(&each);
+      (found.helps(each) ? found.remedies : found.no_help).push_back(&each);
       continue;
     }
-    answer.triggers.push_back(&each);
-    if (answer.trigger == nullptr && evidence.helps(each)) answer.trigger = &each;
-    if (answer.competitor == nullptr && each.steps[0].competitor && each.removes(evidence.level()))
-      answer.competitor = &each;
+    found.triggers.push_back(&each);
+    if (found.trigger == nullptr && found.helps(each)) found.trigger = &each;
+    if (found.competitor == nullptr && each.steps[0].competitor && each.removes(found.level()))
+      found.competitor = &each;
   }
-  sort_remedies(answer.remedies, evidence);
-  answer.best = choose_best(answer.remedies, evidence.level());
-  answer.proof = find_proof(answer.remedies, evidence);
-  answer.verdict = verdict_of(answer, evidence);
-  return answer;
+  sort_remedies(found.remedies, found);
+  found.best = choose_best(found.remedies, found.level());
+  found.proof = find_proof(found.remedies, found);
+  found.verdict = verdict_of(found);
 }
 
 }  // namespace faultline::explain

@@ -60,9 +60,9 @@ Json entry_of(const Rerun& rerun, Names set) {
 }
 
 /// Adds "episode" and "symptom". A concern of the whole run is written like an episode.
-void add_concern(const Outcomes& evidence, Json& json) {
-  const auto& [episode, symptom, position] = *evidence.concern;
-  const Json& diagnosis = evidence.result["diagnosis"];
+void add_concern(const Outcomes& found, Json& json) {
+  const auto& [episode, symptom, position] = *found.concern;
+  const Json& diagnosis = found.result["diagnosis"];
   json["symptom"] = json_of(symptom);
   for (const char* list : {"kinds", "regions", "series"})
     json["symptom"].emplace(list, Json::array());
@@ -70,7 +70,7 @@ void add_concern(const Outcomes& evidence, Json& json) {
               {"from", symptom.from.value},
               {"to", symptom.to.value},
               {"symptom", json["symptom"]},
-              {"text", findings::finding_of_concern(evidence).text()}};
+              {"text", findings::finding_of_concern(found).text()}};
   if (symptom.kind == Symptom::Kind::loss)
     own["loss"] = member_at(diagnosis, {"losses", symptom.of});
   if (symptom.kind == Symptom::Kind::count) own["count"] = symptom.count;
@@ -80,40 +80,38 @@ void add_concern(const Outcomes& evidence, Json& json) {
 }
 
 /// explain.json
-Json document_of(const Scenario& scenario, const Names& overrides, const Outcomes& evidence,
-                 const Answer& answer) {
-  const Summary& run = evidence.baseline->run;
-  Json json = answer_document(scenario, findings::findings_of_explanation(evidence, answer),
-                              findings::notes_of_explanation(evidence, answer));
-  json.update(
-      {{"verdict", answer.verdict}, {"runs", evidence.runs}, {"noise", or_null(evidence.noise)}});
+Json document_of(const Scenario& scenario, const Names& overrides, const Outcomes& found) {
+  const Summary& run = found.baseline->run;
+  Json json = answer_document(scenario, findings::findings_of_explanation(found),
+                              findings::notes_of_explanation(found));
+  json.update({{"verdict", found.verdict}, {"runs", found.runs}, {"noise", or_null(found.noise)}});
   for (const char* key : {"episode", "symptom", "cost"}) json[key] = nullptr;
-  if (evidence.concern) add_concern(evidence, json);
+  if (found.concern) add_concern(found, json);
   if (run.cost)
     json["cost"] = {{"monthly", json_of(run.bill().monthly)}, {"currency", run.cost->currency}};
   for (const char* key : {"guesses", "duration", "faults"}) {
-    if (evidence.result.contains(key)) json[key] = evidence.result[key];
+    if (found.result.contains(key)) json[key] = found.result[key];
   }
   const auto add = [&](const char* key, const Reruns& reruns) {
     json[key] = Json::array();
     for (const Rerun* each : reruns) json[key].push_back(entry_of(*each, overrides));
   };
-  add("remedies", answer.remedies);
-  add("no_help", answer.no_help);
-  add("triggers", answer.triggers);
-  add("not_tried", answer.not_tried);
-  for (std::size_t i = 0; i < answer.best; ++i) json["remedies"][i]["best"] = true;
-  if (const Reruns& drawn = answer.best > 0 ? answer.remedies : answer.triggers; !drawn.empty())
-    json[answer.best > 0 ? "remedies" : "triggers"][0]["series"] =
+  add("remedies", found.remedies);
+  add("no_help", found.no_help);
+  add("triggers", found.triggers);
+  add("not_tried", found.not_tried);
+  for (std::size_t i = 0; i < found.best; ++i) json["remedies"][i]["best"] = true;
+  if (const Reruns& drawn = found.best > 0 ? found.remedies : found.triggers; !drawn.empty())
+    json[found.best > 0 ? "remedies" : "triggers"][0]["series"] =
         json_of(drawn[0]->observed->symptom.series);
   json["as_run"] = scenario.as_run;
   return json;
 }
 
-std::string rerun_table(const Outcomes& evidence, const Answer& answer) {
+std::string rerun_table(const Outcomes& found) {
   using terminal::Tone;
-  const Symptom& symptom = evidence.concern->symptom;
-  const Summary& run = evidence.baseline->run;
+  const Symptom& symptom = found.concern->symptom;
+  const Summary& run = found.baseline->run;
   const bool billed = run.cost && run.bill().monthly.known();
   terminal::Table table({"", symptom.label, billed ? run.cost->currency + " a month" : ""});
   table.add_column("effect", terminal::Table::Align::left);
@@ -129,16 +127,16 @@ std::string rerun_table(const Outcomes& evidence, const Answer& answer) {
                is_spare ? "no clear gain" : outcome, each.change});
     table.tint(3, is_spare || each.is_safeguard() ? Tone::plain : tone);
   };
-  for (std::size_t i = 0; i < answer.best; ++i)
-    add(fmt::format("remedy {}", i + 1), *answer.remedies[i], Tone::good);
-  for (const Rerun* each : answer.no_help) add("no help", *each, Tone::bad);
-  for (const Rerun* each : answer.triggers) add("trigger", *each, Tone::plain);
+  for (std::size_t i = 0; i < found.best; ++i)
+    add(fmt::format("remedy {}", i + 1), *found.remedies[i], Tone::good);
+  for (const Rerun* each : found.no_help) add("no help", *each, Tone::bad);
+  for (const Rerun* each : found.triggers) add("trigger", *each, Tone::plain);
   table.drop_columns_of({""}, 2);
   return fmt::format("\n{} from {} to {}\n{}", symptom.of, findings::instant_text(symptom.from),
                      findings::instant_text(symptom.to), table.text(2));
 }
 
-std::string summary_text(const Json& result, const Outcomes& evidence, const Answer& answer) {
+std::string summary_text(const Json& result, const Outcomes& found) {
   const Json& scaled = member_at(result, {"extrapolation"});
   std::string text =
       layout::sentence(fmt::format("{}  (seed {})", result["scenario"].get<std::string>(),
@@ -147,22 +145,21 @@ std::string summary_text(const Json& result, const Outcomes& evidence, const Ans
   for (const Json& finding : result["findings"]) {
     text += layout::wrap("- ", finding.get<std::string>(), 2);
   }
-  if (evidence.runs > 1 && evidence.concern) text += rerun_table(evidence, answer);
-  if (answer.best > 0)
-    text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
-  for (std::size_t i = 0; i < answer.best; ++i) {
+  if (found.runs > 1 && found.concern) text += rerun_table(found);
+  if (found.best > 0) text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
+  for (std::size_t i = 0; i < found.best; ++i) {
     // In one line, however long, to be pasted.
     text += fmt::format("  {}  {}\n", i + 1, string_at(result["remedies"][i], {"arguments"}));
-    Names price = findings::price_texts(answer.remedies[i]->price);
+    Names price = findings::price_texts(found.remedies[i]->price);
     if (price.empty()) price.emplace_back("no harm showed in this run");
     text += layout::wrap("     price: ", fmt::format("{}", fmt::join(price, "; ")), 12);
   }
-  if (const std::size_t more = answer.remedies.size() - answer.best; more > 0)
+  if (const std::size_t more = found.remedies.size() - found.best; more > 0)
     text += fmt::format("  --json and the report have {} more that helped\n", more);
-  if (!answer.not_tried.empty()) text += "\nnot tested\n";
-  for (const Rerun* each : answer.not_tried)
+  if (!found.not_tried.empty()) text += "\nnot tested\n";
+  for (const Rerun* each : found.not_tried)
     text += layout::wrap("  ", each->change + ": " + each->obstacle, 4);
-  std::string notes = wording::counted(static_cast<double>(evidence.runs), "run");
+  std::string notes = wording::counted(static_cast<double>(found.runs), "run");
   for (const Json& note : result["notes"]) notes += "; " + note.get<std::string>();
   return text + "\n" + extrapolation_caveats(scaled) + layout::sentence(notes);
 }
@@ -193,17 +190,17 @@ int test_diagnosis(const ExplainOptions& options) {
     document.set("/warmup", print_duration(base.front().warmup));
   }
   catch_interrupts();
-  Outcomes evidence = gather_evidence(document, registry(), folder,
-                                      {static_cast<std::size_t>(options.max_runs),
-                                       static_cast<std::size_t>(options.jobs), findings::triage_of},
-                                      console());
-  if (!evidence.baseline) return evidence.status;
+  Outcomes found = gather_evidence(document, registry(), folder,
+                                   {static_cast<std::size_t>(options.max_runs),
+                                    static_cast<std::size_t>(options.jobs), findings::triage_of},
+                                   console());
+  if (!found.baseline) return found.status;
 
-  const Answer answer = rank_reruns(evidence);
-  const Json result = document_of(base.front(), overrides, evidence, answer);
-  deliver_answer("explain", result, summary_text(result, evidence, answer), options,
-                 evidence.status == exit_interrupted);
-  return evidence.status;
+  rank_reruns(found);
+  const Json result = document_of(base.front(), overrides, found);
+  deliver_answer("explain", result, summary_text(result, found), options,
+                 found.status == exit_interrupted);
+  return found.status;
 }
 
 }  // namespace
