@@ -89,8 +89,7 @@ class Costs(Case):
         caveat = "assuming that db needs no CPU time"
         self.assertRegex(Run(free).text(), f"bottleneck at about 250/s, {caveat}")
         found = faultline("capacity", free, "--trials", "1", "--json")
-        self.assertIn(caveat, json.loads(found.stdout)
-                      ["findings"][0])
+        self.assertEqual(json.loads(found.stdout)["finding_fields"][0]["fields"]["no_cpu"], ["db"])
         free["services"]["db"]["work"] = "1us"
         self.assertNotIn(caveat, Run(free).text())
 

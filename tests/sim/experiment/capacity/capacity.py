@@ -42,6 +42,12 @@ def dd1(**more: Any) -> Json:
     return scenario({"app": server("10ms")}, {"constant": "20/s"}, duration="20s", **more)
 
 
+def fields(result: Json, name: str) -> Any:
+    """Those of the one finding with this ID."""
+    [own] = [each["fields"] for each in result["finding_fields"] if each["id"] == name]
+    return own
+
+
 class Capacity(ProgramCase):
     def text(self, content: Json, *arguments: str, status: int = 0) -> str:
         return output("capacity", write("s.json", content), *arguments, status=status, timeout=None)
@@ -94,7 +100,7 @@ class Capacity(ProgramCase):
                          ["app", "connection pool", "db"])
         self.assertAlmostEqual(first["saturates_at"], 100, delta=1)
         self.assertEqual(result["limit"]["resource"], "connections")
-        self.assertIn("(connection_limit)", " ".join(result["findings"]))
+        self.assertEqual(fields(result, "limit")["settings"][0]["name"], "connection_limit")
 
     def test_rate_limit(self) -> None:
         """A limit of 100/s in front of a server that would carry 1,000/s."""
@@ -175,7 +181,8 @@ class Capacity(ProgramCase):
         for rate in ("20/s", "2000/s"):
             result = self.result(scenario(services, {"constant": rate}, duration="10s"))
             self.assertAlmostEqual(result["capacity"]["value"], 200, delta=5)
-            self.assertIn("(window of db)", " ".join(result["findings"]))
+            [setting] = fields(result, "limit")["settings"]
+            self.assertEqual((setting["name"], setting["of"]), ("window", "db"))
 
     def test_short_probes(self) -> None:
         """A whole run at the limit of 50,000/s would have 15 million operations."""
@@ -193,12 +200,15 @@ class Capacity(ProgramCase):
         content["workloads"]["users"]["mix"] = {"put": 1}
         result = self.result(content, "--trials", "1")
         self.assert_capacity(result, 99, 0.025)
-        self.assertIn("replication lag of db keeps growing", " ".join(result["findings"]))
+        self.assertEqual(fields(result, "growing_lag")["service"], "db")
 
     def test_no_load_meets_the_objectives(self) -> None:
-        text = self.text(dd1(), "--where", "latency.p99 < 5ms", status=1)
-        self.assertIn("No load meets the objectives", text)
-        self.assertIn("Missed: latency.p99 < 5ms (it is 10.0 ms)", text)
+        result = self.result(dd1(), "--where", "latency.p99 < 5ms", status=1)
+        self.assertEqual((result["outcome"], result["capacity"]), ("none", None))
+        self.assertEqual(result["finding_fields"][0]["id"], "no_capacity")
+        missed = fields(result, "missed")
+        self.assertEqual(missed["text"], "latency.p99 < 5ms")
+        self.assertAlmostEqual(missed["value"], 0.01, delta=0.00005)
 
     def test_no_limit(self) -> None:
         result = self.result(dd1(), "--max-load", "50/s", status=4)

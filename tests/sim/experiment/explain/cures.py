@@ -93,9 +93,10 @@ class Cures(ProgramCase):
         self.assertEqual(found["triggers"][0]["harms"], [])
 
     def test_a_harm_without_a_cure_is_quoted(self):
-        text = output(*"explain redis --shards 4 --change shards=5 --load 20".split())
-        self.assertIn("of its keys moved", text)
-        self.assertNotIn("Nothing to explain", text)
+        found = call(*"explain redis --shards 4 --change shards=5 --load 20 --json".split())
+        ids = [each["id"] for each in json.loads(found.stdout)["finding_fields"]]
+        self.assertEqual(ids[0], "resharding")
+        self.assertNotIn("healthy", ids)
 
     def test_questions(self):
         for question, remedy, price in QUESTIONS:

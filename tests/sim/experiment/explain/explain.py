@@ -44,6 +44,12 @@ def changes(reruns):
     return [each["change"] for each in reruns]
 
 
+def fields(result, name):
+    """Those of the one finding with this ID."""
+    [own] = [each["fields"] for each in result["finding_fields"] if each["id"] == name]
+    return own
+
+
 class Explain(ProgramCase):
     def call(self, *words, status=0):
         return output(*words, status=status, timeout=None)
@@ -75,9 +81,10 @@ class Explain(ProgramCase):
         self.assert_cures(remedy)
         [trigger] = found["triggers"]
         self.assertEqual(trigger["set"], ["/workloads/users/arrivals/constant=60/s"])
-        text = self.text(pool(120))
-        self.assertRegex(text, r"(?s)\A[^\n]*\n- .*connection pool.*\n- Confirmed: ")
-        self.assertIn("\n  1  --set /services/api/connection_limit=8\n", text)
+        self.assertEqual([each["id"] for each in found["finding_fields"]], ["episode", "confirmed"])
+        self.assertEqual(len(found["findings"]), 2)
+        self.assertEqual(fields(found, "episode")["limit"]["noun"], "connection pool")
+        self.assertIn("\n  1  --set /services/api/connection_limit=8\n", self.text(pool(120)))
 
     def test_a_limit_that_is_too_small_when_doubled(self):
         """250/s need 12.6 connections."""
@@ -172,7 +179,9 @@ class Explain(ProgramCase):
         content["workloads"]["users"]["mix"] = {"create": 1, "view": 9}
         found = self.result(content)
         self.assertAlmostEqual(found["symptom"]["value"], 0.1, delta=0.03)
-        self.assertRegex(found["findings"][1], "followers → leader, stale read rate .* to 0 %")
+        proof = fields(found, "confirmed")
+        self.assertEqual((proof["change"], proof["label"], proof["to"]),
+                         ("db read_from followers → leader", "stale read rate", 0))
         self.assertEqual(self.result(content, "--max-runs", "2")["verdict"], "confirmed")
 
     def test_failed_requests_are_not_fast_ones(self):
@@ -208,7 +217,8 @@ class Explain(ProgramCase):
         content["workloads"]["batch"] = content["workloads"]["users"] | {
             "arrivals": {"constant": "30/s"}, "start": "4s", "stop": "7s"}
         found = self.result(content)
-        self.assertIn("without the workload", found["findings"][-1])
+        self.assertEqual(fields(found, "competing_workload")["change"],
+                         "without the workload batch")
         trigger = found["triggers"][0]
         self.assertEqual(trigger["change"], "without the workload batch")
         self.assertEqual(list(self.assert_cures(trigger)["workloads"]), ["users"])
@@ -248,7 +258,7 @@ class Explain(ProgramCase):
     def test_a_healthy_scenario(self):
         found = self.result(cpu(100))
         self.assertEqual((found["verdict"], found["runs"]), ("healthy", 1))
-        self.assertIn("Nothing to explain", self.text(cpu(100)))
+        self.assertEqual(found["finding_fields"], [{"id": "healthy", "fields": {}}])
 
     def test_a_refused_change_costs_no_run(self):
         """A host has at most 1,024 cores. These carry 102 of 150 requests/s."""
