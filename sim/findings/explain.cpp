@@ -73,8 +73,8 @@ bool tells_of_count(const Finding& each, const explain::Symptom& count, const Su
     return each.id == "lost_updates" || each.id == "lost_writes" ||
            each.id == "writes_never_stored";
   if (count.metric == "tail_latency") return each.id == "latency";
-  if (each.of != count.of) return false;
   if (count.metric == "keys_moved") return each.id == "resharding";
+  if (each.of != count.of) return false;
   if (count.metric == "uneven") return each.id == "hot_shard" || each.id == "bottleneck";
   const std::string quoted = count.metric == "missed_records" ? "lost_records" : count.metric;
   return each.id == "monitor" &&
@@ -202,8 +202,8 @@ Names notes_of_explanation(const explain::Outcomes& found) {
   };
   if (!found.noise && std::ranges::any_of(found.remedies, in_doubt))
     notes.emplace_back("the spread between seeds was not measured, so small effects may be noise");
-  const std::size_t episodes =
-      found.baseline->run.diagnosis.episodes.size() + (found.has_whole_run_concern ? 1 : 0);
+  const std::size_t episodes = found.baseline->run.diagnosis.episodes.size() +
+                               (found.concern && !found.concern->position ? 1 : 0);
   if (episodes > 1)
     notes.push_back(
         fmt::format("this is the worst of {} episodes; faultline run has the others", episodes));

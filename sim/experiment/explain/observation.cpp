@@ -182,6 +182,14 @@ std::vector<Symptom> measure_counts(const Summary& run) {
 
 }  // namespace
 
+std::size_t episode_to_test(const std::vector<Episode>& episodes) {
+  for (std::size_t i = 0;
+       i < episodes.size() && episodes[0].stale && episodes[0].trigger.kind.empty(); ++i) {
+    if (episodes[i].stale && episodes[i].trigger.kind == "crash") return i;
+  }
+  return 0;
+}
+
 Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
   const auto attributor = tested ? nullptr : make_attributor(scenario);
   WatchedRun watched(scenario);
@@ -191,7 +199,7 @@ Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
   const Summary shown = summary::read_summary(analysis.result);
   const std::vector<Episode>& episodes = shown.diagnosis.episodes;
   if (!tested && episodes.empty()) return {{"result", analysis.result}, {"symptom", nullptr}};
-  Symptom symptom = tested ? *tested : symptom_of(episodes[0]);
+  Symptom symptom = tested ? *tested : symptom_of(episodes[episode_to_test(episodes)]);
   follow_series(run, analysis.series, symptom);
   if (symptom.kind == Kind::loss) {
     symptom.value = shown.services[symptom.of].all().numbers(symptom.metric);
@@ -209,10 +217,9 @@ Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
 }
 
 Observation read_observation(const Json& observed) {
-  Observation seen{summary::read_summary(observed["result"]),
-                   summary::read_record<Symptom>(observed["symptom"]),
-                   {},
-                   {}};
+  Observation seen;
+  seen.run = summary::read_summary(observed["result"]);
+  seen.symptom = summary::read_record<Symptom>(observed["symptom"]);
   seen.counts = measure_counts(seen.run);
   if (seen.symptom.kind == Kind::count) seen.symptom.value = seen.count(seen.symptom.count).value;
   seen.harms = measure_harms(seen.run);

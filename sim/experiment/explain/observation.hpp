@@ -55,8 +55,12 @@ struct Observation {
   bool meets_a_limit() const { return remaining() != nullptr && remaining()->limit; }
 };
 
+/// The position of the worst episode. Stale reads after a crash take the place of those that are
+/// always there, since they show whether a replica catches up. Precondition: there is an episode.
+std::size_t episode_to_test(const std::vector<Episode>& episodes);
+
 /// Simulates `scenario`, in a child process, and returns its "result" and its "symptom". Without
-/// `tested`, that is the symptom of its worst episode.
+/// `tested`, that is the symptom of episode_to_test().
 Json observe(const Scenario& scenario, const std::optional<Symptom>& tested);
 Observation read_observation(const Json& observed);
 

@@ -68,7 +68,7 @@ class Investigation {
   Outcomes conduct() {
     found_.baseline = observe_as_it_is();
     if (!found_.baseline && found_.status == exit_ok) found_.status = exit_bad_input;
-    if (found_.baseline) choose_concern();
+    if (found_.baseline) found_.concern = choose_concern();
     if (!found_.concern) return std::move(found_);
     tested_ = found_.concern->symptom;
     // Without a value, or with an ideal one, no effect is a number.
@@ -122,48 +122,32 @@ class Investigation {
     return std::move(rerun.observed);
   }
 
-  /// Measures another symptom in the scenario as it is, and tests that one if it is there.
-  bool adopt(Concern concern) {
-    if (concern.symptom.kind != Symptom::Kind::count) {
-      if (runs_left() < 2 || interrupted()) return false;
-      tested_ = concern.symptom;
-      const std::optional<Observation> again = observe_as_it_is();
-      if (!again || !(again->symptom.value > tested_->min_value.value_or(0))) return false;
-      concern.symptom = again->symptom;
-    }
-    found_.concern = std::move(concern);
-    found_.has_whole_run_concern = true;
-    return true;
-  }
-
-  /// Lost writes if they are the worst harm, or else the worst episode, or else a standing harm.
-  void choose_concern() {
+  /// Lost writes if they are the worst harm, or else an episode, or else a standing harm.
+  std::optional<Concern> choose_concern() {
     const Summary& run = found_.baseline->run;
-    const std::vector<Episode>& episodes = run.diagnosis.episodes;
     found_.triage = options_.triage(run);
     if (const auto& [is_harmed, of, metric] = found_.triage; !of.empty()) {
-      found_.concern = {{},
-                        {Symptom::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
-                         run.duration, run.services[of].all().numbers(metric)}};
-      found_.has_whole_run_concern = true;
-      // After a crash, conflicts and stale reads both come from missed writes. The reads show
-      // better whether a replica catches up.
-      const auto stale = std::ranges::find_if(
-          episodes, [](const Episode& each) { return each.stale && each.trigger.kind == "crash"; });
-      if (stale == episodes.end() || run.diagnosis.losses(of).cause != "conflict") return;
-      adopt({*stale,
-             {Symptom::Kind::staleness, stale->of, "stale_fraction", "", "fraction", stale->from,
-              stale->to},
-             static_cast<std::size_t>(stale - episodes.begin())});
-    } else if (!episodes.empty()) {
-      found_.concern = {episodes[0], found_.baseline->symptom, 0};
-    } else {
-      const Scenario scenario = read_scenario(document_, registry_, folder_);
-      for (const Concern& each : standing_concerns(*found_.baseline, scenario)) {
-        const auto cures = remedies_for(each, run.diagnosis, scenario, document_.root(), registry_);
-        if (!cures.empty() && adopt(each)) return;
-      }
+      const Measured lost = run.services[of].all().numbers(metric);
+      return Concern{{},
+                     {Symptom::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
+                      run.duration, lost}};
     }
+    if (const std::vector<Episode>& episodes = run.diagnosis.episodes; !episodes.empty()) {
+      const std::size_t position = episode_to_test(episodes);
+      return Concern{episodes[position], found_.baseline->symptom, position};
+    }
+    const Scenario scenario = read_scenario(document_, registry_, folder_);
+    for (const Concern& each : standing_concerns(*found_.baseline, scenario)) {
+      if (remedies_for(each, run.diagnosis, scenario, document_.root(), registry_).empty())
+        continue;
+      if (each.symptom.kind == Symptom::Kind::count) return each;
+      if (runs_left() < 2 || interrupted()) continue;
+      tested_ = each.symptom;  // only its own run can measure it
+      if (const auto again = observe_as_it_is();
+          again && again->symptom.value > *tested_->min_value)
+        return Concern{each.episode, again->symptom};
+    }
+    return std::nullopt;
   }
 
   void try_suspects() {

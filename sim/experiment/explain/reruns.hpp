@@ -67,8 +67,7 @@ struct Outcomes {
   std::optional<Observation> baseline;  ///< if that run finished
   Json result;                          ///< of that run
   Triage triage;
-  std::optional<Concern> concern;      ///< unless the run is healthy
-  bool has_whole_run_concern = false;  ///< beside the episodes of the diagnosis
+  std::optional<Concern> concern;  ///< unless the run is healthy
   std::deque<Rerun> reruns;
   std::optional<double> noise;  ///< if it was measured
   std::size_t runs = 0;

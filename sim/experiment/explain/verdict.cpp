@@ -21,7 +21,7 @@ SideEffects measure_side_effects(const Outcomes& found, const Observation& after
     const auto overlaps = [&](const Episode& known) {
       return known.from <= episode.to && known.to >= episode.from;
     };
-    if (!all.other_outage.known() && episode.symptom.outage > 1 && !found.has_whole_run_concern &&
+    if (!all.other_outage.known() && episode.symptom.outage > 1 && found.concern->position &&
         std::ranges::none_of(before.run.diagnosis.episodes, overlaps))
       all.other_outage = episode.symptom.outage;
   }

@@ -34,7 +34,7 @@ QUESTIONS = [
     (f"cassandra:QUORUM --regions 3 {BRIEF}", "LOCAL_QUORUM and .*LOCAL_QUORUM", "other regions"),
     ("multi_leader --partition minority --load 30", "CRDT", "counters"),
     ("multi_leader --partition minority --load 30", "siblings", "merge"),
-    ("dynamodb --regions 2 --load 100", "one home", "unavailable"),
+    ("dynamodb --regions 2 --partition minority --load 30", "one home", "unavailable"),
     ("cassandra:QUORUM --clock-skew 2s --load 40", "corrected clocks", "NTP"),
     ("cassandra:ALL --slow db/1 --load 20", "ALL → QUORUM and", "majority"),
     (f"postgres:synchronous --regions 2 --nodes 2 {BRIEF}", "asynchronous", "latest writes"),
