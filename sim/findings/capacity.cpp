@@ -47,7 +47,7 @@ Finding cost_at_capacity(const capacity::Cost& cost) {
 }
 
 /// Returns the position of the first finding about the bottleneck, or else one past the end.
-std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
+std::size_t add_bottlenecks(const capacity::SearchAnswer& answer, Findings& all) {
   const std::vector<Limit>& ranked = answer.bottlenecks;
   const std::optional<Limit>& limit = answer.limit;
   const std::string when =
@@ -55,7 +55,7 @@ std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
   // A limit without a utilisation, such as a lock, is not among the ranked.
   const bool is_ranked = !limit || (!ranked.empty() && ranked[0].is_same(*limit));
   const bool is_named = !is_ranked || (limit && !limit->settings.empty());
-  if (!is_named && answer.outcome == capacity::Ending::found && answer.is_idle)
+  if (!is_named && answer.outcome == capacity::SearchEnd::found && answer.is_idle)
     all.push_back(identified(
         {"No resource is even half busy at that load: look for bursts or a tight objective."},
         "nothing_busy", no_fields));
@@ -79,7 +79,7 @@ std::size_t add_bottlenecks(const capacity::Answer& answer, Findings& all) {
 }  // namespace
 
 Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
-                              const capacity::Answer& answer) {
+                              const capacity::SearchAnswer& answer) {
   Findings all;
   const auto add = [&](std::string_view id, const auto& fields, const std::string& text) {
     all.push_back(identified({text}, id, fields));
@@ -95,7 +95,7 @@ Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
     if (answer.limited_by) {
       const capacity::Standing& objective = answer.objectives[*answer.limited_by];
       add("limited_by", objective, "Limited by " + objective.text + ".");
-    } else if (answer.outcome == capacity::Ending::at_least) {
+    } else if (answer.outcome == capacity::SearchEnd::at_least) {
       add("search_ended", *found,
           fmt::format("The search ends there: raise --max-load, with a shorter duration{} to keep "
                       "the runs small.",
@@ -112,7 +112,7 @@ Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
   } else {
     add("no_capacity", answer.curve[0],
         fmt::format("No load {}meets the objectives, down to {}.",
-                    answer.outcome == capacity::Ending::none ? "" : "so far ",
+                    answer.outcome == capacity::SearchEnd::none ? "" : "so far ",
                     load_text(answer.curve[0].load)));
     for (const capacity::Standing& each : answer.objectives) {
       if (!each.met)
@@ -164,7 +164,7 @@ Names notes_of_capacity(const capacity::LoadedScenario& scenario,
   return notes;
 }
 
-std::string reading_text(const capacity::Reading& value, const std::string& unit) {
+std::string reading_text(const capacity::ObjectiveValue& value, const std::string& unit) {
   return value.verdict.empty() ? measured_text(value.number, unit) : value.verdict;
 }
 

@@ -7,11 +7,11 @@
 namespace faultline::findings {
 
 Findings findings_of_capacity(const capacity::LoadedScenario& scenario,
-                              const capacity::Answer& answer);
+                              const capacity::SearchAnswer& answer);
 Names notes_of_capacity(const capacity::LoadedScenario& scenario,
                         const capacity::TrialLimits& found);
 
 /// "12.3 ms", "99.2 %", "invalid"
-std::string reading_text(const capacity::Reading& value, const std::string& unit);
+std::string reading_text(const capacity::ObjectiveValue& value, const std::string& unit);
 
 }  // namespace faultline::findings

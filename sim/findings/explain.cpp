@@ -68,7 +68,7 @@ bool tells_of_harm(const Finding& each) {
   return each.tone == Tone::bad || each.rank == Rank::harm;
 }
 
-bool tells_of_count(const Finding& each, const explain::Symptom& count, const Summary& run) {
+bool tells_of_count(const Finding& each, const explain::Indicator& count, const Summary& run) {
   if (count.metric == "lost_updates")
     return each.id == "lost_updates" || each.id == "lost_writes" ||
            each.id == "writes_never_stored";
@@ -99,7 +99,7 @@ Findings findings_without_concern(const Summary& run) {
 }
 
 Finding finding_of_verdict(const explain::Outcomes& found) {
-  const explain::Symptom& symptom = found.concern->symptom;
+  const explain::Indicator& symptom = found.concern->symptom;
   if (found.proof != nullptr) return of_rerun("confirmed", "Confirmed: ", *found.proof);
   const NotTested untested{found.starved,
                            std::isfinite(effect_on(symptom, symptom)) ? "" : symptom.label,
@@ -134,14 +134,14 @@ explain::Triage triage_of(const Summary& run) {
 Finding finding_of_concern(const explain::Outcomes& found) {
   const Summary& run = found.baseline->run;
   const Episode& episode = found.concern->episode;
-  const explain::Symptom& symptom = found.concern->symptom;
+  const explain::Indicator& symptom = found.concern->symptom;
   if (found.concern->position) {
     Findings parts = findings_of_episode(episode, false);
     if (parts.size() > 1) parts[0].caveats += " " + parts[1].text();
     return parts[0];
   }
   const auto own = first_finding(run, [&](const Finding& each) {
-    return symptom.kind == explain::Symptom::Kind::loss ||
+    return symptom.kind == explain::Indicator::Kind::loss ||
            (!symptom.count.empty() && tells_of_count(each, symptom, run));
   });
   if (own) return *own;
@@ -156,7 +156,7 @@ Finding finding_of_concern(const explain::Outcomes& found) {
 Findings findings_of_explanation(const explain::Outcomes& found) {
   const Summary& run = found.baseline->run;
   if (!found.concern) return findings_without_concern(run);
-  const explain::Symptom& symptom = found.concern->symptom;
+  const explain::Indicator& symptom = found.concern->symptom;
   Findings all{finding_of_concern(found)};
   // A mild symptom must not hide any harm, and no symptom one to data.
   const auto also = first_finding(run, [&](const Finding& each) {

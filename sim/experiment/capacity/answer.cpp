@@ -36,12 +36,12 @@ Crossing crossing_of(const Bracket& bracket, const Objectives& objectives) {
   return first.value_or(Crossing{});
 }
 
-class Evaluation : public Answer {
+class Evaluation : public SearchAnswer {
  public:
   Evaluation(const LoadedScenario& scenario, const TrialLimits& limits, const Runner& runner)
       : scenario_(scenario), found_(limits), first_(limits.brackets[0]), runs_(runner.of_trial(1)) {
     runs = runner.simulated();
-    using enum Ending;
+    using enum SearchEnd;
     outcome = !first_.closed             ? incomplete
               : first_.met == nullptr    ? none
               : first_.missed == nullptr ? at_least
@@ -194,7 +194,7 @@ class Evaluation : public Answer {
     }
   }
 
-  std::optional<Answer::Lag> growing_lag() const {
+  std::optional<SearchAnswer::Lag> growing_lag() const {
     for (const Measurement* run : runs_) {
       for (const Objective& each : found_.objectives.used) {
         if (run->factor > first_.met->factor && each.is_lag_growth() && !each.met(*run))
@@ -249,7 +249,8 @@ class Evaluation : public Answer {
 
 }  // namespace
 
-Answer answer_of(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner) {
+SearchAnswer answer_of(const LoadedScenario& scenario, const TrialLimits& found,
+                       const Runner& runner) {
   return Evaluation(scenario, found, runner);
 }
 

@@ -12,7 +12,7 @@ struct Standing {
   Objective::Source source{};
   std::string metric, unit;
   Measured bound;
-  Reading value;
+  ObjectiveValue value;
   bool met = false;
   FAULTLINE_FIELDS(text, source, metric, unit, bound, value, met)
 };
@@ -38,8 +38,8 @@ struct Point {
   };
   double factor = 0, load = 0, goodput = 0, utilisation = 0;
   summary::Named<Served> workloads{};
-  std::vector<Reading> values{};      ///< by objective
-  std::vector<std::size_t> missed{};  ///< their positions
+  std::vector<ObjectiveValue> values{};  ///< by objective
+  std::vector<std::size_t> missed{};     ///< their positions
   FAULTLINE_FIELDS(factor, load, goodput, utilisation, workloads, values, missed)
 };
 
@@ -49,16 +49,16 @@ struct Cost {
   FAULTLINE_FIELDS(monthly, per_million_requests, currency)
 };
 
-enum class Ending : std::uint8_t { found, at_least, none, incomplete };
-constexpr auto names_of(Ending) { return std::array{"found", "at_least", "none", "incomplete"}; }
+enum class SearchEnd : std::uint8_t { found, at_least, none, incomplete };
+constexpr auto names_of(SearchEnd) { return std::array{"found", "at_least", "none", "incomplete"}; }
 
-struct Answer {
+struct SearchAnswer {
   struct Lag {
     std::string service;
     Measured load, growth;
     FAULTLINE_FIELDS(service, load, growth)
   };
-  Ending outcome{};
+  SearchEnd outcome{};
   std::size_t runs = 0;
   std::string phase;  ///< of the curve and the bottlenecks
   std::optional<Capacity> capacity;
@@ -84,6 +84,7 @@ struct Answer {
 };
 
 /// Precondition: the search has a bracket.
-Answer answer_of(const LoadedScenario& scenario, const TrialLimits& found, const Runner& runner);
+SearchAnswer answer_of(const LoadedScenario& scenario, const TrialLimits& found,
+                       const Runner& runner);
 
 }  // namespace faultline::capacity

@@ -104,11 +104,11 @@ Objective default_on(const char* kind, const std::string& subject, const std::st
 
 }  // namespace
 
-Json json_of(const Reading& reading) {
+Json json_of(const ObjectiveValue& reading) {
   return reading.verdict.empty() ? summary::json_of(reading.number) : Json(reading.verdict);
 }
 
-Reading Objective::value(const Measurement& run) const {
+ObjectiveValue Objective::value(const Measurement& run) const {
   if (is_stability()) return {std::max(run.utilisation(phase, true), run.utilisation("all", true))};
   // The user may name any value of a result.
   const Json::json_pointer at(expectation ? fmt::format("/expectations/{}/value", *expectation)

@@ -11,11 +11,11 @@
 namespace faultline::capacity {
 
 /// A number, or the verdict of a check.
-struct Reading {
+struct ObjectiveValue {
   Measured number{};
   std::string verdict{};
 };
-Json json_of(const Reading& reading);
+Json json_of(const ObjectiveValue& reading);
 
 struct Objective {
   enum class Source : std::uint8_t { expect, where, by_default };
@@ -30,7 +30,7 @@ struct Objective {
   bool below = true;
   double bound = 0;
 
-  Reading value(const Measurement& run) const;
+  ObjectiveValue value(const Measurement& run) const;
   bool met(const Measurement& run) const;
   bool is_stability() const { return pointer.empty() && !expectation; }
   bool is_lag_growth() const { return pointer.starts_with("/lag_growth/"); }

@@ -30,7 +30,7 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& 
   const bool is_router = implements(*service.model, ShardRouter::interface_name);
   const std::string& name = is_router ? scenario.services[service.upstreams[0]].name : service.name;
   const Episode& episode = concern.episode;
-  const Symptom& symptom = concern.symptom;
+  const Indicator& symptom = concern.symptom;
   const std::string& fault = episode.trigger.kind;
   std::set<std::string> found;
   for (const summary::Cause& each : episode.reasons) {
@@ -43,13 +43,13 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& 
     const auto& hot = diagnosis.sharding[name].hot_shard;
     found.insert({"uneven", hot ? hot->reason : ""});
   };
-  if (symptom.kind == Symptom::Kind::count &&
+  if (symptom.kind == Indicator::Kind::count &&
       (symptom.of == name || symptom.of == service.name ||
        leads_to(scenario, string_at(scenario.as_run, {"workloads", symptom.of, "target"}), name))) {
     found.insert(symptom.metric);
     if (symptom.metric == "uneven") add_uneven();
   }
-  if (symptom.kind == Symptom::Kind::loss && symptom.of == name) {
+  if (symptom.kind == Indicator::Kind::loss && symptom.of == name) {
     const std::string& cause = diagnosis.losses(name).cause;
     found.insert("lost:" + (cause.empty() ? "records" : cause));
   }
@@ -123,12 +123,12 @@ std::vector<Concern> standing_concerns(const Observation& observed, const Scenar
   const Summary& run = observed.run;
   std::vector<Concern> found;
   for (const WorkloadSettings& workload : scenario.workloads) {
-    const auto add = [&](Symptom::Kind kind, const char* metric, const char* unit) -> Concern& {
+    const auto add = [&](Indicator::Kind kind, const char* metric, const char* unit) -> Concern& {
       return found.emplace_back(
           Concern{{}, {kind, workload.name, metric, "", unit, run.warmup, run.duration}});
     };
     if (const auto& source = run.diagnosis.stale(workload.name); !source.because.empty()) {
-      Concern& stale = add(Symptom::Kind::staleness, "stale_fraction", "fraction");
+      Concern& stale = add(Indicator::Kind::staleness, "stale_fraction", "fraction");
       stale.symptom.min_value = 0;
       stale.episode.stale = source;
     }
@@ -136,13 +136,13 @@ std::vector<Concern> standing_concerns(const Observation& observed, const Scenar
         std::ranges::find(scenario.services, workload.target, &ServiceSettings::name);
     if (store == scenario.services.end() || count_regions(*store, scenario) < 2) continue;
     for (const std::string kind : {"put", "get"}) {
-      Concern& far = add(Symptom::Kind::latency, "latency.p99", "duration");
+      Concern& far = add(Indicator::Kind::latency, "latency.p99", "duration");
       far.symptom.min_value = min_remote_latency;
       far.symptom.kinds = {kind};
       far.episode.reasons = {{store->name, "distance:" + kind, "", "", {}, 1, {}}};
     }
   }
-  for (const Symptom& count : observed.counts) {
+  for (const Indicator& count : observed.counts) {
     if (count.is_harm) found.insert(count.min_value ? found.end() : found.begin(), {{}, count});
   }
   return found;

@@ -22,7 +22,7 @@
 namespace faultline::explain {
 namespace {
 
-using Kind = Symptom::Kind;
+using Kind = Indicator::Kind;
 
 struct Tail {
   const char *metric, *label;
@@ -32,11 +32,11 @@ constexpr std::array tails{Tail{"latency.p99", "p99 latency", 0.99},
                            Tail{"latency.p999", "p99.9 latency", 0.999},
                            Tail{"latency.max", "maximum latency", 1}};
 
-Symptom symptom_of(const Episode& episode) {
+Indicator symptom_of(const Episode& episode) {
   const summary::Symptom& own = episode.symptom;
   const auto kind = static_cast<Kind>(own.kind);
   const double usual = std::fmax(0, own.usual);
-  Symptom symptom{kind, episode.of, own.metric, own.metric, "duration", episode.from, episode.to};
+  Indicator symptom{kind, episode.of, own.metric, own.metric, "duration", episode.from, episode.to};
   symptom.usual = kind == Kind::errors ? 1 - usual : usual;
   if (kind == Kind::errors || kind == Kind::staleness) symptom.unit = "fraction";
   // The p99 of all requests may be that of a kind or a region that is always slower.
@@ -48,7 +48,7 @@ Symptom symptom_of(const Episode& episode) {
 /// Measures the requests that were in flight during the episode. Stalls that are far apart may
 /// hold less than a hundredth of them, so the tail that first reaches `slow` becomes the metric.
 void measure_requests(const RunHistory& history, Duration deadline, Measured slow,
-                      Symptom& symptom) {
+                      Indicator& symptom) {
   const auto workload =
       std::ranges::find(history.workloads, symptom.of) - history.workloads.begin();
   const Time from{from_seconds(symptom.from)};
@@ -120,7 +120,7 @@ Series indirect_staleness(const Run& run, const std::string& name) {
 }
 
 /// Sets the symptom's series, and as its value the peak of lag, or else the mean over requests.
-void follow_series(const Run& run, const Series& series, Symptom& symptom) {
+void follow_series(const Run& run, const Series& series, Indicator& symptom) {
   const bool lag = symptom.kind == Kind::lag;
   const std::string metric = symptom.kind == Kind::latency ? "latency_p99" : symptom.metric;
   const double interval = seconds(run.interval());
@@ -144,13 +144,13 @@ void follow_series(const Run& run, const Series& series, Symptom& symptom) {
 }
 
 /// Their metrics are the names that cures list under "for".
-std::vector<Symptom> measure_counts(const Summary& run) {
-  std::vector<Symptom> all{
+std::vector<Indicator> measure_counts(const Summary& run) {
+  std::vector<Indicator> all{
       {.label = "lost writes", .value = run.total("lost_writes") + run.total("lost_records")}};
   const auto add = [&](const char* metric, const std::string& label, const std::string& of,
                        Measured value, bool matters, const char* unit = "none",
                        std::optional<Measured> min_value = {}) {
-    Symptom count{Kind::count, of, metric, label, unit, run.warmup, run.duration, value};
+    Indicator count{Kind::count, of, metric, label, unit, run.warmup, run.duration, value};
     count.count = label + " of " + of;
     count.min_value = min_value;
     count.is_harm = matters && value > min_value.value_or(0);
@@ -190,7 +190,7 @@ std::size_t episode_to_test(const std::vector<Episode>& episodes) {
   return 0;
 }
 
-Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
+Json observe(const Scenario& scenario, const std::optional<Indicator>& tested) {
   const auto attributor = tested ? nullptr : make_attributor(scenario);
   WatchedRun watched(scenario);
   const Run& run = watched.simulate();
@@ -199,7 +199,7 @@ Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
   const Summary shown = summary::read_summary(analysis.result);
   const std::vector<Episode>& episodes = shown.diagnosis.episodes;
   if (!tested && episodes.empty()) return {{"result", analysis.result}, {"symptom", nullptr}};
-  Symptom symptom = tested ? *tested : symptom_of(episodes[episode_to_test(episodes)]);
+  Indicator symptom = tested ? *tested : symptom_of(episodes[episode_to_test(episodes)]);
   follow_series(run, analysis.series, symptom);
   if (symptom.kind == Kind::loss) {
     symptom.value = shown.services[symptom.of].all().numbers(symptom.metric);
@@ -219,7 +219,7 @@ Json observe(const Scenario& scenario, const std::optional<Symptom>& tested) {
 Observation read_observation(const Json& observed) {
   Observation seen;
   seen.run = summary::read_summary(observed["result"]);
-  seen.symptom = summary::read_record<Symptom>(observed["symptom"]);
+  seen.symptom = summary::read_record<Indicator>(observed["symptom"]);
   seen.counts = measure_counts(seen.run);
   if (seen.symptom.kind == Kind::count) seen.symptom.value = seen.count(seen.symptom.count).value;
   seen.harms = measure_harms(seen.run);
@@ -230,9 +230,9 @@ Observation read_observation(const Json& observed) {
   return seen;
 }
 
-const Symptom& Observation::count(const std::string& name) const {
-  const auto found = std::ranges::find(counts, name, &Symptom::count);
-  return found == counts.end() ? summary::nothing<Symptom>() : *found;
+const Indicator& Observation::count(const std::string& name) const {
+  const auto found = std::ranges::find(counts, name, &Indicator::count);
+  return found == counts.end() ? summary::nothing<Indicator>() : *found;
 }
 
 const Episode* Observation::remaining() const {
@@ -246,7 +246,7 @@ const Episode* Observation::remaining() const {
   return nullptr;
 }
 
-std::string measurement_problem(const Symptom& before, const Symptom& after) {
+std::string measurement_problem(const Indicator& before, const Indicator& after) {
   // Latency is that of answered requests, so it falls if the slow ones fail instead.
   if (after.failed > 1.25 * before.failed + 0.01 || after.failed == 1) {
     return fmt::format("in its run {} of the requests failed, which {} leaves out",
@@ -256,7 +256,7 @@ std::string measurement_problem(const Symptom& before, const Symptom& after) {
   return fmt::format("in its run, {} could not be measured", before.label);
 }
 
-double effect_on(const Symptom& before, const Symptom& after) {
+double effect_on(const Indicator& before, const Indicator& after) {
   const double ideal = before.kind == Kind::errors ? 1 : 0;
   const double was = std::abs(before.value - ideal);
   const double is = std::abs(after.value - ideal);

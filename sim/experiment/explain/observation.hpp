@@ -14,7 +14,7 @@ using summary::Diagnosis, summary::Episode, summary::Limit, summary::Measured, s
     summary::Summary;
 
 /// What every run is measured by.
-struct Symptom {
+struct Indicator {
   /// Those of episodes, then those of the whole run.
   enum class Kind : std::uint8_t { errors, latency, staleness, lag, loss, count };
 
@@ -31,25 +31,25 @@ struct Symptom {
                    min_value, count, series)
 };
 
-constexpr auto names_of(Symptom::Kind) {
+constexpr auto names_of(Indicator::Kind) {
   return std::array{"errors", "latency", "staleness", "lag", "loss", "count"};
 }
 
 /// What is to be cured. The episode of a loss or a count is empty.
 struct Concern {
   Episode episode{};
-  Symptom symptom{};
+  Indicator symptom{};
   std::optional<std::size_t> position{};  ///< of the episode, if the diagnosis has it
 };
 
 struct Observation {
   Summary run;
-  Symptom symptom;
-  summary::Harms harms;         ///< of the whole run; medians are those before any fault
-  std::vector<Symptom> counts;  ///< of the whole run
+  Indicator symptom;
+  summary::Harms harms;           ///< of the whole run; medians are those before any fault
+  std::vector<Indicator> counts;  ///< of the whole run
 
   /// The empty name stands for all lost writes and records.
-  const Symptom& count(const std::string& name) const;
+  const Indicator& count(const std::string& name) const;
   /// The episode that the run still has in place of the tested one; null if there is none.
   const Episode* remaining() const;
   bool meets_a_limit() const { return remaining() != nullptr && remaining()->limit; }
@@ -61,14 +61,14 @@ std::size_t episode_to_test(const std::vector<Episode>& episodes);
 
 /// Simulates `scenario`, in a child process, and returns its "result" and its "symptom". Without
 /// `tested`, that is the symptom of episode_to_test().
-Json observe(const Scenario& scenario, const std::optional<Symptom>& tested);
+Json observe(const Scenario& scenario, const std::optional<Indicator>& tested);
 Observation read_observation(const Json& observed);
 
 /// Why `after` cannot be compared with `before`; empty if it can.
-std::string measurement_problem(const Symptom& before, const Symptom& after);
+std::string measurement_problem(const Indicator& before, const Indicator& after);
 
 /// The share of the symptom that is gone in `after`: 1 all of it, negative if it has grown.
 /// Not finite if either has no value.
-double effect_on(const Symptom& before, const Symptom& after);
+double effect_on(const Indicator& before, const Indicator& after);
 
 }  // namespace faultline::explain

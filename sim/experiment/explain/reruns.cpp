@@ -129,7 +129,7 @@ class Investigation {
     if (const auto& [is_harmed, of, metric] = found_.triage; !of.empty()) {
       const Measured lost = run.services[of].all().numbers(metric);
       return Concern{{},
-                     {Symptom::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
+                     {Indicator::Kind::loss, of, metric, "loss of writes", "none", run.warmup,
                       run.duration, lost}};
     }
     if (const std::vector<Episode>& episodes = run.diagnosis.episodes; !episodes.empty()) {
@@ -140,7 +140,7 @@ class Investigation {
     for (const Concern& each : standing_concerns(*found_.baseline, scenario)) {
       if (remedies_for(each, run.diagnosis, scenario, document_.root(), registry_).empty())
         continue;
-      if (each.symptom.kind == Symptom::Kind::count) return each;
+      if (each.symptom.kind == Indicator::Kind::count) return each;
       if (runs_left() < 2 || interrupted()) continue;
       tested_ = each.symptom;  // only its own run can measure it
       if (const auto again = observe_as_it_is();
@@ -165,15 +165,15 @@ class Investigation {
     // Retries at several levels multiply, and those of one level may be enough for a storm.
     without_amplifier.depth = 1;
     if (without_amplifier.steps.size() > 1) batch.push_back(std::move(without_amplifier));
-    const auto guard_against = [&](const Symptom& harm) {
+    const auto guard_against = [&](const Indicator& harm) {
       for (const Intervention& step :
            remedies_for({{}, harm}, diagnosis, scenario, document_.root(), registry_))
         batch.emplace_back(with_valid_step({Purpose::safeguard}, step)).count = harm.count;
     };
     for (const auto& [of, loss] : diagnosis.losses) {
-      if (!loss.cause.empty()) guard_against({Symptom::Kind::loss, of});
+      if (!loss.cause.empty()) guard_against({Indicator::Kind::loss, of});
     }
-    for (const Symptom& count : found_.baseline->counts) {
+    for (const Indicator& count : found_.baseline->counts) {
       if (count.is_harm && !count.min_value) guard_against(count);
     }
     // With few runs, the likeliest remedy and the trigger matter most.
@@ -357,7 +357,7 @@ class Investigation {
   const std::string& folder_;
   RerunOptions options_;
   Progress& progress_;
-  std::optional<Symptom> tested_;
+  std::optional<Indicator> tested_;
   bool tried_other_seeds_ = false;
   std::set<std::set<std::string>> seen_;
   Outcomes found_;
@@ -366,8 +366,8 @@ class Investigation {
 }  // namespace
 
 bool Rerun::removes(double noise) const {
-  const bool is_latency = observed->symptom.kind == Symptom::Kind::latency;
-  if (!is_latency && observed->symptom.kind != Symptom::Kind::lag) return effect >= 1 - min_gain;
+  const bool is_latency = observed->symptom.kind == Indicator::Kind::latency;
+  if (!is_latency && observed->symptom.kind != Indicator::Kind::lag) return effect >= 1 - min_gain;
   // A tail latency does not fall to the usual median, by which its effect is measured.
   const double enough = is_latency && !observed->symptom.min_value ? noise : 1 - min_noise;
   return effect > enough && observed->remaining() == nullptr;

@@ -270,7 +270,7 @@ std::vector<Intervention> textbook_cures(const Concern& concern, const Diagnosis
                                          const Scenario& scenario, const Json& file) {
   std::vector<Intervention> changes;
   const auto& stale = concern.episode.stale;
-  if (concern.symptom.kind == Symptom::Kind::loss
+  if (concern.symptom.kind == Indicator::Kind::loss
           ? diagnosis.losses(concern.symptom.of).cause == "clock"
           : stale && stale->source == "clock")
     changes.push_back(corrected_clocks(file));

@@ -14,7 +14,7 @@ SideEffects measure_side_effects(const Outcomes& found, const Observation& after
   const Observation& before = *found.baseline;
   SideEffects all;
   const Episode* left = after.remaining();
-  if (left != nullptr && after.symptom.kind == Symptom::Kind::errors &&
+  if (left != nullptr && after.symptom.kind == Indicator::Kind::errors &&
       !left->is(summary::SymptomKind::errors))
     all.slow_requests = left->symptom.value;
   for (const Episode& episode : after.run.diagnosis.episodes) {
@@ -53,7 +53,7 @@ const char* outcome_of(const Rerun& rerun, bool helps, double noise) {
 void judge_rerun(Rerun& rerun, const Outcomes& found) {
   const Observation& before = *found.baseline;
   const Observation& after = *rerun.observed;
-  const Symptom& was = rerun.is_safeguard() ? before.count(rerun.count) : found.concern->symptom;
+  const Indicator& was = rerun.is_safeguard() ? before.count(rerun.count) : found.concern->symptom;
   std::tie(rerun.label, rerun.unit, rerun.from) = std::tie(was.label, was.unit, was.value);
   rerun.to = (rerun.is_safeguard() ? after.count(rerun.count) : after.symptom).value;
   rerun.outcome = outcome_of(rerun, found.helps(rerun), found.level());

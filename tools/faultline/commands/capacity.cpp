@@ -53,7 +53,8 @@ SearchOptions search_options(const CapacityOptions& options) {
 }
 
 /// capacity.json
-Json document_of(const LoadedScenario& scenario, const TrialLimits& found, const Answer& answer) {
+Json document_of(const LoadedScenario& scenario, const TrialLimits& found,
+                 const SearchAnswer& answer) {
   const Scenario& base = scenario.base();
   Json json = answer_document(base, findings::findings_of_capacity(scenario, answer),
                               findings::notes_of_capacity(scenario, found));
@@ -93,7 +94,7 @@ std::set<std::size_t> shown_points(const std::vector<Point>& curve) {
   return shown;
 }
 
-std::string curve_table(const Answer& answer) {
+std::string curve_table(const SearchAnswer& answer) {
   const std::string& phase = answer.phase;
   const std::string worst = answer.curve[0].workloads.size() > 1 ? "worst " : "";
   terminal::Table table;
@@ -128,7 +129,7 @@ std::string curve_table(const Answer& answer) {
   return table.text();
 }
 
-std::string objective_lines(const Answer& answer) {
+std::string objective_lines(const SearchAnswer& answer) {
   std::string text = "objectives\n";
   for (const Standing& each : answer.objectives)
     text += layout::wrap(fmt::format("  {:<9}", summary::json_of(each.source).get<std::string>()),
@@ -139,7 +140,7 @@ std::string objective_lines(const Answer& answer) {
   return text;
 }
 
-std::string summary_text(const Json& result, const Answer& answer) {
+std::string summary_text(const Json& result, const SearchAnswer& answer) {
   const Json& scaled = member_at(result, {"extrapolation"});
   std::string text =
       layout::sentence(result["scenario"].get<std::string>()) + extrapolation_line(scaled) + "\n";
@@ -207,7 +208,7 @@ int find(const CapacityOptions& options) {
   const TrialLimits found = search(scenario, std::move(objectives), limits, runner);
   if (found.brackets.empty()) return found.status;
 
-  const Answer answer = answer_of(scenario, found, runner);
+  const SearchAnswer answer = answer_of(scenario, found, runner);
   Json result = document_of(scenario, found, answer);
   repeat_self_check(scenario.base(), result);
   result["architecture"] = architecture_of(scenario.base());
@@ -215,8 +216,8 @@ int find(const CapacityOptions& options) {
                  summary_text(result, answer) + shared_host_warnings(scenario.base()), options,
                  found.status != exit_ok);
   if (found.status != exit_ok) return found.status;
-  if (answer.outcome == Ending::none) return exit_unmet;
-  return answer.outcome == Ending::found ? exit_ok : exit_undecided;
+  if (answer.outcome == SearchEnd::none) return exit_unmet;
+  return answer.outcome == SearchEnd::found ? exit_ok : exit_undecided;
 }
 
 }  // namespace

@@ -71,9 +71,9 @@ void add_concern(const Outcomes& found, Json& json) {
               {"to", symptom.to.value},
               {"symptom", json["symptom"]},
               {"text", findings::finding_of_concern(found).text()}};
-  if (symptom.kind == Symptom::Kind::loss)
+  if (symptom.kind == Indicator::Kind::loss)
     own["loss"] = member_at(diagnosis, {"losses", symptom.of});
-  if (symptom.kind == Symptom::Kind::count) own["count"] = symptom.count;
+  if (symptom.kind == Indicator::Kind::count) own["count"] = symptom.count;
   if (episode.stale) own["stale"] = member_at(diagnosis, {"stale", symptom.of});
   if (!episode.reasons.empty()) own["reasons"] = json_of(episode.reasons);
   json["episode"] = position ? diagnosis["episodes"][*position] : own;
@@ -110,7 +110,7 @@ Json document_of(const Scenario& scenario, const Names& overrides, const Outcome
 
 std::string rerun_table(const Outcomes& found) {
   using terminal::Tone;
-  const Symptom& symptom = found.concern->symptom;
+  const Indicator& symptom = found.concern->symptom;
   const Summary& run = found.baseline->run;
   const bool billed = run.cost && run.bill().monthly.known();
   terminal::Table table({"", symptom.label, billed ? run.cost->currency + " a month" : ""});
