@@ -1,11 +1,7 @@
 // The runs that test a diagnosis: the scenario, then one change at a time, then combinations.
 #pragma once
 
-#include <cstdint>
 #include <deque>
-#include <optional>
-#include <string>
-#include <vector>
 
 #include "sim/experiment/explain/suspects.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
@@ -17,6 +13,15 @@ namespace faultline::explain {
 /// above `max_noise` always does. Between them, runs with other seeds decide.
 inline constexpr double min_noise = 0.1;
 inline constexpr double max_noise = 0.5;
+
+/// What is clearly worse than in the scenario as it is, but for the cost.
+struct SideEffects {
+  Measured slow_requests{};  ///< the latency that takes the place of errors
+  Measured other_outage{};   ///< the length of one at another time
+  std::vector<summary::WorseHarm> worse{};
+  Names risks{};  ///< declared prices, which no run shows
+  FAULTLINE_FIELDS(slow_requests, other_outage, worse, risks)
+};
 
 struct Rerun {
   enum class Purpose : std::uint8_t {
@@ -31,40 +36,71 @@ struct Rerun {
   std::vector<Assignment> assignments{};  ///< of all steps
   std::size_t depth = 1;                  ///< steps, counting those that repeat a subject
   std::string obstacle{};                 ///< why it was not run, or did not finish
-  Json observed{};                        ///< of observe(); null if there is an obstacle
+  std::optional<Observation> observed{};  ///< unless there is an obstacle
   double effect = 0;
   bool starved = false;   ///< no run was left for it
   bool followed = false;  ///< the suspects of its own diagnosis have been added to it
-  std::string count{};    ///< of a safeguard: its name in measure_counts(); empty for lost writes
+  std::string count{};    ///< of a safeguard: what it is to lower, for Observation::count()
 
-  std::string text() const;
-  /// The value in `seen`, from observe(), of what this safeguard is to lower.
-  double counted(const Json& seen) const;
+  // Set by rank_reruns(). The values are those of the symptom, or of a safeguard's count.
+  std::string change{}, outcome{}, label{}, unit{}, currency{};
+  Measured from{}, to{}, cost_change{};
+  SideEffects price{};
+  FAULTLINE_FIELDS(change, outcome, label, unit, from, to, effect, cost_change, currency, price)
+
+  bool is_safeguard() const { return purpose == Purpose::safeguard; }
   /// Whether the symptom is gone, even if errors have only turned into latency.
   bool removes(double noise) const;
   /// Whether the symptom is gone, and the episode with it.
   bool cures(double noise) const;
 };
 
+using Reruns = std::vector<const Rerun*>;
+
+/// How the findings of a run rank its harms.
+struct Triage {
+  bool is_harmed = false;
+  std::string service{}, metric{};  ///< that lost writes or records, if that is the worst harm
+};
+
 struct Outcomes {
-  Json baseline;  ///< of observe(); null if that run did not finish
+  std::optional<Observation> baseline;  ///< if that run finished
+  Json result;                          ///< of that run
+  Triage triage;
+  std::optional<Concern> concern;  ///< unless the run is healthy
   std::deque<Rerun> reruns;
   std::optional<double> noise;  ///< if it was measured
   std::size_t runs = 0;
   bool out_of_runs = false;
   int status = exit_ok;
 
+  // Set by rank_reruns().
+  const char* verdict = "";
+  Reruns remedies, no_help, triggers, not_tried;
+  std::size_t best = 0;               ///< so many of the first remedies really differ
+  double starved = 0;                 ///< single changes to suspects that got no run
+  const Rerun* proof = nullptr;       ///< a change to a suspect that helps
+  const Rerun* trigger = nullptr;     ///< a test of the trigger that helps
+  const Rerun* competitor = nullptr;  ///< without that workload, the symptom is gone
+
+  /// An effect counts only above it.
+  double level() const { return noise.value_or(min_noise); }
   /// Whether `rerun` does more than nothing, and more than each rerun that has a part of its steps.
   bool helps(const Rerun& rerun) const;
 };
 
-struct RerunLimits {
+struct RerunOptions {
   std::size_t max_runs = 20;
   std::size_t jobs = 1;
+  Triage (*triage)(const Summary&) = nullptr;
 };
 
 /// Paths in `document` are relative to `folder`. Precondition: it is a valid scenario.
 Outcomes gather_evidence(const Document& document, const Registry& registry,
-                         const std::string& folder, const RerunLimits& limits, Progress& progress);
+                         const std::string& folder, const RerunOptions& options,
+                         Progress& progress);
+
+/// Judges and ranks the reruns (verdict.cpp). Precondition: there is a baseline.
+void rank_reruns(Outcomes& found);
 
 }  // namespace faultline::explain

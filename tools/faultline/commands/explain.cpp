@@ -1,28 +1,19 @@
 #include "tools/faultline/commands/explain.hpp"
 
-#include <cmath>
-#include <filesystem>
-#include <iostream>
-
-#include <CLI/CLI.hpp>
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/explain/observation.hpp"
-#include "sim/experiment/explain/verdict.hpp"
-#include "sim/experiment/findings/result_view.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/trials/pilots.hpp"
-#include "sim/run/result/manifest.hpp"
-#include "sim/run/result/write.hpp"
+#include "sim/findings/clauses.hpp"
+#include "sim/findings/explain.hpp"
+#include "sim/run/result/result.hpp"
 #include "sim/scenario/reader/reader.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/summary/look_up.hpp"
 
-#include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/summaries/extrapolation_summary.hpp"
@@ -36,43 +27,116 @@ namespace faultline {
 namespace explain {
 namespace {
 
-std::string instant_text(const Json& seconds) {
-  const auto at = seconds.get<double>();
-  return wording::rounded(std::round(at * 100) / 100, at < 1000 ? 3 : 5) + " s";
+using findings::measured_text;
+using summary::json_of;
+
+/// "lost writes 12 → 0"
+std::string other_harm_text(const Rerun& rerun) {
+  return fmt::format("{} {} → {}", rerun.label, measured_text(rerun.from, rerun.unit),
+                     measured_text(rerun.to, rerun.unit));
 }
 
-std::string rerun_table(const Json& result) {
+/// `set`: the values of --set that made the scenario of its file.
+Json entry_of(const Rerun& rerun, Names set) {
+  for (const Assignment& each : rerun.assignments) set.push_back(each.text());
+  std::string arguments;
+  for (const std::string& each : set)
+    arguments += (arguments.empty() ? "--set " : " --set ") + shell_word(each);
+  Json json = {{"change", rerun.change}};
+  if (!rerun.assignments.empty()) json.update({{"set", set}, {"arguments", arguments}});
+  if (!rerun.observed) {
+    json["why"] = rerun.obstacle;
+    return json;
+  }
+  const Episode* left = rerun.observed->remaining();
+  json.update({{"value", json_of(rerun.observed->symptom.value)},
+               {"effect", rerun.effect},
+               {"outcome", rerun.outcome},
+               {"cost_change", json_of(rerun.cost_change)},
+               {"harms", findings::price_texts(rerun.price)},
+               {"remains", left == nullptr ? Json() : Json(findings::episode_text(*left))}});
+  if (rerun.is_safeguard()) json["other_harm"] = other_harm_text(rerun);
+  return json;
+}
+
+/// Adds "episode" and "symptom". A concern of the whole run is written like an episode.
+void add_concern(const Outcomes& found, Json& json) {
+  const auto& [episode, symptom, position] = *found.concern;
+  const Json& diagnosis = found.result["diagnosis"];
+  json["symptom"] = json_of(symptom);
+  for (const char* list : {"kinds", "regions", "series"})
+    json["symptom"].emplace(list, Json::array());
+  Json own = {{"of", symptom.of},
+              {"from", symptom.from.value},
+              {"to", symptom.to.value},
+              {"symptom", json["symptom"]},
+              {"text", findings::finding_of_concern(found).text()}};
+  if (symptom.kind == Indicator::Kind::loss)
+    own["loss"] = member_at(diagnosis, {"losses", symptom.of});
+  if (symptom.kind == Indicator::Kind::count) own["count"] = symptom.count;
+  if (episode.stale) own["stale"] = member_at(diagnosis, {"stale", symptom.of});
+  if (!episode.reasons.empty()) own["reasons"] = json_of(episode.reasons);
+  json["episode"] = position ? diagnosis["episodes"][*position] : own;
+}
+
+/// explain.json
+Json document_of(const Scenario& scenario, const Names& overrides, const Outcomes& found) {
+  const Summary& run = found.baseline->run;
+  Json json = answer_document(scenario, findings::findings_of_explanation(found),
+                              findings::notes_of_explanation(found));
+  json.update({{"verdict", found.verdict}, {"runs", found.runs}, {"noise", or_null(found.noise)}});
+  for (const char* key : {"episode", "symptom", "cost"}) json[key] = nullptr;
+  if (found.concern) add_concern(found, json);
+  if (run.cost)
+    json["cost"] = {{"monthly", json_of(run.bill().monthly)}, {"currency", run.cost->currency}};
+  for (const char* key : {"guesses", "duration", "faults"}) {
+    if (found.result.contains(key)) json[key] = found.result[key];
+  }
+  const auto add = [&](const char* key, const Reruns& reruns) {
+    json[key] = Json::array();
+    for (const Rerun* each : reruns) json[key].push_back(entry_of(*each, overrides));
+  };
+  add("remedies", found.remedies);
+  add("no_help", found.no_help);
+  add("triggers", found.triggers);
+  add("not_tried", found.not_tried);
+  for (std::size_t i = 0; i < found.best; ++i) json["remedies"][i]["best"] = true;
+  if (const Reruns& drawn = found.best > 0 ? found.remedies : found.triggers; !drawn.empty())
+    json[found.best > 0 ? "remedies" : "triggers"][0]["series"] =
+        json_of(drawn[0]->observed->symptom.series);
+  json["as_run"] = scenario.as_run;
+  return json;
+}
+
+std::string rerun_table(const Outcomes& found) {
   using terminal::Tone;
-  const Json& symptom = result["symptom"];
-  const Json& monthly = member_at(result, {"cost", "monthly"});
-  const bool billed = monthly.is_number();
-  terminal::Table table({"", symptom["label"].get<std::string>(),
-                         billed ? result["cost"]["currency"].get<std::string>() + " a month" : ""});
+  const Indicator& symptom = found.concern->symptom;
+  const Summary& run = found.baseline->run;
+  const bool billed = run.cost && run.bill().monthly.known();
+  terminal::Table table({"", symptom.label, billed ? run.cost->currency + " a month" : ""});
   table.add_column("effect", terminal::Table::Align::left);
   table.add_column("change", terminal::Table::Align::left);
-  table.add({"as it is", quantity_text(symptom["value"], symptom["unit"]),
-             billed ? wording::number(monthly.get<double>()) : "", "", ""});
-  const auto add = [&](const std::string& label, const Json& rerun, Tone tone) {
-    const Json& cost = rerun["cost_change"];
-    const std::string outcome = rerun.value("other_harm", string_at(rerun, {"outcome"}));
-    const bool is_spare = outcome == "adds nothing";
-    table.add({is_spare ? "helps too" : label, quantity_text(rerun["value"], symptom["unit"]),
-               cost.is_number() ? signed_amount(cost.get<double>()) : "",
-               is_spare ? "no clear gain" : outcome, rerun["change"].get<std::string>()});
-    table.tint(3, is_spare || rerun.contains("other_harm") ? Tone::plain : tone);
+  table.add({"as it is", measured_text(symptom.value, symptom.unit),
+             billed ? wording::number(run.bill().monthly) : "", "", ""});
+  const auto add = [&](const std::string& label, const Rerun& each, Tone tone) {
+    const bool is_spare = each.outcome == "adds nothing";
+    const std::string outcome = each.is_safeguard() ? other_harm_text(each) : each.outcome;
+    table.add({is_spare ? "helps too" : label,
+               measured_text(each.observed->symptom.value, symptom.unit),
+               each.cost_change.known() ? findings::signed_amount(each.cost_change) : "",
+               is_spare ? "no clear gain" : outcome, each.change});
+    table.tint(3, is_spare || each.is_safeguard() ? Tone::plain : tone);
   };
-  std::size_t rank = 0;
-  for (const Json& each : result["remedies"]) {
-    if (each.contains("best")) add(fmt::format("remedy {}", ++rank), each, Tone::good);
-  }
-  for (const Json& each : result["no_help"]) add("no help", each, Tone::bad);
-  for (const Json& each : result["triggers"]) add("trigger", each, Tone::plain);
+  for (std::size_t i = 0; i < found.best; ++i)
+    add(fmt::format("remedy {}", i + 1), *found.remedies[i], Tone::good);
+  for (const Rerun* each : found.no_help) add("no help", *each, Tone::bad);
+  for (const Rerun* each : found.triggers) add("trigger", *each, Tone::plain);
   table.drop_columns_of({""}, 2);
-  return fmt::format("\n{} from {} to {}\n{}", symptom["of"].get<std::string>(),
-                     instant_text(symptom["from"]), instant_text(symptom["to"]), table.text(2));
+  return fmt::format("\n{} from {} to {}\n{}", symptom.of, findings::instant_text(symptom.from),
+                     findings::instant_text(symptom.to), table.text(2));
 }
 
-std::string summary_text(const Json& result) {
+std::string summary_text(const Json& result, const Outcomes& found) {
   const Json& scaled = member_at(result, {"extrapolation"});
   std::string text =
       layout::sentence(fmt::format("{}  (seed {})", result["scenario"].get<std::string>(),
@@ -81,46 +145,23 @@ std::string summary_text(const Json& result) {
   for (const Json& finding : result["findings"]) {
     text += layout::wrap("- ", finding.get<std::string>(), 2);
   }
-  if (result["runs"] > 1) text += rerun_table(result);
-  if (!result["remedies"].empty())
-    text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
-  std::size_t rank = 0;
-  for (const Json& each : result["remedies"]) {
-    if (!each.contains("best")) break;
+  if (found.runs > 1 && found.concern) text += rerun_table(found);
+  if (found.best > 0) text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
+  for (std::size_t i = 0; i < found.best; ++i) {
     // In one line, however long, to be pasted.
-    text += fmt::format("  {}  {}\n", ++rank, each["arguments"].get<std::string>());
-    auto price = each["harms"].get<std::vector<std::string>>();
+    text += fmt::format("  {}  {}\n", i + 1, string_at(result["remedies"][i], {"arguments"}));
+    Names price = findings::price_texts(found.remedies[i]->price);
     if (price.empty()) price.emplace_back("no harm showed in this run");
     text += layout::wrap("     price: ", fmt::format("{}", fmt::join(price, "; ")), 12);
   }
-  if (const std::size_t more = result["remedies"].size() - rank; more > 0)
+  if (const std::size_t more = found.remedies.size() - found.best; more > 0)
     text += fmt::format("  --json and the report have {} more that helped\n", more);
-  if (!result["not_tried"].empty()) text += "\nnot tested\n";
-  for (const Json& each : result["not_tried"]) {
-    text += layout::wrap(
-        "  ", each["change"].get<std::string>() + ": " + each["why"].get<std::string>(), 4);
-  }
-  std::string notes = wording::counted(result["runs"].get<double>(), "run");
+  if (!found.not_tried.empty()) text += "\nnot tested\n";
+  for (const Rerun* each : found.not_tried)
+    text += layout::wrap("  ", each->change + ": " + each->obstacle, 4);
+  std::string notes = wording::counted(static_cast<double>(found.runs), "run");
   for (const Json& note : result["notes"]) notes += "; " + note.get<std::string>();
   return text + "\n" + extrapolation_caveats(scaled) + layout::sentence(notes);
-}
-
-/// Returns the line that says where the results are.
-std::string write_results(const Json& result, const ExplainOptions& options, bool partial) {
-  std::string folder = options.out;
-  if (partial && std::filesystem::exists(folder + "/explain.json")) {
-    folder = subfolder_for_partial(folder);
-  }
-  const auto write = [&] {
-    prepare_folder(folder);
-    Manifest manifest(folder);
-    write_json(manifest.claim("explain.json"), result);
-    manifest.remove("explain.html");
-  };
-  if (!try_to_write(write, console())) return "";
-  const bool drawn = !options.no_report && draw_report({folder}, console());
-  return drawn ? fmt::format("\nreport {}/explain.html\n", folder)
-               : fmt::format("\nresults {}/explain.json\n", folder);
 }
 
 int test_diagnosis(const ExplainOptions& options) {
@@ -149,24 +190,17 @@ int test_diagnosis(const ExplainOptions& options) {
     document.set("/warmup", print_duration(base.front().warmup));
   }
   catch_interrupts();
-  const Outcomes evidence = gather_evidence(
-      document, registry(), folder,
-      {static_cast<std::size_t>(options.max_runs), static_cast<std::size_t>(options.jobs)},
-      console());
-  if (evidence.baseline.is_null()) return evidence.status;
+  Outcomes found = gather_evidence(document, registry(), folder,
+                                   {static_cast<std::size_t>(options.max_runs),
+                                    static_cast<std::size_t>(options.jobs), findings::triage_of},
+                                   console());
+  if (!found.baseline) return found.status;
 
-  const Json result = summarise(base.front(), overrides, evidence);
-  if (options.json) {
-    print_json(result);
-  } else {
-    fmt::print("{}", summary_text(result));
-  }
-  std::cout.flush();
-  if (!options.out.empty()) {
-    const std::string place = write_results(result, options, evidence.status == exit_interrupted);
-    if (!options.json) fmt::print("{}", place);
-  }
-  return evidence.status;
+  rank_reruns(found);
+  const Json result = document_of(base.front(), overrides, found);
+  deliver_answer("explain", result, summary_text(result, found), options,
+                 found.status == exit_interrupted);
+  return found.status;
 }
 
 }  // namespace
@@ -180,13 +214,7 @@ CLI::App* add_explain_command(CLI::App& app, ExplainOptions& options) {
   command
       ->add_option("--max-runs", options.max_runs, "the maximum number of runs, the first included")
       ->capture_default_str();
-  command->add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
-  command->add_option("--out", options.out, "write explain.json and the report into this folder")
-      ->type_name("DIR");
-  CLI::Option* const open = command->add_flag(
-      "--open", options.open, "open the report in a browser (without --out: a temporary folder)");
-  command->add_flag("--json", options.json, "print explain.json instead of text");
-  command->add_flag("--no-report", options.no_report, "write explain.json only")->excludes(open);
+  add_answer_options(*command, options);
   command->footer(
       "Each remedy comes with its change in monthly cost and the --set that applies it.\n"
       "example: faultline explain scenarios/microservice/retry-storm.json -j 2 --open");

@@ -34,7 +34,7 @@ QUESTIONS = [
     (f"cassandra:QUORUM --regions 3 {BRIEF}", "LOCAL_QUORUM and .*LOCAL_QUORUM", "other regions"),
     ("multi_leader --partition minority --load 30", "CRDT", "counters"),
     ("multi_leader --partition minority --load 30", "siblings", "merge"),
-    ("dynamodb --regions 2 --load 100", "one home", "unavailable"),
+    ("dynamodb --regions 2 --partition minority --load 30", "one home", "unavailable"),
     ("cassandra:QUORUM --clock-skew 2s --load 40", "corrected clocks", "NTP"),
     ("cassandra:ALL --slow db/1 --load 20", "ALL → QUORUM and", "majority"),
     (f"postgres:synchronous --regions 2 --nodes 2 {BRIEF}", "asynchronous", "latest writes"),
@@ -93,9 +93,10 @@ class Cures(ProgramCase):
         self.assertEqual(found["triggers"][0]["harms"], [])
 
     def test_a_harm_without_a_cure_is_quoted(self):
-        text = output(*"explain redis --shards 4 --change shards=5 --load 20".split())
-        self.assertIn("of its keys moved", text)
-        self.assertNotIn("Nothing to explain", text)
+        found = call(*"explain redis --shards 4 --change shards=5 --load 20 --json".split())
+        ids = [each["id"] for each in json.loads(found.stdout)["finding_fields"]]
+        self.assertEqual(ids[0], "resharding")
+        self.assertNotIn("healthy", ids)
 
     def test_questions(self):
         for question, remedy, price in QUESTIONS:
