@@ -16,3 +16,20 @@ export function requireMembers(path, value, members) {
     }
   }
 }
+
+/**
+ * Makes `availability` the share that was served, as in the terminal, wherever a result has that.
+ * The share that succeeded, however late, stays as `ok_fraction`.
+ * @template T
+ * @param {T} result
+ * @returns {T}
+ */
+export function withServed(result) {
+  if (typeof result !== 'object' || result === null) return result;
+  const own = /** @type {Record<string, any>} */ (result);
+  if ('served_fraction' in own && 'availability' in own) {
+    Object.assign(own, {ok_fraction: own.availability, availability: own.served_fraction});
+  }
+  Object.values(own).forEach(withServed);
+  return result;
+}

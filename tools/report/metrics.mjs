@@ -3,10 +3,10 @@ import {readFileSync} from 'node:fs';
 
 import {count, failuresMark, percent, span} from './words.mjs';
 
-const {views, ...sections} = JSON.parse(
+const {views, harms, ...sections} = JSON.parse(
   readFileSync(new URL('metrics.json', import.meta.url), 'utf8'),
 );
-delete sections.harms;
+export {harms};
 const declared = new Map(Object.values(sections).flatMap(Object.entries));
 
 /** By the unit in files: `factor` turns a value into `unit`, and `text` writes it. */
@@ -62,7 +62,7 @@ const quantiles = {p50: 0.5, p90: 0.9, p99: 0.99, p999: 0.999};
  */
 export function hidesFailures(figures, path) {
   const quantile = quantiles[/^latency\.(\w+)$/.exec(path)?.[1]];
-  const availability = estimated(figures?.availability)?.value;
+  const availability = estimated(figures?.ok_fraction ?? figures?.availability)?.value;
   return typeof availability === 'number' && availability < quantile - 1e-12;
 }
 

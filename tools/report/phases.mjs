@@ -1,24 +1,10 @@
-// The phases of a run: in which of them something was wrong, and in which it was worst;
-// what tables show of very many.
+// The phases of a run: in which of them something was wrong, and what tables show of very many.
 import {byName, isObject} from './json.mjs';
 import {range} from './words.mjs';
 
 /** "during partition", "during crash + slow": the phases in which something was wrong. */
 export function faultPhases(result) {
   return result.phases.filter((phase) => phase.faults.length > 0);
-}
-
-/**
- * The name of the phase in which `figure(name)` is largest; of equals it is one with a fault.
- * Null if no phase has the figure.
- */
-export function phaseOfMost(phases, figure) {
-  const known = phases
-    .map(({name, faults}) => ({name, value: figure(name), fault: faults.length > 0}))
-    .filter(({value}) => typeof value === 'number');
-  if (known.length === 0) return null;
-  const above = (a, b) => a.value > b.value || (a.value === b.value && a.fault && !b.fault);
-  return known.reduce((most, each) => (above(each, most) ? each : most)).name;
 }
 
 /** So many phases fit a table or a chart. */

@@ -2,11 +2,11 @@
 import {existsSync, readFileSync, statSync} from 'node:fs';
 import {basename, join} from 'node:path';
 
-import {BadInput, isObject, requireMembers} from './json.mjs';
+import {BadInput, isObject, requireMembers, withServed} from './json.mjs';
 import {parseJson, readJson} from './json_file.mjs';
 import {Manifest} from './manifest.mjs';
 import {parseSeries, parseTimeSeries, withInterval} from './series_csv.mjs';
-import {seriesIndex} from './series_index.mjs';
+import {columnOf, seriesIndex} from './series_index.mjs';
 import {readTrials} from './summaries.mjs';
 
 const readTimeSeries = (path, scope) =>
@@ -30,11 +30,11 @@ export function readArchitecture(path) {
   return architecture;
 }
 
-/** {findings, settings} of a folder's findings.json; both are empty if there is no such file. */
+/** A folder's findings.json: what the program has decided. It is empty if there is no such file. */
 export function readFindings(directory) {
   const path = join(directory, 'findings.json');
   if (!existsSync(path)) return {findings: [], settings: []};
-  const {findings, settings = []} = readJson(path) ?? {};
+  const {findings, settings = [], ...decided} = readJson(path) ?? {};
   const check = (name, list, isSound) => {
     if (Array.isArray(list) && list.every(isSound)) return;
     throw new BadInput(`${path}: /${name}: not a list of ${name} (run the scenario again)`);
@@ -45,7 +45,7 @@ export function readFindings(directory) {
     settings,
     (each) => typeof each?.setting === 'string' && Array.isArray(each.values),
   );
-  return {findings, settings};
+  return {...decided, findings, settings};
 }
 
 /** Null if the file is the user's, also in a folder from before manifests. */
@@ -65,7 +65,7 @@ function readMechanisms(directory) {
 export function readRun(directory, {restoredScope} = {}) {
   requireFolder(directory);
   const path = join(directory, 'result.json');
-  const result = readJson(path);
+  const result = withServed(readJson(path));
   requireMembers(path, result, [
     'scenario',
     'phases',
@@ -84,10 +84,13 @@ export function readRun(directory, {restoredScope} = {}) {
   const filmed = join(directory, 'spacetime.json');
   const spacetime = existsSync(filmed) ? readJson(filmed) : null;
   const layout = join(directory, 'architecture.json');
+  const {findings, facts, facts_of_trials: factsOfTrials} = readFindings(directory);
   return {
     directory,
     result,
-    findings: readFindings(directory).findings,
+    findings,
+    facts,
+    factsOfTrials,
     architecture: existsSync(layout) ? readArchitecture(layout) : null,
     series: readTimeSeries(join(directory, 'timeseries.csv'), restoredScope),
     // A plug-in's sequence takes the place of the diagram that is stored with it.
@@ -111,8 +114,9 @@ export function toldApart(all, folders) {
 /** Rows of one scope and some metrics; of one name if given. */
 export function rows(run, scope, metrics, name) {
   const {series} = run;
+  const wanted = metrics.map((metric) => columnOf(series, metric));
   const found = [...(seriesIndex(series).get(scope) ?? [])]
-    .filter(([metric]) => metrics.includes(metric))
+    .filter(([metric]) => wanted.includes(metric))
     .flatMap(([, named]) => (name === undefined ? [...named.values()] : [named.get(name) ?? []]));
   const numbers = found.length === 1 ? found[0] : Uint32Array.from(found.flat()).sort();
   return Array.from(numbers, (i) => series[i]);

@@ -114,7 +114,7 @@ function sweepReport(folder) {
   requireFolder(folder);
   const sweep = readSweep(join(folder, 'sweep.json'));
   const charts = chartsOfSweep(sweep);
-  const page = () => sweepPage(sweep, charts, runtimeSources());
+  const page = () => sweepPage(sweep, charts, runtimeSources(), readFindings(folder).sweep);
   return {folder, name: 'sweep.html', charts, page};
 }
 

@@ -27,26 +27,8 @@ export const resourceName = ({resource, noun, of, to}) =>
     ? `the link ${of}`
     : `${of}'${of.endsWith('s') ? '' : 's'} ${noun}${to ? ` to ${to}` : ''}`;
 
-/**
- * The phase whose load is shown: the one with most of the worst episode that has a limit. Without
- * such an episode, it must agree with bottleneck_phase() in findings/result_view.cpp.
- * @param {Json} result
- * @returns {string}
- */
-export function bottleneckPhase(result) {
-  const {bottlenecks = {}, phases} = result;
-  const episode = episodesOf(result).find(({limit}) => limit);
-  const saturated = (/** @type {string} */ name) => bottlenecks[name]?.[0]?.saturated;
-  if (episode ? phases.length === 1 : saturated('all')) return 'all';
-  const length = (/** @type {Json} */ {name, from, to}) =>
-    episode
-      ? Math.min(to, episode.to) - Math.max(from, episode.from)
-      : Number(saturated(name) ?? 0) * (to - from);
-  const [longest] = /** @type {Json[]} */ (phases)
-    .filter((phase) => length(phase) > 0)
-    .sort((a, b) => length(b) - length(a));
-  return longest?.name ?? (bottlenecks.before?.[0]?.load > 0 ? 'before' : 'all');
-}
+/** @param {Json} run @returns {string} the phase whose load is shown */
+export const loadPhase = ({facts}) => facts?.load_phase ?? 'all';
 
 /**
  * The resources of a result that was stored without them, from its metrics and `bottlenecks`.

@@ -21,3 +21,12 @@ export function seriesIndex(series) {
   indexes.set(series, {length: series.length, index});
   return index;
 }
+
+/**
+ * The metric whose rows are drawn for `metric`. Availability is the share served, if a run has that.
+ * @type {(series: Parameters<typeof seriesIndex>[0], metric: string) => string}
+ */
+export const columnOf = (series, metric) =>
+  metric === 'availability' && seriesIndex(series).get('workload')?.has('served_fraction')
+    ? 'served_fraction'
+    : metric;

@@ -1,6 +1,6 @@
 // Reads what many runs leave together: trials.json, comparison.json and sweep.json. A summary is
 // checked to its last figure, so that a chart is never half drawn because of one that is not there.
-import {BadInput, isObject, requireMembers} from './json.mjs';
+import {BadInput, isObject, requireMembers, withServed} from './json.mjs';
 import {readJson} from './json_file.mjs';
 
 const isFigure = (value) => value === null || (typeof value === 'number' && isFinite(value));
@@ -91,7 +91,7 @@ export function readTrials(path, result) {
       `${path}: of "${trials.scenario}", but result.json beside it is of "${result.scenario}" (run the trials again)`,
     );
   }
-  return trials;
+  return withServed(trials);
 }
 
 /** What trials of several scenarios differ in; `runs` are the first trials of each, in order. */
@@ -173,5 +173,5 @@ export function readSweep(path) {
     }
     if (point.status === 'done') checkSummary(path, `${at}/summary`, point.summary);
   });
-  return {...sweep, base: sweep.base ?? {}};
+  return {...withServed(sweep), base: sweep.base ?? {}};
 }

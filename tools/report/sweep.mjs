@@ -67,14 +67,10 @@ export const isNumeric = (sweep, parameter) =>
 export const nameIn = (sweep, parameter) => parameterName(parameter, sweep.parameters);
 
 /** "read quorum 2, timeout 50ms"; a name and its value stay on one line. */
-export const spoken = (sweep, point, parameters = sweep.parameters, nameOf = nameIn) =>
+export const spoken = (sweep, point, parameters = sweep.parameters) =>
   parameters
-    .map((each) => `${nameOf(sweep, each)}\u00a0${written(valueAt(sweep, point, each))}`)
+    .map((each) => `${nameIn(sweep, each)}\u00a0${written(valueAt(sweep, point, each))}`)
     .join(', ');
-
-/** The same with scenario keys, for advice. @param {object} sweep @param {object} point */
-export const settingsOf = (sweep, point) =>
-  spoken(sweep, point, sweep.parameters, (_, {name}) => name);
 
 /** A figure of a workload in a phase: what a chart is about. */
 export const estimateOf = (point, {workload, phase, path}) =>

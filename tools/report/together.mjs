@@ -11,19 +11,12 @@ function only(member, estimates) {
   );
 }
 
-/** Of the classes that trials measured ("PA/EL": 19), the letters of the most frequent. */
-function usual({classes}) {
-  const [word] = Object.entries(classes).reduce((a, b) => (b[1] > a[1] ? b : a));
-  const [partition, otherwise] = [word[1], word.at(-1)].map((each) => (each === '?' ? null : each));
-  return {partition, else: otherwise};
-}
-
 const inEach = (subjects, change) =>
   byName(Object.entries(subjects).map(([name, its]) => [name, change(its, name)]));
 
 /** The run itself if it is alone. */
 export function together(run) {
-  const {result, trials} = run;
+  const {result, trials, factsOfTrials: facts} = run;
   if (!trials) return run;
   const phasesOf = (kind) => (its, name) => ({
     ...its,
@@ -31,6 +24,7 @@ export function together(run) {
   });
   return {
     ...run,
+    facts,
     series: run.seriesOfTrials,
     result: {
       ...result,
@@ -45,7 +39,8 @@ export function together(run) {
       })),
       measured: inEach(result.measured, (its, name) => ({
         ...its,
-        ...usual(trials.measured[name]),
+        partition: facts?.pacelc?.[name]?.partition ?? null,
+        else: facts?.pacelc?.[name]?.else ?? null,
         ...only('value', trials.measured[name]),
         low: only('low', trials.measured[name]),
         high: only('high', trials.measured[name]),

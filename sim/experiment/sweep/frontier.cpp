@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/trimmed.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/extrapolation.hpp"

@@ -6,14 +6,12 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/harms.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/results.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/prices/pricing.hpp"
-#include "sim/scenario/schema/builtin_metrics.hpp"
 
 namespace faultline {
 namespace {
@@ -29,35 +27,6 @@ void check_costs(const FrontierQuestion& question, const SweepPlan& plan,
       refuse("--minimise " + cost.text, error.what());
     }
   }
-}
-
-/// Words the harms in which the answer is worse than another point that was run. The search may
-/// have run no other, so what a healthy run lacks is also compared with zero.
-Json trade_offs_of(std::uint64_t answer, const SweepTables& tables) {
-  Json own;
-  Json best;
-  tables.each_point([&](const SweepPoint& point) {
-    const Json harms = measure_harms(point.summary);
-    if (point.point == answer) own = harms;
-    keep_least_harms(best, harms, point.point == answer ? "" : std::to_string(point.point));
-  });
-  for (const auto& [name, least] : best.items()) {
-    const Json& kind = declared_harms().at(least["harm"].get<std::string>())["kind"];
-    if (kind == "latency" || kind == "cost" || kind == "throughput" ||
-        least["harm"] == "guaranteed")
-      continue;
-    least["high"] = 0;
-    if (own.contains(name)) own[name]["low"] = Json(own[name]["value"]);
-  }
-  Json all = Json::array();
-  for (const WorseHarm& harm : worse_harms(best, own)) {
-    const Json& least = best[harm.name];
-    std::string text = fmt::format("{}: {}", harm.name, harm_value_text(own[harm.name]));
-    if (const std::string at = least["at"]; !at.empty())
-      text += fmt::format(" (point {}: {})", at, harm_value_text(least));
-    all.push_back(harm.kind == "guarantee" ? harm.text : text);
-  }
-  return all;
 }
 
 }  // namespace
@@ -104,10 +73,6 @@ int FrontierSearch::run() {
     if (sweep_.tables().status_of_point(point) == "open") {
       sweep_.collector().summarise(point, of_point.trials);
     }
-  }
-  if (const auto best = answer()) {
-    result_["trade_offs"] = trade_offs_of(*best, sweep_.tables());
-    write_json(result_file, result_);
   }
   write_sweep(plan_, sweep_.tables(), sweep_.folder().path());
   sweep_.collector().remove_tasks();

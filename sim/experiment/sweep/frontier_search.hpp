@@ -49,13 +49,13 @@ class FrontierSearch {
   /// without an answer, unless runs fail. The members below are for use after exit_ok.
   int run();
 
-  /// The content of frontier.json.
+  /// The content of frontier.json, but for the "trade_offs" that the command adds.
   const Json& result() const { return result_; }
   const FrontierQuestion& question() const { return question_; }
   const std::map<std::uint64_t, TriedPoint>& tried() const { return tried_; }
   /// The number of points that were too expensive to be worth a run.
   std::size_t untried() const { return points_.size() - tried_.size(); }
-  const Database& database() { return sweep_.tables().database(); }
+  const SweepTables& tables() { return sweep_.tables(); }
 
   /// The share of requests without an answer, if the measured cost is a latency that hides them;
   /// else 0. A mean or a maximum may hide as many as p99 may.

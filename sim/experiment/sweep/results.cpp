@@ -9,12 +9,14 @@
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/escape.hpp"
-#include "sim/experiment/findings/harms.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/summary/harms.hpp"
+#include "sim/summary/read.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {
@@ -68,6 +70,8 @@ Json for_charts(const Json& summary) {
         const Json::json_pointer at(metric.pointer);
         if (figures.contains(at)) of_phase[at] = figures[at];
       }
+      if (figures.contains("served_fraction"))
+        of_phase["served_fraction"] = figures["served_fraction"];
       if (share_cut_short(figures) > 0) of_phase["ended_early"] = figures["ended_early"];
     }
   }
@@ -76,7 +80,7 @@ Json for_charts(const Json& summary) {
   return {{"workloads", workloads},
           {"checks", checks},
           {"expectations", summary["expectations"]},
-          {"harms", measure_harms(summary)}};
+          {"harms", summary::json_of(measure_harms(summary::read_summary(summary)))}};
 }
 
 std::string plain(const Json& value) {

@@ -47,8 +47,24 @@ export function madeUp(name) {
     row(time, 'service', 'store', 'leaders', cut ? 2 : 1);
   }
   const fault = {label: 'cut', kind: 'partition', what: 'near | far', from: 4, to: 6};
+  const facts = {
+    load_phase: 'all',
+    billed_phase: 'before',
+    cap_class: 'CP',
+    workloads: {
+      shoppers: {
+        outage: {length: 0},
+        worst_phase: 'during cut',
+        stalest_phase: 'during cut',
+        phases: {before: {least_served: 1}, 'during cut': {least_served: 0}},
+      },
+    },
+    checks: {},
+    pacelc: {store: {measured: 'PC/EL', claimed: 'PA/EL', partition: 'C', else: 'L'}},
+  };
   return {
     series,
+    facts,
     result: {
       faultline: '0.1.0',
       scenario: name,
@@ -210,7 +226,7 @@ export function firstOfTrials(run, trials) {
     const {value, low, high} = figure(row.value, row.value / 10);
     return {...row, value, low, high};
   });
-  return {...run, trials, seriesOfTrials};
+  return {...run, trials, seriesOfTrials, factsOfTrials: run.facts};
 }
 
 /** trials_timeseries.csv of the run that madeUp() makes. */

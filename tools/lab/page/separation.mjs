@@ -91,8 +91,8 @@ export async function separate({id, text}, comparison, timing, {signal, onProgre
   async function differenceIn(design, name) {
     onProgress({stage: `Running both: ${name}`});
     const outcomes = jobsOf(design).map(async (job, i) => {
-      const {result} = await run(job, {signal, slot: firstSlot + i});
-      return {availability: availabilityOf(result) ?? 0, lost_writes: lostWritesOf(result) ?? 0};
+      const ended = await run(job, {signal, slot: firstSlot + i});
+      return {availability: availabilityOf(ended) ?? 0, lost_writes: lostWritesOf(ended) ?? 0};
     });
     return difference(await Promise.all(outcomes));
   }

@@ -7,7 +7,7 @@
  */
 
 /** @type {(run: Run, workload: string, region: string | null) => Outages | undefined} */
-export function outagesOf({result}, workload, region) {
+function outagesOf({result}, workload, region) {
   /** @type {Outages[]} */
   const all = result?.workloads?.[workload]?.outages ?? [];
   return all.find((each) => each.kind === null && each.region === region && each.count > 0);

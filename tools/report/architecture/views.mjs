@@ -1,20 +1,20 @@
 // The state that the diagram shows: the plan of a scenario, the overview of a run, or one moment.
 import {
-  bottleneckPhase,
   isSameResource,
   leadingResource,
   limitsOf,
+  loadPhase,
   metered,
   resourceOfSeries,
   resourcesIn,
   saturation,
 } from '../resources.mjs';
-import {seriesIndex} from '../series_index.mjs';
+import {columnOf, seriesIndex} from '../series_index.mjs';
 import {headlineWith} from '../services.mjs';
 import {electionsAt, partitionElections} from './elections.mjs';
 import {conditionsOf, faultsOf, worstOfEachKind} from './faults.mjs';
 import {connectedParts, unique} from './graph.mjs';
-import {outageAt, outageBounds, outagesOf} from './outages.mjs';
+import {outageAt, outageBounds} from './outages.mjs';
 import {faultsText, faultText, isPlanned, momentText, phaseText} from './text.mjs';
 
 /**
@@ -26,7 +26,7 @@ import {faultsText, faultText, isPlanned, momentText, phaseText} from './text.mj
  * @typedef {{at: number, node: string, event: string}} Event
  * @typedef {import('../resources.mjs').Limit} Limit
  * @typedef {{time: number, scope: string, name: string, metric: string, value: number}} Sample
- * @typedef {{result: any, series: Sample[], directory?: string,
+ * @typedef {{result: any, facts?: any, series: Sample[], directory?: string,
  *   architecture?: Architecture | null, frames?: import('./frames.mjs').Frame[]}} Run
  *
  * @typedef {object} Load  Of a service.
@@ -102,10 +102,12 @@ export class Views {
    * @param {Architecture} architecture
    * @param {Graph} graph
    */
-  constructor({result, series, frames = []}, architecture, graph) {
+  constructor({result, facts, series, frames = []}, architecture, graph) {
     this.architecture = architecture;
     this.frames = frames;
     this.result = result;
+    this.facts = facts;
+    this.served = columnOf(series, 'availability');
     this.graph = graph;
     this.planned = architecture.workloads;
     const parts = connectedParts(graph).map(({boxes}) =>
@@ -170,27 +172,24 @@ export class Views {
    */
   overview(elections = this.elections) {
     const {result, phases, faults} = this;
-    const phase = bottleneckPhase(result);
+    const phase = loadPhase(this);
     const {from, to} = phases.find(({name}) => name === phase) ?? {
       from: phases[0]?.from ?? 0,
       to: this.duration,
     };
     const firstFault = faults.reduce((first, fault) => Math.min(first, fault.from), this.duration);
     const marked = worstOfEachKind(faults, result.diagnosis?.episodes ?? []);
-    // That nothing works in the instant of a restart says little about a system.
-    const lasting = phases.filter((each) => each.to - each.from >= this.duration / 100);
     return {
       loads: this.#meanLoads(phase, from, to),
       rate: (call) => this.#rateIn(phase, call),
       availability: (workload, region) => {
-        const known = (lasting.length > 0 ? lasting : phases)
-          .map(({name}) => result.workloads[workload].phases[name])
-          .map((all) => ((region === null ? null : all?.regions?.[region]) ?? all)?.availability)
-          .filter((value) => typeof value === 'number');
-        return known.length > 0 ? Math.min(...known) : null;
+        const worst = this.facts?.workloads?.[workload]?.worst_phase ?? 'all';
+        const all = result.workloads[workload].phases[worst];
+        const own = (region === null ? null : all?.regions?.[region]) ?? all;
+        return own?.served_fraction ?? own?.availability ?? null;
       },
       p99: (workload) => result.workloads[workload].phases.all?.latency?.p99 ?? null,
-      outage: (workload) => this.#worstOutage(workload),
+      outage: (workload) => this.facts?.workloads?.[workload]?.outage.length || null,
       leaders: this.#leadersAfter(elections.filter(({at}) => at < (firstFault || this.duration))),
       conditions: conditionsOf(marked),
       splits: marked.flatMap(({split}) => split ?? []),
@@ -231,8 +230,8 @@ export class Views {
       availability: (workload, region) => {
         // The series counts a request that is held through an outage as served when it was sent.
         if (outageAt(this, workload, region, time) !== null) return 0;
-        const own = region ? this.#values('region availability', `${workload}@${region}`) : null;
-        return (own ?? this.#values('workload availability', workload))?.[i] ?? null;
+        const own = region ? this.#values(`region ${this.served}`, `${workload}@${region}`) : null;
+        return (own ?? this.#values(`workload ${this.served}`, workload))?.[i] ?? null;
       },
       p99: (workload) => this.#values('workload latency_p99', workload)?.[i] ?? null,
       outage: (workload) => outageAt(this, workload, null, time),
@@ -247,18 +246,6 @@ export class Views {
     const active = faults.map((fault) => ({text: faultText(fault), planned: isPlanned(fault)}));
     view.text = momentText(view, this.graph, active, recent, leadersLost);
     return view;
-  }
-
-  /**
-   * That of the findings, which may be of one kind of operation.
-   * @type {(workload: string) => number | null}
-   */
-  #worstOutage(workload) {
-    /** @type {{of: string, symptom: {outage: number, regions?: string[]}}[]} */
-    const episodes = this.result.diagnosis?.episodes ?? [];
-    const told = episodes.filter(({of, symptom}) => of === workload && !symptom.regions?.length);
-    const whole = outagesOf(this, workload, null)?.longest ?? 0;
-    return Math.max(whole, ...told.map(({symptom}) => symptom.outage)) || null;
   }
 
   /** @type {(key: string, name: string) => number[] | undefined} */

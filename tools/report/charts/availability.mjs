@@ -46,7 +46,7 @@ export function availability(run, workload) {
   return overTime({
     title: title(workload, run, values),
     subtitle:
-      'share of operations that succeeded, by start time and client region',
+      'share of operations that were served, by start time and client region',
     result: run.result,
     of: workload,
     values: steps(values, run),

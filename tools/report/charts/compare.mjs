@@ -109,7 +109,7 @@ export function compareAvailability(runs, workload) {
         availability &&
         Math.min(availability, ...Object.values(regions).map((each) => each.availability ?? 1)),
     }),
-    subtitle: `share of operations that succeeded, by start time${regional ? ', in the worst region' : ''}`,
+    subtitle: `share of operations that were served, by start time${regional ? ', in the worst region' : ''}`,
     mark: {interpolate: 'step-after'},
     y: axisOfShares('availability'),
     tooltipFormat: '.1%',
@@ -211,13 +211,15 @@ export function compareStaleness(runs, workload) {
   });
 }
 
+const runsOfClass = (runs, workload, side) =>
+  runs.filter(({result, facts}) => facts?.cap_class === side && classBehind(result, workload));
+
 /**
  * CP against AP: availability above stale reads, in type that is still readable when the picture
  * is scaled down to a phone. Null unless a partition leaves one run consistent and one available.
  */
 export function partitionTradeOff(runs, workload) {
-  const letters = runs.map(({result}) => classBehind(result, workload)?.partition);
-  if (!letters.includes('A') || !letters.includes('C')) return null;
+  if (['CP', 'AP'].some((side) => runsOfClass(runs, workload, side).length === 0)) return null;
   const panels = [compareAvailability(runs, workload), compareStaleness(runs, workload)];
   if (panels.includes(null)) return null;
   const {config, ...spec} = stacked(panels, {width: 560, legend: true});
@@ -264,8 +266,7 @@ function sideOf(run, runs, workload, color) {
 /** Charts of up to two pairs of a CP and an AP run, with each run's `position` and `letter`. */
 export function partitionSides(runs, workload) {
   const [consistent, available] = ['C', 'A'].map((letter, side) =>
-    runs
-      .filter(({result}) => classBehind(result, workload)?.partition === letter)
+    runsOfClass(runs, workload, `${letter}P`)
       .slice(0, 2)
       .map((run, i) => ({
         name: `side-${letter.toLowerCase()}p${i > 0 ? '-2' : ''}`,

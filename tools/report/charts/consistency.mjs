@@ -1,6 +1,5 @@
 // What weak consistency looks like: stale reads, diverged replicas, followers that lag, leaders.
 import {leaderlessStates} from '../mechanisms/shards.mjs';
-import {phaseOfMost} from '../phases.mjs';
 import {rows} from '../read.mjs';
 import {amount, counted, inPhase, percent, span} from '../words.mjs';
 import {axisOfShares, extremesOf, inTheMean, intervalOf, overTime, placed, pointOf, withGaps} from './common.mjs';
@@ -10,8 +9,7 @@ export function staleReads(run, workload) {
   const values = found.map((row) => pointOf(row, workload));
   const {phases} = run.result.workloads[workload];
   if (values.length === 0 || !phases.all.stale_reads) return null;
-  const most = phaseOfMost(run.result.phases, (phase) => phases[phase]?.stale_fraction);
-  const phase = phases[most]?.stale_fraction ? most : 'all';
+  const phase = run.facts?.workloads?.[workload]?.stalest_phase ?? 'all';
   const [, peak] = extremesOf(values, run.result);
   const top = peak?.phase === phase ? `, with a peak of ${percent(peak.value)}` : '';
   return overTime({

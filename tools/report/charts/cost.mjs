@@ -19,12 +19,13 @@ export const money = (amount) =>
   amount.toLocaleString('en-US', {minimumFractionDigits: 2, maximumFractionDigits: 2});
 
 /**
- * @param {Json} subject a workload or a service, of a result or of trials
+ * @param {Json} run
+ * @param {Json} subject one of its workloads or services
  * @param {string} item
- * @returns {number} before the first fault, or of the whole run; the mean of trials
+ * @returns {number} the mean of trials
  */
-export function billed(subject, item) {
-  const found = (subject.phases.before?.cost ?? subject.phases.all.cost)[item];
+export function billed({facts}, subject, item) {
+  const found = (subject.phases[facts?.billed_phase]?.cost ?? subject.phases.all.cost)[item];
   return (typeof found === 'number' ? found : found.value) ?? 0;
 }
 
@@ -36,19 +37,20 @@ export const billedServices = ({result, trials}) =>
  * @param {Json} run
  * @returns {Json | null} null without a bill
  */
-export function costByService({result, trials}) {
+export function costByService(run) {
+  const {result} = run;
   if (!result.cost) return null;
-  const services = billedServices({result, trials});
+  const services = billedServices(run);
   const values = services
     .flatMap(([service, own]) =>
       Object.entries(billItems).map(([key, item], order) => {
-        const amount = billed(own, key);
+        const amount = billed(run, own, key);
         return {service, item, order, amount, cost: money(amount)};
       }),
     )
     .filter(({amount}) => amount >= 0.005);
   if (values.length === 0) return null;
-  const total = services.reduce((sum, [, own]) => sum + billed(own, 'monthly'), 0);
+  const total = services.reduce((sum, [, own]) => sum + billed(run, own, 'monthly'), 0);
   const largest = values.reduce((a, b) => (b.amount > a.amount ? b : a));
   const {currency, prices, date} = result.cost;
   const items = Object.values(billItems)

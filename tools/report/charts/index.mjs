@@ -184,8 +184,8 @@ export const chartsOfRun = (run) =>
 function chartsOfLoad(run) {
   const services = Object.keys(run.result.services);
   const files = fileNames(services);
-  const [first] = spreadServices(run.result);
-  const byNode = spreadServices(run.result).map((service) => ({
+  const [first] = spreadServices(run);
+  const byNode = spreadServices(run).map((service) => ({
     name: service === first ? 'load' : `load-${files[services.indexOf(service)]}`,
     kind: 'load',
     of: service,

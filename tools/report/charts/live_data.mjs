@@ -1,5 +1,6 @@
 // What live charts show of a run: its time series, or its frames while it has no result.
 import {outageAt} from '../architecture/outages.mjs';
+import {columnOf} from '../series_index.mjs';
 import {palette} from '../theme.mjs';
 import {amount, percent, span} from '../words.mjs';
 import {intervalOf, placed, pointOf, steps, withGaps} from './common.mjs';
@@ -105,8 +106,9 @@ const ghostColor = '#88888873';
 /** @type {(run: Run, definition: Definition) => Row[]} */
 function rowsOf({result, series, frames = []}, {scope, columns, only}) {
   if (result) {
+    const drawn = columns.map((column) => columnOf(series ?? [], column));
     return (series ?? [])
-      .filter((row) => row.scope === scope && columns.includes(row.metric))
+      .filter((row) => row.scope === scope && drawn.includes(row.metric))
       .filter(({name}) => !only || name === only)
       .map(({time, name, value}) => ({time, name, value}))
       .sort((a, b) => a.time - b.time);

@@ -1,6 +1,6 @@
 // Where the load is: utilisation by service, requests by node or shard, and queues over time.
 import {rows} from '../read.mjs';
-import {bottleneckPhase, leadingResource, limitsOf, resourcesIn, saturation} from '../resources.mjs';
+import {leadingResource, limitsOf, loadPhase, resourcesIn, saturation} from '../resources.mjs';
 import {bad, config, palette, schema, titled} from '../theme.mjs';
 import {amount, counted, inPhase, roughPercent} from '../words.mjs';
 import {intervalOf, overTime, placed, pointOf} from './common.mjs';
@@ -45,8 +45,8 @@ const frame = {$schema: schema, config: {...config, axisY: {labelLimit: 190}}, w
  * @param {Json} run
  * @returns {Json | null} the busiest resource of each service; null if all idle
  */
-export function utilisation({result}) {
-  const phase = bottleneckPhase(result);
+export function utilisation({result, facts}) {
+  const phase = loadPhase({facts});
   const limits = limitsOf(result, phase);
   const resources = resourcesIn(result, phase);
   const values = Object.keys(result.services).map((name) => {
@@ -88,14 +88,14 @@ function membersIn(result, service, phase, moves) {
 
 /**
  * Request rates of a service's shards, or of its nodes if it has one shard.
- * @param {Json} result
+ * @param {Json} run
  * @param {string} service
  */
-function loadsOf(result, service) {
+function loadsOf({result, facts}, service) {
   const {nodes, copies = 1, request_rate_by_node: byPhase} = result.services[service];
   /** @type {Json[]} */
   const moves = result.diagnosis?.sharding?.[service]?.reshardings ?? [];
-  const busiest = bottleneckPhase(result);
+  const busiest = loadPhase({facts});
   const wanted = busiest === 'all' && moves.length > 0 ? result.phases[0].name : busiest;
   const phase = byPhase?.[wanted] ? wanted : 'all';
   /** @type {number[]} */
@@ -113,12 +113,12 @@ function loadsOf(result, service) {
 
 /**
  * The services that spread requests over several nodes. Sharded ones come first, then the uneven.
- * @param {Json} result
+ * @param {Json} run
  */
-export const spreadServices = (result) =>
-  Object.keys(result.services)
-    .filter((name) => !result.services[name].spare_nodes) // its nodes come and go
-    .map((name) => ({name, ...loadsOf(result, name)}))
+export const spreadServices = (run) =>
+  Object.keys(run.result.services)
+    .filter((name) => !run.result.services[name].spare_nodes) // its nodes come and go
+    .map((name) => ({name, ...loadsOf(run, name)}))
     .filter(({imbalance}) => imbalance > 0)
     .sort((a, b) => b.unit.localeCompare(a.unit) || b.imbalance - a.imbalance)
     .map(({name}) => name);
@@ -177,8 +177,9 @@ function leads({phases, events = []}, node, phase) {
 }
 
 /** @param {Json} run @param {string} service one of spreadServices() @returns {Json} */
-export function loadByNode({result}, service) {
-  const {phase, unit, loads, sorted, mean, imbalance} = loadsOf(result, service);
+export function loadByNode(run, service) {
+  const {result} = run;
+  const {phase, unit, loads, sorted, mean, imbalance} = loadsOf(run, service);
   const [busiest] = sorted;
   const even = imbalance < 1.2;
   const isLeader = leads(result, busiest.row, phase);

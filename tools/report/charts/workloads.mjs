@@ -59,7 +59,7 @@ export function availabilityOfWorkloads(run) {
   if (points.length === 0) return null;
   return overTime({
     title: `Mean availability ranges from ${percent(worst.all.availability)} (${worst.name}) to ${percent(best.all.availability)} (${best.name})`,
-    subtitle: 'share of operations that succeeded, by start time and workload',
+    subtitle: 'share of operations that were served, by start time and workload',
     result: run.result,
     values: steps(points, run),
     names,

@@ -2,60 +2,39 @@
 import {spoken} from '../charts/promises.mjs';
 import {escape, folded, table} from '../html.mjs';
 import {hasPartition} from '../relevance.mjs';
-import {count, counted, listed, operationText, outcomeName, verdictNames} from '../words.mjs';
+import {count, counted, listed, operationText, outcomeName} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
-/** @param {string} verdict @returns {{text: string, tone?: string}} a cell of a table */
-export const verdictCell = (verdict) => ({
-  text: /** @type {Json} */ (verdictNames)[verdict] ?? '–',
-  tone: {valid: 'good', valid_in_sample: 'good', invalid: 'bad'}[verdict],
+/** @type {(run: Json, check: string) => {text: string, tone?: string}} a cell of a table */
+export const outcomeCell = ({result, facts}, check) => ({
+  text: facts?.checks?.[check] ?? '–',
+  tone: {valid: 'good', valid_in_sample: 'good', invalid: 'bad'}[String(result.checks[check]?.verdict)],
 });
 
 /**
- * "PA/EL (available during a partition, low latency otherwise)"; only what is known of a class.
- * @param {{partition?: string | null, else?: string | null}} letters
+ * A store's PACELC class as measured and as claimed. Of trials, each class that was found.
+ * @type {(run: Json, name: string) => string[]}
  */
-export function pacelcText({partition, else: otherwise}) {
-  const during = {A: 'available', C: 'consistent'}[partition ?? ''];
-  const without = {L: 'low latency', C: 'consistent'}[otherwise ?? ''];
-  const halves = [
-    ...(during ? [[`P${partition}`, `${during} during a partition`]] : []),
-    ...(without
-      ? [[`E${otherwise}`, `${without} ${during ? 'otherwise' : 'without a partition'}`]]
-      : []),
-  ];
-  if (halves.length === 0) return 'unknown';
-  return `${halves.map(([letters]) => letters).join('/')} (${halves.map(([, words]) => words).join(', ')})`;
+export function classesOf({result, trials, facts}, name) {
+  const {classes = {}, sampled} = (trials ?? result).measured[name];
+  const {measured = 'unknown', claimed = 'unknown'} = facts?.pacelc?.[name] ?? {};
+  const found = Object.entries(classes).map(([word, times]) => `${word} in ${counted(times, 'trial')}`);
+  return [(found.join(', ') || measured) + (sampled ? ' in a sample' : ''), claimed];
 }
 
-/** @param {Json} measured a class @returns {string} what follows it if it rests on a sample */
-export const classScope = ({sampled}) => (sampled ? ' in a sample' : '');
-
-/**
- * @param {Json} measured of trials
- * @returns {string} each class, and in how many trials it was found
- */
-export const classesFound = ({classes}) =>
-  Object.entries(classes)
-    .map(
-      ([word, times]) =>
-        `${pacelcText({partition: word[1], else: word.at(-1)})} in ${counted(times, 'trial')}`,
-    )
-    .join(', ');
-
 /** @param {Json} run @returns {string} measured and claimed classes; folded without a partition */
-export function pacelc({result, trials}) {
+export function pacelc(run) {
+  const {result, trials} = run;
   const services = Object.entries((trials ?? result).measured);
   if (services.length === 0) return '';
   const html = services.map(([name, measured]) => {
-    const found = trials ? classesFound(measured) : pacelcText(measured);
-    const claimed = pacelcText(result.services[name].claims);
+    const [found, claimed] = classesOf(run, name);
     const claim = claimed === found ? ', as the model claims' : `. The model claims ${claimed}`;
     const whys = (measured.why ?? []).map(
       (/** @type {string} */ why) => `${why[0].toUpperCase()}${why.slice(1)}.`,
     );
-    return `<p><strong>PACELC of ${escape(name)}:</strong> ${escape(found + classScope(measured) + claim)}. <span class="dim">${escape(whys.join(' '))}</span></p>`;
+    return `<p><strong>PACELC of ${escape(name)}:</strong> ${escape(found + claim)}. <span class="dim">${escape(whys.join(' '))}</span></p>`;
   });
   if (!hasPartition(result)) {
     return folded('PACELC: no network partition in this run', html.join('\n'));
@@ -75,23 +54,23 @@ export const sampleNote = ({sampling}) =>
     )
     .join('');
 
-/** @param {Json} result @returns {string} the verdicts, folded behind their summary */
-export function checksTable({checks}) {
-  const all = Object.entries(checks);
+/** @param {Json} run @returns {string} the verdicts, folded behind their summary */
+export function checksTable(run) {
+  const all = Object.entries(run.result.checks);
   if (all.length === 0) return '';
-  const rows = all.map(([name, {verdict, violations, checked, sampled, reason = ''}]) => ({
+  const rows = all.map(([name, {violations, checked, sampled, reason = ''}]) => ({
     cells: [
       spoken(name),
-      verdictCell(verdict),
+      outcomeCell(run, name),
       count(violations),
       count(checked) + (sampled ? ' (a sample)' : ''),
       reason,
     ],
   }));
-  const tally = Object.entries(verdictNames)
-    .map(([verdict, word]) => [all.filter(([, check]) => check.verdict === verdict).length, word])
-    .filter(([number]) => number !== 0)
-    .map((each) => each.join(' '));
+  const outcomes = all.map(([name]) => outcomeCell(run, name).text);
+  const tally = [...new Set(outcomes)].map(
+    (word) => `${outcomes.filter((each) => each === word).length} ${word}`,
+  );
   const headings = ['check', 'verdict', 'violations', 'checked', 'reason'];
   const columns = all.some(([, {reason}]) => reason) ? 5 : 4;
   return folded(

@@ -4,7 +4,7 @@ import {aboutRepeats, escape, folded, table} from '../html.mjs';
 import {estimateIn, metricOf, pathsOf, percentile, withoutInterval} from '../metrics.mjs';
 import {faultPhases, rowsOf, textOfRow} from '../phases.mjs';
 import {isIdle} from '../relevance.mjs';
-import {count, counted, kindName, listed, plusMinus, range, span} from '../words.mjs';
+import {count, counted, inPhase, kindName, listed, plusMinus, range, span} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /**
@@ -29,28 +29,15 @@ function withInterval(intervals, path, plain) {
 }
 
 /**
- * The longest outage of any region or kind. As in the findings, that of the whole workload stands
- * for one that is nearly as long: a smaller group has fewer requests to bound it.
- * @param {Json} phase
- * @returns {number | null}
- */
-function longestOutage(phase) {
-  if (!phase.outage) return null;
-  const groups = [...Object.values(phase.regions ?? {}), ...Object.values(phase.kinds ?? {})];
-  const longest = Math.max(0, ...groups.map(({outage}) => outage?.longest ?? 0));
-  return phase.outage.longest >= 0.8 * longest ? phase.outage.longest : longest;
-}
-
-/**
- * A workload's phases. Results before 0.4.0 count lost writes by service only, so their phases
- * get the `lost_writes` of the services that the workload reaches.
- * @param {Json} result
+ * A workload's phases, with their facts. Results before 0.4.0 count lost writes by service only, so
+ * their phases get the `lost_writes` of the services that the workload reaches.
+ * @param {Json} run
  * @param {string} name
  * @returns {Json}
  */
-export function phasesWithLostWrites({workloads, services}, name) {
+export function phasesOf({result: {workloads, services}, facts}, name) {
   const {target, phases = {}} = workloads[name] ?? {};
-  if (phases.all?.rolled_back_writes !== undefined) return phases;
+  const isOld = phases.all?.rolled_back_writes === undefined;
   const reached = new Set([target]);
   for (const each of reached) {
     for (const next of services[each]?.upstream ?? []) reached.add(next);
@@ -60,7 +47,7 @@ export function phasesWithLostWrites({workloads, services}, name) {
   return Object.fromEntries(
     Object.entries(phases).map(([phase, metrics]) => [
       phase,
-      {...metrics, lost_writes: lost(phase)},
+      {...metrics, ...facts?.workloads?.[name]?.phases[phase], ...(isOld && {lost_writes: lost(phase)})},
     ]),
   );
 }
@@ -71,7 +58,7 @@ export const isNothing = (text) => /^(–|0(\u00a0\S+)?)$/.test(text);
 /** @param {Json | undefined} phase or a kind of operation in it @param {string} path */
 export function metricText(phase, path) {
   if (path.startsWith('latency.')) return percentile(phase, path.slice('latency.'.length));
-  return metricOf(path).text(path === 'outage.longest' ? longestOutage(phase ?? {}) : phase?.[path]);
+  return metricOf(path).text(phase?.[path === 'outage.longest' ? 'longest_outage' : path]);
 }
 
 /** @type {Column[]} */
@@ -80,7 +67,11 @@ const columns = pathsOf('run_page')
   .map(({path, heading, anomaly}) => ({
     heading,
     optional: anomaly,
-    text: (p, i) => (anomaly ? metricText(p, path) : withInterval(i, path, metricText(p, path))),
+    text(p, intervals) {
+      // The interval of `availability` is that of the share that succeeded.
+      const isOther = path === 'availability' && (p.ok_fraction ?? p[path]) !== p[path];
+      return withInterval(anomaly || isOther ? {} : intervals, path, metricText(p, path));
+    },
   }));
 
 /** @param {Json} result @param {string} name of a phase */
@@ -89,16 +80,17 @@ export const hasFault = (result, name) =>
 
 /**
  * One table of workloads by phase.
- * @param {Json} result
+ * @param {Json} run
  * @param {string[]} workloads
  * @param {Column[]} wanted
  */
-function byPhase(result, workloads, wanted) {
+function byPhase(run, workloads, wanted) {
+  const {result} = run;
   /** @type {string[]} */
   const names = result.phases.map((/** @type {Json} */ phase) => phase.name);
   const steady = names.length === 1;
   const rows = workloads.flatMap((workload) => {
-    const phases = phasesWithLostWrites(result, workload);
+    const phases = phasesOf(run, workload);
     const own = (steady ? names : [...names, 'all']).filter((name) => phases[name]);
     return rowsOf(own, result.faults).map((/** @type {Json} */ row) => ({
       ...row,
@@ -164,8 +156,9 @@ function aboutIntervals(result) {
   );
 }
 
-/** @param {Json} result @returns {string} the main metrics of all workloads */
-export function workloadTables(result) {
+/** @param {Json} run @returns {string} the main metrics of all workloads */
+export function workloadTables(run) {
+  const {result} = run;
   const all = Object.keys(result.workloads);
   if (all.length === 0) return '';
   const names = all.filter((name) => !isIdle(result, name));
@@ -176,11 +169,12 @@ export function workloadTables(result) {
     const facts = connectionFacts(result.workloads[name].phases.all).join('; ');
     return facts && `<p>${escape(whose(result, name) + facts)}.</p>`;
   });
-  return `<h2>What clients saw</h2>\n${names.length > 0 ? byPhase(result, names, columns) : ''}${note}${connections.join('')}${aboutIntervals(result)}`;
+  return `<h2>What clients saw</h2>\n${names.length > 0 ? byPhase(run, names, columns) : ''}${note}${connections.join('')}${aboutIntervals(result)}`;
 }
 
-/** @param {Json} result @returns {string} p50 and p99 of each kind, where a workload has several */
-export function latencyByKind(result) {
+/** @param {Json} run @returns {string} p50 and p99 of each kind, where a workload has several */
+export function latencyByKind(run) {
+  const {result} = run;
   const kindsOf = (/** @type {string} */ name) =>
     Object.keys(result.workloads[name].phases.all.kinds ?? {});
   const mixed = Object.keys(result.workloads).filter((name) => kindsOf(name).length > 1);
@@ -191,26 +185,14 @@ export function latencyByKind(result) {
       text: (/** @type {Json} */ phase) => percentile(phase.kinds?.[kind], each),
     })),
   );
-  return `<h3>Latency by kind of operation</h3>\n${byPhase(result, mixed, wanted)}`;
+  return `<h3>Latency by kind of operation</h3>\n${byPhase(run, mixed, wanted)}`;
 }
 
-/**
- * @param {Json[]} outages
- * @returns {string[]} without those that an outage of a wider group covers
- */
-function outageFacts(outages) {
-  const covers = (/** @type {Json} */ wide, /** @type {Json} */ narrow) =>
-    wide !== narrow &&
-    ['kind', 'region'].every((key) => wide[key] === null || wide[key] === narrow[key]) &&
-    wide.longest >= 0.9 * narrow.longest;
-  return outages
-    .filter((outage) => !outages.some((other) => covers(other, outage)))
-    .map(({kind, region, count: times, longest, total, longest_from: from, ongoing}) => {
-      const group =
-        (kind ? ` of ${kindName(kind)} operations` : '') + (region ? ` in ${region}` : '');
-      const more = times > 1 ? ` (the longest of ${times}, ${span(total)} in total)` : '';
-      return `outage${group}: ${span(longest)} from ${from.toFixed(1)}\u00a0s${more}${ongoing ? ', not over at the end' : ''}`;
-    });
+/** @param {Json} [outage] the longest of a workload @returns {string[]} */
+function outageFacts({length, kind, places, phase} = {}) {
+  const group =
+    (kind ? ` of ${kindName(kind)} operations` : '') + (places ? ` in ${listed(places)}` : '');
+  return length > 0 ? [`longest outage${group}: ${span(length)}${inPhase(phase)}`] : [];
 }
 
 /**
@@ -230,13 +212,13 @@ const recoveryFacts = (recoveries) =>
 /** More outages than this are folded. */
 const maxOutages = 8;
 
-/** @param {Json} result @returns {string} outages and times to recover */
-export function outagesList(result) {
-  const facts = Object.entries(result.workloads).flatMap(
-    ([name, {outages = [], recoveries = []}]) =>
-      [...outageFacts(outages), ...recoveryFacts(isIdle(result, name) ? [] : recoveries)].map(
-        (fact) => whose(result, name) + fact,
-      ),
+/** @param {Json} run @returns {string} outages and times to recover */
+export function outagesList({result, facts: decided}) {
+  const facts = Object.entries(result.workloads).flatMap(([name, {recoveries = []}]) =>
+    [
+      ...outageFacts(decided?.workloads?.[name]?.outage),
+      ...recoveryFacts(isIdle(result, name) ? [] : recoveries),
+    ].map((fact) => whose(result, name) + fact),
   );
   if (facts.length === 0) return '';
   const list = `<ul>${facts.map((fact) => `<li>${escape(fact)}</li>`).join('\n')}</ul>`;

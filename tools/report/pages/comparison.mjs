@@ -17,19 +17,15 @@ import {
   plusMinus,
   shareOfTrials,
 } from '../words.mjs';
-import {classScope, classesFound, pacelcText, verdictCell} from './checks.mjs';
-import {hasFault, isNothing, metricText, phasesWithLostWrites} from './clients.mjs';
+import {classesOf, outcomeCell} from './checks.mjs';
+import {hasFault, isNothing, metricText, phasesOf} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
 import {costsSideBySide} from './cost.mjs';
 import {sideBySide} from './partition.mjs';
 import {findingsList, namedCharts, topicSections} from './sections.mjs';
 import {servicesSideBySide} from './services.mjs';
 
-/** Only where regions differ. */
-function inWorstRegion({regions, availability}) {
-  const shares = Object.values(regions ?? {}).flatMap((region) => region.availability ?? []);
-  return shares.length > 1 && availability !== null ? percent(Math.min(...shares)) : '–';
-}
+const worstOff = 'in the worst region or side';
 
 /** The rows of a phase, [title, text]; latency by kind of operation if there are several. */
 const compared = (kinds) =>
@@ -42,7 +38,7 @@ const compared = (kinds) =>
       ]);
     }
     const row = [heading, (p) => metricText(p, path)];
-    return path === 'availability' ? [row, ['in the worst region', inWorstRegion]] : [row];
+    return path === 'availability' ? [row, [worstOff, (p) => percent(p.least_served)]] : [row];
   });
 
 /** A table for each workload of any run; a metric that is zero in all runs has no row. */
@@ -53,7 +49,7 @@ function singleFigures(runs) {
     .map((workload) => {
       const having = runs.filter(({result}) => result.workloads[workload]);
       const same = having.map(({result}) => result.workloads[workload]);
-      const phases = runs.map(({result}) => phasesWithLostWrites(result, workload));
+      const phases = runs.map((run) => phasesOf(run, workload));
       const [{result}] = having;
       const rows = rowsOf(phasesCompared(same), result.faults);
       const kinds = new Set(same.flatMap((each) => Object.keys(each.phases.all.kinds ?? {})));
@@ -64,7 +60,7 @@ function singleFigures(runs) {
             ...phases.map((own) => textOfRow(row, own, (found) => (found ? text(found) : '–'))),
           ])
           .filter(([title, ...cells]) =>
-            title === 'in the worst region'
+            title === worstOff
               ? cells.some((cell) => !['–', percent(1)].includes(cell))
               : title === 'availability' || !cells.every(isNothing),
           );
@@ -92,23 +88,10 @@ function checksTable(heading, names, rows) {
   return folded(`${heading}: ${summary}`, table(['guarantee', ...names], rows), differing > 0);
 }
 
-/**
- * The verdict, or "guaranteed" if the settings promise what the check found.
- * @param {Record<string, any>} result @param {string} check
- */
-function outcomeCell({checks, services = {}, measured = {}}, check) {
-  const cell = verdictCell(checks[check]?.verdict);
-  const isPromised = Object.entries(services).some(
-    ([name, {guaranteed}]) =>
-      check === `${guaranteed} of ${name}` || (check === guaranteed && name in measured),
-  );
-  return isPromised && cell.tone === 'good' ? {...cell, text: 'guaranteed'} : cell;
-}
-
 function singleChecks(runs) {
   const known = new Set(runs.flatMap(({result}) => Object.keys(result.checks)));
   const rows = [...known].map((name) => ({
-    cells: [spoken(name), ...runs.map(({result}) => outcomeCell(result, name))],
+    cells: [spoken(name), ...runs.map((run) => outcomeCell(run, name))],
   }));
   return checksTable(
     'Guarantees',
@@ -229,22 +212,12 @@ function origin(runs, comparison) {
   );
 }
 
-/** Of trials, in how many of them. */
-function measuredOf({result, trials}) {
-  const services = Object.values(trials ? trials.measured : result.measured);
-  const text = trials ? classesFound : pacelcText;
-  return services.map((measured) => text(measured) + classScope(measured)).join('; ');
-}
-
 /** Measured and claimed PACELC classes; folded without a partition. */
 function classes(runs) {
   if (runs.every(({result}) => Object.keys(result.measured).length === 0)) return '';
-  const claimed = ({services, measured}) =>
-    Object.keys(measured)
-      .map((name) => pacelcText(services[name].claims))
-      .join('; ');
   const rows = runs.map((run) => {
-    const [measured, claim] = [measuredOf(run), claimed(run.result)];
+    const all = Object.keys(run.result.measured).map((name) => classesOf(run, name));
+    const [measured, claim] = [0, 1].map((i) => all.map((each) => each[i]).join('; '));
     return {cells: [run.result.scenario, measured, claim === measured ? 'the same' : claim]};
   });
   const partitioned = runs.some(({result}) => hasPartition(result));

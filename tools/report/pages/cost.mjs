@@ -10,19 +10,21 @@ const designOf = ({result, trials}) => Object.values((trials ?? result).workload
 
 /**
  * @param {string[]} headings of the columns that `rows` give
- * @param {{cells: string[], subject: Json}[]} rows
+ * @param {{cells: string[], run: Json, subject: Json}[]} rows
  */
 function billTable(headings, rows) {
   const items = Object.entries({...billItems, monthly: 'total'}).filter(([key]) =>
-    rows.some(({subject}) => billed(subject, key) >= 0.005),
+    rows.some(({run, subject}) => billed(run, subject, key) >= 0.005),
   );
   return table(
     [...headings, ...items.map(([, name]) => name), 'per million requests'],
-    rows.map(({cells, subject}) => ({
+    rows.map(({cells, run, subject}) => ({
       cells: [
         ...cells,
-        ...items.map(([key]) => (billed(subject, key) < 0.005 ? '–' : money(billed(subject, key)))),
-        amount(billed(subject, 'per_million_requests')).replace(/^0$/, '–'),
+        ...items
+          .map(([key]) => billed(run, subject, key))
+          .map((sum) => (sum < 0.005 ? '–' : money(sum))),
+        amount(billed(run, subject, 'per_million_requests')).replace(/^0$/, '–'),
       ],
     })),
   );
@@ -34,10 +36,11 @@ export function costTable(run) {
   if (!cost) return '';
   const rows = billedServices(run).map(([name, subject]) => ({
     cells: [name, cost.hosts[name]],
+    run,
     subject,
   }));
   const design = designOf(run);
-  const stored = billed(design, 'stored_bytes') / 1e9;
+  const stored = billed(run, design, 'stored_bytes') / 1e9;
   const notes = [
     `${cost.currency} a month${run.trials ? `, means of ${run.trials.trials} trials` : ''}`,
     ...(stored > 0 ? [`storage of ${amount(stored)} GB at the end of month ${cost.storage_month}`] : []),
@@ -45,7 +48,7 @@ export function costTable(run) {
     ...(cost.borrowed_prices ?? []),
   ];
   const leftOut = cost.not_billed?.length ? ` Not billed: ${cost.not_billed.join('; ')}.` : '';
-  return `${billTable(['service', 'hosts'], [...rows, {cells: ['total', ''], subject: design}])}
+  return `${billTable(['service', 'hosts'], [...rows, {cells: ['total', ''], run, subject: design}])}
 <p class="dim">${escape(`${notes.join('; ')}.${leftOut}`)}</p>`;
 }
 
@@ -55,6 +58,7 @@ export function costsSideBySide(runs) {
     .filter(({result}) => result.cost)
     .map((run) => ({
       cells: [run.result.scenario, `${run.result.cost.currency} a month`],
+      run,
       subject: designOf(run),
     }));
   return rows.length === 0 ? '' : billTable(['scenario', 'in'], rows);

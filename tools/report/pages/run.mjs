@@ -3,7 +3,7 @@ import {cutShortInTrials, cutShortNote, estimateNotes, extrapolationNote, largeR
 import {page} from '../document.mjs';
 import {escape, faults, folded, notDrawn, table} from '../html.mjs';
 import {metricOf, pathsOf} from '../metrics.mjs';
-import {bottleneckPhase, limitsOf, resourceName, resourcesIn} from '../resources.mjs';
+import {limitsOf, loadPhase, resourceName, resourcesIn} from '../resources.mjs';
 import {
   amount,
   count,
@@ -59,9 +59,9 @@ function resourceTable(result, phase) {
 }
 
 /** The load of each service and resource; folded unless one of them is a limit. */
-function loadTable(result) {
+function loadTable({result, facts}) {
   if (result.bottlenecks === undefined) return '';
-  const phase = bottleneckPhase(result);
+  const phase = loadPhase({facts});
   const services = Object.entries(result.services).map(([name, {phases, parts}]) => {
     const untraced = parts && phases[phase].service_time === null;
     return [name, {...phases[phase], ...(untraced && {latency_share: null})}];
@@ -179,16 +179,16 @@ function textsOf(run) {
   const first = (html) =>
     trials && html ? `<p class="dim">In the first of ${trials.trials} trials:</p>${html}` : html;
   return {
-    availability: {above: first(outagesList(result))},
-    latency: {below: first(latencyByKind(result))},
-    load: {below: first(loadTable(result))},
+    availability: {above: first(outagesList(run))},
+    latency: {below: first(latencyByKind(run))},
+    load: {below: first(loadTable(run))},
     cost: {below: costTable(run)},
     metrics: {below: first(partsTables(result) + services(result))},
     consistency: {
       below:
         pacelc(run) +
         (trials ? promisesTable(trials) : '') +
-        first(checksTable(result)),
+        first(checksTable(run)),
     },
     violations: {below: first(witnesses(result))},
     expectations: {above: trials ? expectationsTable(trials) : expectationsList(result)},
@@ -201,7 +201,7 @@ export function runPage(run, charts, runtime, diagram = null) {
   const named = namedCharts(findings, charts);
   const rest = `${warnings(run)}${named.html}
 ${diagram?.html ?? faults(result)}
-${trials ? tablesOfTrials(trials, result) : workloadTables(result)}${serviceTables(run)}
+${trials ? tablesOfTrials(trials, result) : workloadTables(run)}${serviceTables(run)}
 ${topicSections(named.others, findings, textsOf(run))}
 <footer>
 ${diagram ? faults(result) : ''}

@@ -2,10 +2,8 @@
 import {cutShortNote, withFootnote, extrapolationNote} from '../caveats.mjs';
 import {judged, objectives} from '../charts/pareto.mjs';
 import {page} from '../document.mjs';
-import {harms} from '../harms.mjs';
 import {escape, figures, folded, notDrawn, table} from '../html.mjs';
-import {metricOf, pathsOf, units} from '../metrics.mjs';
-import {recommendation} from '../recommendation.mjs';
+import {harms, metricOf, pathsOf, units} from '../metrics.mjs';
 import {
   donePoints,
   estimateOf,
@@ -135,7 +133,8 @@ const seedsOf = ({parameters}) =>
 const overloadHint =
   '<p class="dim">A point would not reach its metrics if a utilisation exceeds 100 % there; sweep.sqlite has those of the services.</p>';
 
-export function sweepPage(sweep, charts, runtime) {
+/** `advice` is the "sweep" of findings.json. */
+export function sweepPage(sweep, charts, runtime, advice) {
   const title = `${sweep.sweep}: a sweep`;
   const about = sweep.scenario === sweep.sweep ? '' : (sweep.scenario ?? '');
   const trials =
@@ -145,7 +144,6 @@ export function sweepPage(sweep, charts, runtime) {
   const tables = Object.entries(workloadsIn(sweep)).flatMap(([workload, figuresOf]) =>
     phasesShown(figuresOf).map((phase) => pointsTable(sweep, workload, phase)),
   );
-  const advice = recommendation(sweep);
   const drawn = charts.filter(({spec}) => spec !== null);
   const main = drawn.find(({phase}) => phase === 'all') ?? drawn[0];
   const others = drawn.filter((chart) => chart !== main).map((chart) => ({...chart, folded: true}));

@@ -7,6 +7,9 @@
 
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier_search.hpp"
+#include "sim/findings/sweep.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/topology/shared_hosts.hpp"
@@ -49,6 +52,17 @@ FrontierQuestion read_question(const FrontierOptions& options, const SweepPlan& 
   return question;
 }
 
+findings::Names trade_offs_in(const SweepTables& tables, std::uint64_t answer) {
+  summary::Harms own;
+  summary::Harms least;
+  tables.each_point([&](const SweepPoint& point) {
+    const summary::Harms harms = measure_harms(summary::read_summary(point.summary));
+    if (point.point == answer) own = harms;
+    keep_least_harms(least, harms, point.point == answer ? "" : std::to_string(point.point));
+  });
+  return findings::trade_offs_of(own, least);
+}
+
 /// Prints the result of a finished search.
 class FrontierPrinter {
  public:
@@ -64,7 +78,7 @@ class FrontierPrinter {
         extrapolation_line(scaled) + extrapolation_caveats(scaled) +
         (scaled.is_null() ? ""
                           : "a point also fails if anything would be overloaded at full size\n") +
-        shared_host_warnings(plan_.base()) + sweep_caveats(search_.database());
+        shared_host_warnings(plan_.base()) + sweep_caveats(search_.tables().database());
     if (options_.json) {
       print_json(result);
       fmt::print(stderr, "{}", caveats);
@@ -257,7 +271,12 @@ int frontier_command(FrontierOptions options) {
     FrontierSearch search(plan, std::move(question), options, out, std::move(points),
                           executor.get(), console());
     if (const int status = search.run(); status != exit_ok) return status;
-    return FrontierPrinter(plan, options, search).say(search.result());
+    Json result = search.result();
+    if (!result["answer"].is_null()) {
+      result["trade_offs"] = trade_offs_in(search.tables(), result["answer"]["point"]);
+      write_json(out + "/frontier.json", result);
+    }
+    return FrontierPrinter(plan, options, search).say(result);
   } catch (const CannotWriteSweep& error) {
     if (!scratch) throw;
     refuse(out, "cannot be written: " + error.why() +

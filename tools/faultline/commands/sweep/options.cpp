@@ -10,7 +10,7 @@
 #include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/experiment/findings/result_view.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/sweep/points.hpp"

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/findings/harms.hpp"
-#include "sim/experiment/findings/result_view.hpp"
-#include "sim/experiment/findings/service_metrics.hpp"
+#include "sim/findings/clauses.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/json/strict.hpp"
@@ -32,9 +31,8 @@ class SweepTable {
     Statement workloads = tables_.prepare(
         "SELECT DISTINCT subject FROM estimates WHERE kind = 'workload' ORDER BY subject");
     while (workloads.step()) all += of_workload(workloads.text(0), most_points) + "\n";
-    const Json services = declaring_services();
-    for (const auto& [name, service] : services.items())
-      all += of_service(name, service, most_points);
+    for (const summary::Service& service : declaring_services())
+      all += of_service(service, most_points);
     if (const std::string footnote = failures_footnote(all); !footnote.empty()) {
       all += layout::sentence(footnote);
     }
@@ -90,26 +88,27 @@ class SweepTable {
   }
 
   /// The services of the first finished point, with the metrics that they declare.
-  Json declaring_services() const {
-    Statement first = tables_.prepare(
-        "SELECT coalesce(json_extract(summary, '$.first_trial.services'), '{}') FROM points WHERE "
-        "status = 'done' ORDER BY point LIMIT 1");
-    return first.step() ? parse_strict(first.text(0)) : Json::object();
+  summary::Named<summary::Service> declaring_services() const {
+    Statement first =
+        tables_.prepare("SELECT summary FROM points WHERE status = 'done' ORDER BY point LIMIT 1");
+    if (!first.step()) return {};
+    return summary::read_summary(parse_strict(first.text(0))).services;
   }
 
   /// Lists, for each harm, the points in which it is clearly worse than in the best one shown.
   std::string worse_points(std::size_t most_points) const {
-    Json harms;
-    Json best;
+    std::vector<std::pair<std::string, summary::Harms>> harms;
+    summary::Harms best;
     for (Statement points = first_points(most_points); points.step();) {
       if (points.text(1) != "done") continue;
-      const Json& own = harms[points.text(0)] = measure_harms(parse_strict(points.text(2)));
-      keep_least_harms(best, own, points.text(0));
+      harms.emplace_back(points.text(0),
+                         measure_harms(summary::read_summary(parse_strict(points.text(2)))));
+      keep_least_harms(best, harms.back().second, points.text(0));
     }
     Json worse;
-    for (const auto& [point, own] : harms.items()) {
-      for (const WorseHarm& harm : worse_harms(best, own))
-        worse[own[harm.name]["harm"] == "checks" ? harm.text : harm.name].push_back(point);
+    for (const auto& [point, own] : harms) {
+      for (const summary::WorseHarm& harm : worse_harms(best, own))
+        worse[harm.is.harm == "checks" ? findings::worse_text(harm) : harm.name].push_back(point);
     }
     std::string text = worse.empty() ? "" : "points that are clearly worse than the best:\n";
     for (const auto& [name, points] : worse.items())
@@ -118,21 +117,21 @@ class SweepTable {
   }
 
   /// Its harms and headline metrics that are not zero everywhere.
-  std::string of_service(const std::string& name, const Json& service, std::size_t most_points) {
+  std::string of_service(const summary::Service& service, std::size_t most_points) {
+    const std::string& name = service.name;
     terminal::Table table = table_of(name);
     std::vector<std::pair<std::string, FigureStyle>> shown;
-    for (const auto& [metric, harm] : declared_harms().items()) {
-      if (harm["of"] != "services" || member_at(service, {"metrics", metric, "headline"}) == true)
-        continue;
-      const Json value = largest("service", name, metric);
-      if (!(value > harm.value("gap", 0.0))) continue;
-      shown.emplace_back(metric, style_in(harm.value("unit", "none"), value));
-      table.add_column(harm["title"]);
+    for (const summary::HarmKind& harm : summary::harm_kinds()) {
+      if (harm.of != "services" || service.metrics[harm.name].headline) continue;
+      const Json value = largest("service", name, harm.name);
+      if (!(value > harm.gap.value)) continue;
+      shown.emplace_back(harm.name, style_in(harm.unit.empty() ? "none" : harm.unit, value));
+      table.add_column(harm.title);
     }
-    for (const std::string& metric : headline_metrics(service)) {
+    for (const std::string& metric : service.headline_metrics()) {
       const Json value = largest("service", name, metric);
       if (!(value > 0)) continue;
-      shown.emplace_back(metric, style_in(service["metrics"][metric]["unit"], value));
+      shown.emplace_back(metric, style_in(service.metrics[metric].unit, value));
       table.add_column(wording::in_words(metric));
     }
     if (shown.empty()) return "";
@@ -180,8 +179,11 @@ class SweepTable {
            const std::string& workload, std::uint64_t point, const std::string& status) {
     std::vector<std::string> row = row_of(point, status);
     const Json availability = estimate(point, workload, "availability")["value"];
+    const Json served = estimate(point, workload, "served_fraction");
     for (const BuiltinMetric& figure : figures) {
-      const Json found = estimate(point, workload, figure.path);
+      const Json found = figure.path == "availability" && served["value"].is_number()
+                             ? served
+                             : estimate(point, workload, figure.path);
       const auto quantile =
           quantile_named(Json::json_pointer(pointer_to(workload, "all", figure.path)));
       const bool marked = quantile && found["value"].is_number() && availability.is_number() &&

@@ -1,7 +1,6 @@
 // The numbers on top, each with its change since the last run, or beside the other variant's.
 import {html} from 'htm/preact';
 
-import {harmsOf, worseHarms} from '../../../report/harms.mjs';
 import {amount, count, percent, span} from '../../../report/words.mjs';
 import {anomalyKind, mechanismView} from '../mechanisms/index.mjs';
 import {edit, ghost, lanes, selection, variants} from '../state.mjs';
@@ -10,31 +9,28 @@ import {edit, ghost, lanes, selection, variants} from '../state.mjs';
  * @typedef {object} Metric
  * @property {string} name
  * @property {string} meaning
- * @property {(result: any) => number | null} of
+ * @property {(run: any) => number | null} of
  * @property {(value: any) => string} text
  * @property {(difference: number) => string} [change]
  * @property {string} [anomaly]  The kind of example that a click on it shows.
  * @property {boolean} [moreIsBetter]
- * @property {(result: any) => string} [remark]  Stands where there is no change to show.
+ * @property {(run: any) => string} [remark]  Stands where there is no change to show.
  */
 
-/** The highest value of these harms in a result. @type {(...keys: string[]) => Metric['of']} */
-const worst = (...keys) => (result) => {
-  const found = Object.values(harmsOf(result)).filter(({harm}) => keys.includes(harm));
+/** The highest value of these harms in a run. @type {(...keys: string[]) => Metric['of']} */
+const worst = (...keys) => ({facts}) => {
+  const found = Object.values(facts.harms ?? {}).filter(({harm}) => keys.includes(harm));
   return found.length > 0 ? Math.max(...found.map(({value}) => value)) : null;
 };
 
 /** @type {Metric['of']} */
-export function availabilityOf(result) {
-  const failed = worst('availability')(result);
-  return failed === null ? null : 1 - failed;
+export function availabilityOf({facts}) {
+  const shares = Object.values(facts.workloads ?? {}).flatMap(({served}) => served ?? []);
+  return shares.length > 0 ? Math.min(...shares) : null;
 }
 
 /** @type {Metric['of']} */
-export const lostWritesOf = (result) => worst('lost_writes', 'lost_records')(result) ?? 0;
-
-/** Names the harms in which `after` is worse. @type {(before: any, after: any) => string} */
-const worseIn = (before, after) => worseHarms(harmsOf(before), harmsOf(after)).join(', ');
+export const lostWritesOf = (run) => worst('lost_writes', 'lost_records')(run) ?? 0;
 
 /** Opens the space-time diagram. @param {string} kind "stale" or "lost" */
 export function showAnomaly(kind) {
@@ -58,8 +54,8 @@ const metrics = [
     change: (difference) => `${amount(100 * difference)} points`,
     moreIsBetter: true,
     // Requests that succeed in the end may still have waited out an outage.
-    remark: (result) => {
-      const outage = worst('outage.longest')(result) ?? 0;
+    remark: (run) => {
+      const outage = worst('outage.longest')(run) ?? 0;
       return outage > 0 ? `outage of ${span(outage)}` : '';
     },
   },
@@ -88,11 +84,11 @@ const metrics = [
 
 /** @param {{metric: Metric, now: number | null}} props */
 function Change({metric: {of, text, change = text, moreIsBetter = false, remark}, now}) {
-  const before = ghost.value && of(ghost.value.result);
+  const before = ghost.value && of(ghost.value);
   const run = lanes[0].finished.value;
   if (now === null || before === null || text(now) === text(before)) {
     const same = now !== null && before !== null && ghost.value !== run && 'no change';
-    return html`<span class="change dim">${(run && remark?.(run.result)) || same}</span>`;
+    return html`<span class="change dim">${(run && remark?.(run)) || same}</span>`;
   }
   const rose = now > before;
   return html`<span class="change ${rose === moreIsBetter ? 'good' : 'bad'}"
@@ -101,8 +97,9 @@ function Change({metric: {of, text, change = text, moreIsBetter = false, remark}
 
 /** @param {{metric: Metric}} props */
 function Tile({metric}) {
-  const results = variants.value.map((_, i) => lanes[i].finished.value?.result);
-  const values = results.map((result) => (result ? metric.of(result) : null));
+  const runs = variants.value.map((_, i) => lanes[i].finished.value);
+  const results = runs.map((run) => run?.result);
+  const values = runs.map((run) => (run ? metric.of(run) : null));
   const isCost = metric === metrics.at(-1);
   const unit = isCost && results[0]?.cost && html` <small>${results[0].cost.currency}</small>`;
   const number = (/** @type {number} */ lane) => {
@@ -132,17 +129,8 @@ function Tile({metric}) {
 }
 
 export function Metrics() {
-  const [first, second] = variants.value.map((_, i) => lanes[i].finished.value?.result);
-  const [a, b] = variants.value.map(({label}) => label);
-  const pairs = b ? [[a, second, first], [b, first, second]] : [['this run', ghost.value?.result, first]];
-  const notes = pairs.map(([label, before, after]) => {
-    const worse = before && after && worseIn(before, after);
-    return worse ? `; ${label} is worse in ${worse}` : '';
-  });
-  const text = `whole run${notes.join('')}`;
-  const oneLine = {maxWidth: '96%', overflow: 'hidden', textOverflow: 'ellipsis', whiteSpace: 'nowrap'};
   return html`<div class="tiles">
-    <span class="chip" title=${text} style=${oneLine}>${text}</span>
+    <span class="chip">whole run</span>
     ${metrics.map((metric) => html`<${Tile} metric=${metric} />`)}
   </div>`;
 }

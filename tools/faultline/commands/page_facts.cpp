@@ -1,0 +1,77 @@
+#include "tools/faultline/commands/page_facts.hpp"
+
+#include "sim/findings/clauses.hpp"
+
+namespace faultline {
+namespace {
+
+struct PageFacts {
+  struct Phase {
+    summary::Measured longest_outage;
+    summary::Measured least_served;  ///< of any region or side; unknown if there is only one
+    FAULTLINE_FIELDS(longest_outage, least_served)
+  };
+  struct Workload {
+    summary::Measured served;
+    summary::Outage outage;
+    std::string worst_phase, stalest_phase;
+    summary::Keyed<Phase> phases;
+    FAULTLINE_FIELDS(served, outage, worst_phase, stalest_phase, phases)
+  };
+  struct Class {
+    std::string measured, claimed, partition, otherwise;
+    FAULTLINE_FIELDS(measured, claimed, partition, otherwise)
+  };
+  std::string load_phase, billed_phase, cap_class;
+  summary::Keyed<Workload> workloads;
+  summary::Keyed<std::string> checks;
+  summary::Keyed<Class> pacelc;
+  summary::Harms harms;
+  FAULTLINE_FIELDS(load_phase, billed_phase, cap_class, workloads, checks, pacelc, harms)
+};
+
+/// Applies the rule of Workload::longest_outage() to one phase.
+summary::Measured longest_outage_in(const summary::Requests& phase) {
+  summary::Workload alone;
+  const auto add = [&](const summary::Requests& of, summary::OutageGroup group) {
+    group.longest = of.outage.longest.value_or(0);
+    alone.outages.push_back(group);
+  };
+  add(phase, {});
+  for (const auto& each : phase.kinds) add(each, {.kind = each.name});
+  for (const auto& each : phase.regions) add(each, {.region = each.name});
+  for (const auto& each : phase.sides) add(each, {.side = each.name});
+  return alone.longest_outage().length;
+}
+
+}  // namespace
+
+Json facts_json(const summary::Summary& run) {
+  PageFacts facts;
+  const summary::Episode* episode = run.limited_episode("all");
+  facts.load_phase = episode != nullptr ? run.phase_of(*episode) : run.bottleneck_phase();
+  facts.billed_phase = run.billed_phase();
+  facts.cap_class = run.cap_class();
+  facts.harms = measure_harms(run);
+  for (const summary::Workload& each : run.workloads) {
+    PageFacts::Workload& own = facts.workloads[each.name] = {
+        each.all().served(), each.longest_outage(), each.worst_phase().name,
+        each.stalest_phase().name, {}};
+    for (const summary::Requests& phase : each.phases) {
+      auto& [outage, least_served] = own.phases[phase.name];
+      if (phase.outage.longest.known())
+        outage = phase.name == "all" ? own.outage.length : longest_outage_in(phase);
+      if (phase.regions.size() > 1 || phase.sides.size() > 1)
+        least_served = phase.least_served().served();
+    }
+  }
+  for (const summary::Check& each : run.checks) facts.checks[each.name] = findings::outcome_of(each);
+  for (const summary::Pacelc& each : run.measured) {
+    facts.pacelc[each.name] = {findings::pacelc_text(each),
+                               findings::pacelc_text(run.services[each.name].claims),
+                               each.partition, each.otherwise};
+  }
+  return summary::json_of(facts);
+}
+
+}  // namespace faultline
