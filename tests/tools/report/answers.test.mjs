@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import {bottlenecksDiagram} from '../../../tools/report/pages/capacity.mjs';
-import {recommendation} from '../../../tools/report/recommendation.mjs';
+import {decided} from './decided.mjs';
 import {madeUp, parameter, sweepOf, withArchitecture} from './made_up.mjs';
 
 const swept = (points, options, varied = parameter('r', [1, 2, 3])) =>
@@ -12,28 +12,35 @@ const swept = (points, options, varied = parameter('r', [1, 2, 3])) =>
     points.map((point, i) => ({values: [i + 1], half: 0, ...point})),
     options,
   );
-const advice = (sweep) =>
-  recommendation(sweep).findings.map(({text}) => text.replaceAll('\u00a0', ' '));
+const advice = (sweep) => decided('sweep.json', {faultline: '0.5.0', ...sweep}).sweep.findings;
+const best = (sweep) => advice(sweep)[0].fields;
 const tradeOff = [
   {p99: 0.05, stale: 0},
   {p99: 0.01, stale: 0.1},
 ];
 
 test('a recommendation has its reason and its trade-off', () => {
-  const [headline, reason, drawback] = advice(swept(tradeOff));
-  assert.equal(headline, 'Recommended: r 2.');
-  assert.match(reason, /^Reason: p99 latency of shoppers 10\.0+ ms.*with r 1: 50\.0 ms/);
-  assert.match(drawback, /^Trade-off: stale reads of shoppers 10\.0+ %.*with r 1: 0 %/);
+  const [headline, ...contrasts] = advice(swept(tradeOff));
+  assert.equal(headline.text, 'Recommended: r 2.');
+  assert.deepEqual(
+    contrasts
+      .filter(({id}) => id === 'point_contrast')
+      .map(({fields: {name, is_better, own, other}}) => [name, is_better, own.value, other.at, other.value]),
+    [
+      ['p99 latency of shoppers', true, 0.01, 'r 1', 0.05],
+      ['stale reads of shoppers', false, 0.1, 'r 1', 0],
+    ],
+  );
 });
 
 test('expectations and guarantees outweigh latency', () => {
   for (const verdict of [
     (value) => ({expectations: [{met: {value}}]}),
-    (value) => ({checks: {linearizable: {held: {value}}}}),
+    (value) => ({checks: {linearizable: {held: {value, low: 0, high: 1}}}}),
   ]) {
     const sweep = swept(tradeOff);
     sweep.points.forEach(({summary}, i) => Object.assign(summary, verdict(1 - i)));
-    assert.equal(advice(sweep)[0], 'Recommended: r 1.');
+    assert.equal(best(sweep).settings, 'r 1');
   }
 });
 
@@ -50,15 +57,15 @@ test('a loss outweighs latency however much it varies, and every trade-off is na
       cost: exactly('cost.monthly', 100 + 3 * safe),
     };
   });
-  assert.equal(advice(sweep)[0], 'Recommended: r 2.');
-  const named = advice(sweep).flatMap((text) => /^Trade-off: (\w+)/.exec(text)?.[1] ?? []);
+  assert.equal(best(sweep).settings, 'r 2');
+  const named = advice(sweep).flatMap(({fields}) => (fields.is_better === false ? fields.name : []));
   assert.deepEqual(named, ['guarantee', 'reads', 'writes', 'lag', 'cost']);
 });
 
 test("among tied points the scenario's own wins", () => {
   const found = advice(swept([{p99: 0.01}, {p99: 0.0102}, {p99: 0.05}], {base: [2]}));
-  assert.equal(found[0], 'Recommended: r 2, as in the scenario.');
-  assert.equal(found.at(-1), 'Tied with 1 other point.');
+  assert.deepEqual(found[0].fields, {settings: 'r 2', is_base: true});
+  assert.deepEqual(found.at(-1).fields, {others: 1});
 });
 
 test('noise, a trifle and a lighter load are not recommended', () => {
@@ -68,7 +75,7 @@ test('noise, a trifle and a lighter load are not recommended', () => {
     swept([{p99: 0.01}, {p99: 0.0102}]),
     swept(tradeOff, {}, load),
   ]) {
-    assert.match(advice(sweep)[0], /^No recommendation/);
+    assert.match(advice(sweep)[0].text, /^No recommendation/);
   }
 });
 

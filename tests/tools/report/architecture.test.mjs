@@ -6,7 +6,6 @@ import {faultsOf} from '../../../tools/report/architecture/faults.mjs';
 import {architectureSection, drawArchitecture} from '../../../tools/report/architecture/index.mjs';
 import {availabilityText, rateText} from '../../../tools/report/architecture/text.mjs';
 import {BadInput} from '../../../tools/report/json.mjs';
-import {bottleneckPhase} from '../../../tools/report/resources.mjs';
 import {architectureOf, chain, failover, fault, runOf, service} from './architecture_runs.mjs';
 
 const svgOf = (run) => architectureSection(run).svg;
@@ -132,19 +131,6 @@ test('a disk that is busy with batched syncs is not shown as full', () => {
     {of: 'db', resource: 'disk', utilisation: 0.99, saturated: true},
   ];
   assert.ok(textsOf(svgOf(run)).includes('disk 99 %'));
-});
-
-test('the phase shown is that of the terminal', () => {
-  const {result} = runOf(architectureOf([service('db')], {}));
-  assert.equal(bottleneckPhase(result), 'before');
-  result.bottlenecks.before = [];
-  assert.equal(bottleneckPhase(result), 'all');
-  result.bottlenecks.before = [{saturated: false, load: 0}];
-  assert.equal(bottleneckPhase(result), 'all');
-  result.bottlenecks.during = result.bottlenecks.before = [{saturated: true}];
-  assert.equal(bottleneckPhase(result), 'before'); // the longer one
-  result.bottlenecks.all = [{saturated: true}];
-  assert.equal(bottleneckPhase(result), 'all');
 });
 
 test('1,000 shards are a strip in which one hot shard and one dead node stand out', () => {

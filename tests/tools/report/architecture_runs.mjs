@@ -61,7 +61,11 @@ export function runOf(architecture) {
       })),
     })),
   };
-  return {architecture, result, series: []};
+  const workloads = mapValues(architecture.workloads, () => ({
+    outage: {length: 0},
+    worst_phase: 'during',
+  }));
+  return {architecture, result, facts: {load_phase: 'before', workloads}, series: []};
 }
 
 /** A fault from 4 to 7 s. */
@@ -98,6 +102,7 @@ export function failover() {
     {at: 5, node: 'db/1', event: 'leader elected'},
   ];
   result.bottlenecks.during = [{resource: 'cpu', of: 'app', utilisation: 1, saturated: true}];
+  run.facts.load_phase = 'during';
   result.services.app.phases.during.cpu_utilisation = 1;
   result.services.app.calls.during.db = 2500;
   result.hosts['east/app0'].phases.during.cpu_utilisation = 1;

@@ -7,7 +7,7 @@ import {architectureSection} from '../../../tools/report/architecture/index.mjs'
 import {overTime} from '../../../tools/report/charts/common.mjs';
 import {episodeChart} from '../../../tools/report/charts/episode.mjs';
 import {pictured} from '../../../tools/report/picture.mjs';
-import {bottleneckPhase, resourceOfSeries} from '../../../tools/report/resources.mjs';
+import {resourceOfSeries} from '../../../tools/report/resources.mjs';
 import {failover} from './architecture_runs.mjs';
 
 const pool = {resource: 'connections', noun: 'connection pool', of: 'app', to: 'db', capacity: 5};
@@ -21,6 +21,7 @@ function surge(limit = {...pool, utilisation: 1, saturated: true}) {
     {...pool, utilisation: 0.5, saturated: false},
   ];
   run.result.duration = 10;
+  run.facts.load_phase = 'before';
   run.result.resources = {before: resources, during: resources, after: resources, all: resources};
   const episode = {of: 'users', from: 1, to: 3, times: 1, symptom: {kind: 'latency'}, limit};
   run.result.diagnosis = {bottleneck: null, episodes: [episode]};
@@ -36,7 +37,6 @@ function surge(limit = {...pool, utilisation: 1, saturated: true}) {
 
 test('the diagram marks the limit with its use in the episode', () => {
   const run = surge();
-  assert.equal(bottleneckPhase(run.result), 'before');
   const {svg} = architectureSection(run);
   assert.match(svg, /app \([^)]*connection pool 100 %, bottleneck\)/);
   assert.match(svg, />queue 40</);

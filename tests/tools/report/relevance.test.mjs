@@ -102,9 +102,9 @@ test('several workloads share a chart, and only those of findings keep their own
   assert.doesNotMatch(pageOf(run), /warm-up → store/);
 });
 
-test('PACELC is spelled out, and folded without a partition', () => {
+test('PACELC is in the program's words, and folded without a partition', () => {
   const run = madeUp('one');
-  assert.match(pageOf(run), /PC\/EL \(consistent during a partition, low latency otherwise\)/);
+  assert.match(pageOf(run), /> PC\/EL\. The model claims PA\/EL\./);
   assert.doesNotMatch(pageOf(run), /<summary>PACELC/);
   run.result.measured.store.partition = null; // the partition forced no choice
   assert.doesNotMatch(pageOf(run), /no network partition/);
@@ -112,8 +112,7 @@ test('PACELC is spelled out, and folded without a partition', () => {
   assert.doesNotMatch(compared(), /no network partition/);
   run.result.faults[0].kind = 'crash';
   assert.match(compared(), /no network partition/);
-  assert.match(pageOf(run), /<summary>PACELC: no network partition[^]*> EL \(low latency without/);
-  assert.doesNotMatch(pageOf(run), /P\?/);
+  assert.match(pageOf(run), /<summary>PACELC: no network partition/);
 });
 
 test('tables show lost writes, outages and kinds apart, and no column of zeros', () => {
@@ -122,16 +121,14 @@ test('tables show lost writes, outages and kinds apart, and no column of zeros',
   run.result.services.store.phases.all.lost_writes = 70;
   const kind = (p99, availability) => ({availability, latency: {p50: 0.001, p99}});
   shoppers.phases.all.kinds = {get: kind(0.002, 1), put: kind(0.3, 0.5), publish: kind(0.004, 1)};
-  const outage = (of, longest) => ({kind: of, region: 'far', count: 1, longest, longest_from: 4});
-  shoppers.outages = [outage(null, 2), outage('get', 2.1), outage('put', 5)];
+  run.facts.workloads.shoppers.outage = {length: 5, kind: 'put', places: ['far'], phase: 'during cut'};
   shoppers.recoveries = [{fault: 'cut', recovered_after: 2.5}];
   const page = pageOf(run);
   assert.match(page, /data-of="lost writes">70</);
   assert.doesNotMatch(page, /lost updates|timed out<\/th>/);
   assert.match(page, /"read p99">2\.00 ms<.*"write p99">300 ms †<.*"publish p99">4\.00 ms</);
-  assert.deepEqual(page.match(/(?<=<li>)(outage|time to recover)[^<]*/g), [
-    'outage in far: 2.00 s from 4.0 s',
-    'outage of write operations in far: 5.00 s from 4.0 s',
+  assert.deepEqual(page.match(/(?<=<li>)(longest outage|time to recover)[^<]*/g), [
+    'longest outage of write operations in far: 5.00 s during cut',
     'time to recover from cut: 2.50 s',
   ]);
 });
@@ -233,6 +230,8 @@ test('CP against AP opens with its conclusion and both sides; the settings are f
   const runs = [madeUp('CP'), madeUp('AP')];
   assert.equal(named(chartsOfComparison(runs), 'partition'), null, 'both are consistent');
   Object.assign(runs[1].result.measured.store, {partition: 'A', worst_region_availability: 1});
+  assert.equal(named(chartsOfComparison(runs), 'partition'), null, 'the program decides');
+  runs[1].facts.cap_class = 'AP';
   const charts = chartsOfComparison(runs);
   const opening = {
     findings: [{text: 'AP stays available.', chart: 'availability', of: 'shoppers'}],
