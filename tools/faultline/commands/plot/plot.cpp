@@ -152,7 +152,8 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
                                     member_at(each, {"phases", "all", "ended_early", "value"}) > 0;
                            });
     for (const std::string& name : options.y) {
-      for (const PlotMeasure& measure : measures_of(point.scenario, name, options)) {
+      for (const PlotMeasure& wanted : measures_of(point.scenario, name, options)) {
+        const PlotMeasure measure = as_recorded(point, wanted);
         const Json rows = rows_of(point, measure, options);
         has_values |=
             std::ranges::any_of(rows, [](const Json& row) { return row["value"].is_number(); });
@@ -160,14 +161,15 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
                                 member_at(run, {"services", measure.subject, "metrics",
                                                 measure.path, "type"}) == "counter";
         const bool by_column = options.x == "time" && measure.path.find('.') == std::string::npos;
+        const std::string& metric = by_column ? measure.column : measure.path;
         chart["parts"].push_back(
             {{"scenario", point.source},
              {"series", point.series},
              {"of", measure.subject},
              {"region", measure.region},
-             {"metric", !options.cdf.empty() ? name
-                        : by_column          ? measure.column
-                                             : measure.path},
+             {"metric", !options.cdf.empty()             ? name
+                        : name.ends_with("availability") ? as_availability(metric)
+                                                         : metric},
              {"phase", phase_of(point, options.phase)},
              {"unit", std::string(name_of(measure.unit))},
              {"per_second", options.x == "time" && is_counted},
