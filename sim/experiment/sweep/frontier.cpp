@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "sim/core/trimmed.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/extrapolation.hpp"
@@ -17,6 +16,7 @@
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {

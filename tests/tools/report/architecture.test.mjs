@@ -118,6 +118,7 @@ test('each of several systems has its own bottleneck', () => {
     resource: 'cpu',
     saturated: true,
   }));
+  run.facts.load_phase = 'all';
   const tags = ['a', 'b', 'c'].map((name) => textsOf(boxOf(svgOf(run), name)).at(-1));
   assert.deepEqual(tags, ['saturated', 'bottleneck', 'bottleneck']);
 });

@@ -102,7 +102,7 @@ test('several workloads share a chart, and only those of findings keep their own
   assert.doesNotMatch(pageOf(run), /warm-up → store/);
 });
 
-test('PACELC is in the program's words, and folded without a partition', () => {
+test('PACELC is worded by the program, and folded without a partition', () => {
   const run = madeUp('one');
   assert.match(pageOf(run), /> PC\/EL\. The model claims PA\/EL\./);
   assert.doesNotMatch(pageOf(run), /<summary>PACELC/);

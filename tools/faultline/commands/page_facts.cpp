@@ -54,9 +54,11 @@ Json facts_json(const summary::Summary& run) {
   facts.cap_class = run.cap_class();
   facts.harms = measure_harms(run);
   for (const summary::Workload& each : run.workloads) {
-    PageFacts::Workload& own = facts.workloads[each.name] = {
-        each.all().served(), each.longest_outage(), each.worst_phase().name,
-        each.stalest_phase().name, {}};
+    PageFacts::Workload& own = facts.workloads[each.name] = {each.all().served(),
+                                                             each.longest_outage(),
+                                                             each.worst_phase().name,
+                                                             each.stalest_phase().name,
+                                                             {}};
     for (const summary::Requests& phase : each.phases) {
       auto& [outage, least_served] = own.phases[phase.name];
       if (phase.outage.longest.known())
@@ -65,7 +67,8 @@ Json facts_json(const summary::Summary& run) {
         least_served = phase.least_served().served();
     }
   }
-  for (const summary::Check& each : run.checks) facts.checks[each.name] = findings::outcome_of(each);
+  for (const summary::Check& each : run.checks)
+    facts.checks[each.name] = findings::outcome_of(each);
   for (const summary::Pacelc& each : run.measured) {
     facts.pacelc[each.name] = {findings::pacelc_text(each),
                                findings::pacelc_text(run.services[each.name].claims),

@@ -20,7 +20,7 @@ export function classesOf({result, trials, facts}, name) {
   const {classes = {}, sampled} = (trials ?? result).measured[name];
   const {measured = 'unknown', claimed = 'unknown'} = facts?.pacelc?.[name] ?? {};
   const found = Object.entries(classes).map(([word, times]) => `${word} in ${counted(times, 'trial')}`);
-  return [(found.join(', ') || measured) + (sampled ? ' in a sample' : ''), claimed];
+  return [trials ? found.join(', ') + (sampled ? ' in a sample' : '') : measured, claimed];
 }
 
 /** @param {Json} run @returns {string} measured and claimed classes; folded without a partition */

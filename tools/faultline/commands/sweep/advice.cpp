@@ -48,9 +48,9 @@ findings::Findings advice_on_sweep(const Json& sweep) {
       const Json& base = member_at(sweep, {"base", string_at(parameter, {"pointer"})});
       const Json value = stored.at("values").value(string_at(parameter, {"pointer"}), base);
       point->is_base &= value == base;
-      point->settings +=
-          fmt::format("{}{} {}", point->settings.empty() ? "" : ", ", string_at(parameter, {"name"}),
-                      value.is_null() ? "not set" : shown_value(value));
+      point->settings += fmt::format("{}{} {}", point->settings.empty() ? "" : ", ",
+                                     string_at(parameter, {"name"}),
+                                     value.is_null() ? "not set" : shown_value(value));
     }
     points.push_back(std::move(*point));
   }

@@ -9,10 +9,10 @@
 #include "sim/experiment/sweep/frontier_search.hpp"
 #include "sim/findings/sweep.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/summary/read.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/topology/shared_hosts.hpp"
+#include "sim/summary/read.hpp"
 
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/sweep/summary.hpp"

@@ -10,12 +10,12 @@
 #include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/sandbox.hpp"
-#include "sim/summary/look_up.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/sweep/points.hpp"
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/scenario/json/overlay.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/commands/run_options.hpp"

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "sim/findings/clauses.hpp"
-#include "sim/summary/read.hpp"
 #include "sim/experiment/sweep/tables.hpp"
+#include "sim/findings/clauses.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/read.hpp"
 #include "sim/summary/wording.hpp"
 
 #include "tools/faultline/summaries/trial_summary.hpp"
