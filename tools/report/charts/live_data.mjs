@@ -106,7 +106,7 @@ const ghostColor = '#88888873';
 /** @type {(run: Run, definition: Definition) => Row[]} */
 function rowsOf({result, series, frames = []}, {scope, columns, only}) {
   if (result) {
-    const drawn = columns.map((column) => columnOf(series ?? [], column));
+    const drawn = columns.map((column) => columnOf(/** @type {any} */ (series ?? []), column));
     return (series ?? [])
       .filter((row) => row.scope === scope && drawn.includes(row.metric))
       .filter(({name}) => !only || name === only)
