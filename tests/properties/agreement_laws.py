@@ -38,6 +38,14 @@ def same(what, one, other):
     return difference is None, f"{what}{difference}"
 
 
+def longest_outage(workload):
+    """That of the widest group of requests whose outage was nearly the longest."""
+    groups = workload["outages"] + workload.get("side_outages", [])
+    longest = max((each["longest"] for each in groups), default=0)
+    return max(((*(not each.get(key) for key in ("kind", "side", "region")), each["longest"])
+                for each in groups if each["longest"] >= 0.8 * longest), default=[0])[-1]
+
+
 @law("1a", "commands give one history the same availability and outage")
 def same_numbers(it):
     whole = it.workload["phases"]["all"]
@@ -61,8 +69,7 @@ def same_numbers(it):
         if episode["symptom"]["kind"] != "loss":  # run lists lost writes apart from its episodes
             yield episode in it.episodes, "explain has an episode that run does not have"
     for row in (it.cap() or {}).get("partitions", []):
-        outage = fmean(each["phases"]["all"]["outage"]["longest"]
-                       for each in row["run"]["workloads"].values())
+        outage = fmean(map(longest_outage, row["run"]["workloads"].values()))
         said = row["harms"]["longest outage"]["value"]
         yield isclose(said, outage), f"{row['name']}: outage of {said} s in cap, {outage} s in run"
         # cap leaves out the requests that could wait for the partition to heal.
@@ -77,12 +84,13 @@ def same_numbers(it):
 def same_class(it):
     if not (cap := it.cap()):
         return
-    for said, key, rows in zip(cap["pacelc"].split("/"), ["partition", "else"],
-                               [cap["partitions"], [cap["calm"]]]):
+    for key, rows in {"partition": cap["partitions"], "else": [cap["calm"]]}.items():
         # cap sums up several runs, so its letter must be that of one of them.
         letters = {row["run"]["measured"][cap["service"]][key] for row in rows} - {None}
-        if letters and "?" not in said:
-            yield said[1] in letters, f"cap says {said}, and run gives its rows {sorted(letters)}"
+        if letters >= {"A", "C"}:  # it is inconsistent in one partition, and refuses in another
+            letters = {"-"}
+        if letters and (said := cap["measured_pacelc"].get(key)):
+            yield said in letters, f"{key}: cap says {said}, and run says {sorted(letters)}"
 
 
 @law("2", "clients who were not served had an outage")

@@ -69,6 +69,8 @@ bool draw_reports(const DrawingRequest& request, Progress& progress) {
     words.insert(words.end(), {"--compare", comparison.first});
     words.insert(words.end(), comparison.second.begin(), comparison.second.end());
   }
+  for (const std::string& folder : request.folders)
+    try_to_write([&] { write_advice(folder); }, progress);
   for (const std::string& folder : request.verdicts)
     words.insert(words.end(), {"--verdict", folder});
   if (!request.format.empty()) words.insert(words.end(), {"--format", request.format});
@@ -100,6 +102,7 @@ bool draw_plot(const std::string& chart, const std::string& picture, Progress& p
 }
 
 bool draw_sweep(const std::string& folder, Progress& progress) {
+  if (all_written()) try_to_write([&] { write_advice(folder); }, progress);
   return call_report({"--sweep", folder}, progress);
 }
 

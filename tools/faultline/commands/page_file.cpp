@@ -5,10 +5,14 @@
 
 #include "sim/experiment/refuse.hpp"
 #include "sim/findings/comparison.hpp"
+#include "sim/findings/sweep.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/summary/read.hpp"
+
+#include "tools/faultline/commands/page_facts.hpp"
+#include "tools/faultline/commands/sweep/advice.hpp"
 
 namespace faultline {
 namespace {
@@ -50,8 +54,34 @@ Json findings_json(const findings::Findings& findings) {
 
 void write_findings(const std::string& folder) {
   if (!Manifest(folder).offers("result.json")) return;
-  const Json page = findings_json(findings::findings_of_run(stored_summary(folder)));
+  const summary::Summary run = stored_summary(folder);
+  Json page = findings_json(findings::findings_of_run(run));
+  page["facts"] = facts_json(run);
+  if (std::filesystem::exists(folder + "/trials.json")) {
+    // The diagram and some tables show the first trial.
+    const std::string first = folder + "/result.json";
+    page["facts_of_trials"] = std::move(page["facts"]);
+    page["facts"] = facts_json(summary::read_summary(stored_json(first), first));
+  }
   write_json(Manifest(folder).claim("findings.json"), page);
+}
+
+void write_advice(const std::string& folder) {
+  Manifest manifest(folder);
+  if (!manifest.offers("sweep.json")) return;
+  // A run or a comparison may share the folder.
+  Json page = parse_or_discard(std::ifstream(folder + "/findings.json"));
+  if (!page.is_object()) page = findings_json({});
+  const std::string path = folder + "/sweep.json";
+  try {
+    page["sweep"] = findings_json(advice_on_sweep(stored_json(path)));
+  } catch (const summary::Damaged&) {
+    refuse(path, "has a damaged point (continue the sweep with --resume)");
+  } catch (const Json::exception&) {
+    refuse(path, "is not a sweep (continue the sweep with --resume)");
+  }
+  if (!page["sweep"]["findings"].empty()) page["sweep"]["method"] = findings::ranking_text();
+  write_json(manifest.claim("findings.json"), page);
 }
 
 void write_conclusion(const std::string& out, const std::vector<std::string>& folders) {

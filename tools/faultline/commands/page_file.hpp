@@ -12,8 +12,10 @@ namespace faultline {
 /// {"findings": [...]}
 Json findings_json(const findings::Findings& findings);
 
-/// Both throw CannotWrite, and BadInput if a result is damaged.
+/// All throw CannotWrite, and BadInput if a result is damaged.
 void write_findings(const std::string& folder);
+/// Adds the recommendation of a sweep, if the folder holds one.
+void write_advice(const std::string& folder);
 void write_conclusion(const std::string& out, const std::vector<std::string>& folders);
 
 }  // namespace faultline

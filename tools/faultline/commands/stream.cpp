@@ -15,6 +15,7 @@
 #include "sim/scenario/json/strict.hpp"
 #include "sim/summary/read.hpp"
 
+#include "tools/faultline/commands/page_facts.hpp"
 #include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/progress_line.hpp"
@@ -58,7 +59,8 @@ void print_frame(const Json& frame) {
 }
 
 void print_streamed_result(Json result, const std::string& folder) {
-  const Json findings = findings_json(findings::findings_of_run(summary::read_summary(result)));
+  const summary::Summary run = summary::read_summary(result);
+  const Json findings = findings_json(findings::findings_of_run(run));
   if (Manifest(folder).owns("lost_writes.json")) {
     result["lost_writes"] = parse_strict(std::ifstream(folder + "/lost_writes.json"));
     constexpr std::ptrdiff_t max_listed = 10;
@@ -66,8 +68,10 @@ void print_streamed_result(Json result, const std::string& folder) {
       if (std::ssize(lost) > max_listed) lost.erase(lost.begin() + max_listed, lost.end());
     }
   }
-  print_json_line(
-      {{"type", "result"}, {"result", std::move(result)}, {"findings", findings.at("findings")}});
+  print_json_line({{"type", "result"},
+                   {"result", std::move(result)},
+                   {"findings", findings.at("findings")},
+                   {"facts", facts_json(run)}});
 }
 
 }  // namespace faultline
