@@ -34,7 +34,10 @@ std::string reasons_text(const Episode& episode) {
   constexpr std::size_t max_reasons = 3;
   constexpr double min_share = 0.1;
   std::vector<summary::Cause> causes;  // reads and writes may have one reason, and two settings
-  for (const summary::Cause& each : episode.reasons) {
+  // Stages tell an outage in order of time. Otherwise all failures are accounted for.
+  const bool has_stages = !episode.reasons.empty() && episode.reasons[0].length.known();
+  const bool by_cause = !episode.reasons.empty() && !has_stages && !episode.causes.empty();
+  for (const summary::Cause& each : by_cause ? episode.causes : episode.reasons) {
     if (causes.empty() || causes.back().text != each.text || each.length.known()) {
       causes.push_back(each);
       continue;
@@ -53,7 +56,9 @@ std::string reasons_text(const Episode& episode) {
                 each.reason == "no_candidate") &&
                clauses.size() < max_reasons) {
       clauses.push_back(fmt::format("for {}{}, {}", wording::whole_percent(each.share),
-                                    clauses.empty() ? " of the requests hit" : "",
+                                    !clauses.empty() ? ""
+                                    : by_cause       ? " of the failed requests"
+                                                     : " of the affected requests",
                                     with_setting(each)));
     }
   }

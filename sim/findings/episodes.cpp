@@ -65,6 +65,10 @@ class EpisodeWording {
 
   bool is_untested() const { return trigger_.blame == "untested"; }
 
+  std::string suspected(const std::string& trigger) const {
+    return (trigger_.late ? "after " : "during ") + trigger + ", ";
+  }
+
   std::string filled() const {
     const auto& pool = episode_.filled;
     if (!pool || !(pool->capacity > 0)) return "";
@@ -177,7 +181,7 @@ class EpisodeWording {
     const bool prolonged = outages == 1 && symptom_.outage > episode_.to - first_blamed + 5 &&
                            episode_.from + 5 < first_blamed;
     std::string text = fmt::format("{} an outage{}{} that lasted {}",
-                                   is_untested() ? "during " + trigger + ", there was"
+                                   is_untested() ? suspected(trigger) + "there was"
                                                  : trigger + (prolonged ? " prolonged" : " caused"),
                                    whom, workload_, wording::duration(symptom_.outage));
     text += extent_of_outage(!whom.empty());
@@ -213,7 +217,7 @@ class EpisodeWording {
     if (!trigger.empty() && !is_untested())
       return fmt::format("{} cut availability{} to {}{}: {}", trigger, workload_, availability,
                          when(), count);
-    std::string lead = trigger.empty() ? "" : "during " + trigger + ", ";
+    std::string lead = trigger.empty() ? "" : suspected(trigger);
     if (trigger_.kind.empty() && episode_.run_has_faults) lead = "even without faults, ";
     return fmt::format("{}availability{} was {}{}: {}", lead, workload_, availability, when(),
                        count);

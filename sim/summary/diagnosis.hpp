@@ -98,10 +98,11 @@ struct Trigger : Fault {
   std::vector<Fault> faults;
   std::string blame;
   Measured load, usual_load;
+  bool late = false;  ///< the harm began long after its faults
   bool together = false, deploys_errors = false;
   bool retransmitted = false, heavy_loss = false, datagrams = false;
   FAULTLINE_FIELDS(fault, kind, what, targets, services, from, to, faults, blame, load, usual_load,
-                   together, deploys_errors, retransmitted, heavy_loss, datagrams)
+                   late, together, deploys_errors, retransmitted, heavy_loss, datagrams)
 };
 
 enum class SymptomKind : std::uint8_t { errors, latency, staleness, lag };
@@ -186,7 +187,8 @@ struct Episode {
   bool ongoing = false, metastable = false, no_failover = false;
   Symptom symptom;
   Trigger trigger;
-  std::vector<Cause> reasons;
+  std::vector<Cause> reasons;  ///< of requests that failed or were late
+  std::vector<Cause> causes;   ///< of those that failed, which they add up to
   std::optional<Limit> limit, filled;
   Delay delay;
   std::optional<Amplifier> amplifier;
@@ -201,8 +203,8 @@ struct Episode {
   std::optional<HotPartition> hot_partition;  ///< derived
   bool run_has_faults = false;                ///< derived
   FAULTLINE_FIELDS(of, from, to, times, length, in_trials, trials, ongoing, metastable, no_failover,
-                   symptom, trigger, reasons, limit, filled, delay, amplifier, events, stale,
-                   shards, stopped_nodes, remedy, settings, assumes, rests_on, guesses,
+                   symptom, trigger, reasons, causes, limit, filled, delay, amplifier, events,
+                   stale, shards, stopped_nodes, remedy, settings, assumes, rests_on, guesses,
                    hot_partition, run_has_faults)
 
   bool is(SymptomKind kind) const { return symptom.kind == kind; }

@@ -1,6 +1,7 @@
 #include "sim/summary/read.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "sim/scenario/json/document.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
@@ -18,20 +19,6 @@ std::string assumption_of(const Service& service, const std::string& ending) {
   return "";
 }
 
-/// trials.json has no list of outages, only those of each phase.
-std::vector<OutageGroup> outages_of_trials(const Requests& all) {
-  std::vector<OutageGroup> groups;
-  const auto add = [&](const Requests& of, OutageGroup group) {
-    group.longest = of.outage.longest;
-    if (group.longest > 0) groups.push_back(group);
-  };
-  add(all, {});
-  for (const Requests& each : all.kinds) add(each, {.kind = each.name});
-  for (const Requests& each : all.regions) add(each, {.region = each.name});
-  for (const Requests& each : all.sides) add(each, {.side = each.name});
-  return groups;
-}
-
 /// Estimates are the trials' own. All else is the first trial's, but for what monitors found.
 void read_trials(const Json& trials, Summary& run) {
   Json merged = trials;
@@ -39,10 +26,19 @@ void read_trials(const Json& trials, Summary& run) {
     merged[key].merge_patch(value);
   if (trials.contains("monitors")) merged["services"].merge_patch(trials["monitors"]);
   read_into(merged, run);
-  for (Workload& each : run.workloads) each.outages = outages_of_trials(each.all());
+  // trials.json has no list of outages, only those of each phase.
+  for (Workload& each : run.workloads) each.outages = each.all().outage_groups();
   for (Pacelc& each : run.measured) {
     const Json& classes = member_at(trials, {"measured", each.name, "classes"});  // "PA/EL": 20
-    if (classes.size() == 1) each.partition = classes.begin().key().substr(1, 1);
+    // A letter is known if all trials agree on it.
+    const auto letter = [&](std::size_t at) {
+      std::set<char> letters;
+      for (const auto& [word, count] : classes.items())
+        letters.insert(word.size() > at ? word[at] : '?');
+      return letters.size() == 1 && !letters.contains('?') ? std::string(1, *letters.begin()) : "";
+    };
+    each.partition = letter(1);
+    each.otherwise = letter(4);
   }
   for (Check& check : run.checks) {
     const Json& counts = member_at(trials, {"checks", check.name});

@@ -109,6 +109,19 @@ const Requests& Requests::least_served() const {
   return *least;
 }
 
+std::vector<OutageGroup> Requests::outage_groups() const {
+  std::vector<OutageGroup> groups;
+  const auto add = [&](const Requests& of, OutageGroup group) {
+    group.longest = of.outage.longest;
+    if (group.longest > 0) groups.push_back(group);
+  };
+  add(*this, {});
+  for (const Requests& each : kinds) add(each, {.kind = each.name});
+  for (const Requests& each : regions) add(each, {.region = each.name});
+  for (const Requests& each : sides) add(each, {.side = each.name});
+  return groups;
+}
+
 const Requests& Workload::worst_phase() const {
   // A long phase with a trickle of failures does not outweigh a bad one.
   return highest_phase(*this, [](const Requests& phase) {
@@ -239,8 +252,10 @@ std::optional<Limit> Summary::limit_in(const std::string& phase) const {
   return is_during_or_after_fault(phase) ? std::nullopt : diagnosis.bottleneck;
 }
 
-std::string Summary::phase_of(const Episode& episode) const {
-  const auto overlap = [&](const Phase& phase) { return overlap_of(phase, episode); };
+std::string Summary::load_phase() const {
+  const Episode* episode = limited_episode("all");
+  if (episode == nullptr) return bottleneck_phase();
+  const auto overlap = [&](const Phase& phase) { return overlap_of(phase, *episode); };
   return phases.size() < 2 ? "all" : std::ranges::max_element(phases, {}, overlap)->name;
 }
 

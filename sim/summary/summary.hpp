@@ -21,6 +21,16 @@ struct Bill {
                    between_regions, internet, stored_bytes, daily_growth_bytes)
 };
 
+/// The outages of some requests. An empty `kind`, `region` or `side` stands for all.
+struct OutageGroup {
+  std::string kind{}, region{}, side{};
+  Measured count{}, longest{}, total{}, longest_from{};
+  bool ongoing = false;
+  FAULTLINE_FIELDS(kind, region, side, count, longest, total, longest_from, ongoing)
+
+  const std::string& place() const { return side.empty() ? region : side; }
+};
+
 /// The requests of a workload in one phase, or those of one kind, region or side among them. That
 /// is the scope of each number, and `operations` is its count of samples.
 struct Requests {
@@ -59,16 +69,8 @@ struct Requests {
   }
   /// The region or side that was served least; all requests if none was served less.
   const Requests& least_served() const;
-};
-
-/// The outages of some requests. An empty `kind`, `region` or `side` stands for all.
-struct OutageGroup {
-  std::string kind{}, region{}, side{};
-  Measured count{}, longest{}, total{}, longest_from{};
-  bool ongoing = false;
-  FAULTLINE_FIELDS(kind, region, side, count, longest, total, longest_from, ongoing)
-
-  const std::string& place() const { return side.empty() ? region : side; }
+  /// The longest outage of all of them, and of each kind, region and side that had one.
+  std::vector<OutageGroup> outage_groups() const;
 };
 
 /// The longest outage of any clients of a workload, apart from that of the start-up.
@@ -345,8 +347,9 @@ struct Summary {
   const Episode* limited_episode(const std::string& phase) const;
   /// The limit of that episode, or else what was saturated throughout a phase without faults.
   std::optional<Limit> limit_in(const std::string& phase) const;
-  /// The phase that has the largest part of an episode; "all" if the run has only one.
-  std::string phase_of(const Episode& episode) const;
+  /// Whose load is shown: the one with most of the worst limited episode, or else
+  /// bottleneck_phase().
+  std::string load_phase() const;
   /// The whole run if something was saturated throughout; else the longest phase in which something
   /// was; else the baseline, from which a projection is surest.
   std::string bottleneck_phase() const;

@@ -54,7 +54,7 @@ forbid() {
   search "^[[:space:]]*#[[:space:]]*include[[:space:]]*[<\"]($2)" "${checked[@]}" | complain "$3"
 }
 
-groups=(core engine check model components scenario run experiment)
+groups=(core engine check model components scenario run summary experiment findings)
 for i in "${!groups[@]}"; do
   for later in "${groups[@]:i + 1}"; do
     forbid "^sim/${groups[i]}/" "(sim|faultline)/$later/" "sim/${groups[i]} comes before sim/$later"
@@ -67,8 +67,13 @@ forbid '^(sim|models)/' '\.\./' "includes are paths from the root of the tree"
 forbid . '(simgrid|xbt|smpi)[/.]' "only sim/engine/simgrid may include SimGrid" \
   '^(sim/engine/simgrid|tools/bench|tests/sim/engine)/'
 forbid '^(models|sim)/' nlohmann/ "JSON is for sim/scenario/json and what stands on it" \
-  '^sim/(core/exports|scenario/json|run|experiment|check/(history|isolation))/'
+  '^sim/(core/exports|scenario/json|run|summary|experiment|check/(history|isolation))/'
 forbid '^sim/run/metrics/' nlohmann/ "metrics are collected without JSON"
+
+# Findings take their facts from typed records, so that a mistyped name does not compile.
+mapfile -t worded < <(matching '^sim/findings/')
+search '\<(Json|(member|number|string)_at|read_(record|summary))\>|fields(\[|\.(at|value|find))' \
+  "${worded[@]}" | complain "findings look nothing up in JSON"
 
 # Only fmt 9 declares it in <fmt/format.h>, too.
 mapfile -t sources < <(matching '[.][ch]pp$')
@@ -79,7 +84,7 @@ done | complain "fmt::join needs <fmt/ranges.h>"
 # Two types of one name in one namespace break each other silently, wherever both are linked.
 mapfile -t headers < <(matching '^sim/.*[.]hpp$')
 grep -noE '^(struct|class|enum class) [A-Za-z]+( final)?( :.*)? [{]' "${headers[@]}" |
-  awk -F'[: ]' '{ name = $3 == "enum" ? $5 : $4 }
+  awk -F'[: ]' '{ name = ($1 ~ /^sim\/(summary|findings)/ ? "summary::" : "") $($3 == "enum" ? 5 : 4) }
     name in seen && seen[name] != $1 { print $1 ":" $2 ":" name " is also in " seen[name] }
     { seen[name] = $1 }' | complain "a type's name stands for two"
 

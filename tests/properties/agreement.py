@@ -4,8 +4,7 @@
     agreement.py PROGRAM [DRAWS [SEED]]
 
 Each draw is a command line: a store, one fault, regions and shards. agreement_laws.py has the laws.
-By default, the laws in KNOWN must fail on their examples, and all others must hold on every draw.
-With DRAWS, every law must hold. The output counts only the draws that a law applies to.
+The output counts only the draws that a law applies to.
 """
 import random
 import sys
@@ -18,24 +17,16 @@ from agreement_laws import LAWS  # noqa: E402
 from agreement_runs import WhatIf  # noqa: E402
 
 DEFAULT_DRAWS = 10
-# The laws that the program breaks: an example, and what is wrong. Remove a law once it is mended.
-KNOWN = {
-    "1b": ("mongodb --crash 1 --load 60/s",
-           "cap calls a store PA that loses consistency, and run calls it P-."),
-    "2": ("multi_paxos --partition follower-minority --load 60/s",
-          "Outages are counted by region, so a zone that is cut off has none."),
-    "3a": ("dynamodb --partition follower-minority --load 60/s",
-           "The class is judged by region, so a zone that cannot write leaves a store PA."),
-    "3b": ("kafka --crash 2 --load 60/s",
-           "A request counts as served however late its answer comes."),
-    "4a": ("etcd --partition no-majority@6s+10s --load 60/s --seed 4",
-           "The stages cover the whole episode, which outlasts the outage."),
-    "5a": ("etcd --crash leader --load 60/s",
-           "Causes also count requests that were only late, and none counts the unexplained."),
-    "6a": ("redis --partition minority --load 60/s",
-           "Late reads of writes that a fault rolled back are an episode without a trigger."),
-    "7a": ("raft --crash leader --load 60/s",
-           "The mean lag is a mean of samples, and one sample at the restart decides it."),
+# Each of these once broke the law that it stands beside.
+EXAMPLES = {
+    "1b": "mongodb --crash 1",
+    "2": "multi_paxos --partition follower-minority",
+    "3a": "dynamodb --partition follower-minority",
+    "3b": "kafka --crash 2",
+    "4a": "etcd --partition no-majority@6s+10s --seed 4",
+    "5a": "etcd --crash leader",
+    "6a": "redis --partition minority",
+    "7a": "raft --crash leader",
 }
 SHARDABLE = ["postgres", "postgres:synchronous", "mysql", "mongodb", "mongodb:w:1", "redis", "raft"]
 STORES = SHARDABLE + ["etcd", "zookeeper", "dynamodb", "cassandra", "cassandra:QUORUM", "kafka",
@@ -72,34 +63,22 @@ def check(line, laws):
 
 
 def main():
-    strict = len(sys.argv) > 1
-    draws = int(sys.argv[1]) if strict else DEFAULT_DRAWS
+    draws = int(sys.argv[1]) if len(sys.argv) > 1 else DEFAULT_DRAWS
     first = int(sys.argv[2]) if len(sys.argv) > 2 else 0
-    laws = [law for law in LAWS if strict or law not in KNOWN]
+    cases = [(draw(seed), LAWS) for seed in range(first, first + draws)]
+    cases += [(f"{line} --load 60/s", [law]) for law, line in EXAMPLES.items()]
     applied, broken = Counter(), defaultdict(list)
-    for line in map(draw, range(first, first + draws)):
+    for line, laws in cases:
         for law, violations in check(line, laws).items():
             applied[law] += 1
             if violations:
                 broken[law].append(f"faultline run {line}\n    {violations[0]}")
-    for law in laws:
+    for law in LAWS:
         print(f"law {law}, {LAWS[law].text}: broken by {len(broken[law])} of {applied[law]} draws")
-        if broken[law]:
-            print(f"    {broken[law][0]}")
-    failed = any(broken.values())
-    if not strict:
-        for law in laws:
-            if not applied[law]:
-                failed = True
-                print(f"law {law} was not tested: choose draws that it applies to")
-        for law, (line, fault) in KNOWN.items():
-            violations = check(line, [law]).get(law)
-            if violations:
-                print(f"law {law}: known to be broken. {fault}\n    {violations[0]}")
-            else:
-                failed = True
-                print(f"law {law} now holds for `faultline run {line}`: remove it from KNOWN")
-    return failed
+        for each in broken[law][:3]:
+            print(f"    {each}")
+    # The default draws are chosen so that each law has something to check.
+    return any(broken.values()) or (len(sys.argv) == 1 and not all(applied[law] for law in LAWS))
 
 
 if __name__ == "__main__":

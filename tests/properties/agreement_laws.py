@@ -172,10 +172,10 @@ def causes_were_in_force(it):
 @law("5a", "the causes of an episode add up to its failures")
 def causes_add_up(it):
     for episode in it.episodes:
-        if episode["symptom"]["kind"] == "errors" and episode["reasons"]:
+        if episode["symptom"]["kind"] == "errors":
             failures = episode["symptom"]["affected"]
-            explained = sum(each["affected"] for each in episode["reasons"])
-            yield (abs(explained - failures) <= len(episode["reasons"]),  # each may be rounded
+            explained = sum(each["affected"] for each in episode["causes"])
+            yield (explained == failures,
                    f"{failures} requests failed, and their causes add up to {explained}")
 
 
@@ -185,6 +185,10 @@ def largest_cause_first(it):
         # The stages of an outage are in order of time.
         sizes = [each["affected"] for each in episode["reasons"] if each["length"] is None]
         if len(sizes) == len(episode["reasons"]) > 1:
+            yield sizes[0] == max(sizes), f"the reasons explain {sizes} requests, in this order"
+        sizes = [each["affected"] for each in episode.get("causes", [])
+                 if each["reason"] != "unknown"]
+        if len(sizes) > 1:
             yield sizes[0] == max(sizes), f"the causes explain {sizes} requests, in this order"
 
 

@@ -59,7 +59,7 @@ async function simulate(program, run, withFolder) {
   const {readRun} = await import('../report/read.mjs');
   return inTemporaryFolder(async (out) => {
     const result = JSON.parse(await execute(program, [...command, '--out', out]));
-    const folder = readRun(out);
+    const folder = {...readRun(out), facts: result.facts};
     return {result, folder, series: folder.series};
   });
 }

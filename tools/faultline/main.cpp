@@ -41,6 +41,7 @@
 #include "tools/faultline/commands/init.hpp"
 #include "tools/faultline/commands/lab.hpp"
 #include "tools/faultline/commands/models.hpp"
+#include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/placement.hpp"
 #include "tools/faultline/commands/plot/plot.hpp"
 #include "tools/faultline/commands/plugins.hpp"
@@ -109,6 +110,7 @@ int run_command(const RunOptions& options) {
     ++with_result;
     Json result = read_result(folders[i]);
     if (options.json || options.stream) {
+      if (options.json) result = with_page(std::move(result));
       result["as_run"] = scenarios[i].as_run;  // enough to reproduce it from what is printed
       all.push_back(std::move(result));
     } else {

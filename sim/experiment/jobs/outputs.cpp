@@ -112,7 +112,7 @@ Outputs outputs_of_cap(bool report) {
 }
 
 Outputs outputs_of_sweep_report() {
-  return {{"sweep.html"},
+  return {{"sweep.html", "findings.json"},
           {"sweep.html"},
           "(pareto|(heat|lines|tornado)-"
           "(availability|goodput|latency-p50|latency-p99|stale-fraction))(-.+)?"};

@@ -22,6 +22,7 @@
 #include "sim/summary/read.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/summaries/comparison_summary.hpp"
@@ -150,7 +151,8 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
   const Json summary = comparison_of(results, names_of(folders));
   if (!scratch) write_comparison(out, summary);
   if (options.json) {
-    for (std::size_t i = 0; i < results.size(); ++i) results[i]["as_run"] = scenarios[i].as_run;
+    for (std::size_t i = 0; i < results.size(); ++i)
+      (results[i] = with_page(results[i]))["as_run"] = scenarios[i].as_run;
     print_json(results);
   } else {
     std::vector<summary::ComparedRun> runs;
@@ -208,7 +210,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
   }
   if (options.json) {
     for (std::size_t i = 0; i < sets.size(); ++i) {
-      result["scenarios"][i] = with_scenario(sets[i].summary, scenarios[i]);
+      result["scenarios"][i] = with_scenario(with_page(sets[i].summary), scenarios[i]);
     }
     print_json(result);
   } else {

@@ -33,14 +33,7 @@ struct PageFacts {
 /// Applies the rule of Workload::longest_outage() to one phase.
 summary::Measured longest_outage_in(const summary::Requests& phase) {
   summary::Workload alone;
-  const auto add = [&](const summary::Requests& of, summary::OutageGroup group) {
-    group.longest = of.outage.longest.value_or(0);
-    alone.outages.push_back(group);
-  };
-  add(phase, {});
-  for (const auto& each : phase.kinds) add(each, {.kind = each.name});
-  for (const auto& each : phase.regions) add(each, {.region = each.name});
-  for (const auto& each : phase.sides) add(each, {.side = each.name});
+  alone.outages = phase.outage_groups();
   return alone.longest_outage().length;
 }
 
@@ -48,8 +41,7 @@ summary::Measured longest_outage_in(const summary::Requests& phase) {
 
 Json facts_json(const summary::Summary& run) {
   PageFacts facts;
-  const summary::Episode* episode = run.limited_episode("all");
-  facts.load_phase = episode != nullptr ? run.phase_of(*episode) : run.bottleneck_phase();
+  facts.load_phase = run.load_phase();
   facts.billed_phase = run.billed_phase();
   facts.cap_class = run.cap_class();
   facts.harms = measure_harms(run);

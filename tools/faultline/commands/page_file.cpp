@@ -33,8 +33,6 @@ summary::Summary stored_summary(const std::string& folder) {
   return run;
 }
 
-}  // namespace
-
 Json findings_json(const findings::Findings& findings) {
   Json list = Json::array();
   for (const findings::Finding& finding : findings) {
@@ -52,11 +50,22 @@ Json findings_json(const findings::Findings& findings) {
   return {{"findings", list}};
 }
 
-void write_findings(const std::string& folder) {
-  if (!Manifest(folder).offers("result.json")) return;
-  const summary::Summary run = stored_summary(folder);
+}  // namespace
+
+Json page_json(const summary::Summary& run) {
   Json page = findings_json(findings::findings_of_run(run));
   page["facts"] = facts_json(run);
+  return page;
+}
+
+Json with_page(Json result) {
+  result.update(page_json(summary::read_summary(result)));
+  return result;
+}
+
+void write_findings(const std::string& folder) {
+  if (!Manifest(folder).offers("result.json")) return;
+  Json page = page_json(stored_summary(folder));
   if (std::filesystem::exists(folder + "/trials.json")) {
     // The diagram and some tables show the first trial.
     const std::string first = folder + "/result.json";

@@ -9,8 +9,11 @@
 
 namespace faultline {
 
-/// {"findings": [...]}
-Json findings_json(const findings::Findings& findings);
+/// The "findings" and "facts" of a run or of its trials, which reports and the lab render.
+Json page_json(const summary::Summary& run);
+
+/// What --json prints of a result: it with its page, and with enough to reproduce it.
+Json printed_result(Json result, const Scenario& scenario);
 
 /// All throw CannotWrite, and BadInput if a result is damaged.
 void write_findings(const std::string& folder);

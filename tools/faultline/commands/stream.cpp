@@ -15,7 +15,6 @@
 #include "sim/scenario/json/strict.hpp"
 #include "sim/summary/read.hpp"
 
-#include "tools/faultline/commands/page_facts.hpp"
 #include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/progress_line.hpp"
@@ -59,8 +58,7 @@ void print_frame(const Json& frame) {
 }
 
 void print_streamed_result(Json result, const std::string& folder) {
-  const summary::Summary run = summary::read_summary(result);
-  const Json findings = findings_json(findings::findings_of_run(run));
+  const Json page = page_json(summary::read_summary(result));
   if (Manifest(folder).owns("lost_writes.json")) {
     result["lost_writes"] = parse_strict(std::ifstream(folder + "/lost_writes.json"));
     constexpr std::ptrdiff_t max_listed = 10;
@@ -70,8 +68,8 @@ void print_streamed_result(Json result, const std::string& folder) {
   }
   print_json_line({{"type", "result"},
                    {"result", std::move(result)},
-                   {"findings", findings.at("findings")},
-                   {"facts", facts_json(run)}});
+                   {"findings", page.at("findings")},
+                   {"facts", page.at("facts")}});
 }
 
 }  // namespace faultline

@@ -19,6 +19,7 @@
 #include "sim/scenario/schema/metric_names.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
@@ -125,7 +126,7 @@ int trials_command(const RunOptions& options) {
     if (!folders[i].empty()) write_trials(set, folders[i], console());
     if (!options.json) fmt::print("{}{}", i > 0 ? "\n" : "", trial_summary(set.summary));
     std::cout.flush();
-    all.push_back(with_scenario(set.summary, scenarios[i]));
+    all.push_back(with_scenario(with_page(set.summary), scenarios[i]));
   }
   if (options.json && !all.empty()) print_json(all.size() == 1 ? all[0] : all);
   if (interrupted()) folders.resize(all.size());

@@ -161,7 +161,7 @@ class LoadTable {
   bool verbose_;
   const summary::Episode* episode_ = run_.limited_episode("all");
   Limit limit_ = run_.limit_in("all").value_or(Limit{});  ///< of nobody, if none was diagnosed
-  std::string phase_ = episode_ != nullptr ? run_.phase_of(*episode_) : run_.bottleneck_phase();
+  std::string phase_ = run_.load_phase();
   const std::vector<Limit>& resources_ = run_.resources(phase_);
   std::vector<BuiltinMetric> metrics_ = metrics_of_view("load");
   std::vector<std::string> nouns_;  ///< a column for each, the busiest first

@@ -41,8 +41,11 @@ using wording::in_words;
 /// Whether a store's replication did the harm, and no resource was short. Load, counters and the
 /// bill then explain nothing, and are left to --verbose.
 bool is_about_replication(const Summary& run) {
-  const auto is_blocked = [](const summary::Episode& each) {
-    return !each.reasons.empty() && !each.trigger.fault.empty();
+  const auto of_store = [&](const summary::Cause& each) {
+    return !run.services[each.service].claims.partition.empty();
+  };
+  const auto is_blocked = [&](const summary::Episode& each) {
+    return std::ranges::any_of(each.reasons, of_store) && !each.trigger.fault.empty();
   };
   return !run.limit_in("all") &&
          (std::ranges::any_of(run.diagnosis.episodes, is_blocked) || !run.diagnosis.losses.empty());

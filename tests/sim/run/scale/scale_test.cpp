@@ -10,8 +10,9 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "sim/experiment/findings/findings.hpp"
+#include "sim/findings/finding.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
+#include "sim/summary/read.hpp"
 
 #include "tests/sim/run/whole_run.hpp"
 #include "tests/support/close_to.hpp"
@@ -132,8 +133,11 @@ TEST_CASE("a service that cannot shrink is named if it would be overloaded") {
   CHECK(at(result, "/services/auth/phases/all/cpu_utilisation") == close_to(2.5, 0.01));
   CHECK(at(result, "/services/auth/phases/all/request_rate_max") == close_to(10'000, 0.01));
   CHECK(result["extrapolation"]["overloaded"]["all"] == "auth");
-  CHECK_SAYS(findings_of_run(result).front().text(),
-             "At full size the bottleneck is auth: CPU 250 %. It saturates at about 4,000");
+  const Json found = findings::findings_of_run(summary::read_summary(result)).front().fields;
+  CHECK(found["overloaded_at_full_size"] == true);
+  CHECK(found["resource"]["of"] == "auth");
+  CHECK(at(found, "/resource/utilisation") == close_to(2.5, 0.002));
+  CHECK(at(found, "/resource/saturates_at") == close_to(4'000, 0.0125));
   CHECK_SAYS(result["extrapolation"]["caveats"].dump(), "its latency is optimistic");
   CHECK(result["expectations"][0]["met"] == false);
 

@@ -1,9 +1,13 @@
 // What findings make of monitors' reports and headline metrics, on made-up results.
-#include "sim/experiment/findings/service_metrics.hpp"
 
 #include <string>
 
 #include <doctest/doctest.h>
+
+#include "sim/experiment/trials/merging.hpp"
+#include "sim/findings/comparison.hpp"
+#include "sim/findings/topics.hpp"
+#include "sim/summary/read.hpp"
 
 namespace faultline::testing {
 namespace {
@@ -30,15 +34,18 @@ Json result_with(const Json& services, double latency = 0.001) {
   return result;
 }
 
-std::string texts_of(const std::vector<Finding>& findings) {
+using summary::read_summary;
+
+std::string texts_of(const findings::Findings& findings) {
   std::string text;
-  for (const Finding& finding : findings) text += finding.text() + "\n";
+  for (const findings::Finding& finding : findings) text += finding.text() + "\n";
   return text;
 }
 
 TEST_CASE("monitors: placeholders get their units, and other braces stay") {
   const Json finding = reported("a{b} lost {lost} at {rate} and {volume} in {delay}.", "bad");
-  const auto found = findings_of_monitors(result_with({{"s", monitored(12345, 42, {finding})}}));
+  const auto found = findings::findings_of_monitors(
+      read_summary(result_with({{"s", monitored(12345, 42, {finding})}})));
   CHECK(texts_of(found) == "a{b} lost 12,345 at 1,000/s and 16.4 kB/s in 42.0 s.\n");
   CHECK(found.at(0).of == "s");
   CHECK(found.at(0).metric == "lost");
@@ -53,7 +60,7 @@ TEST_CASE(
         monitored(1, 1,
                   {reported("c lost {lost}.", "bad"), reported("c cannot keep up.", "bad")})}});
   result["checks"]["none_lost of b"] = {{"verdict", "invalid"}, {"service", "b"}};
-  CHECK(texts_of(findings_of_run(result)) ==
+  CHECK(texts_of(findings::findings_of_run(read_summary(result))) ==
         "c lost 1.\nb lost.\nb was slow.\nc cannot keep up.\na is fine.\n");
 }
 
@@ -71,7 +78,7 @@ TEST_CASE("monitors: only a finding of all trials has their means") {
       monitors_of_trials({{1, &first, &first}, {20, &second, &second}, {30, &third, &third}});
   CHECK(all["s"]["guarantees"]["delivery"]["measured"] == "x in 1 of 3 trials and y in 2");
   const Json means = monitored(5, 2, all["s"]["findings"]);
-  CHECK(texts_of(findings_of_run(result_with({{"s", means}})))
+  CHECK(texts_of(findings::findings_of_run(read_summary(result_with({{"s", means}}))))
             .starts_with("In 2 of 3 trials, here with seed 20: s lost 6 in 1.5 s.\n"
                          "s takes 2.00 s.\n"));
 }
@@ -80,9 +87,9 @@ TEST_CASE("comparison: who lost how much, and what avoiding that costs") {
   const Json loser = monitored(70, 0.002, {reported("lost {lost}.", "bad")});
   const auto conclusion = [&](double delay, double latency) {
     const Json safe = monitored(0, delay);
-    return texts_of(
-        findings_of_comparison({{"one", result_with({{"a", loser}, {"b", loser}}), {}},
-                                {"all", result_with({{"a", safe}, {"b", safe}}, latency), {}}}));
+    return texts_of(findings::findings_of_comparison(
+        {{"one", read_summary(result_with({{"a", loser}, {"b", loser}}))},
+         {"all", read_summary(result_with({{"a", safe}, {"b", safe}}, latency))}}));
   };
   const std::string lost = "Lost of a and b: 0 for all (better); 70 for one.\n";
   CHECK(conclusion(0.004, 0.003) ==
@@ -98,8 +105,8 @@ TEST_CASE("comparison: claims that differ without a difference in what was measu
     service["guarantees"]["delivery"] = {{"claimed", claim}, {"measured", "perfect"}};
     return result_with({{"s", service}});
   };
-  CHECK(texts_of(
-            findings_of_comparison({{"a", claiming("little"), {}}, {"b", claiming("much"), {}}})) ==
+  CHECK(texts_of(findings::findings_of_comparison(
+            {{"a", read_summary(claiming("little"))}, {"b", read_summary(claiming("much"))}})) ==
         "Delivery at s was perfect in every scenario, though a claims little and b claims much.\n"
         "Latency is about the same.\n");
 }
@@ -107,8 +114,9 @@ TEST_CASE("comparison: claims that differ without a difference in what was measu
 TEST_CASE("comparison: the higher rate is the better one") {
   Json fast = monitored(0, 1);
   fast["phases"]["all"]["rate"] = 2000;
-  CHECK(texts_of(findings_of_comparison({{"slow", result_with({{"s", monitored(0, 1)}}), {}},
-                                         {"fast", result_with({{"s", fast}}), {}}})) ==
+  CHECK(texts_of(findings::findings_of_comparison(
+            {{"slow", read_summary(result_with({{"s", monitored(0, 1)}}))},
+             {"fast", read_summary(result_with({{"s", fast}}))}})) ==
         "Rate of s: 2,000/s for fast (better); 1,000/s for slow.\n");
 }
 

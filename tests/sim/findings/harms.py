@@ -12,7 +12,7 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 from program import ProgramCase, call, write  # noqa: E402
 
 PARTITION = {"at": "10s", "for": "45s",
