@@ -148,10 +148,10 @@ Outage Workload::longest_outage() const {
   for (const OutageGroup& group : outages)
     longest = std::fmax(longest, length_after_start(*this, group));
   if (longest == 0) return {};
-  // A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
+
   std::vector<OutageGroup> groups = outages;
   std::erase_if(groups, [&](const OutageGroup& each) {
-    return length_after_start(*this, each) < 0.8 * longest;
+    return !is_same_outage(longest, length_after_start(*this, each));
   });
   const auto narrowness = [](const OutageGroup& each) {
     return std::tuple(!each.kind.empty(), !each.side.empty(), !each.region.empty());

@@ -31,6 +31,12 @@ struct OutageGroup {
   const std::string& place() const { return side.empty() ? region : side; }
 };
 
+/// A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
+inline bool is_same_outage(double of_smaller_group, double of_larger_group) {
+  return of_smaller_group - of_larger_group <=
+         std::min(of_smaller_group / 5, of_smaller_group / 50 + 2);
+}
+
 /// The requests of a workload in one phase, or those of one kind, region or side among them. That
 /// is the scope of each number, and `operations` is its count of samples.
 struct Requests {

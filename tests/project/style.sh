@@ -84,7 +84,8 @@ done | complain "fmt::join needs <fmt/ranges.h>"
 # Two types of one name in one namespace break each other silently, wherever both are linked.
 mapfile -t headers < <(matching '^sim/.*[.]hpp$')
 grep -noE '^(struct|class|enum class) [A-Za-z]+( final)?( :.*)? [{]' "${headers[@]}" |
-  awk -F'[: ]' '{ name = ($1 ~ /^sim\/(summary|findings)/ ? "summary::" : "") $($3 == "enum" ? 5 : 4) }
+  awk -F'[: ]' '{ name = ($1 ~ /^sim\/(summary|findings)/ ? "summary::" : "") }
+    { name = name ($3 == "enum" ? $5 : $4) }
     name in seen && seen[name] != $1 { print $1 ":" $2 ":" name " is also in " seen[name] }
     { seen[name] = $1 }' | complain "a type's name stands for two"
 

@@ -25,7 +25,8 @@ test('a recommendation has its reason and its trade-off', () => {
   assert.deepEqual(
     contrasts
       .filter(({id}) => id === 'point_contrast')
-      .map(({fields: {name, is_better, own, other}}) => [name, is_better, own.value, other.at, other.value]),
+      .map(({fields: {name, is_better, own, other}}) =>
+        [name, is_better, own.value, other.at, other.value]),
     [
       ['p99 latency of shoppers', true, 0.01, 'r 1', 0.05],
       ['stale reads of shoppers', false, 0.1, 'r 1', 0],
@@ -58,7 +59,8 @@ test('a loss outweighs latency however much it varies, and every trade-off is na
     };
   });
   assert.equal(best(sweep).settings, 'r 2');
-  const named = advice(sweep).flatMap(({fields}) => (fields.is_better === false ? fields.name : []));
+  const named = advice(sweep)
+    .flatMap(({fields}) => (fields.is_better === false ? fields.name : []));
   assert.deepEqual(named, ['guarantee', 'reads', 'writes', 'lag', 'cost']);
 });
 

@@ -12,8 +12,8 @@ namespace faultline {
 /// The "findings" and "facts" of a run or of its trials, which reports and the lab render.
 Json page_json(const summary::Summary& run);
 
-/// What --json prints of a result: it with its page, and with enough to reproduce it.
-Json printed_result(Json result, const Scenario& scenario);
+/// A result as --json prints it: with its page.
+Json with_page(Json result);
 
 /// All throw CannotWrite, and BadInput if a result is damaged.
 void write_findings(const std::string& folder);

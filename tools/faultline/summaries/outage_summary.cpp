@@ -25,7 +25,7 @@ bool is_implied(const OutageGroup& group, const std::vector<OutageGroup>& groups
   return std::ranges::any_of(groups, [&](const OutageGroup& other) {
     return &other != &group && (other.kind.empty() || other.kind == group.kind) &&
            (other.place().empty() || other.place() == group.place()) &&
-           group.total < 1.2 * other.total + 0.1;
+           (group.total < other.total + 0.1 || summary::is_same_outage(group.total, other.total));
   });
 }
 

@@ -47,7 +47,8 @@ export function phasesOf({result: {workloads, services}, facts}, name) {
   return Object.fromEntries(
     Object.entries(phases).map(([phase, metrics]) => [
       phase,
-      {...metrics, ...facts?.workloads?.[name]?.phases[phase], ...(isOld && {lost_writes: lost(phase)})},
+      {...metrics, ...facts?.workloads?.[name]?.phases[phase],
+        ...(isOld && {lost_writes: lost(phase)})},
     ]),
   );
 }
