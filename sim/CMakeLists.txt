@@ -1,14 +1,7 @@
 # The groups, lowest first. Each is one library or a few.
 
-# cold_sources(RESULT NAME...): sources of this folder, as globs without ".cpp".
-function(cold_sources result)
-  list(TRANSFORM ARGN APPEND .cpp)
-  file(GLOB sources CONFIGURE_DEPENDS ${ARGN})
-  set(${result} ${sources} PARENT_SCOPE)
-endfunction()
-
-cold_sources(cold core/distribution_parser core/exports/* core/parameters core/same_word
-             core/sandbox core/total_rows core/unit_spellings core/units)
+set(cold distribution_parser exports/* parameters same_word sandbox total_rows unit_spellings units)
+list(TRANSFORM cold REPLACE "(.+)" "core/\\1.cpp")
 faultline_library(core SOURCES core/*.cpp core/*/*.cpp EXCEPT ${cold} LINKS faultline_parsers)
 faultline_library(parsers COLD SOURCES ${cold} LINKS faultline_core)
 
@@ -23,14 +16,13 @@ faultline_library(model SOURCES model/*.cpp LINKS faultline_engine faultline_che
 
 faultline_library(components SOURCES components/*/*.cpp components/*/*/*.cpp LINKS faultline_model)
 
-cold_sources(cold scenario/workload/load_columns scenario/workload/load_headings
-             scenario/workload/trace_layout scenario/workload/trace_routes
-             scenario/workload/trace_series scenario/workload/trace_shape)
+set(cold load_columns load_headings trace_layout trace_routes trace_series trace_shape)
+list(TRANSFORM cold REPLACE "(.+)" "scenario/workload/\\1.cpp")
 faultline_library(workload SOURCES scenario/workload/*.cpp scenario/fault/*.cpp EXCEPT ${cold}
                   LINKS faultline_components faultline_scenario)
 set(reading changes cluster json presets prices reader scaling schema settings topology)
 list(TRANSFORM reading REPLACE "(.+)" "scenario/\\1/*.cpp")
-file(GLOB strict_json scenario/json/strict.cpp)
+set(strict_json scenario/json/strict.cpp)
 faultline_library(json SOURCES ${strict_json})
 faultline_library(scenario COLD SOURCES ${reading} ${cold} EXCEPT ${strict_json}
                   LINKS faultline_json faultline_workload)
@@ -41,10 +33,11 @@ set(diagnosis diagnose limits loss_cause reasons reigns staged_surge triggers)
 set(result architecture bottleneck caveats consistency diagnosis_json expectations extrapolation
            frames guarantees manifest monitor_json partial query_figures replica_views result
            service_usage services_json sharding_json signatures usage_figures)
-list(TRANSFORM diagnosis PREPEND run/diagnosis/)
-list(TRANSFORM result PREPEND run/result/)
-cold_sources(cold ${diagnosis} ${result} run/cost/bill run/metrics/pacelc run/tracing/replay_views
-             run/tracing/sequence run/tracing/spacetime)
+list(TRANSFORM diagnosis PREPEND diagnosis/)
+list(TRANSFORM result PREPEND result/)
+set(cold ${diagnosis} ${result} cost/bill metrics/pacelc tracing/replay_views tracing/sequence
+         tracing/spacetime)
+list(TRANSFORM cold REPLACE "(.+)" "run/\\1.cpp")
 faultline_library(run WARM SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
 faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)
@@ -53,6 +46,6 @@ faultline_library(summary COLD SOURCES summary/*.cpp LINKS faultline_run)
 
 faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp
                   LINKS faultline_summary SQLite::SQLite3)
-faultline_split_unit(faultline_experiment "sim/experiment/(cap|explain|findings|resilience)/")
+faultline_split_unit(faultline_experiment "sim/experiment/(cap|capacity|explain|resilience)/")
 
 faultline_library(findings COLD SOURCES findings/*.cpp LINKS faultline_experiment)

@@ -1,7 +1,7 @@
 # What reads each span is optimised. Deployment files are small.
-file(GLOB deployments CONFIGURE_DEPENDS formats/compose.cpp formats/deployment_*.cpp
-     formats/dotenv.cpp formats/kubernetes.cpp formats/yaml_tree.cpp)
-file(GLOB per_span conventions.cpp estimates.cpp recording.cpp)
+set(deployments formats/compose.cpp formats/deployment_*.cpp formats/dotenv.cpp
+                formats/kubernetes.cpp formats/yaml_tree.cpp)
+set(per_span  conventions.cpp estimates.cpp recording.cpp)
 faultline_library(import_spans WARM SOURCES formats/*.cpp ${per_span} EXCEPT ${deployments}
                   LINKS faultline_import ZLIB::ZLIB)
 faultline_library(import COLD SOURCES *.cpp ${deployments} EXCEPT ${per_span}
