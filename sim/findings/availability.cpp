@@ -191,9 +191,9 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
                  worst.name);
 }
 
-std::optional<Finding> finding_of_aborts(const Summary& run) {
+std::optional<Finding> finding_of_aborts(const Summary& run, double min_share) {
   std::optional<Finding> found;
-  double largest = 0.001;
+  double largest = min_share;
   for (const summary::Conflicts& each : run.diagnosis.conflicts) {
     const Workload& workload = run.workloads[each.of];
     if (!(each.affected / workload.all().operations >= largest)) continue;

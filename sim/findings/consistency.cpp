@@ -183,6 +183,13 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
     facts.source = run.diagnosis.stale(workload.name);
   // A phase is named after all its faults, harmless or not.
   if (best != nullptr && (rank(best) == 0 || run.faults.size() > 1)) facts.episode = *best;
+  if (auto& source = facts.source;
+      source && source->lag > 0 && !facts.episode && phase.name != "all") {
+    // The episode may outlast the phase that is told.
+    const Service& store =
+        run.services[source->filled_from.empty() ? source->of : source->filled_from];
+    source->lag = store.phases[phase.name].numbers("replication_lag_mean");
+  }
   return finding(facts, workload.name);
 }
 

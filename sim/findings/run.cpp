@@ -20,7 +20,7 @@ class RunFindings {
     const double failures =
         is_outage || worst.is(SymptomKind::errors) ? worst.symptom.affected.value_or(0) : 0;
     const auto served = finding_of_availability(run_, episodes_);
-    const auto aborts = finding_of_aborts(run_);
+    const auto aborts = finding_of_aborts(run_, harmed ? 0.01 : 0.001);
     const auto rank_of_data = [&](double operations) {
       return !worst.limit && operations >= failures && !aborts &&
                      !(served && served->tone == Tone::bad)
@@ -53,7 +53,7 @@ class RunFindings {
       add(each, harmed ? Rank::side_effect : Rank::overload, Rank::remark);
     for (const Finding& each : findings_of_tcp(run_)) add(each, Rank::side_effect, Rank::remark);
     add(finding_of_rejections(run_), Rank::remark, Rank::remark);
-    add(aborts, Rank::harm, Rank::harm);
+    add(aborts, harmed ? Rank::further_harm : Rank::harm, Rank::harm);
     add(served, Rank::harm, Rank::overview);
     if (const auto losses = finding_of_losses(run_);
         losses && (anomalies == 0 || !losses->of.empty() || losses->tone == Tone::bad))

@@ -50,7 +50,8 @@ std::string blocked_shards_text(const Episode& episode, const std::string& affec
 /// `episodes`: all but those of staleness. Each finding leaves out what an episode tells.
 std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes);
 std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes);
-std::optional<Finding> finding_of_aborts(const Summary& run);
+/// Of the workload in which conflicts aborted the largest share, if that is at least `min_share`.
+std::optional<Finding> finding_of_aborts(const Summary& run, double min_share);
 std::optional<Finding> finding_of_latency(const Summary& run);
 /// The largest part of the p99, where there is more than one service on the way or a queue.
 std::optional<Finding> finding_of_slowest_hop(const Summary& run);

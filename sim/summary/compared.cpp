@@ -69,12 +69,16 @@ Significance significance(const std::vector<ComparedRun>& runs, const ComparedMe
       metric.value_of(runs[lower].summary).high < metric.value_of(runs[higher].summary).low;
   const ComparedRun& later = runs[std::max(lower, higher)];
   // "all" says the same as the only phase, and just one of the two is compared.
-  const auto paired = std::ranges::find_if(later.differences, [&](const Difference& each) {
-    return each.metric == metric.path &&
-           (each.service.empty() ? each.workload : each.service) == metric.of &&
-           (later.summary.phases.size() == 1 || each.phase == metric.phase);
-  });
-  if (std::min(lower, higher) == 0 && paired != later.differences.end()) {
+  const Difference* paired = nullptr;
+  for (const Difference& each : later.differences) {
+    // The share served follows availability where the two differ, and then stands for it.
+    if ((each.metric == metric.path ||
+         (each.metric == "served_fraction" && metric.path == "availability")) &&
+        (each.service.empty() ? each.workload : each.service) == metric.of &&
+        (later.summary.phases.size() == 1 || each.phase == metric.phase))
+      paired = &each;
+  }
+  if (std::min(lower, higher) == 0 && paired != nullptr) {
     if (paired->hides_failures) return Significance::not_comparable;
     differs = paired->differs;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/run/result/caveats.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/summary/record_json.hpp"
 #include "sim/summary/wording.hpp"
@@ -72,7 +73,7 @@ class HarmMeter {
     if (std::isinf(size.high)) size = size.value;  // one trial has no interval
     if (kind_.complement) return {1 - size.value, 1 - size.high, 1 - size.low};
     // A percentile leaves out failed requests, so with many of them it is only a lower bound.
-    if (requests.availability < kind_.quantile) size.high = Measured::unknown;
+    if (failures_exceed_tail(requests.availability, kind_.quantile)) size.high = Measured::unknown;
     return size;
   }
 

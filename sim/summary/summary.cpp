@@ -222,8 +222,10 @@ const Check* Summary::strongest_check(const std::string& service) const {
 
 std::string Summary::cap_class() const {
   const std::string letter = measured.size() == 1 ? measured.front().partition : "";
+  const Check* check = strongest_check(measured.front().name);
   // The letter A only needs linearizability to be unproven.
-  return letter == "C" ? "CP" : letter == "A" && checks["linearizable"].violated() ? "AP" : "";
+  const bool has_anomaly = (check != nullptr && check->violated()) || total("lost_writes") > 0;
+  return letter == "C" ? "CP" : letter == "A" && has_anomaly ? "AP" : "";
 }
 
 std::vector<const Episode*> Summary::episodes_in(const std::string& phase) const {

@@ -131,6 +131,13 @@ Json classes_json(const std::vector<Trial>& trials) {
       count = (count.is_null() ? 0U : count.get<std::uint64_t>()) + 1;
       if (its.contains("sampled")) found["sampled"] = true;
     }
+    const Json& by_abadi = member_at(first, {"partition_by_abadi"});
+
+    const auto agrees = [&](const Trial& trial) {
+      return member_at(trial.classes, {service, "partition_by_abadi"}) == by_abadi;
+    };
+    if (!by_abadi.is_null() && std::ranges::all_of(trials, agrees))
+      found["partition_by_abadi"] = by_abadi;
     for (const char* name : {"worst_region_availability", "stale_fraction_during",
                              "stale_fraction_otherwise", "median_latency_otherwise"}) {
       std::vector<double> each;

@@ -33,6 +33,11 @@ class LagSampler {
   /// Stops, and returns what it has measured since start().
   LagTally take() {
     queue_->cancel(timer_);
+    if (queue_->now() < until_) {  // the run was interrupted
+      until_ = queue_->now();
+      if (!last_lag_) last_lag_ = worst_lag();
+      sample();
+    }
     return std::exchange(tally_, {});
   }
 

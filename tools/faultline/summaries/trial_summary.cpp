@@ -163,12 +163,16 @@ void add_checks(std::string& text, const Json& trials) {
 }
 
 /// What the services were measured to be, and in how many trials.
-void add_classes_found(std::string& text, const Json& trials) {
+void add_classes_found(std::string& text, const Json& trials, const summary::Summary& run) {
   for (const auto& [service, measured] : trials["measured"].items()) {
     std::vector<std::string> found;
     for (const auto& [letters, count] : measured["classes"].items()) {
       if (letters.starts_with("P?")) continue;  // there was no partition
-      found.push_back(fmt::format("{} in {}", letters, count.get<std::uint64_t>()));
+      summary::Pacelc agreed = run.measured[service];
+      agreed.sampled = false;
+      found.push_back(fmt::format(
+          "{} in {}", count == trials["trials"] ? findings::pacelc_text(agreed) : letters,
+          count.dump()));
     }
     if (found.empty()) continue;
     text += fmt::format("\nPACELC{}: measured {} of {}{}\n",
@@ -249,7 +253,8 @@ class ComparisonTable {
         table_.add({workloads.size() > 1 ? workload + ", " + phase : phase}, Tone::strong);
         for (const std::string& path : compared_metrics(true)) {
           const BuiltinMetric& metric = *find_builtin_metric(path);
-          add(workload, phase, {path, metric.title, style_of(metric)});
+          add(workload, phase,
+              {shown_metric(workload, phase, path), metric.title, style_of(metric)});
         }
       }
     }
@@ -274,6 +279,18 @@ class ComparisonTable {
       names.push_back(scenarios_[i]["scenario"].get<std::string>() + "  ");
     }
     return names;
+  }
+
+  /// The share served is compared only where it is not the share answered.
+  std::string shown_metric(const std::string& workload, const std::string& phase,
+                           const std::string& path) const {
+    const auto is_served = [&](const Json& each) {
+      return each["metric"] == "served_fraction" && each["workload"] == workload &&
+             each["phase"] == phase;
+    };
+    return path == "availability" && std::ranges::any_of(comparison_["differences"], is_served)
+               ? "served_fraction"
+               : path;
   }
 
   void add(const std::string& workload, const std::string& phase, const ComparedFigure& figure) {
@@ -402,6 +419,7 @@ FigureStyle style_in(const std::string& unit, const Json& value) {
 }
 
 std::string plus_minus(const Json& estimate, const FigureStyle& style) {
+  if (!member_at(estimate, {"value"}).is_number()) return "-";
   return plus_minus(summary::read_record<summary::Measured>(estimate), style);
 }
 
@@ -472,7 +490,7 @@ std::string trial_summary(const Json& trials) {
   add_service_metrics(text, run);
   if (run.cost) text += cost_summary(run) + "\n";
   add_checks(text, trials);
-  add_classes_found(text, trials);
+  add_classes_found(text, trials, run);
   if (trials.contains("monitors") && text.ends_with("\n\n")) text.pop_back();
   if (!trials["expectations"].empty()) {
     text += "\n";
