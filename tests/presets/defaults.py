@@ -8,8 +8,8 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-from program import (ProgramCase, faultline, output, result_of, simulate,  # noqa: E402
-                     summary_of, unwrapped, write)
+from program import (ProgramCase, faultline, findings_of, output, result_of,  # noqa: E402
+                     simulate, summary_of, unwrapped, write)
 
 
 def users(result):
@@ -192,9 +192,10 @@ class IdleFaults(ProgramCase):
 
     def test_it_leads_the_findings_and_earns_no_praise(self):
         for words in ((), ("--trials", "2")):
-            said = summary_of(self.scenario({"crash": "dc/5"}), *words)
-            self.assertIn(') - The fault "crash dc/5" touches nothing', said)
-            self.assertNotIn("Availability stayed", said)
+            found = findings_of(self.scenario({"crash": "dc/5"}), *words)
+            self.assertEqual(found.ids[0], "idle_faults")
+            self.assertEqual(found["idle_faults"]["faults"][0]["label"], "crash dc/5")
+            self.assertNotIn("stayed_available", found)
 
     def test_one_beyond_the_end_is_refused(self):
         self.refused(self.scenario({"at": "6m", "crash": "api"}), "/faults/0/at", "after the run")

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-from program import result_of, summary_of  # noqa: E402
+from program import findings_of, result_of, summary_of  # noqa: E402
 
 
 def design(services, load, duration="5s", cores=4, **rest):
@@ -214,12 +214,15 @@ class Stores(unittest.TestCase):
         self.assertNotIn("Caveat:", text(search_queue=500))
 
     def test_a_hit_ratio_names_the_assumed_size_of_an_edge(self):
-        def text(**settings):
+        def ratio(**settings):
             edge = {"preset": "cloudfront", "nodes": 1, "upstream": "origin", **settings}
-            return printed(design({"s": edge, "origin": {"preset": "postgres", "nodes": 1}},
-                                  constant(200, mix={"get": 1}, keys={"count": 40000})))
-        self.assertRegex(text(), r"hit ratio of s is 2\d\S* %, assuming that an edge of s holds")
-        self.assertNotIn("assuming that an edge", text(entries=20000))
+            return findings_of(design(
+                {"s": edge, "origin": {"preset": "postgres", "nodes": 1}},
+                constant(200, mix={"get": 1}, keys={"count": 40000})))["ratio"]["highest"]
+        assumed = ratio()
+        self.assertTrue(assumed["service"] == "s" and 0.2 <= assumed["value"] < 0.3, assumed)
+        self.assertIn("assuming that an edge of s holds", assumed["preset_assumes"])
+        self.assertNotIn("preset_assumes", ratio(entries=20000))
 
     def test_an_a100_has_no_fp8_units(self):
         def first_token(accelerator, precision):

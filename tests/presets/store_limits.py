@@ -10,7 +10,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from program import (  # noqa: E402
-    ROOT, ProgramCase, call, faultline, output, result_of, summary_of, unwrapped, write)
+    ROOT, Findings, ProgramCase, call, faultline, output, pick, played, read_json, result_of, write)
 
 PRESETS = ROOT / "presets"
 MODELS = ("causal", "chain_replication", "epaxos", "gossip", "leader_follower", "multi_leader",
@@ -34,13 +34,10 @@ def default_us(preset, parameter):
 
 class Run:
     def __init__(self, given):
-        self.given = given
         self.result = result_of(given)
         self.users = self.result["workloads"]["w"]["phases"]["all"]
         self.db = self.result["services"]["db"]["phases"]["all"]
-
-    def text(self):
-        return summary_of(self.given)
+        self.found = Findings(self.result)
 
 
 class Case(ProgramCase):
@@ -86,12 +83,13 @@ class Costs(Case):
     def test_a_finding_says_that_a_service_has_no_cost(self):
         free = scenario({"model": "leader_follower", "row_size": "1MB"}, 100)
         free["topology"]["host"]["uplink"] = "2Gbps"
-        caveat = "assuming that db needs no CPU time"
-        self.assertRegex(Run(free).text(), f"bottleneck at about 250/s, {caveat}")
+        busiest = Run(free).found["busiest_resource"]
+        self.assertEqual(pick(busiest, "resource.saturated", "no_cpu"), (False, ["db"]))
+        self.assertAlmostEqual(busiest["resource"]["saturates_at"], 250, delta=5)
         found = faultline("capacity", free, "--trials", "1", "--json")
         self.assertEqual(json.loads(found.stdout)["finding_fields"][0]["fields"]["no_cpu"], ["db"])
         free["services"]["db"]["work"] = "1us"
-        self.assertNotIn(caveat, Run(free).text())
+        self.assertNotIn("no_cpu", Run(free).found["busiest_resource"])
 
     def test_every_command_says_it_of_a_bottleneck(self):
         # The uplink carries 250 rows a second.
@@ -99,15 +97,18 @@ class Costs(Case):
             given = scenario({"model": "leader_follower", "row_size": "1MB"}, rate, duration="4s")
             given["topology"]["host"]["uplink"] = "2Gbps"
             return given
-        caveat = "[^.]*, assuming that db needs no CPU time"
-        for command, words in ("run", ()), ("explain", ("--max-runs", "2")):
-            text = unwrapped(faultline(command, free(400), *words).stdout)
-            self.assertRegex(text, "bottleneck is db: uplink" + caveat)
-        self.assertRegex(unwrapped(faultline("capacity", free(100), "--trials", "1").stdout),
-                         "First to saturate: db" + caveat)
-        text = output("compare", write("s.json", free(100)), write("overloaded.json", free(400)),
-                      "--trials", "2")
-        self.assertRegex(" ".join(text.split()), "bottleneck is db: uplink" + caveat)
+
+        def answer(command, rate, *words):
+            found = json.loads(faultline(command, free(rate), "--json", *words).stdout)
+            return {each["id"]: each["fields"] for each in found["finding_fields"]}
+
+        output("compare", write("s.json", free(100)), write("overloaded.json", free(400)),
+               "--trials", "2", "--out", "c")
+        for limit in (Run(free(400)).found["episode_limit"]["limit"],
+                      answer("explain", 400, "--max-runs", "2")["episode"]["limit"],
+                      answer("capacity", 100, "--trials", "1")["first_to_saturate"],
+                      Findings(read_json("c/findings.json"))["why_worse"]["episode"]["limit"]):
+            self.assertEqual(pick(limit, "of", "noun", "basis.no_cpu"), ("db", "uplink", ["db"]))
 
     def test_the_busiest_time_says_it_too(self):
         # 10 connections, each held for a commit of 40 ms, carry 250 writes a second.
@@ -122,11 +123,9 @@ class Costs(Case):
     def test_trials_know_that_a_managed_service_needs_no_cpu_time(self):
         given = scenario({"preset": "dynamodb"}, 100, value_size="100kB")
         given["topology"]["host"]["uplink"] = "200Mbps"
-        text = output("run", write("s.json", given), "--trials", "2", "--no-report", "--out", "r")
+        busiest = Findings(played(given, "--trials", "2", out="r"))["busiest_resource"]
         call("reproduce", "r")
-        text = " ".join(text.split())
-        self.assertIn("would become the bottleneck", text)
-        self.assertNotIn("needs no CPU time", text)
+        self.assertEqual(pick(busiest, "resource.saturated", "no_cpu"), (False, None))
 
 
 class Concurrency(Case):

@@ -75,6 +75,46 @@ def summary_of(scenario, *words, status=0):
     return unwrapped(faultline("run", scenario, *words, status=status).stdout)
 
 
+class Findings:
+    """The findings that `run --json` printed, the worst first. Empty fields are left out."""
+
+    def __init__(self, result):
+        self.all = result["findings"]
+        self.ids = [each["id"] for each in self.all]
+        self.text = " ".join(each["text"] for each in self.all)  # for a model's own words
+
+    def __contains__(self, name):
+        return name in self.ids
+
+    def __getitem__(self, name):
+        """The fields of the first finding with that ID."""
+        assert name in self, f"no finding {name} among {self.ids}: {self.text}"
+        return self.every(name)[0]
+
+    def every(self, name):
+        return [each["fields"] for each in self.all if each["id"] == name]
+
+
+def findings_of(scenario, *words):
+    return Findings(result_of(scenario, *words))
+
+
+def played(scenario, *words, out="out"):
+    """Runs a scenario into a folder, without a report. Returns the result with its findings."""
+    return json.loads(output("run", write("s.json", scenario), "--json", "--out", out,
+                             "--no-report", *words))
+
+
+def pick(fields, *paths):
+    """The values at paths such as "trigger.faults.0.what"; None where there is none."""
+    def at(value, path):
+        for step in path.split("."):
+            value = (dict(enumerate(value)).get(int(step)) if isinstance(value, list)
+                     else (value or {}).get(step))
+        return value
+    return tuple(at(fields, path) for path in paths)
+
+
 class ProgramCase(unittest.TestCase):
     """Each test works in an empty temporary folder."""
 

@@ -1,5 +1,5 @@
 """Scenarios of one replica set, and a test case that runs them."""
-from program import ProgramCase, simulate, unwrapped, write
+from program import Findings, ProgramCase, played
 
 
 def cluster(preset, *faults, zones="abc", client=None, **db):
@@ -26,9 +26,10 @@ def cut(*zones, **schedule):
 
 class Case(ProgramCase):
     def play(self, scenario):
-        summary, result = simulate(write("s.json", scenario))
+        result = played(scenario)
         self.service = result["services"]["db"]
-        self.said = unwrapped(summary)
+        self.found = Findings(result)
+        self.said = self.found.text
         self.users = result["workloads"]["users"]["phases"]["all"]
         self.db = result["services"]["db"]["phases"]["all"]
         self.outage = self.users["outage"]["longest"]

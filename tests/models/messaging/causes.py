@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import faultline, result_of, summary_of  # noqa: E402
+from program import faultline, findings_of, pick, result_of  # noqa: E402
 
 
 def scenario(broker, consumer, rate="100/s", duration="20s", load=None, **rest):
@@ -78,23 +78,34 @@ class Limits(Case):
         # One key has 100 of 200 records/s, and a consumer processes 1 / 20 ms = 50/s.
         keys = {"keys": {"count": 1000, "hotspot": {"keys": 0.001, "operations": 0.5}}}
         consumers = {"nodes": 4, "wait": "20ms"}
-        said = summary_of(scenario(log(partitions=200), consumers, "200/s", load=keys))
-        self.assertRegex(said, r"until the load stopped, up to \S+ s by then. - The bottleneck is "
-                               r"the partition \S+: it gets about (9.|100) records/s, .* than 50/s")
-        self.assertIn("The bottleneck is w: consumer pool",
-                      summary_of(scenario(log(partitions=200), consumers, "400/s")))
+        episode = findings_of(scenario(log(partitions=200), consumers, "200/s",
+                                       load=keys))["episode_limit"]
+        self.assertEqual(pick(episode, "symptom.kind", "ongoing"), ("lag", True))
+        self.assertTrue(89.5 <= episode["hot_partition"]["rate"] < 105, episode)
+        self.assertAlmostEqual(episode["hot_partition"]["consumer_rate"], 50, delta=0.5)
+        episode = findings_of(scenario(log(partitions=200), consumers, "400/s"))["episode_limit"]
+        self.assertEqual(pick(episode, "limit.of", "limit.noun", "hot_partition"),
+                         ("w", "consumer pool", None))
 
     def test_a_backlog_outlasts_its_trigger(self):
         # 10 s of 10/s drain at 25 - 10 a second, in 6.7 s.
         crash = [{"at": "5s", "for": "10s", "crash": "w/0"}]
-        self.assertIn("- During and after the crash of w/0, the consumer lag", summary_of(
-            scenario(queue(), {"wait": "40ms"}, "10/s", "30s", faults=crash)))
+        episode = findings_of(
+            scenario(queue(), {"wait": "40ms"}, "10/s", "30s", faults=crash))["episode"]
+        self.assertEqual(pick(episode, "trigger.fault", "trigger.to", "symptom.metric"),
+                         ("crash w/0", 15, "consumer_lag_time"))
+        self.assertTrue((episode["from"] + episode["to"]) / 2 < 15 < episode["to"], episode)
 
     def test_a_burst_within_an_interval_is_told_by_its_size(self):
         design = scenario(queue(), {"wait": "0.5s"}, "0.1/s", "1000s")
         design["workloads"]["bulk"] = {"target": "b", "produce": {}, "start": "201s",
                                        "stop": "201.1s", "arrivals": {"constant": "5000/s"}}
-        self.assertRegex(summary_of(design), "- After a burst of 50[01] requests within")
+        episode = findings_of(design)["episode"]
+        burst = episode["trigger"]
+        window = burst["to"] - burst["from"]
+        self.assertEqual(burst["kind"], "surge")
+        self.assertIn(round(window * burst["load"]), (500, 501))
+        self.assertLess(50 * window, episode["length"])
 
     def test_prefetch_below_concurrency(self):
         idle = {"concurrency": 8, "wait": "40ms"}

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import call  # noqa: E402
+from program import call, pick  # noqa: E402
 from replica_set import Case, store  # noqa: E402
 
 REGIONS = {"regions": {name: {"zones": 1} for name in ("us-east-1", "us-west-2", "eu-west-1")}}
@@ -27,16 +27,19 @@ class Applying(Case):
         for preset in "postgres", "etcd":
             self.play(store(preset, 500, 20, apply_work="5ms", apply_threads=1))
             self.between(11.3, self.db["replication_lag_max"], 12.1)
-            self.assertRegex(self.said, r"db/\d fell 1[12]\.\d s behind: it applied 200 of 500 "
-                                        "writes/s on one thread")
+            backlog = self.found["apply_backlog"]
+            self.between(11, backlog["max_lag"], 13)
+            self.assertEqual([round(each) for each in pick(backlog, "apply_rate", "write_rate")],
+                             [200, 500])
+            self.assertEqual(pick(backlog, "threads", "lacked_cpu"), (1, False))
             self.play(store(preset, 500, 20, apply_work="5ms", apply_threads=3))
             self.assertLess(self.db["replication_lag_max"], 0.02)
-            self.assertNotIn("behind", self.said)
+            self.assertNotIn("apply_backlog", self.found)
 
     def test_reads_that_saturate_a_follower_are_named_as_the_cause_of_its_lag(self):
         self.play(store("mongodb", 700, 10, {"at": "2s", "crash": "db/2"}, work="10ms",
                         read_from="followers", client={"mix": {"get": 6, "put": 1}}))
-        self.assertIn("since other work saturated its CPU", self.said)
+        self.assertTrue(self.found["apply_backlog"]["lacked_cpu"])
         self.assertNotIn("apply_delay", self.said)
 
     def test_a_fixed_delay_is_not_blamed_on_the_threads(self):
@@ -86,7 +89,8 @@ class CatchingUp(Case):
         self.play(store("redis", 200, 35, {"at": "1s", "for": "1s", "crash": "db/2"},
                         copy_rate="100MBps", client={"keys": {"count": 2000000}}))
         self.between(25, self.service["full_copy"]["length"], 25.5)
-        self.assertRegex(self.said, r"db/2 needed a full copy of 2(\.0+)? GB")
+        self.assertEqual(self.found["full_copy"]["node"], "db/2")
+        self.assertAlmostEqual(self.found["full_copy"]["bytes"], 2e9, delta=5e6)
         self.assertEqual(self.copies(), 1)
 
     def test_reads_at_an_empty_redis_replica_are_reported(self):
@@ -94,15 +98,15 @@ class CatchingUp(Case):
         self.play(store("redis", 200, 20, {"at": "1s", "for": "1s", "crash": "db/2"},
                         copy_rate="10MBps", read_from="followers", client={"mix": {"get": 1}}))
         self.between(1350, self.db["empty_replica_reads"], 1650)
-        self.assertIn("reads found no row", self.said)
-        self.assertIn("since it had started without data", self.said)
+        self.assertEqual(self.found["empty_replica_reads"]["reads"], self.db["empty_replica_reads"])
+        self.assertTrue(self.found["full_copy"]["was_empty"])
 
     def test_a_secondary_that_is_too_stale_serves_no_reads_during_its_copy(self):
         self.play(store("mongodb", 400, 22, {"at": "1s", "for": "3s", "crash": "db/2"},
                         copy_rate="5MBps", retained_log="100kB", read_from="followers",
                         client={"mix": {"get": 1, "put": 1}}))
         self.assertLess(self.users["staleness"]["time_max"] or 0, 8)
-        self.assertIn("more than the leader keeps (retained_log)", self.said)
+        self.assertFalse(self.found["full_copy"]["was_empty"])
 
     def test_reads_avoid_a_replica_that_is_being_restored(self):
         lost = {"at": "1s", "for": "1s", "crash": {"target": "db/2", "disk": "lost"}}
@@ -151,7 +155,7 @@ class HealthyClusters(Case):
     def test_dynamodb_projects_the_limit_of_its_partitions(self):
         """Four partitions of 1,000 writes/s."""
         self.play(store("dynamodb", 1000, 10))
-        self.assertRegex(self.said, r"bottleneck at about (3,[89]|4,0)00/s")
+        self.between(3750, self.found["busiest_resource"]["resource"]["saturates_at"], 4050)
 
     def test_a_snapshot_of_etcd_stalls_no_write(self):
         self.play(store("etcd", 3000, 11))
@@ -189,7 +193,7 @@ class Settings(Case):
             for write, loses in ("put", True), ("compare_and_set", False):
                 self.play(behind_application([{"get": "db"}, {write: "db"}], 300, 2, preset=preset))
                 self.assertEqual(self.users["lost_updates"] > 0, loses, (preset, write))
-                self.assertEqual("ended in a rejection" in self.said, not loses)
+                self.assertEqual("rejections" in self.found, not loses)
 
     def test_impossible_settings_are_refused(self):
         for key, value in (("apply_threads", 0), ("apply_work", "-1ms"), ("copy_rate", "0MBps"),

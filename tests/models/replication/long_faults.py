@@ -1,6 +1,5 @@
 #!/usr/bin/python3
 """Global tables, returning leases and the simulator's bounds. Usage: long_faults.py PROGRAM"""
-import re
 import sys
 import unittest
 from pathlib import Path
@@ -62,20 +61,25 @@ class Leaders(Case):
 
     def test_ranges_that_soon_elect_do_not_count_among_those_without_a_majority(self):
         self.play(store("cockroachdb", 200, 40, {"at": "1s", "crash": ["db/0", "db/1"]}, hosts=5))
-        keys = int(re.search(r"(\d+) % of keys were unavailable", self.said)[1])
-        self.assertAlmostEqual(keys, 100 * (1 - self.users["availability"]), delta=5)
+        shards = self.found["episode"]["shards"]
+        self.assertFalse(shards["could_serve"])
+        self.assertAlmostEqual(shards["keys"], 1 - self.users["availability"], delta=0.05)
 
     def test_a_bound_of_the_simulator_is_the_first_finding(self):
         self.play(store("redis", 30000, 4, {"at": "0.1s", "crash": "db/followers"}, acks=1,
                         timeout="10ms"))
-        self.assertRegex(self.said, r"^[^-]*- db refused [\d,]+ writes at a bound of the simulator")
+        bound = self.found["simulator_bound"]
+        self.assertEqual((self.found.ids[0], bound["service"], bound["resource"]),
+                         ("simulator_bound", "db", "uncommitted_log"))
 
     def test_a_write_that_outlasts_the_map_lease_is_the_first_finding(self):
         for lease in {}, {"map_lease": "10s"}:
             self.play({**store("postgres", 200, 20, {"at": "1s", "for": "5s", "pause": "db.0/0"},
                                client={"timeout": "60s"}, shards=2, max_connections=2000, **lease),
                        "changes": [{"at": "2s", "set": {"/services/db/shards": 4}}]})
-            self.assertEqual("Raise map_lease" in self.said.split(" - ")[1], not lease)
+            self.assertEqual(self.found.ids[0] == "simulator_bound", not lease)
+            self.assertEqual([each["resource"] for each in self.found.every("simulator_bound")],
+                             [] if lease else ["map_lease"])
             self.assertEqual(self.users["availability"] < 1, not lease)
 
     def test_a_forwarded_request_runs_once_however_long_it_takes(self):
@@ -99,15 +103,19 @@ class Backlogs(Case):
         for rate in 100, 250:
             self.play(store("mysql", rate, 60, {"at": "5s", "for": "30s", "crash": "db/2"},
                             apply_work="5ms", apply_threads=1, apply_sync=False))
-            self.assertEqual("Nothing is saturated" in self.said, rate < 200)
+            self.assertEqual(any(not each["resource"]["saturated"]
+                                 for each in self.found.every("busiest_resource")), rate < 200)
 
     def test_a_backlog_does_not_hide_why_earlier_reads_were_stale(self):
         slow = {"at": "50s", "for": "3s", "slow": {"target": "db/2", "factor": 0.001}}
         cut = {"at": "5s", "for": "30s", "partition": [["db/1"], ["db/0"]]}
         self.play(store("mysql", 100, 60, cut, slow, read_from="followers", apply_delay="1ms",
                         client={"mix": {"get": 1, "put": 1}, "keys": {"count": 100}}))
-        self.assertIn("db/2 fell", self.said)
-        self.assertIn("the partition kept writes from them", self.said)
+        backlog = self.found["apply_backlog"]
+        self.assertEqual(backlog["node"], "db/2")
+        self.assertLess(backlog["apply_rate"], backlog["write_rate"])
+        self.assertIn("the partition kept writes from them",
+                      self.found["stale_reads"]["source"]["because"])
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from pathlib import Path
 from statistics import median
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+from program import pick  # noqa: E402
 from replica_set import Case, cluster  # noqa: E402
 
 ONE_KEY = {"mix": {"put": 1, "get": 1}, "keys": {"count": 1}}
@@ -22,6 +23,13 @@ def stall(*nodes):
 
 
 class DiskCase(Case):
+    def sole_cause(self):
+        """The words of the cause that accounts for nearly all of the worst episode."""
+        episode = self.found["episode"]
+        cause = (episode.get("causes") or episode["reasons"])[0]
+        self.assertGreaterEqual(cause["share"], 0.9)
+        return cause["text"]
+
     def play_disks(self, scenario, fsync="5ms", duration="50s"):
         scenario["topology"]["host"] = {"disk": {"fsync": fsync}}
         self.play({**scenario, "duration": duration})
@@ -65,7 +73,8 @@ class ZooKeeper(DiskCase):
             self.play_disks(cluster("zookeeper", stall(1, 2), client=ONE_KEY, **settings))
             self.between(24.5, self.outage_of("put"), 29)
             self.between(11, self.outage_of("get"), 19)
-            self.assertRegex(self.said, "Cause: [^.]*was stalled by a slow fsync")
+            self.assertIn("was stalled by a slow fsync",
+                          self.found["episode"]["reasons"][0]["text"])
 
     def test_a_power_loss_takes_nothing_that_was_applied_before_its_sync(self):
         for node in 0, 2:
@@ -121,7 +130,8 @@ class LogShipping(DiskCase):
 
     def test_stale_reads_name_the_slow_disk(self):
         self.play_disks(cluster("postgres", stall(1, 2), read_from="followers", client=ONE_KEY))
-        self.assertIn("(read_from), and a slow disk held writes back", self.said)
+        self.assertIn("(read_from), and a slow disk held writes back",
+                      self.found["stale_reads"]["source"]["because"])
 
 
 class Redis(DiskCase):
@@ -301,8 +311,8 @@ class Causes(DiskCase):
         """Every write waits for db/1, though only half find it over 100 ms into a sync."""
         slow = {"at": "10s", "disk": {"target": "db/1", "factor": 0.025}}
         self.play_disks(cluster("postgres", slow, acks=1, promote_in="db/0, db/1"))
-        self.assertIn("Cause: db/1 was stalled by a slow fsync of its log while writes needed its "
-                      "acknowledgement.", self.said)
+        self.assertEqual(self.sole_cause(), "db/1 was stalled by a slow fsync of its log while "
+                         "writes needed its acknowledgement")
 
     def test_all_slow_disks_are_counted(self):
         for preset, (nodes, others) in product(("etcd", "mongodb"), (
@@ -317,7 +327,7 @@ class Causes(DiskCase):
         client = {"client": "driver", "timeout": "60s"}
         self.play_disks(cluster("etcd", {"at": "10s", "for": "9s", "pause": "db/2"}, client=client),
                         fsync="200ms")
-        self.assertIn("Cause: clients kept sending requests to db/2, which was paused", self.said)
+        self.assertIn("clients kept sending requests to db/2, which was paused", self.sole_cause())
         self.assertNotIn("stalled", self.said)
 
     def test_a_steadily_slow_disk_is_blamed_beside_a_harmless_fault(self):
@@ -329,11 +339,11 @@ class Causes(DiskCase):
     def test_a_fault_that_slows_a_slow_disk_a_little_is_blamed(self):
         slow = {"at": "10s", "disk": {"target": "db/0", "factor": 0.6}}
         self.play_disks(cluster("postgres", slow, client={"timeout": "350ms"}), fsync="150ms")
-        self.assertIn("Cause: db/0 was stalled by a slow fsync", self.said)
+        self.assertIn("db/0 was stalled by a slow fsync", self.sole_cause())
 
     def test_writes_that_are_acknowledged_at_once_wait_for_no_fsync(self):
         self.play_disks(cluster("kafka", durability="fsync", acks=0), fsync="500ms")
-        self.assertNotIn("wait for the fsyncs", self.said)
+        self.assertNotIn("fsync", self.found["latency"])
 
     def test_a_dead_node_comes_before_a_slow_leader(self):
         slow = {"at": "1s", "disk": {"target": "db", "factor": 0.025}}
@@ -342,13 +352,16 @@ class Causes(DiskCase):
         self.assertIn("clients kept sending requests to db/2, which was paused", self.said)
 
     def test_a_steadily_slow_disk_explains_the_latency(self):
-        for preset, who in ("etcd", "Both reads and writes"), ("postgres", "Writes"):
+        for preset, blocks_reads in ("etcd", True), ("postgres", False):
             self.play_disks(cluster(preset, client=ONE_KEY), fsync="40ms")
-            self.assertIn(f"{who} wait for the fsyncs of db, which take 40.0 ms", self.said)
+            latency = self.found["latency"]
+            self.assertEqual(pick(latency, "fsync_of", "fsync.blocks_reads"), ("db", blocks_reads))
+            self.assertAlmostEqual(latency["fsync"]["mean"], 0.04, delta=5e-5)
             self.assertIn("with its fsyncs, the disk of db is", self.said)
         for preset, settings, fsync in (("etcd", {}, "1ms"),
                                         ("redis", {"durability": "write"}, "9ms")):
             self.play_disks(cluster(preset, client=ONE_KEY, **settings), fsync=fsync)
+            self.assertNotIn("fsync", self.found["latency"])
             self.assertNotIn("fsyncs", self.said)
 
 

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import ProgramCase, call, write  # noqa: E402
+from program import Findings, ProgramCase, call, read_json, write  # noqa: E402
 
 PARTITION = {"at": "10s", "for": "45s",
              "partition": [["us-east-1/a"], ["us-east-1/b", "us-east-1/c"]]}
@@ -51,11 +51,15 @@ class Harms(ProgramCase):
 
     def test_compare_names_lag_and_write_latency(self):
         """The lag takes 2 s of the 70 to reach 2 s, so its mean is a little less."""
-        text = said("compare", design("late.json", (), apply_delay="2s"),
-                    design("safe.json", (), acks=1), "--no-report")
-        self.assertRegex(text, r"late raises mean replication lag of db from \S+ ms to 1\.9\d s")
-        self.assertIn("safe raises median write latency of users", text)
-        self.assertNotIn("median read latency", text)
+        call("compare", design("late.json", (), apply_delay="2s"), design("safe.json", (), acks=1),
+             "--out", "out")
+        worse = {(each["run"], harm["name"]): harm
+                 for each in Findings(read_json("out/findings.json")).every("other_harms")
+                 for harm in each["harms"]}
+        lag = worse["late", "mean replication lag of db"]
+        self.assertTrue(lag["was"]["value"] < 1 and 1.9 <= lag["is"]["value"] < 2, lag)
+        self.assertIn(("safe", "median write latency of users"), worse)
+        self.assertNotIn("median read latency of users", [name for _, name in worse])
 
     def test_a_slow_primary_is_not_harmless(self):
         modes = json.loads(call("resilience", design("a.json", ()), "--json").stdout)["modes"]

@@ -9,13 +9,13 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
 from program import (  # noqa: E402
+    Findings,
     ProgramCase,
     faultline,
     output,
+    pick,
+    played,
     read_json,
-    simulate,
-    unwrapped,
-    write,
 )
 
 MONGO = {"preset": "mongodb", "shards": 4}
@@ -38,14 +38,17 @@ def sizes(*numbers, key="shards"):
 
 class Case(ProgramCase):
     def play(self, scenario):
-        summary, self.result = simulate(write("s.json", scenario))
-        self.summary = unwrapped(summary)
-        self.said = unwrapped(summary.split("\n\n")[1])
+        self.result = played(scenario)
+        self.found = Findings(self.result)
+        self.said = self.found.text
         self.phases = self.result["workloads"]["app"]["phases"]
         self.app = self.phases["all"]
         self.db = self.result["services"]["db"]["phases"]["all"]
         self.sharding = self.result["diagnosis"].get("sharding", {}).get("db", {})
         self.move = self.sharding.get("reshardings", [None])[0]
+
+    def shards(self, *fields):
+        return pick(self.found["episode"]["shards"], *fields)
 
 
 class Placement(Case):
@@ -61,7 +64,9 @@ class Placement(Case):
 
     def test_one_shard_of_eight_loses_its_leader(self):
         self.play(store({**MONGO, "shards": 8}, faults=[{"at": "5s", "crash": "db.3/primary"}]))
-        self.assertRegex(self.said, "1 of 8 shards of db had no leader, so 1[23] % of keys")
+        self.assertEqual(self.shards("service", "blocked", "of", "without_leader", "could_serve"),
+                         ("db", 1, 8, True, False))
+        self.assertAlmostEqual(self.shards("keys")[0], 0.125, delta=0.01)
 
     def test_a_whole_shard_crashes(self):
         self.play(store(MONGO, faults=[{"at": "10s", "crash": "db.1"}]))
@@ -90,7 +95,7 @@ class RedisCluster(Case):
 
     def test_a_dead_shard_stops_all_and_has_lost_its_memory(self):
         self.play(store(REDIS, duration="90s", faults=[{"at": "5s", "crash": "db.0"}]))
-        self.assertIn("3 of 3 shards", self.said)
+        self.assertEqual(self.shards("blocked", "of"), (3, 3))
         self.assertAlmostEqual(self.db["lost_writes"], 200 * 5 / 3, delta=50)
 
     def test_writes_that_survive_a_failover_are_lost_with_the_successor(self):
@@ -98,13 +103,15 @@ class RedisCluster(Case):
             {"at": "5s", "crash": "db.1/0"}, {"at": "35s", "crash": "db.1/1"}]))
         self.assertEqual(self.phases["during crash db.1/0"]["rolled_back_writes"], 0)
         self.assertGreater(self.app["rolled_back_writes"], 200 * 12 / 3)
-        self.assertRegex(self.said, r"then for ([5-9]\d\d ms|1\.[01]\d s), the whole cluster")
+        stage, = (each for each in self.found["episode"]["reasons"][1:]
+                  if each["reason"] == "cluster_down")
+        self.assertTrue(0.5 <= stage["length"] < 1.2, stage)
 
     def test_a_second_without_full_coverage_does_not_make_all_keys_unavailable(self):
         self.play(store({**REDIS, "row_size": "30kB"}, changes=sizes(4), duration="40s",
                         faults=[{"at": "6.15s", "crash": "db.3/master"}]))
-        self.assertIn("1 of 4 shards", self.said)
-        self.assertIn("assumes that the migration resumes", self.said)
+        self.assertEqual(self.shards("blocked", "of"), (1, 4))
+        self.assertTrue(self.found["resharding"]["move"]["interrupted"])
 
     def test_only_shards_with_slots_vote(self):
         self.play(store(REDIS, changes=sizes(6), duration="50s", warmup="30s",
@@ -231,7 +238,9 @@ class Findings(Case):
     def test_a_growing_key_needs_another_partitioner(self):
         scenario = store({**MONGO, "partitioner": "range", "work": "12ms"}, {"mix": {"insert": 1}})
         self.play(scenario)
-        self.assertIn("CPU 100 % on 1 of 6 hosts", self.said)
+        limit = self.found["episode_limit"]["limit"]
+        self.assertEqual(pick(limit, "resource", "on", "out_of"), ("cpu", 1, 6))
+        self.assertGreaterEqual(limit["utilisation"], 0.995)
         self.assertEqual(self.sharding["hot_shard"]["reason"], "growing_key")
         self.assertRegex(faultline("explain", scenario).stdout, "remedy 1 .* db partitioner")
 
@@ -252,7 +261,7 @@ class Findings(Case):
         for name, quantile in ("p50", 0.5), ("p99", 0.99):
             wanted = 0.001 - 0.01 * math.log(1 - quantile ** (1 / 8))
             self.assertAlmostEqual(self.app["latency"][name] / wanted, 1, delta=0.07)
-        self.assertIn("went to 8 shards and waited for the slowest", self.said)
+        self.assertAlmostEqual(self.found["scatter_gather"]["fan_out"]["shards"], 8, delta=0.05)
 
     def test_the_bill_has_the_shared_hosts_once(self):
         self.play(store({**MONGO, "instance_type": "m6i.large"}))
@@ -303,20 +312,27 @@ class OneShardDown(Case):
                              "no_majority")
 
     def test_a_stall_of_too_few_requests_to_delay_recovery_is_mentioned(self):
-        """One shard of 200 holds its 0.5 % of the requests through an election of about 10 s."""
+        """One shard of 200 holds its 2 requests a second through an election of about 10 s."""
         self.play(store({**MONGO, "shards": 200, "hosts": 9}, {"timeout": "60s"},
                         faults=[{"at": "2s", "crash": "db.1/leader"}]))
         longest = self.app["latency"]["max"]
         self.assertAlmostEqual(longest, 10, delta=3)
-        self.assertRegex(self.summary, r"answers that took up to [\d.]+ s count as served")
+        # Those of the election's first seconds miss the deadline of 5 s.
+        self.assertEqual(self.app["availability"], 1)
+        late = (1 - self.app["served_fraction"]) * self.app["operations"]
+        self.assertTrue(0 < late < 2 * 2 * (longest - 5), late)
+        self.assertAlmostEqual(self.found["stayed_available"]["served"], 1 - late / (400 * 18),
+                               delta=1e-4)
 
     def test_cockroachdb_holds_requests_for_a_minute(self):
         for length, fails in ("45s", False), ("80s", True):
             self.play(store({"preset": "cockroachdb"}, PATIENT, duration="95s",
                             faults=[{"at": "5s", "for": length, "crash": ["db.0/1", "db.0/2"]}]))
             self.assertEqual(self.app["availability"] < 1, fails)
-            self.assertIn("1 of 36 shards of db had no leader", self.said)
-            self.assertIn("db is linearizable", self.said)
+            self.assertEqual(self.shards("service", "blocked", "of", "without_leader"),
+                             ("db", 1, 36, True))
+            self.assertEqual(pick(self.found["consistency"], "model", "holding"),
+                             ("linearizable", ["db"]))
             reason = self.result["diagnosis"]["episodes"][0]["reasons"][0]
             self.assertEqual(reason["reason"], "no_majority")
             self.assertGreater(reason["share"], 0.8)
@@ -349,7 +365,7 @@ class OneShardDown(Case):
         self.play(store({**MONGO, "shards": 50}, {"arrivals": {"constant": "5/s"}}, duration="140s",
                         faults=[{"at": "10s", "for": "128s", "crash": "db.1"}]))
         self.assertLess(self.result["diagnosis"]["episodes"][0]["to"], 138)
-        self.assertNotIn("until the run ended", self.said)
+        self.assertFalse(any(each["ongoing"] for each in self.found.every("episode")))
 
     def test_mongos_holds_requests_for_15_s(self):
         """As measured on MongoDB 8.3: a failover fails none, and without a primary all fail."""
@@ -367,7 +383,8 @@ class OneShardDown(Case):
         db = {**MONGO, "shards": 2, "nodes": 5, "read_from": "prefer_followers"}
         self.play(store(db, {"arrivals": {"poisson": "200/s"}}, duration="60s",
                         faults=[{"at": "20s", "crash": "us-east-1/b"}]))
-        self.assertIn("of keys were unavailable for writes", self.said)
+        self.assertEqual(pick(self.found["episode"], "shards.could_serve", "symptom.kinds"),
+                         (False, ["put"]))
         outages = self.result["workloads"]["app"]["outages"]
         self.assertEqual([each for each in outages if each["longest_from"] > 22], [])
 
@@ -378,7 +395,7 @@ class ClientRouting(Case):
         hops = self.result["workloads"]["app"]["latency_by_hop"]["all"]["p99"]["hops"]
         self.assertEqual([hop["service"] for hop in hops], ["db"])
         resent = round((self.app["attempts"] - 1) * self.app["operations"])
-        self.assertIn(f"redirected {resent} times", self.said)
+        self.assertEqual(self.found["resharding"]["redirects"], resent)
         self.assertNotIn("router", self.said)
 
 

@@ -13,10 +13,11 @@ from program import (  # noqa: E402
     ROOT,
     ProgramCase,
     faultline,
+    findings_of,
     output,
+    pick,
     read_json,
     result_of,
-    summary_of,
     write,
 )
 
@@ -221,14 +222,17 @@ class Findings(ProgramCase):
         self.assertRegex(Path("out/load.svg").read_text(), "is even: .* each of 2 shards")
 
     def test_hosts_that_have_not_joined_are_not_idle(self):
-        said = summary_of(store({**MONGO, "shards": 3, "work": "40ms"}, 400,
-                                changes=reshard(19, 9)))
-        self.assertIn("3 of 3 hosts", said)
+        found = findings_of(store({**MONGO, "shards": 3, "work": "40ms"}, 400,
+                                  changes=reshard(19, 9)))
+        self.assertEqual(pick(found["episode_limit"]["limit"], "resource", "on", "out_of"),
+                         ("cpu", 3, 3))
 
     def test_shards_that_no_request_met_count_as_unavailable(self):
-        said = summary_of(store({"preset": "cockroachdb"}, 10,
-                                faults=[{"at": "5s", "crash": "db/1"}]))
-        self.assertRegex(said, "12 of 36 shards of db [a-z ]+, so 33 % of keys")
+        shards = findings_of(store({"preset": "cockroachdb"}, 10,
+                                   faults=[{"at": "5s", "crash": "db/1"}]))["episode"]["shards"]
+        self.assertEqual(pick(shards, "service", "blocked", "of", "could_serve"),
+                         ("db", 12, 36, False))
+        self.assertAlmostEqual(shards["keys"], 0.33, delta=0.005)
 
     def test_popular_keys_fail_more_than_their_share(self):
         result = result_of(store({"preset": "postgres", "shards": 4}, 400,
@@ -240,9 +244,10 @@ class Findings(ProgramCase):
 
     def test_keys_that_other_routers_serve_are_not_unavailable(self):
         sides = [["us-east-1/a"], ["us-east-1/b", "us-east-1/c"]]
-        said = summary_of(store({"preset": "postgres", "shards": 4}, 200, duration="40s",
-                                faults=[{"at": "5s", "for": "25s", "partition": sides}]))
-        self.assertIn("It hit some requests to 4 of 4 shards", said)
+        found = findings_of(store({"preset": "postgres", "shards": 4}, 200, duration="40s",
+                                  faults=[{"at": "5s", "for": "25s", "partition": sides}]))
+        self.assertEqual(pick(found["episode"]["shards"], "blocked", "of", "could_serve"),
+                         (4, 4, True))
 
     def test_scale_is_advised_only_where_it_works(self):
         for db in MONGO, {"preset": "mongodb"}:

@@ -7,7 +7,7 @@ from itertools import product
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import faultline, unwrapped  # noqa: E402
+from program import faultline, pick, summary_of, unwrapped  # noqa: E402
 from replica_set import Case, cluster, cut  # noqa: E402
 
 WIPED = {"at": "10s", "for": "1s", "crash": {"target": "db/0", "disk": "lost"}}
@@ -21,26 +21,32 @@ class UnacknowledgedWrites(Case):
         fault = cut("a", "app", **{"for": "40s"})
         self.play(cluster("mongodb", fault, client=client))
         self.between(30, self.service["dirty_reads"], 60)
-        self.assertRegex(self.said, "All of them followed dirty reads.*not linearizable")
+        self.assertEqual(pick(self.found["stale_reads"], "source.source", "source.share",
+                              "verdicts.model", "verdicts.violating"),
+                         ("dirty_reads", 1, "linearizable", ["db"]))
         self.assertEqual(self.db["lost_writes"], 0)
         self.assertNotIn("unacknowledged_writes_applied", self.service)
         self.play(cluster("mongodb", fault, client=client, read_uncommitted=False))
         self.assertNotIn("dirty_reads", self.service)
-        self.assertIn("db is linearizable", self.said)
+        self.assertEqual(pick(self.found["consistency"], "model", "holding"),
+                         ("linearizable", ["db"]))
 
     def test_reads_that_miss_only_what_was_never_acknowledged(self):
         fault = {"at": "10s", "for": "30s", "partition": [["db/0"], ["db/1"], ["db/2"]]}
-        for acks, said in ("majority", True), (0, False):
+        for acks, missed in ("majority", True), (0, False):
             self.play(cluster("mongodb", fault, read_from="any", acks=acks,
                               client={"mix": {"put": 1, "get": 1}, "keys": {"count": 1}}))
-            self.assertEqual("unacknowledged writes" in self.said, said)
+            self.assertEqual(any(each["source"]["unacknowledged"]
+                                 or each["source"]["source"] == "dirty_reads"
+                                 for each in self.found.every("stale_reads")), missed)
 
     def test_a_write_concern_timeout_undoes_nothing(self):
         self.play(cluster("mongodb", {"at": "10s", "for": "20s", "crash": "db/1"},
                           witnesses="db/2", acks="majority", client={"client": "driver"}))
         self.between(185, self.service["unacknowledged_writes_applied"], 230)
         self.assertEqual(self.service["unacknowledged_writes_applied"], self.users["unknown"])
-        self.assertIn("writes took effect despite", self.said)
+        self.assertEqual(self.found["no_lost_writes"]["unacknowledged_applied"],
+                         self.users["unknown"])
 
 
 class Reads(Case):
@@ -121,19 +127,22 @@ class Reads(Case):
         self.assertAlmostEqual(self.db["imbalance"], 1.5, delta=0.1)
 
     def test_local_reads_are_not_linearizable_beside_each_quorum(self):
-        def said(keys):
+        def found(keys):
             self.play({**cluster("cassandra", {"at": "10s", "partition": [["eu-west-1"], ["rest"]]},
                                  read_quorum="LOCAL_QUORUM", write_quorum="EACH_QUORUM"),
                        "duration": "20s", "topology": {"regions": {"us-east-1": 3, "eu-west-1": 3}},
                        "workloads": {"users": {"arrivals": {"poisson": "50/s"},
                                                "keys": {"count": keys}}}})
-            return self.said
-        self.assertRegex(said(10**6), r"do not guarantee that: .*\(read_quorum\)")
-        self.assertRegex(said(2), r"reads were stale.*unfinished write.*\(read_quorum\)")
+            return self.found
+        verdicts = found(10**6)["consistency"]
+        self.assertEqual(pick(verdicts, "holding", "promised"), (["db"], False))
+        self.assertIn("(read_quorum)", verdicts["caveat"])
+        self.assertRegex(found(2)["stale_reads"]["source"]["because"],
+                         r"unfinished write.*\(read_quorum\)")
 
     def test_a_level_of_cassandra_is_said_to_override_on_partition(self):
-        self.play(cluster("cassandra", on_partition="consistency"))
-        self.assertIn("set read_quorum and write_quorum", self.said)
+        self.assertIn("set read_quorum and write_quorum",
+                      summary_of(cluster("cassandra", on_partition="consistency")))
 
     def test_cassandra_repairs_only_the_replicas_that_a_read_waited_for(self):
         """One node is far away, and has missed the last write of each key."""
@@ -196,7 +205,9 @@ class SessionReads(Case):
         slow = {"at": "10s", "for": "15s", "disk": {"target": "db/1", "factor": 0.0002}}
         self.play_writes("zookeeper", {}, 5, 3, slow)
         self.assertAlmostEqual(self.users["stale_fraction"], 0.178, delta=0.025)
-        self.assertRegex(self.said, "% of reads were stale for users, by up to")
+        stale = self.found["stale_reads"]
+        self.assertEqual(pick(stale, "workload", "phase", "episode"), ("users", "all", None))
+        self.assertGreater(stale["max_age"], 1e-5)
 
     def test_an_entry_that_cannot_commit_holds_up_no_read(self):
         """ZooKeeper 3.8 with 2 of 5 servers gave the old value to 49 of 49 reads, within 11 ms."""
@@ -341,7 +352,9 @@ class Causes(Case):
                                        "partition": [["us-east-1"], ["rest"]]},
                              acks=1, client={"from": "us-east-1"}),
                    "duration": "40s", "topology": {"regions": {"us-east-1": 2, "us-east-2": 3}}})
-        self.assertRegex(self.said, r"split brain.*waits for 1 of 4 followers \(acks\)")
+        cause = self.found["lost_writes"]["cause"]
+        self.assertEqual(cause["cause"], "deposed_leader")
+        self.assertIn("waits for 1 of 4 followers (acks)", cause["because"])
         self.assertNotIn("found the leader db/0", self.said)
 
     def test_reads_that_cannot_repair_are_named(self):
@@ -356,7 +369,10 @@ class Causes(Case):
         faults = {"at": "5s", "for": "90s", "crash": "db/0"}, {"at": "60s", "crash": "db/1"}
         self.play({**cluster("redis", *faults, witnesses="db/2", durability="write",
                              min_replicas_to_write=1), "duration": "500s"})
-        self.assertRegex(self.said, "db/1 prolonged an outage.*min_replicas_to_write")
+        episode = self.found["episode"]
+        self.assertEqual(pick(episode, "trigger.what", "symptom.outages"), ("db/1", 1))
+        self.assertLess(episode["from"] + 5, min(f["from"] for f in episode["trigger"]["faults"]))
+        self.assertIn("min_replicas_to_write", [each.get("setting") for each in episode["reasons"]])
 
     def test_a_leader_that_only_sends(self):
         self.play(cluster("etcd", {"at": "10s", "for": "9s", "one_way": True,
@@ -477,7 +493,7 @@ class Members(Case):
     def test_restarted_members_without_a_leader_still_have_their_writes(self):
         self.play(cluster("etcd", {"at": "10s", "crash": ["db/1", "db/2"]},
                           {"at": "20s", "for": "5s", "crash": "db/0"}))
-        self.assertIn("No acknowledged write was lost", self.said)
+        self.assertIn("no_lost_writes", self.found)
 
     def test_replicas_do_not_copy_a_primary_that_lost_its_disk(self):
         """As measured on MariaDB 10.11: they stop, and the first commit waits 10 s for them."""
@@ -489,7 +505,7 @@ class Members(Case):
         restart = {"at": "30s", "for": "1s", "crash": ["db/0", "db/1"]}
         for preset, db in ("mysql", {}), ("postgres", {"failover": "none"}):
             self.play(cluster(preset, WIPED, restart, client=client, read_from="followers", **db))
-            self.assertIn("its replicas stopped replicating and kept their data", self.said)
+            self.assertEqual(self.found["lost_writes"]["cause"]["cause"], "replication_stopped")
             history = map(json.loads, Path("out/history.jsonl").read_text().splitlines())
             seen = {str(each["observed"]) for each in history if each["kind"] == "get"
                     and each["outcome"] == "ok" and each["invoked"] > 10.1e9}
@@ -500,12 +516,12 @@ class Members(Case):
         self.between(99, self.db["lost_writes"], 101)
         self.play(cluster("postgres", WIPED, client={"mix": {"put": 1, "get": 1}}, failover="none",
                           acks=1))
-        self.assertIn("Waiting requests took up the connection limit", self.said)
+        self.assertEqual(self.found["episode"]["filled"]["noun"], "connection limit")
 
     def test_a_stopped_replica_that_is_promoted_has_only_the_old_writes(self):
         self.play(cluster("mysql", WIPED, {"at": "30s", "crash": "db/0"}))
         self.between(188, self.db["lost_writes"], 191)
-        self.assertIn("The node that took over had stopped replicating", self.said)
+        self.assertEqual(self.found["lost_writes"]["cause"]["cause"], "stopped_successor")
 
     def test_a_replica_that_has_followed_a_new_primary_is_no_longer_stopped(self):
         """Most of the loss is the 2 s of lag, at 110 writes a second, of the second failover."""
@@ -515,7 +531,7 @@ class Members(Case):
         scenario["workloads"]["later"] = {**scenario["workloads"]["users"], "start": "40s",
                                           "arrivals": {"constant": "100/s"}}
         self.play(scenario)
-        self.assertIn("The node that took over as leader did not have them", self.said)
+        self.assertEqual(self.found["lost_writes"]["cause"]["cause"], "failover")
 
     def test_semisynchronous_commits_resume_once_the_replica_has_caught_up(self):
         unlinked = {"at": "10s", "for": "30s", "partition": [["db/0"], ["db/1"]]}
@@ -599,7 +615,8 @@ class Failover(Case):
     def test_the_writes_of_a_deposed_leader_are_lost_before_the_partition_heals(self):
         self.play(cluster("redis", cut("a", "b", "app"), zones="abcde"))
         self.between(699, self.db["rolled_back_writes"], 701)
-        self.assertRegex(self.said.split(" - ")[1], "^The service db lost")
+        self.assertEqual((self.found.ids[0], self.found["lost_writes"]["service"]),
+                         ("lost_writes", "db"))
 
     def test_a_master_that_cannot_send_is_not_converted(self):
         self.play(cluster("redis", cut("a", "app", one_way=True)))
@@ -725,13 +742,14 @@ class Failover(Case):
 class Assumptions(Case):
     def test_the_default_client_is_well_tuned(self):
         self.play(cluster("redis", HOST_DIES))
-        self.assertIn('a well-tuned client (set "client": "driver" for redis-py)', self.said)
+        self.assertIn('a well-tuned client (set "client": "driver" for redis-py)',
+                      self.found["episode"]["assumes"])
         self.play(cluster("redis", HOST_DIES, client={"client": "driver"}))
-        self.assertNotIn("assumes", self.said)
+        self.assertNotIn("assumes", self.found["episode"])
 
     def test_mysql_is_tuned_to_notice_silence(self):
         self.play(cluster("mysql", HOST_DIES))
-        self.assertIn("assumes a replica_net_timeout", self.said)
+        self.assertRegex("\n".join(self.found["episode"]["assumes"]), "(?m)^a replica_net_timeout")
 
     def test_a_dead_mysql_process_is_noticed_without_replica_net_timeout(self):
         """One or two polls of 5 s. A dead host takes the timeout of 60 s first."""

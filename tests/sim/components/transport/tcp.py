@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import call, unwrapped  # noqa: E402
+from program import Findings, call  # noqa: E402
 from replica_set import Case, store  # noqa: E402
 
 SMALL = {"value_size": "10B", "timeout": "1s"}
@@ -32,7 +32,7 @@ class Loss(Case):
             with self.subTest(preset):
                 self.play(store(preset, 500, 8, loss(0.02), client=SMALL))
                 self.assertGreater(self.users["availability"], 0.999)
-                self.assertIn("TCP", self.said)
+                self.assertIn("tcp_retransmissions", self.found)
 
     def test_a_lone_request_waits_200_ms(self):
         """Request or reply is lost in 9.75 % of the calls, and two packets in 0.7 %."""
@@ -85,16 +85,18 @@ class Heal(Case):
                         client={**MIXED, "contact": "random"}))
         self.between(22, read("result.json")["tcp"]["longest_stall"]["length"], 23.5)
         self.between(0.34, self.users["stale_fraction"], 0.45)  # half of the reads for 52 of 65 s
-        self.assertRegex(self.said, "between db/[02] and db/[02] stayed silent")
+        stall = self.found["tcp_stall"]["longest_stall"]
+        self.assertEqual({stall["from"], stall["to"]}, {"db/0", "db/2"})
 
     def test_a_blip_brings_no_failover_and_the_finding_says_so(self):
         for seconds in (3, 40):
             blip = {"at": "2s", "for": f"{seconds}s", "partition": [["db/0"], ["rest"]]}
             self.play(store("mongodb", 50, 50, blip))
-            self.assertEqual("There was no failover" in self.said, seconds == 3)
-        said = call("run", "kafka", "--load", "20/s", "--partition", "leader", "--no-report").stdout
-        self.assertIn("outage", said)
-        self.assertNotIn("There was no failover", unwrapped(said))
+            self.assertEqual(self.found["episode"]["no_failover"], seconds == 3)
+        done = call("run", "kafka", "--load", "20/s", "--partition", "leader", "--json")
+        episodes = Findings(json.loads(done.stdout)).every("episode")
+        self.assertGreater(episodes[0]["symptom"]["outage"], 0)
+        self.assertFalse(any(each["no_failover"] for each in episodes))
 
     def test_a_system_that_has_reset_its_connection_catches_up_at_once(self):
         for preset, seconds in (("etcd", 30), ("mongodb", 30), ("postgres", 70)):

@@ -8,7 +8,8 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import ProgramCase, faultline, output, result_of, summary_of  # noqa: E402
+from program import (  # noqa: E402
+    Findings, ProgramCase, faultline, findings_of, output, pick, result_of, summary_of)
 
 TUTORIAL = Path(__file__).resolve().parents[4] / "docs/tutorial"
 TICK = {"at": "10s", "label": "tick", "clock": {"target": "db/2", "step": "1ns"}}
@@ -29,11 +30,15 @@ def worst(scenario, *words):
     return result_of(scenario, *words)["diagnosis"]["episodes"][0]
 
 
-def blamed(scenario):
-    return [each["what"] for each in worst(scenario)["trigger"]["faults"]]
+def blamed(episode):
+    return [each["what"] for each in episode["trigger"]["faults"]]
 
 
 class Reasons(ProgramCase):
+    def assert_keys_available(self, found):
+        for episode in found.every("episode"):
+            self.assertTrue("shards" not in episode or episode["shards"]["could_serve"], episode)
+
     def test_an_outage_is_told_as_its_parts(self):
         """MongoDB: an election timeout of 10 s, and up to 10 s more for the silent primary."""
         episode = worst(store("mongodb", {**crash(0, host=True), "for": "60s"}))
@@ -54,9 +59,8 @@ class Reasons(ProgramCase):
     def test_a_single_failure_at_the_start_has_its_cause(self):
         scenario = store("zookeeper", users={"arrivals": {"constant": "5/s"}, "mix": {"put": 1}})
         scenario["services"]["db"] = {"model": "leader_follower", "durability": "fsync"}
-        said = summary_of({**scenario, "warmup": "0s", "duration": "10s"})
-        self.assertIn("electing a leader", said)
-        self.assertIn('"warmup" leaves the start out', said)
+        episode = findings_of({**scenario, "warmup": "0s", "duration": "10s"})["episode"]
+        self.assertEqual(pick(episode, "reasons.0.reason", "trigger.kind"), ("election", "start"))
 
     def test_kafka_names_its_in_sync_replicas(self):
         self.assertIn("had only 1 of 2 replicas in sync, and need 2 (min_insync_replicas)",
@@ -70,12 +74,13 @@ class Reasons(ProgramCase):
                                                     (unlinked, 3, "replica_lag_time", 29, 46)):
             scenario = store("kafka", fault, users={"produce": {}}, acks=1,
                              replication_factor=replicas, min_insync_replicas=2)
-            scenario["services"]["worker"] = {"model": "worker", "upstream": "db"}
+            episode = findings_of(scenario)["episode"]
             episode = worst(scenario)
             self.assertEqual(episode["symptom"]["kind"], "lag")
             self.assertTrue(low < episode["symptom"]["value"] < high, episode["symptom"])
             self.assertEqual(episode["events"][-1]["setting"], setting)
-        self.assertIn("During the network partition, the consumer lag", summary_of(scenario))
+        self.assertEqual(pick(episode, "trigger.kind", "trigger.to", "symptom.metric"),
+                         ("partition", None, "consumer_lag_time"))
 
     def test_a_member_without_a_vote_acknowledges_nothing(self):
         self.assertIn("non-voting members do not count", summary_of(store(
@@ -87,14 +92,16 @@ class Reasons(ProgramCase):
                                        "partition": [["us-east-1"], ["us-west-2"]]},
                          users={"mix": {"get": 1, "put": 1}, "keys": {"count": 1000}})
         scenario["topology"] = {"regions": {"us-east-1": 3, "us-west-2": 2}}
-        self.assertRegex(summary_of(scenario), r"of all requests there: (29|3[012])\.\d s")
+        symptom = findings_of(scenario)["episode"]["symptom"]
+        self.assertEqual(pick(symptom, "kinds", "full_outage"), (["put"], 0))
+        self.assertTrue(29 <= symptom["regional_outage"] < 33, symptom)
 
     def test_an_outage_says_what_failed_before_it(self):
         """One master of two is gone, and the other gives up after the node timeout of 15 s."""
-        self.assertRegex(
-            summary_of(store("redis-cluster", {"at": "10s", "crash": "db/leader"}, shards=2,
-                             full_coverage=False, users={"keys": {"count": 1000}})),
-            r"after 1[4-6]\.\d s in which [45]\d % of requests failed")
+        before = findings_of(store(
+            "redis-cluster", {"at": "10s", "crash": "db/leader"}, shards=2, full_coverage=False,
+            users={"keys": {"count": 1000}}))["episode"]["symptom"]["partial_before"]
+        self.assertTrue(14 <= before["length"] < 17 and 0.4 <= before["share"] < 0.6, before)
 
     def test_a_fault_that_doubles_an_outage_is_named(self):
         """Sentinels take 32 s with a majority, and have none before 70 s."""
@@ -104,10 +111,12 @@ class Reasons(ProgramCase):
         self.assertEqual((len(trigger["faults"]), trigger["together"]), (2, False))
 
     def test_shards_that_only_some_routers_miss_are_not_unavailable(self):
-        said = summary_of({**store("cockroachdb", {"at": "10s", "partition": [["db/0"], ["db/1"]]},
-                                   users={"keys": {"count": 1000}}), "duration": "20s"})
-        self.assertNotIn("keys were unavailable", said)
-        self.assertRegex(said, r"routers .* kept sending requests to [^;]* in \d+ more shards")
+        cut = {"at": "10s", "partition": [["db/0"], ["db/1"]]}
+        found = findings_of({**store("cockroachdb", cut, users={"keys": {"count": 1000}}),
+                             "duration": "20s"})
+        self.assert_keys_available(found)
+        self.assertRegex(found.text,
+                         r"routers .* kept sending requests to [^;]* in \d+ more shards")
 
     def test_a_failsafe_check_that_times_out_is_named(self):
         slow = [{"at": "10s", "link": {"between": [f"dc/{a}", f"dc/{b}"], "extra_latency": "5s"}}
@@ -147,9 +156,10 @@ class Reasons(ProgramCase):
             "workloads": {"users": {"target": "db", "arrivals": {"constant": "200/s"},
                                     "start": "60ms"}},
             "faults": [{"at": "10s", "for": "3s", "disk": {"target": "db/2", "factor": 0.99}}]}
-        said = summary_of(scenario)
-        self.assertIn("outage", said.partition("users -> db")[2].replace("outage: none", ""))
-        self.assertIn("Availability stayed at 100 % during", said)
+        result = result_of(scenario)
+        self.assertGreater(result["workloads"]["users"]["phases"]["all"]["outage"]["longest"], 0)
+        self.assertEqual(pick(Findings(result)["stayed_available"], "phase", "served"),
+                         ("during disk db/2", 1))
 
     def test_one_offline_partition_of_twelve_has_its_reason(self):
         """db/1 is back at 35 s but out of sync, so the partition waits for db/2 until 70 s."""
@@ -192,12 +202,12 @@ class Reasons(ProgramCase):
 
     def test_failures_in_a_row_are_no_outage_while_some_keys_are_served(self):
         """With one of two nodes down in each rack, 1 key in 8 has all of its replicas."""
-        said = summary_of(store(
+        found = findings_of(store(
             "cassandra", {"at": "10s", "for": "40s", "crash": ["db/0", "db/1", "db/2"]},
             users={"arrivals": {"poisson": "100/s"}, "keys": {"count": 1000}},
             nodes=6, read_quorum="ALL", write_quorum="ALL"))
-        self.assertIn("no full outage", said)
-        self.assertIn("reached only 1 to 2 of 3 replicas", said)
+        self.assertEqual(pick(found["episode"], "symptom.outage", "symptom.full_outage"), (0, 0))
+        self.assertIn("reached only 1 to 2 of 3 replicas", found.text)
 
     def test_all_nodes_that_clients_kept_asking_are_counted(self):
         cut = {"at": "10s", "partition": [["db/3", "db/4"], ["rest"]]}
@@ -207,8 +217,8 @@ class Reasons(ProgramCase):
     def test_a_broker_that_waits_for_its_follower_is_not_silent(self):
         scenario = store("kafka", {"at": "10s", "partition": [["db/0"], ["db/1"]]},
                          users={"produce": {}})
-        said = summary_of(scenario)
-        users = result_of(scenario)["workloads"]["users"]["phases"]["all"]
+        result = result_of(scenario)
+        said, users = Findings(result).text, result["workloads"]["users"]["phases"]["all"]
         self.assertGreater(users["latency"]["max"], 30)  # replica_lag_time
         self.assertNotIn("silent broker", said)
         self.assertIn("a leader waits for all of its in-sync followers", said)
@@ -226,34 +236,37 @@ class Reasons(ProgramCase):
         self.assertEqual(losses["db"]["cause"], "failover")
 
     def test_followers_that_were_down_are_not_stale_for_their_apply_delay(self):
-        said = summary_of(store("mongodb", crash("followers"), read_from="prefer_followers"))
-        self.assertIn("they missed writes while they were down", said)
+        found = findings_of(store("mongodb", crash("followers"), read_from="prefer_followers"))
+        self.assertIn("they missed writes while they were down",
+                      found["stale_reads"]["source"]["because"])
 
     def test_a_partition_is_named_only_for_replicas_that_it_cut_off_from_the_leader(self):
         """Readers that lose only the primary turn to secondaries, which still hear it."""
-        def said(fault, read_from):
+        def because(fault, read_from):
             scenario = store("mongodb", {"at": "10s", "for": "8s", **fault}, read_from=read_from,
                              apply_delay="5ms" if read_from == "followers" else "200ms",
                              on=["dc/a", "dc/b", "dc/c"], users={"mix": {"get": 1}, "from": "dc/r"})
             scenario["topology"] = {"regions": {"dc": {"zones": dict.fromkeys("abcrw", 1)}}}
             scenario["workloads"]["writer"] = {"from": "dc/w", "mix": {"put": 1},
                                                "keys": {"count": 20}}
-            return summary_of(scenario)
+            return findings_of(scenario)["stale_reads"]["source"]["because"]
 
         self.assertIn("and the partition kept writes from them",
-                      said({"partition": [["db/2"], ["db/0"]]}, "followers"))
+                      because({"partition": [["db/2"], ["db/0"]]}, "followers"))
         self.assertIn("and apply writes late (apply_delay)",
-                      said({"partition": [["dc/r"], ["db/0"]]}, "prefer_leader"))
+                      because({"partition": [["dc/r"], ["db/0"]]}, "prefer_leader"))
         slow = {"link": {"between": ["db/0", "db/2"], "extra_latency": "500ms"}}
-        self.assertIn("without asking the leader (read_from);", said(slow, "followers"))
+        self.assertRegex(because(slow, "followers"), r"without asking the leader \(read_from\)$")
 
     def test_the_lag_is_that_of_the_phase_whose_stale_reads_are_told(self):
         """The pause adds seconds of lag, but only after the phase with the most stale reads."""
-        said = summary_of({**store("mongodb", {"at": "10s", "for": "8s", "pause": "db/1"},
-                                   read_from="followers", apply_delay="100ms",
-                                   users={"keys": {"count": 3}, "arrivals": {"poisson": "100/s"}}),
-                           "duration": "60s", "warmup": "0s"})
-        self.assertRegex(said, r"stale before the first fault.* slowest replica 10\d ms behind")
+        stale = findings_of({**store("mongodb", {"at": "10s", "for": "8s", "pause": "db/1"},
+                                     read_from="followers", apply_delay="100ms",
+                                     users={"keys": {"count": 3},
+                                            "arrivals": {"poisson": "100/s"}}),
+                             "duration": "60s", "warmup": "0s"})["stale_reads"]
+        self.assertEqual(stale["phase"], "before")
+        self.assertTrue(0.1 <= stale["source"]["lag"] < 0.11, stale)
 
     def test_a_few_stale_reads_are_counted(self):
         """db/1 misses the write at 10.2 s, and has it long before the read at 14.5 s."""
@@ -264,15 +277,18 @@ class Reasons(ProgramCase):
                                 "arrivals": {"constant": "0.25/s"}, "start": "2.5s"})
         scenario["workloads"]["writer"] = {"mix": {"put": 1}, "keys": {"count": 1},
                                            "arrivals": {"constant": "1/s"}, "start": "0.2s"}
-        self.assertIn("1 read was stale for users at 10.5 s", summary_of(scenario))
+        episode = findings_of(scenario)["stale_reads"]["episode"]
+        self.assertEqual(pick(episode, "of", "symptom.affected", "length"), ("users", 1, 0))
+        self.assertAlmostEqual(episode["from"], 10.5, delta=0.05)
 
     def test_a_median_between_reads_and_writes_is_no_slowdown(self):
         """Half of the requests are writes, which take twice as long as reads in every phase."""
         for seed in range(1, 7):
             scenario = store("postgres", crash(2), users={"arrivals": {"poisson": "100/s"}})
-            said = summary_of({**scenario, "seed": seed})
-            self.assertIn("Availability stayed at 100 %", said)
-            self.assertNotIn("rose", said)
+            found = findings_of({**scenario, "seed": seed})
+            self.assertEqual(pick(found["stayed_available"], "served", "median", "p99_to"),
+                             (1, None, None))
+            self.assertNotIn("median_rise", found)
 
     def test_a_member_without_a_leader_drops_writes_at_their_deadline(self):
         """Of the 20 writes a second, only those of the last 500 ms can still take effect."""
@@ -291,9 +307,9 @@ class Reasons(ProgramCase):
 
     def test_an_isolated_router_is_named_and_its_shards_are_not_unavailable(self):
         cut = {"at": "10s", "partition": [["db/0", "db/2"], ["db/1"]]}
-        said = summary_of({**store("cockroachdb", cut), "duration": "40s"})
-        self.assertNotIn("keys were unavailable", said)
-        self.assertIn("routers (such as db.router/1) were on the minority side", said)
+        found = findings_of({**store("cockroachdb", cut), "duration": "40s"})
+        self.assert_keys_available(found)
+        self.assertIn("routers (such as db.router/1) were on the minority side", found.text)
 
     def test_a_store_that_the_caller_does_without_is_no_reason(self):
         scenario = store("etcd", {"at": "10s", "crash": ["db/rest", "mail/rest"]},
@@ -304,8 +320,10 @@ class Reasons(ProgramCase):
         self.assertEqual(worst(scenario)["reasons"], [])
 
     def test_stale_reads_lead_and_name_their_settings(self):
-        said = summary_of(store("postgres", TICK, nodes=3, read_from="followers", apply_delay="2s"))
-        self.assertRegex(said, r"\(seed 1\) - [\d.]+ % of reads were stale[^-]*\(read_from\)")
+        found = findings_of(store("postgres", TICK, nodes=3, read_from="followers",
+                                  apply_delay="2s"))
+        self.assertEqual(found.ids[0], "stale_reads")
+        self.assertIn("(read_from)", found["stale_reads"]["source"]["because"])
 
     def test_a_master_that_returns_empty_is_not_a_failover(self):
         losses = result_of(store("redis", crash(0, disk="lost")))["diagnosis"]["losses"]
@@ -331,23 +349,29 @@ class Reasons(ProgramCase):
 
 class Blame(ProgramCase):
     def test_of_three_crashes_two_suffice(self):
-        scenario = store("etcd", crash(2, "9s"), crash(1), crash(0, "11s"))
-        self.assertEqual(blamed(scenario), ["db/2", "db/1"])
-        self.assertIn("db/1 together caused", summary_of(scenario))
+        episode = findings_of(store("etcd", crash(2, "9s"), crash(1), crash(0, "11s")))["episode"]
+        self.assertEqual(blamed(episode), ["db/2", "db/1"])
+        self.assertEqual(pick(episode, "trigger.together", "trigger.blame"), (True, "tested"))
 
     def test_each_of_two_faults_in_a_row_has_its_part(self):
         pause = {"at": "5s", "for": "10s", "pause": "db/0"}
         scenario = store("redis", pause, crash(0, "15s"), nodes=1, durability="fsync")
-        self.assertIn("The pause of db/0 and the crash of db/0 caused", summary_of(scenario))
+        trigger = findings_of(scenario)["episode"]["trigger"]
+        self.assertEqual([each["fault"] for each in trigger["faults"]],
+                         ["pause db/0", "crash db/0"])
+        self.assertEqual(pick(trigger, "together", "blame"), (False, "tested"))
 
     def test_untested_rivals_cause_nothing(self):
-        said = summary_of(store("etcd", crash(0), TICK), "--no-reruns")
-        self.assertIn('During the crash of db/0 and the fault "tick", there was an outage', said)
-        self.assertNotIn("caused", said)
+        episode = findings_of(store("etcd", crash(0), TICK), "--no-reruns")["episode"]
+        self.assertEqual([each["fault"] for each in episode["trigger"]["faults"]],
+                         ["crash db/0", "tick"])
+        self.assertEqual(episode["trigger"]["blame"], "untested")
+        self.assertGreater(episode["symptom"]["outage"], 0)
 
     def test_trials_take_the_verdict_of_the_first(self):
-        said = summary_of(store("etcd", crash(0), TICK), "--trials", "3")
-        self.assertIn("- The crash of db/0 caused", said)
+        episode = findings_of(store("etcd", crash(0), TICK), "--trials", "3")["episode"]
+        self.assertEqual(blamed(episode), ["db/0"])
+        self.assertEqual(pick(episode, "trigger.blame", "in_trials"), ("tested", 3))
 
     def test_a_fault_does_not_take_the_blame_for_a_surge(self):
         surge = {"bursts": {"rate": "20/s", "burst_rate": "300/s", "period": "40s",
@@ -361,8 +385,9 @@ class Blame(ProgramCase):
         for preset in "mysql", "etcd", "mongodb":
             scenario = store(preset, crash(0, "50s"))
             scenario["workloads"]["later"] = {"arrivals": {"constant": "100/s"}, "start": "40s"}
-            self.assertEqual(worst(scenario)["trigger"]["what"], "db/0")
-            self.assertNotIn("surge", summary_of(scenario))
+            episodes = findings_of(scenario).every("episode")
+            self.assertEqual(episodes[0]["trigger"]["what"], "db/0")
+            self.assertEqual({each["trigger"]["load"] for each in episodes}, {None})
 
     def test_reruns_change_no_metric(self):
         scenario = store("etcd", crash(0), TICK)

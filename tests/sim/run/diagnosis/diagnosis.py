@@ -4,13 +4,12 @@
 usage: tests/sim/run/diagnosis/diagnosis.py FAULTLINE
 """
 import csv
-import re
 import sys
 import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import scratch, simulate, write  # noqa: E402
+from program import Findings, findings_of, pick, played, scratch, summary_of  # noqa: E402
 
 
 def service(cores=4, nodes=1, **settings):
@@ -33,10 +32,10 @@ def design(services, load, duration="20s", faults=(), **clients):
 class Case(unittest.TestCase):
     def run_scenario(self, scenario, *words):
         with scratch():
-            self.said, self.result = simulate(write("s.json", scenario), *words)
+            self.result = played(scenario, *words)
             self.series = list(csv.DictReader(Path("out/timeseries.csv").read_text().splitlines()))
-        self.findings = [" ".join(each.split())
-                         for each in re.findall(r"^- (.*(?:\n  .*)*)", self.said, re.M)]
+        self.scenario = scenario
+        self.found = Findings(self.result)
         self.episodes = self.result["diagnosis"]["episodes"]
         self.users = self.result["workloads"]["users"]
         return self.episodes[0] if self.episodes else None
@@ -53,7 +52,9 @@ class Limits(Case):
         self.assert_limit(episode["limit"], "connections", "api")
         self.assertEqual(episode["limit"]["to"], "db")
         self.assertAlmostEqual(episode["delay"]["seconds"], 0.051, delta=0.001)
-        self.assertRegex(self.findings[1], r"api: connection pool to db .*\(connection_limit\)")
+        limit = self.found["episode_limit"]["limit"]
+        self.assertEqual(pick(limit, "of", "noun", "to", "settings.0.name"),
+                         ("api", "connection pool", "db", "connection_limit"))
         hop = self.users["latency_by_hop"]["all"]["p99"]["hops"][1]
         self.assertLess(hop["network"], 0.002)
         self.assertGreater(hop["queue"], 0.3)
@@ -95,8 +96,10 @@ class Limits(Case):
         scenario["workloads"]["batch"] = {"target": "api", "mix": {"heavy": 1}, "start": "30s",
                                           "arrivals": {"constant": "20/s"}}
         self.run_scenario(scenario)
-        self.assertRegex(" ".join(self.findings), r"at 420 requests/s from 30 s to 40 s, is api: "
-                                                  r"CPU 60 %; .* at about 700/s")
+        limit = self.found["busiest_time"]["limit"]
+        self.assertEqual(pick(limit, "of", "resource", "from", "until"), ("api", "cpu", 30, 40))
+        self.assertAlmostEqual(limit["load"], 420, delta=0.5)
+        self.assertAlmostEqual(limit["utilisation"], 0.6, delta=0.005)
 
     def test_a_host_that_was_idle_is_saturated_from_its_first_interval(self):
         self.run_scenario(design({"api": service(1, work="10ms")}, 150, start="5s", stop="8s"))
@@ -123,8 +126,9 @@ class Limits(Case):
         self.run_scenario(design({"saga": saga}, {"closed": {}}, "2s", mix={"transaction": 1},
                                  sessions=10, keys={"count": 10}))
         failed = self.users["phases"]["all"]["failed"]
-        self.assertIn(f"Conflicts aborted {failed:,} requests, 100 % of them at the row locks",
-                      self.findings[0])
+        self.assertEqual(self.found.ids[0], "aborts")
+        self.assertEqual(pick(self.found["aborts"], "aborted", "verdict.share", "verdict.noun"),
+                         (failed, 1, "row locks"))
 
     def test_a_closed_loop_has_a_bottleneck_and_no_episode(self):
         self.run_scenario(design({"api": service(1, work="10ms")}, {"closed": {"think": "0s"}},
@@ -165,7 +169,7 @@ class Episodes(Case):
         self.assertEqual((len(self.episodes), episode["times"]), (1, 1))
         self.assertAlmostEqual(episode["symptom"]["value"], 0.92, delta=0.01)
         self.assertEqual((episode["delay"]["kind"], episode["delay"]["of"]), ("network", "db"))
-        self.assertNotIn("outage", self.findings[0])
+        self.assertEqual(self.found["episode"]["symptom"]["outage"], 0)
 
     def storm(self, **api):
         services = {"api": service(upstream="db", timeout="500ms", retry_attempts=3,
@@ -179,8 +183,11 @@ class Episodes(Case):
         self.assertTrue(episode["metastable"])
         self.assertAlmostEqual(episode["amplifier"]["factor"], 3, delta=0.1)
         self.assertEqual(episode["settings"][0]["name"], "retry_attempts")
-        self.assertIn("retries by api kept the load on db at 3 times the usual", self.findings[0])
-        self.assertIn("not recovered", self.said)
+        told = self.found["episode"]
+        self.assertEqual(pick(told, "metastable", "amplifier.text", "amplifier.of"),
+                         (True, "retries by api", "db"))
+        self.assertAlmostEqual(told["amplifier"]["factor"], 3, delta=0.05)
+        self.assertIn("not recovered", summary_of(self.scenario))
 
     def test_with_a_retry_budget_it_ends(self):
         """The backlog of 3 s x 66 requests drains at 34 a second, to half a second's worth."""
@@ -224,9 +231,9 @@ class Episodes(Case):
     def test_trials_have_the_mean_episode(self):
         scenario = design({"api": service()}, {"poisson": "200/s"},
                           faults=[{"at": "5s", "for": "4s", "crash": "api/0"}])
-        self.run_scenario(scenario, "--trials", "3")
-        self.assertRegex(self.findings[0],
-                         r"^The crash of api/0 caused an outage that lasted (3\.99|4\.0\d) s")
+        episode = findings_of(scenario, "--trials", "3")["episode"]
+        self.assertEqual(pick(episode, "trigger.fault", "in_trials"), ("crash api/0", 3))
+        self.assertTrue(3.985 <= episode["symptom"]["outage"] < 4.095, episode["symptom"])
 
 
 class Phases(Case):
@@ -287,7 +294,8 @@ class StaleReads(Case):
                                             "keys": {"count": 10}}
         stale = self.run_scenario(scenario)["stale"]
         self.assertEqual((stale["of"], stale["source"], stale["share"]), ("cache", "cache", 1))
-        self.assertNotIn("db is not", self.findings[0])
+        self.assertEqual(self.found["stale_reads"]["source"]["source"], "cache")
+        self.assertNotIn("db is not", self.found.all[0]["text"])
 
 
 if __name__ == "__main__":

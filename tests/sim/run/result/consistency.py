@@ -5,7 +5,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import ProgramCase, simulate, unwrapped, write  # noqa: E402
+from program import Findings, ProgramCase, pick, played  # noqa: E402
 
 SITES = {"regions": {"a": 1, "b": 1, "c": 1},
          "links": [{"between": pair, "latency": "1ms"} for pair in (["a", "b"], ["a", "c"],
@@ -22,8 +22,9 @@ class Case(ProgramCase):
     def play(self, services, workloads, *faults, **more):
         scenario = {"duration": "70s", "topology": SITES, "services": services,
                     "workloads": workloads, "faults": list(faults), **more}
-        summary, self.result = simulate(write("s.json", scenario))
-        self.said = unwrapped(summary)
+        self.result = played(scenario)
+        self.found = Findings(self.result)
+        self.said = self.found.text
 
     def whole(self, name):
         group = "workloads" if name in self.result["workloads"] else "services"
@@ -117,13 +118,14 @@ class Verdicts(Case):
 
     def test_writes_that_only_a_dead_node_has(self):
         """The leader is cut off at 5 s and dies at 10 s, after 100 writes, and none replaces it."""
-        for disk, text in (("kept", "but 100 of them are only on nodes of db that are"),
-                           ("lost", "no read met a lost write")):
+        for disk, name, fields in (
+                ("kept", "stranded_writes", {"service": "db", "writes": 100}),
+                ("lost", "consistency", {"holding": ["db"], "lost_writes": True})):
             self.play({"db": {"preset": "postgres", "failover": "none"}},
                       {"writers": clients("a", mix={"put": 1}, start="10ms", stop="9.98s"),
                        "readers": clients("a", mix={"get": 1}, stop="9s")},
                       CUT, {"at": "10s", "crash": {"target": "db/0", "disk": disk}}, duration="12s")
-            self.assertIn(text, self.said)
+            self.assertEqual({key: self.found[name][key] for key in fields}, fields)
 
     def test_transactions_that_wait_for_each_other_lose_no_update(self):
         busy = clients("a", arrivals={"poisson": "200/s"}, mix={"transaction": 1},
@@ -138,9 +140,12 @@ class Verdicts(Case):
     def test_luck_is_no_guarantee(self):
         one = {"one": clients("a", sessions=1)}
         self.play({"db": {"preset": "cassandra"}}, one, duration="3s")
-        self.assertIn("linearizable in this run (60 operations checked), but", self.said)
+        verdict = "model", "holding", "checked", "guaranteed", "promised"
+        self.assertEqual(pick(self.found["consistency"], *verdict),
+                         ("linearizable", ["db"], 60, False, False))
         self.play({"db": {"preset": "etcd"}}, {"one": {**one["one"], "start": "3s"}}, duration="6s")
-        self.assertIn("linearizable (60 operations checked).", self.said)
+        self.assertEqual(pick(self.found["consistency"], *verdict),
+                         ("linearizable", ["db"], 60, True, True))
 
 
 class Ends(Case):
@@ -161,7 +166,7 @@ class Ends(Case):
         self.play({"db": {"model": "microservice", "nodes": 3, "wait": "1s", "threads": 4}},
                   {"users": clients("a", timeout="3s", contact="random")},
                   {"at": "0s", "crash": "db/2"}, duration="20s")
-        self.assertIn("on 2 of 2 nodes", self.said)
+        self.assertEqual(pick(self.found["episode_limit"], "limit.on", "limit.out_of"), (2, 2))
 
     def test_the_end_of_a_delay_is_no_outage(self):
         sparse = clients("a", arrivals={"poisson": "3/s"}, timeout="5s")

@@ -6,32 +6,51 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import call, result_of, unwrapped  # noqa: E402
+from program import (  # noqa: E402
+    Findings, call, pick, read_json, result_of, scratch, unwrapped)
 
 
 def said(line):
     return unwrapped(call(*line.split(), "--load", "20/s", "--no-report").stdout)
 
 
+def found(line):
+    return Findings(json.loads(said(line + " --json")))
+
+
+def compared(line):
+    """The screen of a comparison, and its findings."""
+    with scratch():
+        text = unwrapped(call("compare", *line.split(), "--load", "20/s", "--out", "out").stdout)
+        return text, Findings(read_json("out/findings.json"))
+
+
+def at_risk(line):
+    return [each["at_risk"] for each in found(line).every("no_lost_writes") if "risk" in each]
+
+
 class Guarantees(unittest.TestCase):
     def test_a_lucky_failover_warns_of_lost_writes(self):
-        text = said("compare postgres postgres:synchronous --crash leader")
+        text, findings = compared("postgres postgres:synchronous --crash leader")
         self.assertRegex(text, "linearizable +not violated +guaranteed")
-        self.assertIn("No run had lost writes, but postgres can have them", text)
+        self.assertEqual(pick(findings["unmet_risk"], "risk", "runs"),
+                         ("lost_writes", ["postgres"]))
         for trials in ("", " --trials 2"):
-            self.assertIn("db can lose some", said("run postgres --crash leader" + trials))
-        self.assertNotIn("can lose", said("run etcd --crash leader"))
+            self.assertEqual(at_risk("run postgres --crash leader" + trials), ["db"])
+        self.assertEqual(at_risk("run etcd --crash leader"), [])
 
     def test_siblings_are_not_blamed_on_the_last_writer(self):
-        text = said("run multi_leader:conflicts=siblings --regions 3 --keys 1 --writes 100%")
-        self.assertIn("the simulator keeps at most", text)
-        self.assertIn("the last writer won", said("run cassandra --partition minority --keys 5"))
+        losses = found("run multi_leader:conflicts=siblings --regions 3 --keys 1 --writes 100%")
+        self.assertEqual(losses["lost_writes"]["cause"]["cause"], "sibling_limit")
+        self.assertIn("the simulator keeps at most", losses["lost_writes"]["cause"]["because"])
+        losses = found("run cassandra --partition minority --keys 5")
+        self.assertEqual(losses["lost_writes"]["cause"]["cause"], "conflict")
 
     def test_no_guarantee_outside_its_conditions(self):
         for words in ("--set reads=timestamp --clock-skew 1ms", "--set durability=memory",
                       "--change reads=serializable"):
             self.assertNotIn("guaranteed", said("compare raft raft:nodes=5 " + words))
-        self.assertNotIn("can lose", said("run multi_leader:nodes=1 --crash 1"))
+        self.assertEqual(at_risk("run multi_leader:nodes=1 --crash 1"), [])
 
     def test_a_cache_voids_the_guarantee_and_a_plain_proxy_does_not(self):
         for model in ("proxy", "cache", "cdn"):
@@ -60,9 +79,10 @@ class Guarantees(unittest.TestCase):
         self.assertLess(busiest, 5)
 
     def test_a_hot_shard_is_a_difference_before_it_saturates(self):
-        text = said("compare sharded:partitioner=range sharded:partitioner=modulo "
-                    "--keys sequential")
-        self.assertRegex(text, "range is uneven.*No shard is hot in .*modulo")
+        uneven = compared("sharded:partitioner=range sharded:partitioner=modulo "
+                          "--keys sequential")[1]["uneven_load"]
+        self.assertRegex(uneven["run"], "range$")
+        self.assertRegex(uneven["even"][0], "modulo$")
 
     def test_sloppy_quorums_need_fallback_nodes(self):
         for nodes in (3, 5):

@@ -9,7 +9,8 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import ProgramCase, output, simulate, unwrapped, write  # noqa: E402
+from program import (  # noqa: E402
+    Findings, ProgramCase, output, pick, played, summary_of, unwrapped, write)
 
 
 def fleet(*changes, balancer="nginx", duration="30s", rate=200, **app):
@@ -35,9 +36,13 @@ class Case(ProgramCase):
         return write("s.json", scenario, indent=1)
 
     def simulate(self, scenario):
-        said, self.result = simulate(self.write(scenario), out="o")
-        self.said = unwrapped(said)
+        self.result = played(scenario, out="o")
+        self.found = Findings(self.result)
         return self.result["workloads"]["users"]["phases"]
+
+    def stopped(self):
+        """Whether all nodes left service at once, and the setting that decided it."""
+        return pick(self.found["episode"], "stopped_nodes.all", "stopped_nodes.setting")
 
     def spans(self):
         return [(each["label"], round(each["from"], 3), round(each["to"], 3))
@@ -73,7 +78,7 @@ class Deploys(Case):
         # One node at a time, so each has a tenth of the 40 requests in flight, or a ninth.
         phases = self.simulate(fleet(deploy(drain="0s", max_surge=1, max_unavailable=0)))
         self.assertAlmostEqual(self.failures(phases["all"]), 40, delta=5)
-        self.assertIn("stopped while they had requests (drain)", self.said)
+        self.assertEqual(self.stopped(), (False, "drain"))
         self.assertEqual(self.spans(), [("deploy app", 5, 25)])
 
     def test_all_nodes_run_the_new_version_when_the_span_ends(self):
@@ -98,11 +103,11 @@ class Deploys(Case):
                 self.assertAlmostEqual(self.failures(self.simulate(scenario)["all"]), 3 * 200,
                                        delta=2)
                 self.assertEqual(self.spans(), [("deploy app", 5, 8)])
-                cause = f"before the new ones started ({list(keys)[-1]})"
-                self.assertIn(cause, self.said)
+                cause = True, list(keys)[-1]
+                self.assertEqual(self.stopped(), cause)
                 scenario["workloads"]["users"]["target"] = "app"
                 self.simulate(scenario)
-                self.assertIn(cause, self.said)
+                self.assertEqual(self.stopped(), cause)
 
     def test_a_single_node_is_not_taken_down_by_default(self):
         for keys in ({}, {"max_surge": 0}):
@@ -116,7 +121,7 @@ class Deploys(Case):
         scenario["workloads"]["users"]["timeout"] = "60s"
         self.assertAlmostEqual(self.failures(self.simulate(scenario)["all"]), 120, delta=1)
         self.assertEqual(self.spans(), [("deploy app", 5, 17)])
-        self.assertNotRegex(self.said, "servers lost|servers returned|outlast")
+        self.assertNotRegex(summary_of(scenario), "servers lost|servers returned|outlast")
 
     def test_reads_that_are_cut_off_fail_and_name_the_setting(self):
         # Of the requests of the last 20 s, those of 5 s or 10 s are unfinished.
@@ -129,8 +134,8 @@ class Deploys(Case):
                 scenario["services"]["lb"]["deregistration_delay"] = "15s"
                 scenario["workloads"]["users"] |= {"timeout": "50s", "mix": {"get": 1}}
                 self.assertAlmostEqual(self.failures(self.simulate(scenario)["all"]), lost, delta=1)
-                self.assertIn(f"stopped while they had requests ({setting})", self.said)
-                self.assertEqual("in flight until 37 s" in self.said, not keys)
+                self.assertEqual(self.stopped(), (False, setting))
+                self.assertEqual("in flight until 37 s" in summary_of(scenario), not keys)
                 self.assertEqual(self.spans(), [("deploy app", 20, 32)])
                 self.assertNotIn("differs", self.call("reproduce", "o"))
 
@@ -151,7 +156,7 @@ class Deploys(Case):
         phases = self.simulate(fleet(deploy(max_surge=0, max_unavailable=5, startup_time="10s"),
                                      work="0s", wait="40ms", threads=1, queue=2))
         self.assertAlmostEqual(phases["during deploy app"]["availability"], 125 / 200, delta=0.01)
-        self.assertIn("thread pool", self.said)
+        self.assertEqual(self.found["episode_limit"]["limit"]["resource"], "threads")
 
     def test_a_canary_gets_its_share_until_it_is_rolled_back(self):
         phases = self.simulate(fleet(deploy(canary="4%", error_rate="100%"),
@@ -159,8 +164,9 @@ class Deploys(Case):
                                      duration="35s"))
         self.assert_share(phases["after deploy app"], 0.04)
         self.assertEqual(phases["after rollback app"]["availability"], 1)
-        self.assertIn("The errors came from the new version", self.said)
-        self.assertIn("the rollback of app", self.said)
+        self.assertEqual(pick(self.found["episode"], "trigger.deploys_errors", "delay.of",
+                              "delay.error", "remedy.fault"),
+                         (True, "app", "unavailable", "rollback app"))
 
     def test_a_second_deploy_promotes_the_canary(self):
         phases = self.simulate(fleet(deploy(canary="10%", error_rate="20%"), deploy(at="12s"),
@@ -190,7 +196,7 @@ class Deploys(Case):
         # Ten nodes of four cores carry 400/s at 100 ms each, and a third of that when they are new.
         self.simulate(fleet(deploy(strategy="blue_green"), rate=300, wait="0s", work="100ms",
                             cold_for="20s"))
-        self.assertIn("New nodes were cold, and needed up to 3 times the CPU (cold_for)", self.said)
+        self.assertEqual(self.found["episode_limit"]["limit"]["cold_factor"], 3)
 
     def test_an_earlier_failure_is_not_laid_to_a_deploy(self):
         scenario = fleet(deploy(at="20s"), wait="mixture(0.998: 200ms, 0.002: 3s)")

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import ProgramCase, result_of, summary_of  # noqa: E402
+from program import Findings, ProgramCase, findings_of, pick, result_of  # noqa: E402
 
 
 def design(services, rate, duration, faults, **workload):
@@ -34,11 +34,6 @@ def phases(result, of="workloads", name="w"):
 
 
 class Case(ProgramCase):
-    def says(self, scenario, *texts):
-        said = summary_of(scenario)
-        for text in texts:
-            self.assertRegex(said, text)
-
     def binomial(self, share, expected, count):
         self.assertAlmostEqual(share, expected,
                                delta=4 * math.sqrt(expected * (1 - expected) / count))
@@ -83,23 +78,32 @@ class Delay(Case):
         fault = {"at": "2s", "delay": {"target": "db", "latency": "45ms"}}
         scenario = design({"app": app, "db": {"preset": "postgres", "nodes": 1}}, "2000/s", "12s",
                           [fault], mix={"a": 1})
-        before, during = phases(result_of(scenario))
+        result = result_of(scenario)
+        before, during = phases(result)
         self.assertEqual(before["availability"], 1)
         # 80 connections carry 1,600 requests a second, and go on for the pool's timeout of 250 ms.
         self.assertAlmostEqual(during["availability"], 0.8 * 10.25 / 10, delta=0.015)
-        self.says(scenario, "The injected delay at db cut availability to",
-                  "app: connection pool to db", "in an injected delay in db")
+        episode = Findings(result)["episode_limit"]
+        self.assertEqual(pick(episode, "trigger.kind", "trigger.what", "symptom.kind"),
+                         ("delay", "db", "errors"))
+        self.assertEqual(pick(episode["limit"], "of", "noun", "to"),
+                         ("app", "connection pool", "db"))
+        self.assertEqual(pick(episode["delay"], "kind", "noun", "of"),
+                         ("timer", "injected delay", "db"))
 
 
 class Abort(Case):
     def test_errors_add_up_over_calls(self):
         scenario = shop({"for": "8s", "abort": {"target": "db", "error_rate": "10%"}})
-        _, during, after = phases(result_of(scenario))
+        result = result_of(scenario)
+        _, during, after = phases(result)
         self.binomial(during["kinds"]["browse"]["availability"], 0.9, 2000)
         self.binomial(during["kinds"]["checkout"]["availability"], 0.81, 2000)
         self.assertEqual(after["availability"], 1)
-        self.says(scenario, r"The injected errors at db cut availability to 8[4-7]\.\d %",
-                  "The error came from db")
+        episode = Findings(result)["episode"]
+        self.assertEqual(pick(episode, "trigger.kind", "trigger.what", "delay.kind", "delay.of"),
+                         ("abort", "db", "error", "db"))
+        self.assertTrue(0.84 <= 1 - episode["symptom"]["value"] < 0.88, episode["symptom"])
 
     def test_retries_hide_them(self):
         scenario = shop({"abort": {"target": "pay", "error_rate": 0.3}})
@@ -170,7 +174,9 @@ class Flush(Case):
             scenario = self.scenario(cache, {"at": "16s", "flush": "cache"}) | {"duration": "22s"}
             scenario["services"]["db"].update(work="5ms", threads=2)
             scenario["workloads"]["w"]["keys"]["count"] = 1500
-            self.says(scenario, "he flush of cache", "The bottleneck is db", misses)
+            episode = findings_of(scenario)["episode_limit"]
+            self.assertEqual(pick(episode, "trigger.fault", "limit.of"), ("flush cache", "db"))
+            self.assertIn(misses, episode["amplifier"]["text"])
 
     def test_bad_input(self):
         redis = {"preset": "redis", "nodes": 3}
@@ -208,10 +214,12 @@ class RandomCrashes(Case):
         self.assertEqual(two, [each for each in three if each["nodes"] != ["app/2"]])
 
     def test_all_hosts(self):
-        faults = result_of(self.scenario(2, "all", "1000s"))["faults"]
+        result = result_of(self.scenario(2, "all", "1000s"))
+        faults = result["faults"]
         self.assertEqual({tuple(each["hosts"]) for each in faults},
                          {(f"dc/{i}",) for i in range(12)})
-        self.says(self.scenario(2, "all", "1000s"), "The random crashes of all hosts")
+        self.assertEqual(Findings(result)["episode"]["trigger"]["fault"],
+                         "random_crashes all hosts")
 
 
 if __name__ == "__main__":

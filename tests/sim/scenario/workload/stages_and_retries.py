@@ -11,7 +11,8 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import ProgramCase, call, output, simulate, unwrapped, write  # noqa: E402
+from program import (  # noqa: E402
+    Findings, ProgramCase, call, output, pick, result_of, simulate, unwrapped, write)
 
 
 def stages(*pairs):
@@ -36,6 +37,10 @@ class Case(ProgramCase):
 
     def text_of(self, name):
         return (self.folder / "o" / name).read_text(encoding="utf-8")
+
+    def capacity(self, scenario):
+        found = self.call("capacity", scenario, "--where", "latency.p99 < 50ms", "--json")
+        return json.loads(found)["finding_fields"][0]["fields"]["value"]
 
     def simulate(self, scenario, *words):
         said, self.result = simulate(write("s.json", scenario), *words, out="o")
@@ -95,8 +100,7 @@ class Stages(Case):
         """The peak is 4/3 of the mean, so a mean of 75/s fills the server."""
         scenario = design({"constant": "10/s", "stages": stages(("20s", "10/s"), ("0s", "20/s"))},
                           "40s")
-        said = self.call("capacity", scenario, "--where", "latency.p99 < 50ms")
-        self.assertRegex(said, r"\b7[2-6](\.\d)?( requests)?/s")
+        self.assertAlmostEqual(self.capacity(scenario), 74.5, delta=2.5)
 
     def test_stages_are_not_cut_silently(self):
         scenario = ample({"constant": "10/s", "stages": stages(("2m", "130/s"))}, "10s")
@@ -135,14 +139,15 @@ class Stages(Case):
 
 class Surges(Case):
     def trigger(self, first, *pairs):
-        self.simulate(design({"poisson": first, "stages": stages(*pairs)}, "60s"))
+        self.result = result_of(design({"poisson": first, "stages": stages(*pairs)}, "60s"))
         found = self.result["diagnosis"]["episodes"][0]["trigger"]
         return found and [found[key] for key in ("kind", "usual_load", "load", "from", "to")]
 
     def test_a_step_that_lasts_for_most_of_the_run(self):
         self.assertEqual(self.trigger("30/s", ("5s", "30/s"), ("0s", "150/s")),
                          ["surge", 30, 150, 5, None])
-        self.assertIn("surge to 150 requests/s (usually 30)", self.said)
+        told = Findings(self.result)["episode"]["trigger"]
+        self.assertEqual(pick(told, "kind", "usual_load", "load"), ("surge", 30, 150))
 
     def test_a_ramp_from_the_start(self):
         self.assertEqual(self.trigger("30/s", ("40s", "150/s")), ["surge", 30, 150, 0, None])
@@ -208,8 +213,7 @@ class Changes(Case):
     def test_capacity_multiplies_a_changed_rate(self):
         scenario = self.changed(design({"constant": "10/s"}, "40s"),
                                 ("20s", {"arrivals/constant": "20/s"}))
-        said = self.call("capacity", scenario, "--where", "latency.p99 < 50ms")
-        self.assertRegex(said, r"Capacity: 7[2-6]")
+        self.assertAlmostEqual(self.capacity(scenario), 74.5, delta=2.5)
 
     def test_sessions_and_think_time(self):
         self.simulate(self.changed(ample({"closed": {"think": "99.5ms"}}, "6s", sessions=10),
