@@ -10,11 +10,13 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from program import (  # noqa: E402
-    ROOT, Findings, ProgramCase, call, faultline, output, pick, played, read_json, result_of, write)
+    ROOT, Findings, ProgramCase, call, faultline, output, pick, played, read_json, result_of,
+    summary_of, write)
 
 PRESETS = ROOT / "presets"
 MODELS = ("causal", "chain_replication", "epaxos", "gossip", "leader_follower", "multi_leader",
           "multi_paxos", "primary_backup", "quorum", "raft")
+ACCESS = {"get": "read", "put": "write"}
 TWO_REGIONS = {"regions": {"us-east-1": 3, "eu-west-1": 3}}
 
 
@@ -38,6 +40,11 @@ class Run:
         self.users = self.result["workloads"]["w"]["phases"]["all"]
         self.db = self.result["services"]["db"]["phases"]["all"]
         self.found = Findings(self.result)
+
+    def bottleneck(self, *paths):
+        """Of the limit that an episode or the steady state has."""
+        name = "episode_limit" if "episode_limit" in self.found else "bottleneck"
+        return pick(self.found[name]["limit"], *paths)
 
 
 class Case(ProgramCase):
@@ -117,8 +124,10 @@ class Costs(Case):
         given["workloads"]["more"] = {**given["workloads"]["w"], "start": "3s",
                                       "arrivals": {"constant": "105/s"}}
         given["faults"] = [{"at": "3.9s", "for": "1ms", "pause": "db/1"}]
-        self.assertRegex(Run(given).text(),
-                         r"The busiest, .* at about 2[45]0/s, assuming that db needs no CPU time")
+        busiest = Run(given).found["busiest_time"]
+        self.assertEqual(pick(busiest, "limit.saturated", "no_cpu"), (False, ["db"]))
+        self.assertAlmostEqual(busiest["limit"]["load"] / busiest["limit"]["utilisation"], 245,
+                               delta=10)
 
     def test_trials_know_that_a_managed_service_needs_no_cpu_time(self):
         given = scenario({"preset": "dynamodb"}, 100, value_size="100kB")
@@ -132,7 +141,9 @@ class Concurrency(Case):
     def test_redis_uses_one_core(self):
         run = Run(scenario({"preset": "redis", "work": "1ms"}, 1100, timeout="5s"))
         self.near(run.db["cpu_utilisation"], 0.25)
-        self.assertIn("The bottleneck is db: single thread 100 % (threads)", run.text())
+        self.assertEqual(run.bottleneck("of", "noun", "settings.0.name"),
+                         ("db", "single thread", "threads"))
+        self.near(run.bottleneck("utilisation")[0], 1, 0.005)
 
     def test_a_cache_has_threads(self):
         cache = {"model": "cache", "upstream": "origin", "work": "1ms", "threads": 2}
@@ -145,7 +156,8 @@ class Concurrency(Case):
         store = {"preset": "postgres", "acks": 1, "ship_delay": "198ms"}
         run = Run(scenario(store, 1000, "put", hosts=2, duration="4.2s", keys={"count": 10**7}))
         self.near(run.users["goodput"], 500)
-        self.assertRegex(run.text(), r"db: connection limit .*\(max_connections\)")
+        self.assertEqual(run.bottleneck("of", "noun", "settings.0.name"),
+                         ("db", "connection limit", "max_connections"))
 
     def test_rds_derives_max_connections_from_memory(self):
         # 16 GiB / 9,531,392 B; 64 GiB would give 7,209.
@@ -161,7 +173,7 @@ class Concurrency(Case):
         given["topology"]["within"] = {"latency": "2.5ms"}
         run = Run(given)
         self.near(run.users["goodput"], 1 / 0.025, 0.05)
-        self.assertIn("The bottleneck is db: row locks", run.text())
+        self.assertEqual(run.bottleneck("of", "noun"), ("db", "row locks"))
         store["row_locks"] = False
         self.near(Run(given).users["goodput"], 200)
 
@@ -175,7 +187,8 @@ class Concurrency(Case):
                 given["warmup"] = "1.5s"
                 run = Run(given)
                 self.near(run.users["goodput"], limit)
-                self.assertRegex(run.text(), "bottleneck is db: (read|write) limit of a hot key")
+                self.assertEqual(run.bottleneck("of", "noun"),
+                                 ("db", f"{ACCESS[kind]} limit of a hot key"))
                 given["workloads"]["w"]["keys"]["count"] = 1000
                 self.assertEqual(Run(given).users["availability"], 1)
 
@@ -189,9 +202,10 @@ class Concurrency(Case):
                 given["warmup"] = "1.5s"
                 run = Run(given)
                 self.near(run.users["goodput"], limit)
-                text = run.text()
-                self.assertRegex(text, r"bottleneck is db: \w+ limit of a partition.*partitions")
-                self.assertEqual("(partitions), assuming that db is a new on-demand" in text,
+                self.assertEqual(run.bottleneck("of", "noun", "settings.0.name"),
+                                 ("db", f"{ACCESS[kind]} limit of a partition", "partitions"))
+                assumed = run.bottleneck("basis.preset")[0] or ""
+                self.assertEqual(assumed.startswith("assuming that db is a new on-demand"),
                                  not settings)
 
     def test_the_keys_of_a_partition_share_its_limit(self):
@@ -201,7 +215,7 @@ class Concurrency(Case):
         given["warmup"] = "2s"
         run = Run(given)
         self.near(run.users["goodput"], 100)
-        self.assertIn("bottleneck is db: write limit of a partition", run.text())
+        self.assertEqual(run.bottleneck("of", "noun"), ("db", "write limit of a partition"))
 
     def test_a_region_charges_each_replicated_write_once_whichever_node_is_away(self):
         # Of 100 writes a second, 40 come from Europe, which hears nothing of the other 60.
@@ -241,7 +255,7 @@ class Behaviour(Case):
     def test_a_redis_master_that_restarts_empty_wipes_its_replica(self):
         run = self.restart("1s")
         self.near(run.db["lost_writes"], 200, 0.11)
-        self.assertIn("wiped its replicas", run.text())
+        self.assertIn("wiped its replicas", run.found.text)
         self.assertLessEqual(self.restart("6s").db["lost_writes"], 1)
         self.assertLessEqual(self.restart("1s", durability="write").db["lost_writes"], 1)
 
@@ -257,7 +271,7 @@ class Behaviour(Case):
     def test_a_fault_of_its_leader_keeps_dynamodb_in_two_regions_led(self):
         given = {**scenario({"preset": "dynamodb"}, 100, "put", duration="5s"),
                  "topology": TWO_REGIONS, "faults": [{"at": "1s", "crash": "db/leader"}]}
-        self.assertIn("the fault of db/leader keeps the model leader_follower", Run(given).text())
+        self.assertIn("the fault of db/leader keeps the model leader_follower", summary_of(given))
 
     def etcd(self, rate, **more):
         links = [{"between": list(pair), "latency": "30ms"} for pair in ("ab", "ac", "bc")]

@@ -10,7 +10,7 @@ from pathlib import Path
 from statistics import median
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import pick  # noqa: E402
+from program import pick, summary_of  # noqa: E402
 from replica_set import Case, cluster  # noqa: E402
 
 ONE_KEY = {"mix": {"put": 1, "get": 1}, "keys": {"count": 1}}
@@ -24,15 +24,17 @@ def stall(*nodes):
 
 class DiskCase(Case):
     def sole_cause(self):
-        """The words of the cause that accounts for nearly all of the worst episode."""
-        episode = self.found["episode"]
+        """The words of the cause that accounts for nearly all of the worst episode with one."""
+        episode = next(each for each in self.found.every("episode") if "reasons" in each)
         cause = (episode.get("causes") or episode["reasons"])[0]
         self.assertGreaterEqual(cause["share"], 0.9)
         return cause["text"]
 
     def play_disks(self, scenario, fsync="5ms", duration="50s"):
         scenario["topology"]["host"] = {"disk": {"fsync": fsync}}
-        self.play({**scenario, "duration": duration})
+        scenario["duration"] = duration
+        self.play(scenario)
+        return scenario
 
     def outage_of(self, kind):
         return self.users["kinds"][kind]["outage"]["longest"]
@@ -353,16 +355,16 @@ class Causes(DiskCase):
 
     def test_a_steadily_slow_disk_explains_the_latency(self):
         for preset, blocks_reads in ("etcd", True), ("postgres", False):
-            self.play_disks(cluster(preset, client=ONE_KEY), fsync="40ms")
+            scenario = self.play_disks(cluster(preset, client=ONE_KEY), fsync="40ms")
             latency = self.found["latency"]
             self.assertEqual(pick(latency, "fsync_of", "fsync.blocks_reads"), ("db", blocks_reads))
             self.assertAlmostEqual(latency["fsync"]["mean"], 0.04, delta=5e-5)
-            self.assertIn("with its fsyncs, the disk of db is", self.said)
+            self.assertIn("with its fsyncs, the disk of db is", summary_of(scenario))
         for preset, settings, fsync in (("etcd", {}, "1ms"),
                                         ("redis", {"durability": "write"}, "9ms")):
-            self.play_disks(cluster(preset, client=ONE_KEY, **settings), fsync=fsync)
+            scenario = self.play_disks(cluster(preset, client=ONE_KEY, **settings), fsync=fsync)
             self.assertNotIn("fsync", self.found["latency"])
-            self.assertNotIn("fsyncs", self.said)
+            self.assertNotIn("fsyncs", summary_of(scenario))
 
 
 if __name__ == "__main__":

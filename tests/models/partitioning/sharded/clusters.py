@@ -234,7 +234,7 @@ class Ring(Case):
         self.assertAlmostEqual(self.move["to"] - self.move["from"], 2 * (30 + 0.2), delta=0.2)
 
 
-class Findings(Case):
+class Diagnoses(Case):
     def test_a_growing_key_needs_another_partitioner(self):
         scenario = store({**MONGO, "partitioner": "range", "work": "12ms"}, {"mix": {"insert": 1}})
         self.play(scenario)

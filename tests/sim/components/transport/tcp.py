@@ -95,7 +95,7 @@ class Heal(Case):
             self.assertEqual(self.found["episode"]["no_failover"], seconds == 3)
         done = call("run", "kafka", "--load", "20/s", "--partition", "leader", "--json")
         episodes = Findings(json.loads(done.stdout)).every("episode")
-        self.assertGreater(episodes[0]["symptom"]["outage"], 0)
+        self.assertGreater(episodes[0]["symptom"]["full_outage"], 0)
         self.assertFalse(any(each["no_failover"] for each in episodes))
 
     def test_a_system_that_has_reset_its_connection_catches_up_at_once(self):

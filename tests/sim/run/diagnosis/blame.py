@@ -74,8 +74,8 @@ class Reasons(ProgramCase):
                                                     (unlinked, 3, "replica_lag_time", 29, 46)):
             scenario = store("kafka", fault, users={"produce": {}}, acks=1,
                              replication_factor=replicas, min_insync_replicas=2)
+            scenario["services"]["worker"] = {"model": "worker", "upstream": "db"}
             episode = findings_of(scenario)["episode"]
-            episode = worst(scenario)
             self.assertEqual(episode["symptom"]["kind"], "lag")
             self.assertTrue(low < episode["symptom"]["value"] < high, episode["symptom"])
             self.assertEqual(episode["events"][-1]["setting"], setting)
@@ -202,12 +202,12 @@ class Reasons(ProgramCase):
 
     def test_failures_in_a_row_are_no_outage_while_some_keys_are_served(self):
         """With one of two nodes down in each rack, 1 key in 8 has all of its replicas."""
-        found = findings_of(store(
+        said = summary_of(store(
             "cassandra", {"at": "10s", "for": "40s", "crash": ["db/0", "db/1", "db/2"]},
             users={"arrivals": {"poisson": "100/s"}, "keys": {"count": 1000}},
             nodes=6, read_quorum="ALL", write_quorum="ALL"))
-        self.assertEqual(pick(found["episode"], "symptom.outage", "symptom.full_outage"), (0, 0))
-        self.assertIn("reached only 1 to 2 of 3 replicas", found.text)
+        self.assertIn("no full outage", said)
+        self.assertIn("reached only 1 to 2 of 3 replicas", said)
 
     def test_all_nodes_that_clients_kept_asking_are_counted(self):
         cut = {"at": "10s", "partition": [["db/3", "db/4"], ["rest"]]}
