@@ -321,7 +321,7 @@ class OneShardDown(Case):
         self.assertEqual(self.app["availability"], 1)
         late = (1 - self.app["served_fraction"]) * self.app["operations"]
         self.assertTrue(0 < late < 2 * 2 * (longest - 5), late)
-        self.assertAlmostEqual(self.found["stayed_available"]["served"], 1 - late / (400 * 18),
+        self.assertAlmostEqual(self.found["low_availability"]["served"], 1 - late / (400 * 18),
                                delta=1e-4)
 
     def test_cockroachdb_holds_requests_for_a_minute(self):
