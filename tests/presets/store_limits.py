@@ -10,11 +10,13 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from program import (  # noqa: E402
-    ROOT, ProgramCase, call, faultline, output, result_of, summary_of, unwrapped, write)
+    ROOT, Findings, ProgramCase, call, faultline, output, pick, played, read_json, result_of,
+    summary_of, write)
 
 PRESETS = ROOT / "presets"
 MODELS = ("causal", "chain_replication", "epaxos", "gossip", "leader_follower", "multi_leader",
           "multi_paxos", "primary_backup", "quorum", "raft")
+ACCESS = {"get": "read", "put": "write"}
 TWO_REGIONS = {"regions": {"us-east-1": 3, "eu-west-1": 3}}
 
 
@@ -34,13 +36,15 @@ def default_us(preset, parameter):
 
 class Run:
     def __init__(self, given):
-        self.given = given
         self.result = result_of(given)
         self.users = self.result["workloads"]["w"]["phases"]["all"]
         self.db = self.result["services"]["db"]["phases"]["all"]
+        self.found = Findings(self.result)
 
-    def text(self):
-        return summary_of(self.given)
+    def bottleneck(self, *paths):
+        """Of the limit that an episode or the steady state has."""
+        name = "episode_limit" if "episode_limit" in self.found else "bottleneck"
+        return pick(self.found[name]["limit"], *paths)
 
 
 class Case(ProgramCase):
@@ -86,12 +90,13 @@ class Costs(Case):
     def test_a_finding_says_that_a_service_has_no_cost(self):
         free = scenario({"model": "leader_follower", "row_size": "1MB"}, 100)
         free["topology"]["host"]["uplink"] = "2Gbps"
-        caveat = "assuming that db needs no CPU time"
-        self.assertRegex(Run(free).text(), f"bottleneck at about 250/s, {caveat}")
+        busiest = Run(free).found["busiest_resource"]
+        self.assertEqual(pick(busiest, "resource.saturated", "no_cpu"), (False, ["db"]))
+        self.assertAlmostEqual(busiest["resource"]["saturates_at"], 250, delta=5)
         found = faultline("capacity", free, "--trials", "1", "--json")
         self.assertEqual(json.loads(found.stdout)["finding_fields"][0]["fields"]["no_cpu"], ["db"])
         free["services"]["db"]["work"] = "1us"
-        self.assertNotIn(caveat, Run(free).text())
+        self.assertNotIn("no_cpu", Run(free).found["busiest_resource"])
 
     def test_every_command_says_it_of_a_bottleneck(self):
         # The uplink carries 250 rows a second.
@@ -99,15 +104,18 @@ class Costs(Case):
             given = scenario({"model": "leader_follower", "row_size": "1MB"}, rate, duration="4s")
             given["topology"]["host"]["uplink"] = "2Gbps"
             return given
-        caveat = "[^.]*, assuming that db needs no CPU time"
-        for command, words in ("run", ()), ("explain", ("--max-runs", "2")):
-            text = unwrapped(faultline(command, free(400), *words).stdout)
-            self.assertRegex(text, "bottleneck is db: uplink" + caveat)
-        self.assertRegex(unwrapped(faultline("capacity", free(100), "--trials", "1").stdout),
-                         "First to saturate: db" + caveat)
-        text = output("compare", write("s.json", free(100)), write("overloaded.json", free(400)),
-                      "--trials", "2")
-        self.assertRegex(" ".join(text.split()), "bottleneck is db: uplink" + caveat)
+
+        def answer(command, rate, *words):
+            found = json.loads(faultline(command, free(rate), "--json", *words).stdout)
+            return {each["id"]: each["fields"] for each in found["finding_fields"]}
+
+        output("compare", write("s.json", free(100)), write("overloaded.json", free(400)),
+               "--trials", "2", "--out", "c")
+        for limit in (Run(free(400)).found["episode_limit"]["limit"],
+                      answer("explain", 400, "--max-runs", "2")["episode"]["limit"],
+                      answer("capacity", 100, "--trials", "1")["first_to_saturate"],
+                      Findings(read_json("c/findings.json"))["why_worse"]["episode"]["limit"]):
+            self.assertEqual(pick(limit, "of", "noun", "basis.no_cpu"), ("db", "uplink", ["db"]))
 
     def test_the_busiest_time_says_it_too(self):
         # 10 connections, each held for a commit of 40 ms, carry 250 writes a second.
@@ -116,24 +124,26 @@ class Costs(Case):
         given["workloads"]["more"] = {**given["workloads"]["w"], "start": "3s",
                                       "arrivals": {"constant": "105/s"}}
         given["faults"] = [{"at": "3.9s", "for": "1ms", "pause": "db/1"}]
-        self.assertRegex(Run(given).text(),
-                         r"The busiest, .* at about 2[45]0/s, assuming that db needs no CPU time")
+        busiest = Run(given).found["busiest_time"]
+        self.assertEqual(pick(busiest, "limit.saturated", "no_cpu"), (False, ["db"]))
+        self.assertAlmostEqual(busiest["limit"]["load"] / busiest["limit"]["utilisation"], 245,
+                               delta=10)
 
     def test_trials_know_that_a_managed_service_needs_no_cpu_time(self):
         given = scenario({"preset": "dynamodb"}, 100, value_size="100kB")
         given["topology"]["host"]["uplink"] = "200Mbps"
-        text = output("run", write("s.json", given), "--trials", "2", "--no-report", "--out", "r")
+        busiest = Findings(played(given, "--trials", "2", out="r"))["busiest_resource"]
         call("reproduce", "r")
-        text = " ".join(text.split())
-        self.assertIn("would become the bottleneck", text)
-        self.assertNotIn("needs no CPU time", text)
+        self.assertEqual(pick(busiest, "resource.saturated", "no_cpu"), (False, None))
 
 
 class Concurrency(Case):
     def test_redis_uses_one_core(self):
         run = Run(scenario({"preset": "redis", "work": "1ms"}, 1100, timeout="5s"))
         self.near(run.db["cpu_utilisation"], 0.25)
-        self.assertIn("The bottleneck is db: single thread 100 % (threads)", run.text())
+        self.assertEqual(run.bottleneck("of", "noun", "settings.0.name"),
+                         ("db", "single thread", "threads"))
+        self.near(run.bottleneck("utilisation")[0], 1, 0.005)
 
     def test_a_cache_has_threads(self):
         cache = {"model": "cache", "upstream": "origin", "work": "1ms", "threads": 2}
@@ -146,7 +156,8 @@ class Concurrency(Case):
         store = {"preset": "postgres", "acks": 1, "ship_delay": "198ms"}
         run = Run(scenario(store, 1000, "put", hosts=2, duration="4.2s", keys={"count": 10**7}))
         self.near(run.users["goodput"], 500)
-        self.assertRegex(run.text(), r"db: connection limit .*\(max_connections\)")
+        self.assertEqual(run.bottleneck("of", "noun", "settings.0.name"),
+                         ("db", "connection limit", "max_connections"))
 
     def test_rds_derives_max_connections_from_memory(self):
         # 16 GiB / 9,531,392 B; 64 GiB would give 7,209.
@@ -162,7 +173,7 @@ class Concurrency(Case):
         given["topology"]["within"] = {"latency": "2.5ms"}
         run = Run(given)
         self.near(run.users["goodput"], 1 / 0.025, 0.05)
-        self.assertIn("The bottleneck is db: row locks", run.text())
+        self.assertEqual(run.bottleneck("of", "noun"), ("db", "row locks"))
         store["row_locks"] = False
         self.near(Run(given).users["goodput"], 200)
 
@@ -176,7 +187,8 @@ class Concurrency(Case):
                 given["warmup"] = "1.5s"
                 run = Run(given)
                 self.near(run.users["goodput"], limit)
-                self.assertRegex(run.text(), "bottleneck is db: (read|write) limit of a hot key")
+                self.assertEqual(run.bottleneck("of", "noun"),
+                                 ("db", f"{ACCESS[kind]} limit of a hot key"))
                 given["workloads"]["w"]["keys"]["count"] = 1000
                 self.assertEqual(Run(given).users["availability"], 1)
 
@@ -190,9 +202,10 @@ class Concurrency(Case):
                 given["warmup"] = "1.5s"
                 run = Run(given)
                 self.near(run.users["goodput"], limit)
-                text = run.text()
-                self.assertRegex(text, r"bottleneck is db: \w+ limit of a partition.*partitions")
-                self.assertEqual("(partitions), assuming that db is a new on-demand" in text,
+                self.assertEqual(run.bottleneck("of", "noun", "settings.0.name"),
+                                 ("db", f"{ACCESS[kind]} limit of a partition", "partitions"))
+                assumed = run.bottleneck("basis.preset")[0] or ""
+                self.assertEqual(assumed.startswith("assuming that db is a new on-demand"),
                                  not settings)
 
     def test_the_keys_of_a_partition_share_its_limit(self):
@@ -202,7 +215,7 @@ class Concurrency(Case):
         given["warmup"] = "2s"
         run = Run(given)
         self.near(run.users["goodput"], 100)
-        self.assertIn("bottleneck is db: write limit of a partition", run.text())
+        self.assertEqual(run.bottleneck("of", "noun"), ("db", "write limit of a partition"))
 
     def test_a_region_charges_each_replicated_write_once_whichever_node_is_away(self):
         # Of 100 writes a second, 40 come from Europe, which hears nothing of the other 60.
@@ -242,7 +255,7 @@ class Behaviour(Case):
     def test_a_redis_master_that_restarts_empty_wipes_its_replica(self):
         run = self.restart("1s")
         self.near(run.db["lost_writes"], 200, 0.11)
-        self.assertIn("wiped its replicas", run.text())
+        self.assertIn("wiped its replicas", run.found.text)
         self.assertLessEqual(self.restart("6s").db["lost_writes"], 1)
         self.assertLessEqual(self.restart("1s", durability="write").db["lost_writes"], 1)
 
@@ -258,7 +271,7 @@ class Behaviour(Case):
     def test_a_fault_of_its_leader_keeps_dynamodb_in_two_regions_led(self):
         given = {**scenario({"preset": "dynamodb"}, 100, "put", duration="5s"),
                  "topology": TWO_REGIONS, "faults": [{"at": "1s", "crash": "db/leader"}]}
-        self.assertIn("the fault of db/leader keeps the model leader_follower", Run(given).text())
+        self.assertIn("the fault of db/leader keeps the model leader_follower", summary_of(given))
 
     def etcd(self, rate, **more):
         links = [{"between": list(pair), "latency": "30ms"} for pair in ("ab", "ac", "bc")]
