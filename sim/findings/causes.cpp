@@ -48,7 +48,8 @@ std::string reasons_text(const Episode& episode) {
   }
   Names clauses;
   for (const summary::Cause& each : causes) {
-    if (each.share >= 0.9) return with_setting(each);
+    // A limit has a finding of its own.
+    if (each.share >= 0.9) return each.reason == "limit" ? "" : with_setting(each);
     if (each.length > 0) {
       clauses.push_back(fmt::format("{}for {}, {}", clauses.empty() ? "" : "then ",
                                     wording::duration(each.length), with_setting(each)));

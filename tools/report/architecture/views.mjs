@@ -179,14 +179,17 @@ export class Views {
     };
     const firstFault = faults.reduce((first, fault) => Math.min(first, fault.from), this.duration);
     const marked = worstOfEachKind(faults, result.diagnosis?.episodes ?? []);
+    // That nothing works in the instant of a restart says little about a system.
+    const lasting = phases.filter((each) => each.to - each.from >= this.duration / 100);
     return {
       loads: this.#meanLoads(phase, from, to),
       rate: (call) => this.#rateIn(phase, call),
       availability: (workload, region) => {
-        const worst = this.facts?.workloads?.[workload]?.worst_phase ?? 'all';
-        const all = result.workloads[workload].phases[worst];
-        const own = (region === null ? null : all?.regions?.[region]) ?? all;
-        return own?.served_fraction ?? own?.availability ?? null;
+        const known = (lasting.length > 0 ? lasting : phases)
+          .map(({name}) => result.workloads[workload].phases[name])
+          .map((all) => (region === null ? null : all?.regions?.[region]) ?? all)
+          .flatMap((own) => own?.served_fraction ?? own?.availability ?? []);
+        return known.length > 0 ? Math.min(...known) : null;
       },
       p99: (workload) => result.workloads[workload].phases.all?.latency?.p99 ?? null,
       outage: (workload) => this.facts?.workloads?.[workload]?.outage.length || null,
