@@ -27,6 +27,7 @@ struct Guesses {
   std::vector<Guess> open;
   FAULTLINE_FIELDS(overlay, open)
 
+  Names pointers() const;
   /// Those at these pointers, in their order.
   Guesses among(const Names& pointers) const;
   /// `pointers` and those of the guessed arrival rates.

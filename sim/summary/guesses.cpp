@@ -7,14 +7,22 @@
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/summary/look_up.hpp"
+#include "sim/summary/read.hpp"
 
 namespace faultline {
 namespace {
 
+using summary::Names;
+
+/// Of a resource or a limit: JSON pointers into the scenario, the most decisive first.
+Names guesses_behind(const Json& subject) {
+  return subject.contains("rests_on") ? subject["rests_on"].get<Names>() : Names();
+}
+
 class GuessMarker {
  public:
   GuessMarker(const Scenario& scenario, const Json& guesses)
-      : scenario_(scenario), guesses_(guesses) {}
+      : scenario_(scenario), guesses_(summary::read_guesses(guesses)) {}
 
   /// Of a limit, or of an entry of "resources" or "bottlenecks".
   void mark_limit(Json& limit) const {
@@ -22,12 +30,12 @@ class GuessMarker {
     const std::string of = string_at(limit, {"of"});
     const std::string to = string_at(limit, {limit.contains("calls") ? "calls" : "to"});
     const std::string resource = string_at(limit, {"resource"});
-    GuessList list;
+    Names list;
     add_settings(limit, list);
     if (resource == "cpu") {
       list.insert(list.end(), {service_pointer(of, "cores"), service_pointer(of, "cpu_fraction")});
       // A guessed step is a wait that may be CPU time.
-      for (const auto& [pointer, value] : member_at(guesses_, {"open"}).items()) {
+      for (const std::string& pointer : guesses_.pointers()) {
         if (pointer.starts_with(service_pointer(of, "endpoints") + "/")) list.push_back(pointer);
       }
     } else if (resource == "connection_pool") {
@@ -52,13 +60,13 @@ class GuessMarker {
   void mark_episode(Json& episode) const {
     mark_limit(episode["limit"]);
     mark_delay(episode["delay"]);
-    GuessList list = guesses_behind(episode["limit"]);
+    Names list = guesses_behind(episode["limit"]);
     add_settings(episode, list);
     for (const Json& hit : member_at(episode, {"trigger", "services"})) {
       list.push_back(service_pointer(hit.get<std::string>(), "nodes"));
     }
     add_timeouts(episode, list);
-    mark(episode, episode["limit"].is_null() ? list : with_guessed_load(list, guesses_));
+    mark(episode, episode["limit"].is_null() ? list : guesses_.with_load(list));
   }
 
  private:
@@ -67,8 +75,8 @@ class GuessMarker {
     return value != nullptr && !value->is_null();
   }
 
-  void mark(Json& subject, const GuessList& candidates) const {
-    if (const GuessList open = only_open(candidates, guesses_); !open.empty())
+  void mark(Json& subject, const Names& candidates) const {
+    if (const Names open = guesses_.among(candidates).pointers(); !open.empty())
       subject["rests_on"] = open;
   }
 
@@ -81,7 +89,7 @@ class GuessMarker {
     }
   }
 
-  static void add_settings(const Json& subject, GuessList& list) {
+  static void add_settings(const Json& subject, Names& list) {
     for (const Json& setting : member_at(subject, {"settings"})) {
       list.push_back(pointer_to("/" + string_at(setting, {"group"}), string_at(setting, {"of"})) +
                      "/" + string_at(setting, {"name"}));
@@ -89,7 +97,7 @@ class GuessMarker {
   }
 
   /// The timeouts that may have ended the requests of an episode.
-  void add_timeouts(const Json& episode, GuessList& list) const {
+  void add_timeouts(const Json& episode, Names& list) const {
     const Json& limit = episode.at("limit");
     const std::string culprit = string_at(episode, {limit.is_null() ? "delay" : "limit", "of"});
     const std::string delay = limit.is_null() ? string_at(episode, {"delay", "kind"}) : "";
@@ -115,7 +123,7 @@ class GuessMarker {
   }
 
   const Scenario& scenario_;
-  const Json& guesses_;
+  summary::Guesses guesses_;
 };
 
 /// The highest utilisation behind each guessed size, the highest first.
@@ -126,7 +134,7 @@ Json busiest_guesses(const Json& resources) {
             [](const Json& each) { return number_at(each, {"utilisation"}); });
   Json busiest = Json::object();
   for (const Json& resource : ranked) {
-    const GuessList list = guesses_behind(resource);
+    const Names list = guesses_behind(resource);
     if (list.empty() || busiest.size() == max_listed) continue;
     // The number of nodes is behind every disk and uplink, too.
     if (list.front().ends_with("/nodes") && resource.at("resource") != "cpu") continue;
@@ -169,33 +177,8 @@ void add_guesses(Json& result, const Scenario& scenario) {
   result["guesses"] = std::move(guesses);
 }
 
-GuessList guesses_behind(const Json& subject) {
-  return subject.contains("rests_on") ? subject["rests_on"].get<GuessList>() : GuessList();
-}
-
-GuessList with_guessed_load(GuessList list, const Json& guesses) {
-  for (const auto& [pointer, value] : member_at(guesses, {"open"}).items()) {
-    if (pointer.starts_with("/workloads/") && pointer.find("/arrivals/") != std::string::npos) {
-      list.push_back(pointer);
-    }
-  }
-  return list;
-}
-
 std::string service_pointer(const std::string& service, const std::string& key) {
   return pointer_to(pointer_to("/services", service), key);
-}
-
-GuessList only_open(const GuessList& candidates, const Json& guesses) {
-  const Json& open = member_at(guesses, {"open"});
-  GuessList list;
-  for (const std::string& candidate : candidates) {
-    for (const auto& [pointer, value] : open.items()) {
-      if (same_pointer(pointer, candidate) && std::ranges::count(list, pointer) == 0)
-        list.push_back(pointer);
-    }
-  }
-  return list;
 }
 
 }  // namespace faultline

@@ -11,11 +11,13 @@
 
 #include <fmt/format.h>
 
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): a derived record has its own list
 /// Lists the members of a record that files hold, under the same names.
 #define FAULTLINE_FIELDS(...)                                   \
   static constexpr std::string_view field_names = #__VA_ARGS__; \
   auto fields() { return std::tie(__VA_ARGS__); }               \
   auto fields() const { return std::tie(__VA_ARGS__); }
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 namespace faultline::summary {
 

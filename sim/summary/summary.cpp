@@ -49,7 +49,7 @@ std::pair<std::string, Measured> longest_by_fault(const Workload& workload,
 /// Its longest outage but for that of the start-up, such as a first election.
 Measured length_after_start(const Workload& workload, const OutageGroup& group) {
   const bool at_start = group.longest_from.known()
-                            ? group.longest_from < 0.05 && !group.ongoing
+                            ? group.is_start_up()
                             : outage_in(workload.before(), group) >= group.longest;
   return at_start ? longest_by_fault(workload, group).second : group.longest;
 }
@@ -71,6 +71,13 @@ Guesses Guesses::among(const Names& pointers) const {
     }
   }
   return found;
+}
+
+Names Guesses::pointers() const {
+  Names all;
+  all.reserve(open.size());
+  for (const Guess& each : open) all.push_back(each.pointer);
+  return all;
 }
 
 Names Guesses::with_load(Names pointers) const {

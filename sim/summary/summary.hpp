@@ -29,6 +29,7 @@ struct OutageGroup {
   FAULTLINE_FIELDS(kind, region, side, count, longest, total, longest_from, ongoing)
 
   const std::string& place() const { return side.empty() ? region : side; }
+  bool is_start_up() const { return longest_from < 0.05 && !ongoing; }
 };
 
 /// A smaller group has fewer requests to bound its outage, which therefore looks a little longer.

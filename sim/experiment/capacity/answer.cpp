@@ -237,7 +237,7 @@ class Evaluation : public SearchAnswer {
     }
     open["busiest"] = member_at(run.result, {"guesses", "busiest"});
     guesses = summary::read_guesses(open);
-    rests_on = only_open(list, open);
+    rests_on = guesses.among(list).pointers();
     recorded.update({{"guesses", open}, {"rests_on", rests_on}});
   }
 

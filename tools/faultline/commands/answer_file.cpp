@@ -27,16 +27,34 @@ void add_answer_options(CLI::App& command, AnswerOptions& options) {
   command.add_flag("--no-report", options.no_report, "write " + file + " only")->excludes(open);
 }
 
+void add_findings(Json& document, const findings::Findings& all) {
+  for (const findings::Finding& each : all) {
+    document["findings"].push_back(each.text());
+    document["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
+  }
+}
+
 Json answer_document(const Scenario& scenario, const findings::Findings& all,
                      const findings::Names& notes) {
   Json json = {{"faultline", version}, {"scenario", scenario.name}, {"seed", scenario.seed}};
-  for (const findings::Finding& each : all) {
-    json["findings"].push_back(each.text());
-    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
-  }
+  add_findings(json, all);
   json["notes"] = notes;
   if (scenario.scaled) json["extrapolation"] = extrapolation_of(scenario);
   return json;
+}
+
+std::string write_answer(const std::string& name, const Json& document, const std::string& folder,
+                         bool report) {
+  const auto write = [&] {
+    prepare_folder(folder);
+    Manifest manifest(folder);
+    write_json(manifest.claim(name + ".json"), document);
+    manifest.remove(name + ".html");
+  };
+  if (!try_to_write(write, console())) return "";
+  return report && draw_report({folder}, console())
+             ? fmt::format("report {}/{}.html\n", folder, name)
+             : fmt::format("results {}/{}.json\n", folder, name);
 }
 
 void deliver_answer(const std::string& name, const Json& document, const std::string& text,
@@ -47,17 +65,8 @@ void deliver_answer(const std::string& name, const Json& document, const std::st
   if (folder.empty()) return;
   if (partial && std::filesystem::exists(folder + "/" + name + ".json"))
     folder = subfolder_for_partial(folder);
-  const auto write = [&] {
-    prepare_folder(folder);
-    Manifest manifest(folder);
-    write_json(manifest.claim(name + ".json"), document);
-    manifest.remove(name + ".html");
-  };
-  if (!try_to_write(write, console())) return;
-  const bool drawn = !options.no_report && draw_report({folder}, console());
-  if (!options.json)
-    fmt::print("\n{} {}/{}.{}\n", drawn ? "report" : "results", folder, name,
-               drawn ? "html" : "json");
+  const std::string place = write_answer(name, document, folder, !options.no_report);
+  if (!options.json && !place.empty()) fmt::print("\n{}", place);
 }
 
 }  // namespace faultline

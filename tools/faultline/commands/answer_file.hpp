@@ -1,4 +1,4 @@
-// What `capacity` and `explain` share: each writes one NAME.json, and draws it as NAME.html.
+// What the experiments share: each writes one NAME.json, and draws it as NAME.html.
 #pragma once
 
 #include <cstdint>
@@ -25,9 +25,16 @@ struct AnswerOptions {
 /// From --jobs to --no-report.
 void add_answer_options(CLI::App& command, AnswerOptions& options);
 
-/// The keys that both files have.
+/// Adds "findings", which are sentences, and "finding_fields".
+void add_findings(Json& document, const findings::Findings& all);
+
+/// The keys that capacity.json and explain.json share.
 Json answer_document(const Scenario& scenario, const findings::Findings& all,
                      const findings::Names& notes);
+
+/// Returns the line that says where the result is; empty if it could not be written.
+std::string write_answer(const std::string& name, const Json& document, const std::string& folder,
+                         bool report);
 
 /// Prints `text` or `document`, and writes the files that `options` ask for.
 void deliver_answer(const std::string& name, const Json& document, const std::string& text,

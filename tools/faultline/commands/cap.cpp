@@ -22,6 +22,7 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/overlay.hpp"
 
+#include "tools/faultline/commands/answer_file.hpp"
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/summaries/cap_summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
@@ -161,10 +162,7 @@ Json store_json(const StoreAnswer& store, const std::string& preface) {
                {"pacelc", fmt::format("P{:?<1}/E{:?<1}", by_abadi, letters.otherwise)},
                {"measured_pacelc", summary::json_of(letters)},
                {"evidence", findings::evidence_text(store)}});
-  for (const findings::Finding& each : findings::findings_of_store(store)) {
-    json["findings"].push_back(each.text());
-    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
-  }
+  add_findings(json, findings::findings_of_store(store));
   if (!store.alternatives) return json;
   json["alternatives"] = Json::object();
   for (const Alternative& each : *store.alternatives) {

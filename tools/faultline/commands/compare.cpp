@@ -30,7 +30,6 @@
 #include "tools/faultline/summaries/summary.hpp"
 #include "tools/faultline/summaries/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
-#include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {
 namespace {

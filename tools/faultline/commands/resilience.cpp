@@ -17,13 +17,12 @@
 #include "sim/findings/clauses.hpp"
 #include "sim/findings/resilience.hpp"
 #include "sim/run/result/architecture.hpp"
-#include "sim/run/result/manifest.hpp"
 #include "sim/run/result/result.hpp"
-#include "sim/run/result/write.hpp"
 #include "sim/summary/guesses.hpp"
 
-#include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/answer_file.hpp"
 #include "tools/faultline/commands/import_check.hpp"
+#include "tools/faultline/summaries/summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"
@@ -92,12 +91,8 @@ Json year_json(const Year& year, const Told& told, const Subject& subject) {
   for (std::size_t i = 0; i < year.expectations.size(); ++i)
     json["expectations"][i]["found"] = findings::found_text(year.expectations[i]);
   if (const Json guesses = open_guesses(subject.scenario); !guesses.is_null())
-    json.update({{"guesses", guesses}, {"rests_on", Json::array()}});
-  for (const summary::Guess& each : year.guesses.open) json["rests_on"].push_back(each.pointer);
-  for (const findings::Finding& each : told.all) {
-    json["findings"].push_back(each.text());
-    json["finding_fields"].push_back({{"id", each.id}, {"fields", each.fields}});
-  }
+    json.update({{"guesses", guesses}, {"rests_on", year.guesses.pointers()}});
+  add_findings(json, told.all);
   if (!told.self_check.empty()) json["self_check"] = told.self_check;
   return json;
 }
@@ -160,10 +155,8 @@ std::string modes_table(const Year& year) {
 std::string expectation_lines(const Year& year, const std::string& prefix) {
   std::string text;
   for (const Year::Judged& each : year.expectations) {
-    const std::string line =
-        fmt::format("{}{} (found {})", prefix, each.text, findings::found_text(each));
-    text += tinted(terminal::paragraph(line, each.met ? "met   " : "UNMET "),
-                   each.met ? Tone::good : Tone::bad);
+    text += expectation_line(
+        fmt::format("{}{} (found {})", prefix, each.text, findings::found_text(each)), each.met);
   }
   return text;
 }
@@ -235,19 +228,6 @@ std::vector<Subject> read_subjects(const RunOptions& run) {
   return subjects;
 }
 
-/// Returns the line that says where the result is.
-std::string write_result(const Json& result, const std::string& folder, bool report) {
-  const auto write = [&] {
-    Manifest manifest(folder);
-    write_json(manifest.claim("resilience.json"), result);
-    manifest.remove("resilience.html");
-  };
-  if (!try_to_write(write, console())) return "";
-  return report && draw_report({folder}, console())
-             ? fmt::format("report {}/resilience.html\n", folder)
-             : fmt::format("results {}/resilience.json\n", folder);
-}
-
 int survey_all(const RunOptions& run, const ResilienceOptions& options) {
   check_jobs(run.jobs);
   const std::vector<Subject> subjects = read_subjects(run);
@@ -287,7 +267,7 @@ int survey_all(const RunOptions& run, const ResilienceOptions& options) {
   }
   std::cout.flush();
   for (std::size_t i = 0; i < held.size(); ++i) {
-    const std::string place = write_result(results[i], folders[i], !run.no_report);
+    const std::string place = write_answer("resilience", results[i], folders[i], !run.no_report);
     if (!run.json) fmt::print("{}{}", i == 0 ? "\n" : "", place);
   }
   return status;

@@ -32,7 +32,7 @@ std::string guarantee_text(const std::string& name) {
   return name == "convergence" ? "eventual" : wording::in_words(name);
 }
 
-std::string count_text(Measured count) { return count.known() ? wording::number(count) : "-"; }
+std::string count_text(Measured count) { return wording::quantity(count, "none"); }
 
 std::string one_store(const StoreAnswer& store) {
   std::string text;

@@ -57,6 +57,7 @@ class SideBySide {
   std::string text(const std::vector<summary::DifferingSetting>& settings) {
     add_settings(settings);
     std::vector<const Summary*> all;
+    all.reserve(runs_.size());
     for (const ComparedRun& run : runs_) all.push_back(&run.summary);
     for (const summary::Workload& each : first_.workloads) {
       for (const std::string& phase : phase_names(all)) add_phase(each.name, phase);

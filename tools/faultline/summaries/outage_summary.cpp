@@ -40,7 +40,7 @@ std::string outage_line(const OutageGroup& group) {
                         terminal::milliseconds(group.total));
   text += fmt::format("{}, starting at {:.1f} s", terminal::milliseconds(group.longest),
                       group.longest_from);
-  if (group.longest_from < 0.05 && !group.ongoing) text += " (start-up: \"warmup\" leaves it out)";
+  if (group.is_start_up()) text += " (start-up: \"warmup\" leaves it out)";
   return warning_line(text + (group.ongoing ? "; not over when the workload stopped sending" : ""));
 }
 

@@ -470,14 +470,6 @@ std::string judged(const Json& expectation, const Json& result) {
               : fmt::format(" (found {}{})", found_value(expectation, result), mark));
 }
 
-void add_expectations(std::string& text, const Json& result) {
-  for (const Json& expectation : result["expectations"]) {
-    const bool met = expectation["met"];
-    text += tinted(terminal::paragraph(judged(expectation, result), met ? "met   " : "UNMET "),
-                   met ? Tone::good : Tone::bad);
-  }
-}
-
 /// What each service was measured to be, why, and what it claims.
 void add_classes(std::string& text, const Json& result, const Summary& run, bool verbose) {
   for (const summary::Pacelc& measured : run.measured) {
@@ -537,6 +529,10 @@ std::string findings_text(const findings::Findings& findings) {
   return text;
 }
 
+std::string expectation_line(const std::string& text, bool met) {
+  return tinted(terminal::paragraph(text, met ? "met   " : "UNMET "), met ? Tone::good : Tone::bad);
+}
+
 std::string run_summary(const Json& result, bool verbose) {
   std::string text = fmt::format(
       "{}  (seed {}{})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
@@ -559,7 +555,8 @@ std::string run_summary(const Json& result, bool verbose) {
   if (result.contains("cost") && !brief) text += "\n" + cost_summary(run);
   if (!result["expectations"].empty()) {
     text += "\n";
-    add_expectations(text, result);
+    for (const Json& each : result["expectations"])
+      text += expectation_line(judged(each, result), each["met"]);
   }
   return text;
 }
@@ -579,7 +576,7 @@ std::string unmet_lines(const Json& unmet) {
   std::string text;
   for (const Json& each : unmet) {
     const auto line = each["scenario"].get<std::string>() + ": " + each["text"].get<std::string>();
-    text += tinted(terminal::paragraph(line, "UNMET "), Tone::bad);
+    text += expectation_line(line, false);
   }
   return text;
 }

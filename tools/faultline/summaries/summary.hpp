@@ -16,6 +16,8 @@ std::string run_summary(const Json& result, bool verbose = false);
 /// As a list.
 std::string findings_text(const findings::Findings& findings);
 
+std::string expectation_line(const std::string& text, bool met);
+
 inline constexpr std::string_view more_phases = "... (all are in result.json)";
 /// The phases of all runs in the order in which they happened, the whole run last. Faults that come
 /// back have them by the dozen, all alike: only the first are shown, and then `more_phases`.

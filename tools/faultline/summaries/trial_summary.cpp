@@ -186,14 +186,6 @@ std::string judged_trials(const Json& expectation) {
                      share_cells(expectation["met"])[0]);
 }
 
-void add_shares_met(std::string& text, const Json& trials) {
-  for (const Json& expectation : trials["expectations"]) {
-    const bool always = always_met(expectation);
-    text += tinted(terminal::paragraph(judged_trials(expectation), always ? "met   " : "UNMET "),
-                   always ? Tone::good : Tone::bad);
-  }
-}
-
 /// How precise the figures asked for are, in trials.json.
 void add_precision(std::string& text, const Json& trials) {
   const Json& precision = trials["precision"];
@@ -476,7 +468,8 @@ std::string trial_summary(const Json& trials) {
   if (trials.contains("monitors") && text.ends_with("\n\n")) text.pop_back();
   if (!trials["expectations"].empty()) {
     text += "\n";
-    add_shares_met(text, trials);
+    for (const Json& each : trials["expectations"])
+      text += expectation_line(judged_trials(each), always_met(each));
   }
   if (trials.contains("precision")) {
     text += "\n";
