@@ -142,7 +142,7 @@ std::string resource_in_use(const Busiest& busiest) {
 }
 
 std::string limit_details(const Limit& limit) {
-  const std::string hot = limit.hot_shard ? hot_shard_text(*limit.hot_shard) : "";
+  std::string hot = limit.hot_shard ? hot_shard_text(*limit.hot_shard) : "";
   const auto& user = limit.user;
   if (!user) return hot;
   return hot + " " +

@@ -287,6 +287,7 @@ std::vector<LimitFinder::Found> LimitFinder::each_of_failures(
   });
   ranked.resize(std::min(ranked.size(), max_ways));
   std::vector<Found> ways;
+  ways.reserve(ranked.size());
   for (const auto& [charge, weight] : ranked) ways.push_back(follow({charge, weight / all}));
   for (std::size_t i = 0; i < ways.size(); ++i) {
     if (ways[i].limit) ways[i].limit->share = ranked[i].second / all;

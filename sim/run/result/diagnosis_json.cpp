@@ -434,6 +434,7 @@ class DiagnosisWriter {
   /// `written`: the episode, with its limit and its delay.
   Json causes(const Episode& of, const Json& written) const {
     std::vector<Json> list;
+    list.reserve(of.causes.blocked.size());
     for (const Blockage& each : of.causes.blocked) list.push_back(blockage(each));
     const auto add = [&](std::uint64_t requests, const char* reason, const std::string& service,
                          const std::string& text, std::string_view setting) {

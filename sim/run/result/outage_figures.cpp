@@ -90,7 +90,8 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
     if (kinds.size() == 1 || regions.size() == 1) continue;
     for (const OperationKind kind : kinds) groups_.push_back({kind, region});
   }
-  for (std::uint8_t side = 0; side < sides_.names.size(); ++side) {
+  for (std::size_t i = 0; i < sides_.names.size(); ++i) {
+    const auto side = static_cast<std::uint8_t>(i);
     groups_.push_back({std::nullopt, std::nullopt, side});
     if (kinds.size() == 1) continue;
     for (const OperationKind kind : kinds) groups_.push_back({kind, std::nullopt, side});
