@@ -22,8 +22,9 @@ declare -A sweep_version=([5dcfb85]="0.1.0" [59d1e52]="0.1.0, revision 4"
                           [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22"
                           [717e6c6c]="0.5.0, revision 27")
 # The stored results whose metrics a later correction has changed.
-corrected='^5dcfb85/|^(59d1e52|7cc195e3)/(run|printed.json|trials|large|comparison|design|sweep)$'
-corrected+='|^46eafd3d/(cluster|design|driver|sweep)$'
+corrected='^5dcfb85/|^(59d1e52|7cc195e3|46eafd3d|717e6c6c)/('
+corrected+='run|printed.json|trials|large|comparison|sweep'  # overwritten writes are not lost
+corrected+='|web|partial|design|cluster|driver|what-if|versus)$'  # replication lag is over time
 
 # kept WHAT OLD NEW...: all that each OLD has, its NEW has too.
 kept() { node "$here/compare.mjs" "$@" > missing 2>&1 || complain "$2: $(< missing)"; }
