@@ -7,11 +7,21 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import ROOT, ProgramCase, call, output, summary_of, unwrapped  # noqa: E402
+from program import ROOT, ProgramCase, call, output, read_json, result_of, unwrapped  # noqa: E402
 
 
 def printed(command):
     return unwrapped(output(*command.split()))
+
+
+def fields(result, name):
+    """Those of each finding with this ID."""
+    return [each["fields"] for each in result["findings"] if each["id"] == name]
+
+
+def found(command, name):
+    output(*command.split(), "--out", "out")
+    return fields(read_json("out/findings.json"), name)
 
 
 class Statements(ProgramCase):
@@ -33,14 +43,20 @@ class Statements(ProgramCase):
                                     "mix": {"view": 1}, "keys": {"count": 20},
                                     "timeout": "200ms"}}}
         for attempts in 1, 3:
-            text = summary_of(scenario, "--crash", "cache@10s+10s", "--duration", "30s",
-                              "--set", f"users.attempts={attempts}")
-            self.assertIn("that, failed cache reads of api caused nearly all the load on db", text)
+            result = result_of(scenario, "--crash", "cache@10s+10s", "--duration", "30s",
+                               "--set", f"users.attempts={attempts}")
+            episode = fields(result, "episode")[0]
+            amplifier = episode["amplifier"]
+            self.assertEqual((amplifier["text"], amplifier["of"], episode["metastable"]),
+                             ("failed cache reads of api", "db", False))
+            self.assertGreaterEqual(amplifier["factor"], 100)
 
     def test_no_request_holds_an_apply_thread(self):
-        text = printed("run postgres --set read_from=followers --set apply_work=5ms --duration 10s")
-        self.assertIn("apply thread 100 %", text)
-        self.assertNotIn("of its requests", text)
+        [bottleneck] = found("run postgres --set read_from=followers --set apply_work=5ms "
+                             "--duration 10s", "bottleneck")
+        limit = bottleneck["limit"]
+        self.assertEqual((limit["noun"], limit.get("user")), ("apply thread", None))
+        self.assertAlmostEqual(limit["utilisation"], 1, delta=0.005)
 
     def test_the_wait_for_an_applications_pool_is_not_in_the_remainder(self):
         for columns in [], ["--verbose"]:
@@ -49,7 +65,9 @@ class Statements(ProgramCase):
             self.assertEqual(text.count("network, clients"), 1)
 
     def test_lag_begins_with_the_crash(self):
-        self.assertIn("was high from 8 s", printed("run kafka --load 1000/s --crash billing/0"))
+        result = json.loads(printed("run kafka --load 1000/s --crash billing/0 --json"))
+        [episode] = fields(result, "episode")
+        self.assertEqual((episode["symptom"]["kind"], episode["from"]), ("lag", 8))
 
     def test_a_class_without_a_letter_is_explained(self):
         text = printed("compare postgres postgres:synchronous --regions 3 --partition minority "
@@ -63,20 +81,27 @@ class Statements(ProgramCase):
 
     def test_more_shards_do_not_cure_a_hot_key(self):
         """Its shard takes 1/2 + 1/16 of the requests."""
-        text = printed("compare mongodb:shards=4 mongodb:shards=8 --keys hot --duration 5s")
-        self.assertRegex(text, "shards-8 is still uneven.* one of 8, took 5[5-8] %.* cannot split")
+        [uneven] = found("compare mongodb:shards=4 mongodb:shards=8 --keys hot --duration 5s",
+                         "uneven_load")
+        hot = uneven["hot_shard"]
+        self.assertEqual((uneven["run"], uneven.get("even"), hot["shards"], hot["reason"]),
+                         ("mongodb-shards-8", None, 8, "hot_key"))
+        self.assertAlmostEqual(hot["requests"], 0.565, delta=0.02)
 
     def test_failing_requests_is_not_being_faster(self):
         """The thread is offered 0.9 of its capacity. Without a queue, 0.9 / 1.9 are refused."""
-        text = printed("compare raft:max_connections=1 raft --nodes 1 --set threads=1 "
-                       "--set work=10ms --load 90/s")
-        self.assertRegex(text, r"Median latency: [^:]* leaves out the 4\d % of requests that")
-        self.assertNotIn("raises median", text)
+        contrasts = found("compare raft:max_connections=1 raft --nodes 1 --set threads=1 "
+                          "--set work=10ms --load 90/s", "contrast")
+        [median] = [each for each in contrasts if each["metric"] == "latency.p50"]
+        self.assertAlmostEqual(median["hidden_failures"], 0.445, delta=0.05)
+        for other in fields(read_json("out/findings.json"), "other_harms"):
+            self.assertEqual([each for each in other["harms"] if "median" in each["name"]], [])
 
     def test_workloads_that_stop_make_no_surge_and_no_endless_outage(self):
-        text = unwrapped(output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json"))
-        self.assertNotIn("surge", text)
-        self.assertIn("not over when the workload stopped sending", text)
+        text = output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json", "--out", "out")
+        episodes = fields(read_json("out/findings.json"), "episode")
+        self.assertEqual({each["trigger"]["load"] for each in episodes}, {None})
+        self.assertIn("not over when the workload stopped sending", unwrapped(text))
 
     def test_a_guarantee_is_in_the_report_and_its_conditions_are_stated(self):
         done = call(*"compare quorum:R=1,W=1 quorum:R=2,W=2 --duration 3s --out out".split())
@@ -85,7 +110,9 @@ class Statements(ProgramCase):
 
     def test_trials_are_not_one_run_and_later_leaders_are_not_followers(self):
         command = "run mysql --regions 3 --crash leader --load 50/s"
-        self.assertEqual(printed(command + " --trials 2 -j 1").count("in these trials"), 2)
+        result = json.loads(printed(command + " --trials 2 -j 1 --json"))
+        for name in "no_lost_writes", "consistency":
+            self.assertEqual([each["trials"] for each in fields(result, name)], [2])
         self.assertIn("first leader in us-east-1, later leaders in", printed(command))
 
     def test_a_restarted_node_lags_by_the_time_that_it_missed(self):

@@ -15,14 +15,28 @@ source "$tests/support/asking.sh"
 
 fits() { ! grep -E '.{101}' out > wide || complain "more than 100 columns: $(< wide)"; }
 never_says() { ! grep -qF -- "$1" out || complain "\"$1\" in: $(head -c 600 out)"; }
+# finding FILE WHICH ID [CONDITION]: the "first", "any" or "no" finding in a JSON file has this ID,
+# and fields, f, that meet a condition in JavaScript.
+finding() {
+  node -e "const {findings} = JSON.parse(fs.readFileSync('$1'));
+    const at = findings.findIndex(({id, fields: f}) => id === '$3' && (${4:-true}));
+    for (const {id, text} of findings) console.log(id, text);
+    process.exitCode = {first: at === 0, any: at >= 0, no: at < 0}['$2'] ? 0 : 1" > listed 2>&1 ||
+    complain "expected $2 finding $3 ${4:-} in: $(< listed)"
+}
 
 # The comparison of tools/quickstart, which adds a line before it and the report's path after it.
-expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json
+expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json --out cap
 fits
+sed -i '$d' out
 (( $(wc -l < out) <= 28 )) || complain "the quickstart's comparison has $(wc -l < out) lines"
 says "store.on_partition"
-says "quorum-cp and leader-follower-cp stayed linearizable"
-[[ $(tail -2 out) == "- Median latency without faults: 0.5"*"also differ in"*" lag"* ]] ||
+finding cap/findings.json first cp_against_ap \
+  'f.consistent.join() === "quorum-cp,leader-follower-cp"'
+finding cap/findings.json any contrast 'f.metric === "latency.p50" && f.phase === "before" &&
+  f.low.from >= 0.0005 && f.low.from < 0.0006'
+# Only the terminal shortens the remaining harms to one line.
+[[ $(tail -2 out) == "- Median latency"*"also differ in"*" lag"* ]] ||
   complain "ends: $(tail -2 out)"
 never_says "monotonic reads"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
@@ -32,13 +46,16 @@ says "after partition"
 # The terminal and the report open with the same findings, which `report` derives again.
 expect 0 run "$scenarios/systems/postgres.json" --out postgres
 fits
-finding=$(sed -n '3s/^- //p' out)
-[[ $finding == "The crash of pg/primary caused an outage that lasted 2"* ]] || complain "$finding"
+opening=$(sed -n '3s/^- //p' out)
+outage='f.trigger.kind === "crash" && f.trigger.what === "pg/primary" &&
+  f.trigger.blame !== "untested" && f.symptom.outage >= 20 && f.symptom.outage < 30'
+finding postgres/findings.json first episode "$outage"
 never_says "P?/"
 never_says "lost updates"
 rm postgres/{findings.json,report.html}
 expect 0 report postgres
-grep -qF "${finding%% s. *}" postgres/report.html || complain "the report lacks: $finding"
+finding postgres/findings.json first episode "$outage"
+grep -qF "${opening%% s. *}" postgres/report.html || complain "the report lacks: $opening"
 expect 0 run "$scenarios/systems/postgres.json" --trials 2
 says "lost writes: 10"
 
@@ -65,7 +82,8 @@ sed 's/"early"/"late"/' early.json > late.json
 sed '/"faults"/d; s/}}},$/}}}/; s/"10ms"/"40ms"/' late.json > slow.json
 expect 0 run early.json --out early
 fits
-[[ $(sed -n 3p out) == "- billing missed 1 of the acknowledged records"* ]] || complain "$(< out)"
+missed='f.service === "billing" && f.values.lost_records === 1'
+finding early/findings.json first monitor "$missed"
 says "delivery: measured at-most-once"
 node -e 'const {services} = require("./early/result.json");
   process.exit(services.billing.phases.before.lost_records)' ||
@@ -75,17 +93,19 @@ says "counterexample: The publisher of record"
 says "end to end p99"
 never_says "dead letters"
 never_says "The checks"
-never_says "timeouts and backoff"
+finding early/findings.json no slowest_hop 'f.where === "client"'
 grep -qF "billing missed 1 of" early/report.html || complain "the report lacks the lost record"
-expect 0 run slow.json
-[[ $(sed -n 3p out) == "- The consumer lag of billing was high"* ]] || complain "$(< out)"
-says "The backlog of billing grows by 25 records/s"
-says "The bottleneck is billing"
+expect 0 run slow.json --json
+finding out first episode 'f.of === "billing" && f.symptom.metric === "consumer_lag_time"'
+says "The backlog of billing grows by 25 records/s"  # the model's own text
+finding out any episode_limit 'f.limit.of === "billing" && f.limit.saturated'
 expect 0 run early.json --trials 2
 says "no lost records (in 2 of 2 trials)"
-expect 0 compare early.json late.json
-says "Lost records of billing: 0 for late (better); 1 for early."
-says "End to end p99 of billing: "  # the redelivered record is one of 150
+expect 0 compare early.json late.json --out acks
+finding acks/findings.json any contrast 'f.title === "lost records of billing" &&
+  f.better === "less" && [f.low.runs, f.low.to, f.high.runs, f.high.to].join() === "late,0,early,1"'
+# The redelivered record is one of 150.
+finding acks/findings.json any contrast 'f.title === "end to end p99 of billing"'
 expect 0 compare early.json late.json --trials 2
 grep -qE "lost records +1.0+ ± 0 +-1.0+ ± 0" out || complain "no difference: $(< out)"
 expect 0 sweep early.json --vary /services/billing/ack=early,late --trials 2 --out swept \
@@ -100,8 +120,8 @@ sed 's/"late"/"early"/; s/"40ms"/"15ms"/' slow.json > hunted.json
 expect 1 hunt hunted.json --seeds 20 --faults crash --max-shrink-runs 20 --out found.json
 says "no_lost_records is violated"
 says "has 1 fault"
-expect 1 run found.json
-says "billing missed 1 of"
+expect 1 run found.json --json
+finding out any monitor "$missed"
 expect 1 hunt early.json --check exactly_once --seeds 1 --faults clock --max-shrink-runs 1
 expect 0 hunt late.json --seeds 3 --faults crash
 says "no violation found"
@@ -147,18 +167,19 @@ cat > overloaded.json <<'END'
  "workloads": {"users": {"arrivals": {"constant": "200/s"}}},
  "faults": [{"at": "4s", "for": "1s", "crash": "app/0"}]}
 END
-expect 0 run overloaded.json --no-report
-[[ $(sed -n 3p out) == "- Even without faults, availability was "* ]] ||
-  complain "failures before the fault do not come first: $(head -c 600 out)"
-expect 0 run overloaded.json --no-report --set /workloads/users/arrivals/constant=50/s
-never_says "ven without faults"
-never_says "No fault occurred"
+expect 0 run overloaded.json --json
+unprovoked='f.symptom.kind === "errors" && !f.trigger.kind && f.run_has_faults'
+finding out first episode "$unprovoked"
+expect 0 run overloaded.json --json --set /workloads/users/arrivals/constant=50/s
+finding out no episode "$unprovoked"
+finding out no bottleneck
+finding out no faults_not_fired
 rare='{"mtbf": "8760h", "mttr": "1s", "crash": "app/0", "label": "rare"}'
-expect 0 run overloaded.json --no-report --set "/faults=[$rare]"
-says "- No fault occurred within the run"
-expect 0 run overloaded.json --no-report \
+expect 0 run overloaded.json --json --set "/faults=[$rare]"
+finding out any faults_not_fired '!f.others_fired'
+expect 0 run overloaded.json --json \
   --set "/faults=[$rare, {\"at\": \"1s\", \"for\": \"1s\", \"pause\": \"app/0\"}]"
-says "- The fault rare did not occur within the run"
+finding out any faults_not_fired 'f.others_fired && f.labels.join() === "rare"'
 
 # 13 of 10,000 requests fail, and 3 in 10 s are not none a second.
 cat > nines.json <<'END'
@@ -171,7 +192,7 @@ END
 awk 'BEGIN { print "time,kind"
   for (i = 0; i < 10000; i++) print i / 1000 "," (i % 770 == 385 ? "bad" : "ok") }' > nines.csv
 expect 0 run nines.json --no-report
-says "was 99.87 %"
+says "99.87 %"  # is not rounded to three nines
 grep -qE '^ +few +3 +100 % +0.3 ' out || complain "0.3 requests a second are rounded: $(< out)"
 
 # Node 0, in the first region, leads at first; only the other region can replace it.
