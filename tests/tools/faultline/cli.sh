@@ -23,14 +23,14 @@ silent() {
 }
 is_json() { node -e 'JSON.parse(require("fs").readFileSync(process.argv[1]))' "$1" ||
   complain "$1 is not JSON"; }
-# prints FILE: --json has printed what is in the file, with the scenarios as run.
+# prints FILE: --json has printed what is in the file, with the scenarios and findings.
 prints() {
   node -e '
     const read = (file) => JSON.parse(require("fs").readFileSync(file));
     const [printed, written] = process.argv.slice(1).map(read);
     for (const trials of printed.scenarios ?? [printed]) {
-      if (!trials.as_run) process.exit(1);
-      delete trials.as_run;
+      if (!trials.as_run || !trials.findings || !trials.facts) process.exit(1);
+      for (const key of ["as_run", "findings", "facts"]) delete trials[key];
     }
     require("assert").deepStrictEqual(printed, written);
   ' out "$1" 2> /dev/null || complain "--json prints something else than $1"
@@ -373,6 +373,13 @@ warns "broken/result.json"
 echo '{}' > broken/result.json
 expect 2 report broken
 warns "broken"
+node -e 'const result = require("./drawn/result.json");
+  result.workloads.clients.phases.all.ok = "many";
+  fs.writeFileSync("broken/result.json", JSON.stringify(result, null, 1))'
+expect 2 report broken
+warns "broken/result.json: is damaged: /workloads/clients/phases/all/ok should be a number"
+(( $(wc -l < err) == 1 )) || complain "more than one message: $(< err)"
+[[ $(ls broken) == result.json ]] || complain "a damaged result is drawn: $(ls broken)"
 expect 0 run small.json --trials 3 -j 2 --out three
 says "report three/report.html"
 grep -q "3 trials, seed 4 and others" three/report.html ||
