@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import ProgramCase, output, write  # noqa: E402
+from program import ProgramCase, output, read_json, write  # noqa: E402
 
 Json = dict[str, Any]
 
@@ -38,9 +38,16 @@ class Views(ProgramCase):
         files = [write(f"{name}.json", content) for name, content in scenarios.items()]
         return output(command, *files, *arguments)
 
-    def conclusion(self, scenarios: dict[str, Json], *arguments: str) -> str:
-        text = self.output("compare", scenarios, *arguments)
-        return " ".join(text[text.index("Conclusion"):].split())
+    def conclusion(self, scenarios: dict[str, Json], *arguments: str) -> dict[str, list[Json]]:
+        """The fields of the findings by ID. The terminal must show the same findings."""
+        out = "-".join(scenarios) + "".join(arguments)
+        text = self.output("compare", scenarios, *arguments, "--out", out)
+        said = " ".join(text[text.index("Conclusion"):].split())
+        found: dict[str, list[Json]] = {}
+        for each in read_json(f"{out}/findings.json")["findings"]:
+            self.assertIn(each["text"], said)
+            found.setdefault(each["id"], []).append(each["fields"])
+        return found
 
     def test_compare_follows_mechanisms_on_request(self) -> None:
         stores = {model: {"duration": "2s", "services": {"db": {"model": model}},
@@ -137,25 +144,26 @@ class Views(ProgramCase):
 
     def test_compare_says_why(self) -> None:
         load = {"constant": "150/s"}
-        said = self.conclusion({"ten": pooled(10, load), "five": pooled(5, load)})
-        self.assertRegex(said, r"Why five is worse: .*connection pool to db.*connection_limit")
-        self.assertNotIn("Why", self.conclusion({"fast": single("1ms", "20/s"),
-                                                 "slow": single("5ms", "20/s")}))
+        [why] = self.conclusion({"ten": pooled(10, load), "five": pooled(5, load)})["why_worse"]
+        limit = why["episode"]["limit"]
+        self.assertEqual((why["run"], limit["noun"], limit["to"], limit["settings"][0]["name"]),
+                         ("five", "connection pool", "db", "connection_limit"))
+        self.assertNotIn("why_worse", self.conclusion({"fast": single("1ms", "20/s"),
+                                                       "slow": single("5ms", "20/s")}))
 
     def test_a_conclusion_respects_the_intervals(self) -> None:
         """Random streams are keyed by name, so these two differ only by chance."""
         noisy = {"a": single("exponential(10ms)", "5/s"), "b": single("exponential(10ms)", "5/s")}
         noisy["b"]["services"]["twin"] = noisy["b"]["services"].pop("app")
         noisy["b"]["workloads"]["users"]["target"] = "twin"
-        said = self.conclusion(noisy, "--trials", "2", "--out", "out")
-        self.assertIn("No significant difference was found", said)
-        self.assertNotIn(" for a", said)
-        stored = json.loads(Path("out/findings.json").read_text(encoding="utf-8"))["findings"]
-        self.assertIn(stored[0]["text"], said)
+        found = self.conclusion(noisy, "--trials", "2")
+        self.assertIn("not_significant", found)
+        self.assertNotIn("contrast", found)
         clear = {"a": single("uniform(1ms, 2ms)", "50/s"),
                  "b": single("uniform(9ms, 10ms)", "50/s")}
-        self.assertRegex(self.conclusion(clear, "--trials", "5"),
-                         r"Median latency: [\d.]+ ms for a; [\d.]+ ms for b")
+        median = self.conclusion(clear, "--trials", "5")["contrast"][0]
+        self.assertEqual((median["metric"], median["low"]["runs"], median["high"]["runs"]),
+                         ("latency.p50", ["a"], ["b"]))
 
 
 if __name__ == "__main__":

@@ -34,6 +34,15 @@ CACHED = {"api": application({"delay": "2ms"}, {"get": "redis", "key": "random",
           "db": application({"delay": "40ms"})}
 
 
+def fields(findings, *names):
+    """Those of the first finding with one of these IDs."""
+    return next(each["fields"] for each in findings if each["id"] in names)
+
+
+def guessed(guesses):
+    return {each["pointer"]: each["value"] for each in guesses["open"]}
+
+
 class Findings(ImportCase):
     def ask(self, command, services, guess, *words, rate=5, **fault):
         """`guess`: "service/setting", or None."""
@@ -49,13 +58,17 @@ class Findings(ImportCase):
             scenario["guesses"] = {f"/services/{guess}": services[service][setting]}
         return self.faultline(command, self.write("mine.json", json.dumps(scenario)), *words)
 
+    def findings(self, services, guess, **more):
+        return json.loads(self.ask("run", services, guess, "--json", **more))["findings"]
+
     def year(self, services, guess):
         return json.loads(self.ask("resilience", services, guess, "--max-overlaps", "0", "--json"))
 
     def test_a_dead_cache_raises_the_median(self):
-        text = self.ask("run", CACHED, "redis/ttl", crash="redis/0")
-        self.assertRegex(text, r"but median latency rose from 2\.\d+ ms to 42\.\d ms")
-        self.assertEqual(text.count(MISS), 1)
+        found = self.findings(CACHED, "redis/ttl", crash="redis/0")
+        median = fields(found, "stayed_available")["median"]
+        self.assertEqual((int(1000 * median["from"]), int(1000 * median["to"])), (2, 42))
+        self.assertEqual(sum(each["text"].count(MISS) for each in found), 1)
 
     def test_assumptions_are_named_only_where_they_decide(self):
         for target, expected in (("db/0", [REQUIRED]), ("dc/a", [ZONES]), ("api/0", [])):
@@ -81,30 +94,44 @@ class Findings(ImportCase):
         self.assertNotIn(ZONES, " ".join(year["findings"]))
 
     def test_failed_processing_names_the_timeout(self):
-        text = self.ask("run", QUEUE, "jobs/timeout", delay={"target": "mail", "latency": "2s"})
-        self.assertRegex(text, r"processing failed \(requeue\)\. [^.]*a guess: timeout 1s of jobs")
+        found = self.findings(QUEUE, "jobs/timeout", delay={"target": "mail", "latency": "2s"})
+        failed = fields([each for each in found if "processing failed (requeue)" in each["text"]],
+                        "monitor")
+        self.assertEqual(guessed(failed["timeouts"]), {"/services/jobs/timeout": '"1s"'})
 
     def test_partitions_are_named_with_the_capacity_of_a_consumer(self):
-        guess = "a guess: partitions 2 of broker"
-        for rate in (3, 30):
-            self.assertIn(guess, self.ask("run", KAFKA, "broker/partitions", rate=rate))
+        guess = {"/services/broker/partitions": "2"}
+        idle, full = (self.findings(KAFKA, "broker/partitions", rate=rate) for rate in (3, 30))
+        self.assertEqual(guessed(fields(idle, "busiest_resource")["resource"]["basis"]["guesses"]),
+                         guess)
+        self.assertEqual(guessed(fields(full, "episode")["guesses"]), guess)
         found = self.ask("capacity", KAFKA, "broker/partitions", "--trials", "1", "--json")
-        self.assertRegex(json.loads(found)["findings"][1],
-                         f"(bottleneck is|First to saturate:) consumer.*{guess}")
+        found = json.loads(found)
+        limit = fields(found["finding_fields"][1:2], "limit", "first_to_saturate")
+        self.assertEqual(limit["of"], "consumer")
+        self.assertIn("a guess: partitions 2 of broker", found["findings"][1])
 
     def test_a_slow_moment_is_counted_and_not_a_share(self):
         """A pause of 50 ms at 400 requests/s holds up about 20 of them."""
         services = {"api": application({"delay": "1ms"})}
-        output = self.ask("run", services, None, rate=400, pause="api/0", **{"for": "50ms"})
-        self.assertRegex(output, r"[12]\d requests took about")
+        found = self.findings(services, None, rate=400, pause="api/0", **{"for": "50ms"})
+        episode = fields(found, "episode")
+        self.assertEqual(episode["symptom"]["kind"], "latency")
+        self.assertIn(episode["symptom"]["affected"], range(10, 30))
+        self.assertIn(f"{episode['symptom']['affected']:g} requests", found[0]["text"])
 
     def test_a_harmless_fault_does_not_take_the_blame_of_an_earlier_one(self):
         """api uses no disk."""
         shop = Path(__file__).resolve().parents[3] / "docs/tutorial/06-replica.json"
         faults = [{"at": "18s", "for": "21s", "crash": "redis/0"},
                   {"at": "22s", "for": "25s", "disk": {"target": "api/rest", "factor": 0.01}}]
-        self.assertIn("(seed 1) - The crash of redis/0 cut availability",
-                      self.faultline("run", shop, "--set", "/faults=" + json.dumps(faults)))
+        result = self.faultline("run", shop, "--json", "--set", "/faults=" + json.dumps(faults))
+        episode = fields(json.loads(result)["findings"][:1], "episode")
+        self.assertEqual([(each["kind"], each["what"]) for each in episode["trigger"]["faults"]],
+                         [("crash", "redis/0")])
+        self.assertNotEqual(episode["trigger"]["blame"], "untested")
+        self.assertEqual(episode["symptom"]["kind"], "errors")
+        self.assertFalse(episode["symptom"]["outage"])
 
 
 if __name__ == "__main__":

@@ -74,8 +74,11 @@ class Questions(ProgramCase):
 
     def test_rising_keys_and_a_hot_key_overload_one_shard(self):
         line = f"run sharded:partitioner=range --shards 3 --writes 100% {LIGHT} --keys"
-        for keys, text in ("sequential", "one of 3, took 100 %"), ("hot", "alone took (4[7-9]|5)"):
-            self.assertRegex(" ".join(output(*line.split(), keys).split()), text)
+        [rising], [hot] = ([each["fields"] for each in result(f"{line} {keys}")["findings"]
+                            if each["id"] == "hot_shard"] for keys in ("sequential", "hot"))
+        self.assertEqual((rising["shards"], rising["requests"]), (3, 1))
+        self.assertEqual(hot["reason"], "hot_key")
+        self.assertTrue(0.465 <= hot["key_requests"] < 0.595, hot)
 
     def test_only_a_skewed_clock_makes_overlapping_quorums_stale(self):
         rows = table(f"quorum:QUORUM --keys 10 --x clock_skew=0s,1s --y stale_reads {LIGHT}")
