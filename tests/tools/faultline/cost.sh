@@ -32,8 +32,9 @@ says 0 . reproduce stored
 says 1 'api +4 x m6i.large +2,920\.00' run shop.json --set /prices=dear.json
 says 2 'mixed.json:1:23: .*two currencies' validate shop.json --set /prices=mixed.json
 says 0 '^cost +[0-9.]+ ± [0-9.]+ USD a month' run shop.json --trials 2
-says 0 'a month +[0-9,.]+ USD +[0-9,.]+ USD' compare shop.json larger.json
-says 0 'Cost: shop is the cheapest' compare shop.json larger.json
+says 0 'a month +[0-9,.]+ USD +[0-9,.]+ USD' compare shop.json larger.json --out compared
+node -e 'const {findings} = require("./compared/findings.json");
+  assert.equal(findings.find(({id}) => id === "cost_contrast").fields.cheapest, "shop")' || failed=1
 # One more m6i.large, without the traffic that its zone adds.
 says 0 'a month .* \+70\.1 ' compare shop.json larger.json --trials 3 \
   --set '/prices={"between_zones_per_gb": 0}'

@@ -50,6 +50,11 @@ class Case(ProgramCase):
     def result(self, *words: str) -> Any:
         return json.loads(call(*words, "--json").stdout)
 
+    def fields(self, name: str, *words: str) -> Json:
+        """Those of the first finding of `run` with this ID."""
+        findings = self.result("run", "mine.json", *words)["findings"]
+        return next(each["fields"] for each in findings if each["id"] == name)
+
     def refusal(self, *words: str) -> str:
         return call(*words, status=2).stderr
 
@@ -117,15 +122,15 @@ class Guesses(Case):
     def test_split_of_a_traced_time(self) -> None:
         split = "/services/db/cpu_fraction"
         store("mine.overlay.json", {RATE: "80/s", STEPS: [{"get": "db", "work": "50ms"}]})
-        for share, place in ((0.8, "on the CPU of db"), (0.2, "in a delay in db")):
+        for share, place in ((0.8, ("work", "CPU", "db")), (0.2, ("timer", "delay", "db"))):
             services = SCENARIO["services"]
             store("mine.json", SCENARIO | {
                 "guesses": {split: share},
                 "services": services | {"db": services["db"] | {"cpu_fraction": share}}})
-            self.assertIn(f"of it {place} (this rests on its guessed cpu_fraction).",
-                          self.text("run", "mine.json"))
-            self.assertIn(f"of it {place}.",
-                          self.text("run", "mine.json", f"--set={split}={share}"))
+            for words, rests_on in ((), [split]), ((f"--set={split}={share}",), []):
+                delay = self.fields("episode_limit", *words)["delay"]
+                self.assertEqual((delay["kind"], delay["noun"], delay["of"]), place)
+                self.assertEqual(delay.get("rests_on", []), rests_on)
 
     def test_cpu_limit_is_resized(self) -> None:
         store("mine.overlay.json", {STEPS + "/0/work": "80ms", POOL: 100})
@@ -134,8 +139,9 @@ class Guesses(Case):
         self.assertIn(f"--set {CORES}=1000m", [each["arguments"] for each in result["remedies"]])
 
     def test_headroom_rests_on_other_limits(self) -> None:
-        self.assertIn("the busiest is cores 500m of orders (2 % used)",
-                      self.text("run", "mine.json"))
+        [other] = self.fields("busiest_resource")["resource"]["basis"]["other_limits"]["open"]
+        self.assertEqual((other["pointer"], other["value"], round(other["utilisation"], 2)),
+                         (CORES, '"500m"', 0.02))
         result = self.result("capacity", "mine.json", "--trials", "1",
                              "--where", f"kinds.{ENDPOINT}.latency.p99 < 100ms")
         self.assertAlmostEqual(result["capacity"]["value"], 40, delta=2)
