@@ -53,6 +53,17 @@ class Exports(ProgramCase):
         result = read_json("out/result.json")
         return result["workloads"]["users"]["phases"]["all"]
 
+    def findings(self, *words):
+        return json.loads(self.faultline("run", "s.json", "--json", *words).stdout)["findings"]
+
+    def saturation(self, findings):
+        """The episode of the first finding, whose bottleneck must be the CPU of api."""
+        self.assertEqual([each["id"] for each in findings[:2]], ["episode", "episode_limit"])
+        limit = findings[1]["fields"]["limit"]
+        self.assertEqual((limit["of"], limit["resource"]), ("api", "cpu"))
+        self.assertAlmostEqual(limit["utilisation"], 1, delta=0.005)
+        return findings[0]["fields"]
+
     def replay(self, text, endpoints=None, duration="60s", workload=None, **trace):
         self.write(text, {"trace": {"file": "f"} | trace}, endpoints, duration, workload)
         return self.run_scenario()
@@ -226,11 +237,16 @@ class Load(Exports):
         seconds at 500 leave a backlog of 300, which takes a fourth to drain."""
         day = series("Time,rps", [100] * 18 + [500] * 3 + [100] * 3, step=3600)
         self.write(day, {"trace": {"file": "f", "compress_to": "24s"}}, duration="24s")
-        self.run_scenario("--set", "/services/api/work=10ms")
-        self.assertRegex(self.said, r"^[^-]*- During a surge to 500 requests/s \(usually 100\), .* "
-                                    r"from 18\S* s to 22 s.* - The bottleneck is api: CPU 100 %")
-        self.run_scenario("--set", "/services/api/work=10ms", "--set", "/interval=12s")
-        self.assertRegex(self.said, r"from 18\S* s to 2[12] s.* api: CPU")
+        episode = self.saturation(self.findings("--set", "/services/api/work=10ms"))
+        surge = episode["trigger"]
+        self.assertEqual((surge["kind"], round(surge["load"], -1), round(surge["usual_load"], -1)),
+                         ("surge", 500, 100))
+        self.assertEqual((int(episode["from"]), round(episode["to"], 1)), (18, 22))
+        first = self.findings("--set", "/services/api/work=10ms", "--set", "/interval=12s")[0]
+        self.assertEqual(first["id"], "busiest_resource")
+        peak = first["fields"]["resource"]
+        self.assertEqual((peak["of"], peak["resource"], int(peak["from"])), ("api", "cpu", 18))
+        self.assertIn(peak["to"], (21, 22))
         self.faultline("capacity", "s.json", "--set", "/services/api/work=10ms", "--trials", "1",
                        "--where", "latency.p99 < 100ms", "--no-report", "--out", "capacity")
         capacity = json.loads(Path("capacity/capacity.json").read_text(encoding="utf-8"))
@@ -242,9 +258,8 @@ class Load(Exports):
                    {"heavy": [{"work": "5ms"}], "light": [{"work": "0.5ms"}]}, "30s",
                    {"mix": {"heavy": 1}})
         late = {"arrivals": {"poisson": "2000/s"}, "start": "25s", "mix": {"light": 1}}
-        self.run_scenario("--set", "/workloads/late=" + json.dumps(late))
-        self.assertRegex(self.said, r"^[^-]*- [^-]* from 5\S* s to 15 s[^-]* "
-                                    "- The bottleneck is api: CPU 100 %")
+        episode = self.saturation(self.findings("--set", "/workloads/late=" + json.dumps(late)))
+        self.assertEqual((int(episode["from"]), round(episode["to"], 1)), (5, 15))
 
     def test_the_longest_saturation_is_named_with_its_backlog(self):
         """After a short peak, 10 s of 6 cores' work keep 4 cores busy for 15 s and a little."""
@@ -255,10 +270,12 @@ class Load(Exports):
                 "mix": {"light": 1}}
         export = {"arrivals": {"constant": "200/s"}, "start": "30s", "stop": "40s",
                   "mix": {"heavy": 1}, "timeout": "1min"}
-        self.run_scenario("--set", "/workloads/blip=" + json.dumps(blip),
-                          "--set", "/workloads/export=" + json.dumps(export))
-        self.assertRegex(self.said, r"- The bottleneck is api: CPU 100 %.* "
-                                    r"for users [^-]* from 3[01]\S* s to 4[3-5]\S* s")
+        findings = self.findings("--set", "/workloads/blip=" + json.dumps(blip),
+                                 "--set", "/workloads/export=" + json.dumps(export))
+        self.saturation(findings)
+        spans = [(each["fields"]["from"], each["fields"]["to"]) for each in findings
+                 if each["id"] == "episode" and each["of"] == "users"]
+        self.assertTrue(any(30 <= start < 32 and 43 <= end < 46 for start, end in spans), spans)
 
     def test_scale_multiplies_a_series(self):
         self.write(series("Time,rps", [2000, 6000], step=1), {"trace": "f"}, duration="2s")
