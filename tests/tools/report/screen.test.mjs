@@ -31,6 +31,7 @@ function drawPages(folder) {
     withArchitecture,
   );
   runs[0].result.measured.store.partition = 'A';
+  runs[0].facts.cap_class = 'AP';
   runs[0].result.workloads.shoppers.phases.all.latency.p999 = 0.025; // no chart of latency is open
   runs[0].result.expectations = [{text: 'goodput of shoppers: above 10', value: 9, met: false}];
   const findings = ['latency', 'load', 'staleness', 'availability', 'architecture'].map(
@@ -39,13 +40,13 @@ function drawPages(folder) {
       chart,
     }),
   );
-  runs.forEach(({result, series, architecture}, i) => {
+  runs.forEach(({result, series, architecture, facts}, i) => {
     mkdirSync(folders[i]);
     const rows = series.map((row) => Object.values(row).join());
     write(folders[i], 'timeseries.csv', ['time,scope,name,metric,value', ...rows].join('\n'));
     write(folders[i], 'result.json', result);
     write(folders[i], 'architecture.json', architecture);
-    write(folders[i], 'findings.json', {findings});
+    write(folders[i], 'findings.json', {findings, facts, facts_of_trials: facts});
   });
   write(folders[1], 'trials.json', trialsOf(names[1]));
   write(folders[1], 'trials_timeseries.csv', seriesOfTrials(names[1]));
