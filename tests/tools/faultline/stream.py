@@ -102,7 +102,9 @@ class Frames(Case):
 
     def test_the_result_is_unchanged(self):
         for scenario in (ETCD, KAFKA):
-            _, streamed = self.stream(scenario, "--out", "a", "--no-report")
+            lines = self.output(scenario, "--stream", "--out", "a", "--no-report").splitlines()
+            last = json.loads(lines[-1])
+            streamed = last["result"] | {key: last[key] for key in ("findings", "facts")}
             plain = json.loads(self.output(scenario, "--json", "--out", "b", "--no-report"))
             del streamed["engine"]["wall_seconds"], plain["engine"]["wall_seconds"]
             self.assertEqual(streamed, plain)
