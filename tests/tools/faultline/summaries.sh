@@ -192,7 +192,7 @@ END
 awk 'BEGIN { print "time,kind"
   for (i = 0; i < 10000; i++) print i / 1000 "," (i % 770 == 385 ? "bad" : "ok") }' > nines.csv
 expect 0 run nines.json --no-report
-says "99.87 %"  # is not rounded to three nines
+says "was 99.87 %"
 grep -qE '^ +few +3 +100 % +0.3 ' out || complain "0.3 requests a second are rounded: $(< out)"
 
 # Node 0, in the first region, leads at first; only the other region can replace it.
