@@ -38,14 +38,6 @@ def same(what, one, other):
     return difference is None, f"{what}{difference}"
 
 
-def longest_outage(workload):
-    """That of the widest group of requests whose outage was nearly the longest."""
-    groups = workload["outages"] + workload.get("side_outages", [])
-    longest = max((each["longest"] for each in groups), default=0)
-    return max(((*(not each.get(key) for key in ("kind", "side", "region")), each["longest"])
-                for each in groups if each["longest"] >= 0.8 * longest), default=[0])[-1]
-
-
 @law("1a", "commands give one history the same availability and outage")
 def same_numbers(it):
     whole = it.workload["phases"]["all"]
@@ -69,7 +61,8 @@ def same_numbers(it):
         if episode["symptom"]["kind"] != "loss":  # run lists lost writes apart from its episodes
             yield episode in it.episodes, "explain has an episode that run does not have"
     for row in (it.cap() or {}).get("partitions", []):
-        outage = fmean(map(longest_outage, row["run"]["workloads"].values()))
+        outage = fmean(each["outage"]["length"]
+                       for each in row["run"]["facts"]["workloads"].values())
         said = row["harms"]["longest outage"]["value"]
         yield isclose(said, outage), f"{row['name']}: outage of {said} s in cap, {outage} s in run"
         # cap leaves out the requests that could wait for the partition to heal.

@@ -93,6 +93,7 @@ def cap_of(*words):
         output("cap", *words, "--seeds", "1", "-j", "1", "--out", "cap", "--no-report")
         store, = read_json("cap/cap.json")["stores"]
         for row in [store["calm"], *store["partitions"]]:
-            row["run"] = simulate(f"cap/{row['file']}", "-j", "1")[1]
+            row["run"] = json.loads(output("run", f"cap/{row['file']}", "-j", "1", "--json",
+                                           "--out", "out", "--no-report"))
             row["requests"] = read_requests("out")
     return store

@@ -56,8 +56,10 @@ SearchOptions search_options(const CapacityOptions& options) {
 Json document_of(const LoadedScenario& scenario, const TrialLimits& found,
                  const SearchAnswer& answer) {
   const Scenario& base = scenario.base();
-  Json json = answer_document(base, findings::findings_of_capacity(scenario, answer),
-                              findings::notes_of_capacity(scenario, found));
+  findings::Findings all = findings::findings_of_capacity(scenario, answer);
+  const std::string self_check = repeat_self_check(base, all);
+  Json json = answer_document(base, all, findings::notes_of_capacity(scenario, found));
+  if (!self_check.empty()) json["self_check"] = self_check;
   json["confidence"] = usual_confidence;
   json.update(summary::json_of(answer));
   json.update(answer.recorded);
@@ -210,7 +212,7 @@ int find(const CapacityOptions& options) {
 
   const SearchAnswer answer = answer_of(scenario, found, runner);
   Json result = document_of(scenario, found, answer);
-  repeat_self_check(scenario.base(), result);
+
   result["architecture"] = architecture_of(scenario.base());
   deliver_answer("capacity", result,
                  summary_text(result, answer) + shared_host_warnings(scenario.base()), options,

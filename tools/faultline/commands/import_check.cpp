@@ -178,7 +178,10 @@ static std::string jobs_caveat(const Scenario& scenario) {
       100 * of_jobs / all);
 }
 
-void repeat_self_check(const Scenario& scenario, Json& result) {
+std::string repeat_self_check(const Scenario& scenario, findings::Findings& all) {
+  const auto as_finding = [](const std::string& text) {
+    return findings::Finding{.harm = text, .id = "import_caveat", .fields = Json::object()};
+  };
   // A scenario that was parted from its resamples still has the verdict as its description.
   std::string caveat = scenario.description.starts_with(failed_mark) ? scenario.description : "";
   bool failed = !caveat.empty();
@@ -188,12 +191,10 @@ void repeat_self_check(const Scenario& scenario, Json& result) {
     caveat = self_check_caveat(check, stored["traces"]);
     failed = !check.failures.empty();
     if (const std::string jobs = jobs_caveat(scenario); !jobs.empty())
-      result["findings"].push_back(jobs);
+      all.push_back(as_finding(jobs));
   }
-  if (caveat.empty()) return;
-  result["self_check"] = caveat;
-  Json& findings = result["findings"];
-  findings.insert(failed ? findings.begin() : findings.end(), caveat);
+  if (!caveat.empty()) all.insert(failed ? all.begin() : all.end(), as_finding(caveat));
+  return caveat;
 }
 
 }  // namespace faultline

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "sim/findings/finding.hpp"
 #include "sim/scenario/scenario.hpp"
 
 #include "tools/import/imported.hpp"
@@ -28,8 +29,8 @@ Json stored_self_check(const std::string& resamples_file);
 /// Whether the scenario was imported from too few traces for exact answers.
 bool has_few_traces(const Scenario& scenario);
 
-/// Adds the caveat of an imported scenario to "findings": first if the check failed, else last.
-/// The result also gets it as "self_check".
-void repeat_self_check(const Scenario& scenario, Json& result);
+/// Adds the caveat of an imported scenario to the findings: first if the check failed, else last.
+/// Returns it, for the result's "self_check".
+std::string repeat_self_check(const Scenario& scenario, findings::Findings& all);
 
 }  // namespace faultline

@@ -41,19 +41,8 @@ struct Told {
   findings::Findings all;
   std::string self_check;
 
-  Told(const Year& year, const Scenario& scenario) {
-    Json caveats = {{"findings", Json::array({nullptr})}};  // null holds the place of the findings
-    repeat_self_check(scenario, caveats);
-    self_check = caveats.value("self_check", "");
-    for (const Json& each : caveats["findings"]) {
-      if (each.is_null()) {
-        std::ranges::move(findings::findings_of_year(year), std::back_inserter(all));
-      } else {
-        all.push_back(
-            {.harm = each.get<std::string>(), .id = "import_caveat", .fields = Json::object()});
-      }
-    }
-  }
+  Told(const Year& year, const Scenario& scenario)
+      : all(findings::findings_of_year(year)), self_check(repeat_self_check(scenario, all)) {}
 };
 
 /// A row of resilience.json. Its keys are there even if they are empty.
