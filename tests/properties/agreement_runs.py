@@ -1,6 +1,7 @@
 """Runs one what-if through the commands, and recounts from its history who was served when."""
 import csv
 import functools
+import json
 from bisect import bisect_right
 from collections import defaultdict
 from math import inf
