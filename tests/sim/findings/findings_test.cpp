@@ -123,7 +123,7 @@ Json findings_of_etcd(const std::string& fault) {
 
 TEST_CASE("findings: a failover names the new leader, and says that nothing was lost") {
   Json found = findings_of_etcd(R"("crash": "etcd/leader")");
-  CHECK_SAYS(found["episode"]["events"].dump(), " was elected leader");
+  CHECK(found["episode"]["events"].dump().find(" was elected leader") != std::string::npos);
   CHECK(found.contains("no_lost_writes"));
   CHECK_FALSE(found["no_lost_writes"].contains("risk"));
 }
