@@ -17,13 +17,14 @@ from agreement_laws import LAWS  # noqa: E402
 from agreement_runs import WhatIf  # noqa: E402
 
 DEFAULT_DRAWS = 10
-# Each of these once broke the law that it stands beside.
+# Each of these is a hard case for the laws that it stands beside.
 EXAMPLES = {
     "1b": "mongodb --crash 1",
     "2": "multi_paxos --partition follower-minority",
     "3a": "dynamodb --partition follower-minority",
     "3b": "kafka --crash 2",
     "4a": "etcd --partition no-majority@6s+10s --seed 4",
+    "4b 6a": "dynamodb --partition no-majority@6s+45s --duration 70s --seed 60 --regions 3",
     "5a": "etcd --crash leader",
     "6a": "redis --partition minority",
     "7a": "raft --crash leader",
@@ -66,7 +67,7 @@ def main():
     draws = int(sys.argv[1]) if len(sys.argv) > 1 else DEFAULT_DRAWS
     first = int(sys.argv[2]) if len(sys.argv) > 2 else 0
     cases = [(draw(seed), LAWS) for seed in range(first, first + draws)]
-    cases += [(f"{line} --load 60/s", [law]) for law, line in EXAMPLES.items()]
+    cases += [(f"{line} --load 60/s", laws.split()) for laws, line in EXAMPLES.items()]
     applied, broken = Counter(), defaultdict(list)
     for line, laws in cases:
         for law, violations in check(line, laws).items():
