@@ -20,12 +20,12 @@ std::string assumption_of(const Service& service, const std::string& ending) {
 }
 
 /// Estimates are the trials' own. All else is the first trial's, but for what monitors found.
-void read_trials(const Json& trials, Summary& run) {
+Summary read_trials(const Json& trials) {
   Json merged = trials;
   for (const auto& [key, value] : member_at(trials, {"first_trial"}).items())
     merged[key].merge_patch(value);
   if (trials.contains("monitors")) merged["services"].merge_patch(trials["monitors"]);
-  read_into(merged, run);
+  auto run = read_record<Summary>(merged);
   // trials.json has no list of outages, only those of each phase.
   for (Workload& each : run.workloads) each.outages = each.all().outage_groups();
   for (Pacelc& each : run.measured) {
@@ -47,6 +47,7 @@ void read_trials(const Json& trials, Summary& run) {
           counts.contains("valid_in_sample") ? Verdict::valid_in_sample : Verdict::valid;
     if (check.invalid > 0) check.verdict = Verdict::invalid;
   }
+  return run;
 }
 
 void complete_service(Service& service, const Summary& run, const Json& json) {
@@ -136,9 +137,8 @@ void complete_diagnosis(Summary& run) {
 }
 
 Summary read_whole(const Json& result) {
-  Summary run;
   const bool of_trials = result.contains("seeds");
-  of_trials ? read_trials(result, run) : read_into(result, run);
+  Summary run = of_trials ? read_trials(result) : read_record<Summary>(result);
   const Json& guesses =
       member_at(of_trials ? member_at(result, {"first_trial"}) : result, {"guesses"});
   run.guesses = read_guesses(guesses);

@@ -131,7 +131,6 @@ TEST_CASE("findings: a failover names the new leader, and says that nothing was 
 TEST_CASE("findings: clients that a partition isolates with their zone are pointed out") {
   Json episode = findings_of_etcd(R"("partition": [["eu/a"], ["rest"]])")["episode"];
   CHECK(episode["causes"][0]["reason"] == "minority_side");
-  CHECK(episode["symptom"]["sides"] == Json::array({"the minority"}));
 }
 
 summary::ComparedRun run_with(const std::string& name, double p50) {

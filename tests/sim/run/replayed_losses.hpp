@@ -33,7 +33,9 @@ inline std::size_t count_lost_writes(const Aftermath& aftermath) {
     if (event.kind == EventKind::conflict) ledger.conflict(event.at, event.number);
     if (event.kind == EventKind::leader_elected) ledger.elected(event.at, EndpointId{0});
   }
-  const FinalState end{never, {true}, {}, [](Key, EndpointId, Value) { return false; }};
+  FinalState end{never, {true}, {}, [](Key, EndpointId, Value) { return false; }};
+  // The replay does not know the partitions, so no conflict is excused for the lack of one.
+  end.was_cut = [](EndpointId, EndpointId, Time, Time) { return true; };
   return find_losses(ledger, end).writes.size();
 }
 

@@ -38,7 +38,8 @@ TEST_CASE("every figure that is not a plain number has the unit of its kind") {
       "outage.longest", "outage.total", "recovery_time"};
   CHECK(measured_in(Unit::duration, workload_metrics()) == spans);
   CHECK(measured_in(Unit::fraction, workload_metrics()) ==
-        std::vector<std::string>{"availability", "degraded_fraction", "stale_fraction"});
+        std::vector<std::string>{"availability", "served_fraction", "degraded_fraction",
+                                 "stale_fraction"});
   CHECK(measured_in(Unit::rate, workload_metrics()) ==
         std::vector<std::string>{"throughput", "goodput"});
   CHECK(measured_in(Unit::size, workload_metrics()).empty());
