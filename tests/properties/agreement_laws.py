@@ -241,8 +241,9 @@ def named_back(result, name):
 
 @law("8a", "renaming a fault changes only its name")
 def rename_fault(it):
-    if it.fault["targets"] == [[f"{it.service}/follower"]]:
-        return  # the label names the random stream that picks the follower
+    roles = ["follower"] + (["leader"] if "--shards" in it.options else [])
+    if any(it.fault["targets"] == [[f"{it.service}/{role}"]] for role in roles):
+        return  # the label names the random stream that picks one of several nodes with the role
     original = it.rerun()
     renamed = it.rerun(faults=[{**it.scenario["faults"][0], "label": "zebra"}])
     renamed = named_back(renamed, it.fault["label"])
