@@ -242,7 +242,7 @@ def named_back(result, name):
 @law("8a", "renaming a fault changes only its name")
 def rename_fault(it):
     roles = ["follower"] + (["leader"] if "--shards" in it.options else [])
-    if any(it.fault["targets"] == [[f"{it.service}/{role}"]] for role in roles):
+    if any(f"{it.service}/{role}" in names for role in roles for names in it.fault["targets"]):
         return  # the label names the random stream that picks one of several nodes with the role
     original = it.rerun()
     renamed = it.rerun(faults=[{**it.scenario["faults"][0], "label": "zebra"}])
