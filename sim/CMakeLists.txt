@@ -36,7 +36,7 @@ set(result architecture bottleneck caveats consistency diagnosis_json expectatio
 list(TRANSFORM diagnosis PREPEND diagnosis/)
 list(TRANSFORM result PREPEND result/)
 set(cold ${diagnosis} ${result} cost/bill metrics/pacelc tracing/replay_views tracing/sequence
-         tracing/spacetime)
+         tracing/spacetime wording)
 list(TRANSFORM cold REPLACE "(.+)" "run/\\1.cpp")
 faultline_library(run WARM SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)

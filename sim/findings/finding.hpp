@@ -17,10 +17,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/run/wording.hpp"
 #include "sim/summary/harms.hpp"
 #include "sim/summary/record_json.hpp"
 #include "sim/summary/summary.hpp"
-#include "sim/summary/wording.hpp"
 
 #define FAULTLINE_FINDING(name, ...)           \
   static constexpr std::string_view id = name; \

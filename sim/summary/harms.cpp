@@ -4,9 +4,9 @@
 #include <set>
 
 #include "sim/run/result/caveats.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/summary/record_json.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::summary {
 namespace {

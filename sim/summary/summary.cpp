@@ -4,9 +4,9 @@
 #include <functional>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/json/spelling.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::summary {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/run/wording.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
 #include "tools/import/estimates.hpp"
 

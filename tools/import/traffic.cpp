@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/cold_sort.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
 namespace faultline::traces {
 namespace {

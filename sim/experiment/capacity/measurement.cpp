@@ -14,11 +14,11 @@
 #include "sim/run/result/diagnosis_json.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/service_usage.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/summary/guesses.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::capacity {
 namespace {

@@ -14,10 +14,10 @@
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/summary/guesses.hpp"
 #include "sim/summary/read.hpp"
 #include "sim/summary/record_json.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::explain {
 namespace {

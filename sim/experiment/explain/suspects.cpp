@@ -17,6 +17,7 @@
 #include "sim/experiment/explain/scaling.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/model/registry.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/json/spelling.hpp"
@@ -26,7 +27,6 @@
 #include "sim/scenario/workload/load_curve.hpp"
 #include "sim/scenario/workload/workload.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::explain {
 namespace {

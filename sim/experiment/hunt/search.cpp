@@ -13,6 +13,7 @@
 #include "sim/experiment/hunt/shrinking.hpp"
 #include "sim/experiment/hunt/swarm.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
@@ -21,7 +22,6 @@
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

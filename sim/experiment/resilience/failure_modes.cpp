@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
 namespace faultline::resilience {
 namespace {

@@ -5,11 +5,11 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/refuse.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline {
 namespace {

@@ -8,6 +8,7 @@
 
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 
 namespace faultline {
@@ -86,12 +87,12 @@ std::string name_by_size(const PartitionFault& partition, HostId host,
 /// "us-east-1/a and us-east-1/b"
 std::string zones_in_words(const Scenario& scenario, const std::vector<std::uint32_t>& sites) {
   const Topology& topology = scenario.topology;
-  std::string text;
-  for (const std::uint32_t site : sites) {
-    if (!text.empty()) text += site == sites.back() ? " and " : ", ";
-    text += topology.zones[topology.hosts[index_of(scenario.client_hosts[site])].zone].name;
-  }
-  return text;
+  std::vector<std::string> zones;
+  zones.reserve(sites.size());
+  for (const std::uint32_t site : sites)
+    zones.push_back(
+        topology.zones[topology.hosts[index_of(scenario.client_hosts[site])].zone].name);
+  return wording::listed(zones, zones.size());
 }
 
 /// The sites of each side, in ascending order.

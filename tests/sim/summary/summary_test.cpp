@@ -3,11 +3,11 @@
 
 #include <doctest/doctest.h>
 
+#include "sim/run/wording.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/summary/compared.hpp"
 #include "sim/summary/harms.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::testing {
 namespace {

@@ -24,7 +24,7 @@
 
 #include "tools/faultline/commands/answer_file.hpp"
 #include "tools/faultline/commands/drawing.hpp"
-#include "tools/faultline/summaries/cap_summary.hpp"
+#include "tools/faultline/screens/cap_summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/question.hpp"

@@ -23,7 +23,7 @@
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/trials.hpp"
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"

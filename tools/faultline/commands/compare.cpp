@@ -25,10 +25,10 @@
 #include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/resilience.hpp"
 #include "tools/faultline/commands/trials.hpp"
-#include "tools/faultline/summaries/comparison_summary.hpp"
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
-#include "tools/faultline/summaries/summary.hpp"
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/comparison_summary.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
 
 namespace faultline {

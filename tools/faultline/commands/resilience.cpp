@@ -22,7 +22,7 @@
 
 #include "tools/faultline/commands/answer_file.hpp"
 #include "tools/faultline/commands/import_check.hpp"
-#include "tools/faultline/summaries/summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"

@@ -21,7 +21,7 @@
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/resilience.hpp"
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
 
 namespace faultline {

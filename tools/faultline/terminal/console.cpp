@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "tools/faultline/summaries/summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/terminal/last_word.hpp"
 #include "tools/faultline/terminal/progress_line.hpp"
 

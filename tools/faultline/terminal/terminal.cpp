@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/output_filter.hpp"

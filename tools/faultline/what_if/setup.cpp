@@ -7,10 +7,10 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/capacity/load.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 #include "sim/scenario/workload/workload.hpp"
-#include "sim/summary/wording.hpp"
 
 namespace faultline::what_if {
 

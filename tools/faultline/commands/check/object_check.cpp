@@ -14,7 +14,7 @@
 #include "tools/faultline/commands/check/history_file.hpp"
 #include "tools/faultline/commands/check/messaging_check.hpp"
 #include "tools/faultline/commands/check/model_choice.hpp"
-#include "tools/faultline/summaries/witness_table.hpp"
+#include "tools/faultline/screens/witness_table.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 
 namespace faultline::checking {

@@ -11,7 +11,7 @@
 #include "sim/scenario/json/document.hpp"
 
 #include "tools/faultline/commands/check/history_file.hpp"
-#include "tools/faultline/summaries/witness_table.hpp"
+#include "tools/faultline/screens/witness_table.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 
 namespace faultline::checking {

@@ -11,7 +11,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
 #include "tools/faultline/commands/check/history_file.hpp"
 #include "tools/faultline/commands/drawing.hpp"

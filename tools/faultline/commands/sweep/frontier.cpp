@@ -16,9 +16,9 @@
 
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/sweep/summary.hpp"
-#include "tools/faultline/summaries/cost_summary.hpp"
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/cost_summary.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/terminal.hpp"

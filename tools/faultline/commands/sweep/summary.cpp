@@ -5,11 +5,11 @@
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/findings/clauses.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 

@@ -23,8 +23,8 @@
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/sweep/summary.hpp"
 #include "tools/faultline/help/help.hpp"
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
-#include "tools/faultline/summaries/warmups.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/warmups.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 

@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/load_summary.hpp"
+#include "tools/faultline/screens/load_summary.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/findings/clauses.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
-#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
 

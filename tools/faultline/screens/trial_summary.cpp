@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -10,16 +10,16 @@
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/findings/clauses.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/summaries/cost_summary.hpp"
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
-#include "tools/faultline/summaries/service_summary.hpp"
-#include "tools/faultline/summaries/summary.hpp"
-#include "tools/faultline/summaries/warmups.hpp"
+#include "tools/faultline/screens/cost_summary.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/service_summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
+#include "tools/faultline/screens/warmups.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 

@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/cost_summary.hpp"
+#include "tools/faultline/screens/cost_summary.hpp"
 
 #include <array>
 #include <cmath>
@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {

@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/consistency_summary.hpp"
+#include "tools/faultline/screens/consistency_summary.hpp"
 
 #include <algorithm>
 #include <map>
@@ -9,8 +9,8 @@
 
 #include "sim/findings/clauses.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
 

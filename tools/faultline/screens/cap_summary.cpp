@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/cap_summary.hpp"
+#include "tools/faultline/screens/cap_summary.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/warmups.hpp"
+#include "tools/faultline/screens/warmups.hpp"
 
 #include <vector>
 

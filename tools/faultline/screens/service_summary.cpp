@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/service_summary.hpp"
+#include "tools/faultline/screens/service_summary.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/summaries/summary.hpp"
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {

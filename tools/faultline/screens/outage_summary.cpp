@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/outage_summary.hpp"
+#include "tools/faultline/screens/outage_summary.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/findings/clauses.hpp"
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
 #include "tools/faultline/terminal/terminal.hpp"
 

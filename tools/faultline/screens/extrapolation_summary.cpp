@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
 
 #include "sim/run/result/extrapolation.hpp"
 

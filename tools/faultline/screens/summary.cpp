@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -12,20 +12,20 @@
 #include "sim/findings/clauses.hpp"
 #include "sim/model/event_kind.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/summaries/consistency_summary.hpp"
-#include "tools/faultline/summaries/cost_summary.hpp"
-#include "tools/faultline/summaries/extrapolation_summary.hpp"
-#include "tools/faultline/summaries/load_summary.hpp"
-#include "tools/faultline/summaries/outage_summary.hpp"
-#include "tools/faultline/summaries/service_summary.hpp"
-#include "tools/faultline/summaries/trial_summary.hpp"
-#include "tools/faultline/summaries/warmups.hpp"
+#include "tools/faultline/screens/consistency_summary.hpp"
+#include "tools/faultline/screens/cost_summary.hpp"
+#include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/load_summary.hpp"
+#include "tools/faultline/screens/outage_summary.hpp"
+#include "tools/faultline/screens/service_summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
+#include "tools/faultline/screens/warmups.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {

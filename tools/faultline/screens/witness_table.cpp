@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/witness_table.hpp"
+#include "tools/faultline/screens/witness_table.hpp"
 
 #include <fmt/format.h>
 

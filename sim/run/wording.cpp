@@ -1,4 +1,4 @@
-#include "sim/summary/wording.hpp"
+#include "sim/run/wording.hpp"
 
 #include <algorithm>
 #include <array>

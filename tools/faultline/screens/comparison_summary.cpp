@@ -1,4 +1,4 @@
-#include "tools/faultline/summaries/comparison_summary.hpp"
+#include "tools/faultline/screens/comparison_summary.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -10,12 +10,12 @@
 
 #include "sim/findings/clauses.hpp"
 #include "sim/findings/comparison.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
-#include "sim/summary/wording.hpp"
 
-#include "tools/faultline/summaries/cost_summary.hpp"
-#include "tools/faultline/summaries/summary.hpp"
-#include "tools/faultline/summaries/trial_summary.hpp"
+#include "tools/faultline/screens/cost_summary.hpp"
+#include "tools/faultline/screens/summary.hpp"
+#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {
