@@ -74,7 +74,9 @@ struct StayedAvailable {
   Measured served;
   std::optional<MedianRise> median;
   Measured p99_from{}, p99_to{};  ///< if it rose
-  FAULTLINE_FINDING("stayed_available", workload, phase, served, median, p99_from, p99_to)
+  summary::Keyed<std::string> waits_for{};
+  FAULTLINE_FINDING("stayed_available", workload, phase, served, median, p99_from, p99_to,
+                    waits_for)
 
   Finding text() const {
     Names rises;
@@ -84,10 +86,15 @@ struct StayedAvailable {
                                   median ? "" : " latency" + joined_by("for", workload) + " rose",
                                   wording::duration(p99_from), wording::duration(p99_to)));
     }
-    return {fmt::format("Availability stayed at {}{}{}.", wording::percent(served),
-                        wording::in_phase(phase),
-                        rises.empty() ? "" : ", but " + wording::listed(rises)),
-            rises.empty() ? Tone::good : Tone::plain, rises.empty() ? "availability" : "latency"};
+    Finding found{fmt::format("Availability stayed at {}{}{}.", wording::percent(served),
+                              wording::in_phase(phase),
+                              rises.empty() ? "" : ", but " + wording::listed(rises)),
+                  rises.empty() ? Tone::good : Tone::plain,
+                  rises.empty() ? "availability" : "latency"};
+    if (waits_for.size() == 2)
+      found.cause =
+          fmt::format("Reads wait for {}, and writes for {}.", waits_for("get"), waits_for("put"));
+    return found;
   }
 };
 
@@ -145,6 +152,7 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
       facts.p99_from = workload.before().latency.p99;
       facts.p99_to = phase->latency.p99;
     }
+    if (loses_nodes(run)) facts.waits_for = run.services[workload.target].waits_for;
     Finding found = finding(facts, workload.name);
     const std::string fault = label_in_phase(phase->name);
     if (std::ranges::none_of(episodes,

@@ -71,7 +71,9 @@ std::string kinds_of_loss_text(double rolled_back, double discarded);
 std::string loss_cause_text(const summary::LossCause& loss);
 /// "guaranteed", "not violated", "not violated in a sample", "violated" or "unknown".
 std::string outcome_of(const summary::Check& check);
-/// "PC/EC", or "P-/EC (Abadi: PA/EC)".
+/// "Linearizable in this run, but not guaranteed."; empty if nothing was checked.
+std::string verdict_text(const Summary& run);
+/// "PC/EC", or "PA/EC (Abadi)" if only his definition gives a P. Leaves out what is unknown.
 std::string pacelc_text(const summary::Pacelc& measured);
 
 // Harms (harms.cpp).

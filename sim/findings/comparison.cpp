@@ -1,41 +1,59 @@
 #include "sim/findings/comparison.hpp"
 
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <numeric>
 #include <set>
 
-#include <fmt/ranges.h>
-
-#include "sim/findings/contrasts.hpp"
+#include "sim/findings/dimensions.hpp"
+#include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
 namespace {
 
-using summary::harm_name;
+using summary::Significance;
 
-/// A hot shard costs no latency until it is saturated, so no other finding would tell of it.
-struct UnevenLoad {
-  std::string run;
-  summary::HotShard hot_shard;
-  Names even;  ///< the runs without one; empty if `run` has the most shards of all, and still one
-  FAULTLINE_FINDING("uneven_load", run, hot_shard, even)
+/// What some runs gain and pay beside the others.
+struct TradeOff {
+  struct Item {
+    std::string metric;  ///< the title of its row
+    Measured from, to;
+    std::string predicate;
+    FAULTLINE_FIELDS(metric, from, to)
+  };
+  Names runs;
+  std::vector<Item> gains{}, prices{};
+  std::string cause{};  ///< of the last price
+  FAULTLINE_FINDING("trade_off", runs, gains, prices, cause)
 
   Finding text() const {
-    return {fmt::format("The load of {} is {}uneven.{}{}", run, even.empty() ? "still " : "",
-                        hot_shard_text(hot_shard),
-                        even.empty() ? "" : " No shard is hot in " + wording::listed(even) + "."),
-            Tone::plain, "throughput"};
+    const auto predicates = [](const std::vector<Item>& items) {
+      Names all;
+      for (const Item& each : items) all.push_back(each.predicate);
+      return wording::listed(all);
+    };
+    std::string why = cause.substr(0, cause.size() - (cause.ends_with('.') ? 1 : 0));
+    if (why.size() > 1 && std::islower(static_cast<unsigned char>(why[1])) != 0)
+      why[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(why[0])));
+    return {fmt::format("{}{} {}{}{}{}.", runs.size() > 1 ? "Each of " : "", wording::listed(runs),
+                        predicates(gains), gains.empty() || prices.empty() ? "" : ", but ",
+                        predicates(prices), why.empty() ? "" : ": " + why)};
   }
 };
 
-/// An anomaly that the settings of only some runs allow, and that none of the runs met.
-struct UnmetRisk {
-  std::string risk, why{};
-  Names runs{};
-  FAULTLINE_FINDING("unmet_risk", risk, why, runs)
+struct NotSignificant {
+  Names metrics;
+  Measured trials;
+  bool resampled;
+  FAULTLINE_FINDING("not_significant", metrics, trials, resampled)
 
   Finding text() const {
-    return {fmt::format("No run had {}, but {} can have them{}: {}.", wording::in_words(risk),
-                        wording::listed(runs), runs.size() > 1 ? ". In " + runs[0] : "", why),
-            Tone::plain, "consistency"};
+    return {fmt::format(
+                "No significant difference was found in {}: {} cannot tell it from chance ({}).",
+                wording::listed(metrics), wording::counted(trials, "trial"),
+                resampled ? "use about 20 trials, and then more traces" : "raise --trials"),
+            Tone::plain, "latency"};
   }
 };
 
@@ -50,234 +68,6 @@ struct NotCompared {
             Tone::bad, "architecture"};
   }
 };
-
-struct CostContrast {
-  std::string cheapest, dearest, currency;
-  Measured least, most;
-  FAULTLINE_FINDING("cost_contrast", cheapest, dearest, currency, least, most)
-
-  Finding text() const {
-    return {fmt::format("Cost: {} is the cheapest at {} {} a month; {} costs {}, {:.0f} % more.",
-                        cheapest, wording::number(least), currency, dearest, wording::number(most),
-                        100 * (most / least - 1)),
-            Tone::plain, "cost"};
-  }
-};
-
-struct OtherHarms {
-  std::string run, rival;
-  std::vector<summary::WorseHarm> harms{};
-  FAULTLINE_FINDING("other_harms", run, rival, harms)
-
-  Finding text() const {
-    Names texts;
-    for (const summary::WorseHarm& each : harms) texts.push_back(worse_text(each));
-    return {fmt::format("Compared with {}, {} {}.", rival, run, fmt::join(texts, "; "))};
-  }
-};
-
-struct OtherDifferences {
-  Names titles;
-  FAULTLINE_FINDING("other_differences", titles)
-
-  Finding text() const { return {fmt::format("They also differ in {}.", fmt::join(titles, ", "))}; }
-};
-
-/// The phase in which `value` of any run is highest, among those that all of them have.
-std::string worst_common_phase(const ComparedRuns& runs, const std::string& workload,
-                               double (*value)(const Requests&)) {
-  std::pair<double, std::string> worst{0, "all"};
-  for (const Requests& phase : runs[0].summary.workloads[workload].phases) {
-    const auto lacks = [&](const ComparedRun& run) {
-      return !run.summary.workloads[workload].phases.contains(phase.name);
-    };
-    if (phase.name == "all" || std::ranges::any_of(runs, lacks)) continue;
-    for (const ComparedRun& run : runs) {
-      const double own = value(run.summary.workloads[workload].phases[phase.name]);
-      if (own > worst.first) worst = {own, phase.name};
-    }
-  }
-  return worst.second;
-}
-
-/// In the order in which they matter.
-std::vector<Dimension> dimensions_of(const ComparedRuns& runs, const Workload& first) {
-  const std::string workload = first.name;
-  const std::string whose = joined_by("of", among_several(runs[0].summary, first));
-  const auto any_run = [&](const auto& holds) {
-    return std::ranges::any_of(runs, [&](const ComparedRun& run) { return holds(run.summary); });
-  };
-  const std::string failing = worst_common_phase(
-      runs, workload, [](const Requests& each) { return 1 - each.least_served().served(); });
-  const std::string stale = worst_common_phase(
-      runs, workload, [](const Requests& each) { return each.stale_fraction.value; });
-  const std::string slow = worst_common_phase(
-      runs, workload, [](const Requests& each) { return each.latency.p99.value; });
-  const std::string usual = any_run([&](const Summary& run) {
-    return run.workloads[workload].baseline().name != "before";
-  })
-                                ? "all"
-                                : "before";
-  const auto titled = [&](const std::string& metric, const std::string& phase) {
-    return metric + whose + (phase == "before" ? " without faults" : wording::in_phase(phase));
-  };
-  const auto harm = [&](const char* key, const std::string& title, const char* chart,
-                        const summary::ComparedMetric& metric, double min_affected = 0) {
-    const summary::HarmKind& kind = summary::harm_kinds()[key];
-    // Availability is shown in place of the failures, to which the ratio applies.
-    return Dimension{title,
-                     chart,
-                     kind.unit,
-                     metric,
-                     kind.complement ? 1 : kind.ratio.value,
-                     kind.complement ? 0.005 : kind.gap.value,
-                     "",
-                     min_affected,
-                     harm_name(key, metric.of)};
-  };
-  const auto in_phase = [&](const char* path, const std::string& title, const char* chart,
-                            const std::string& phase, double min_affected = 0) {
-    const auto value_of = [=](const Summary& run) {
-      return run.workloads[workload].phases[phase].numbers(path);
-    };
-    return harm(path, titled(title, phase), chart, {value_of, workload, phase, path}, min_affected);
-  };
-  const bool has_sides = any_run(
-      [&](const Summary& run) { return !run.workloads[workload].phases[failing].sides.empty(); });
-  const bool regional = first.all().regions.size() > 1;
-  const auto least_served = [=](const Summary& run) {
-    return run.workloads[workload].phases[failing].least_served().served();
-  };
-  const auto longest_outage = [=](const Summary& run) {
-    return run.workloads.contains(workload) ? run.workloads[workload].longest_outage().length
-                                            : Measured();
-  };
-  const bool rolls_back =
-      any_run([](const Summary& run) { return run.total("rolled_back_writes") > 0; });
-  std::string loss = rolls_back ? "rolled back" : "lost";
-  if (any_run([](const Summary& run) { return run.total("discarded_writes") > 0; }))
-    loss = rolls_back ? "rolled back, or discarded in a conflict" : "discarded in a conflict";
-  return {harm("availability",
-               titled(has_sides  ? "availability on the worst side"
-                      : regional ? "availability in the worst region"
-                                 : "availability",
-                      failing),
-               "availability",
-               {least_served, workload, failing,
-                has_sides  ? "sides.worst.availability"
-                : regional ? "regions.worst.availability"
-                           : "availability"},
-               0.001),
-          in_phase("stale_fraction", "stale reads", "staleness", stale),
-          in_phase("lost_updates", "lost updates", "consistency", "all"),
-          harm("lost_writes", "acknowledged writes " + loss, "consistency",
-               {[](const Summary& run) { return run.total("lost_writes"); }}),
-          in_phase("latency.p50", "median latency", "latency", usual, 0.25),
-          harm("outage.longest", "longest outage" + whose, "availability",
-               {longest_outage, workload, "all", regional || has_sides ? "" : "outage.longest"}),
-          in_phase("latency.p99", "tail latency (p99)", "latency", slow, 0.005),
-          in_phase("latency.p99", "tail latency (p99)", "latency", usual, 0.005),
-          in_phase("goodput", "goodput", "throughput", usual, 0.05)};
-}
-
-/// A hot shard that only some runs have.
-std::optional<Finding> hot_shard_contrast(const ComparedRuns& runs) {
-  UnevenLoad facts;
-  for (const ComparedRun& run : runs) {
-    bool is_even = std::ranges::any_of(run.summary.services,
-                                       [](const Service& each) { return each.copies > 1; });
-    for (const summary::Sharding& each : run.summary.diagnosis.sharding) {
-      if (!each.hot_shard) continue;
-      is_even = false;
-      if (facts.run.empty()) facts = {run.name, *each.hot_shard, facts.even};
-    }
-    if (is_even) facts.even.push_back(run.name);
-  }
-  return facts.run.empty() || facts.even.empty() ? std::nullopt : std::optional(finding(facts));
-}
-
-/// A shard that is hot with the most shards too, however much the other metrics improve.
-std::optional<Finding> lasting_hot_shard(const ComparedRuns& runs) {
-  for (const summary::Sharding& service : runs[0].summary.diagnosis.sharding) {
-    const auto hot = [&](const ComparedRun& run) {
-      return run.summary.diagnosis.sharding[service.name].hot_shard.value_or(summary::HotShard{});
-    };
-    const auto shards = [&](const ComparedRun& run) { return hot(run).shards.value_or(0); };
-    const auto [fewest, most] = std::ranges::minmax_element(runs, {}, shards);
-    if (shards(*fewest) > 0 && shards(*fewest) < shards(*most))
-      return finding(UnevenLoad{most->name, hot(*most), {}});
-  }
-  return std::nullopt;
-}
-
-std::optional<Finding> unmet_risk(const ComparedRuns& runs, const std::string& risk) {
-  UnmetRisk facts{risk};
-  for (const ComparedRun& run : runs) {
-    const auto met_it = [&](const Workload& each) { return each.all().numbers(risk) > 0; };
-    if (run.summary.total(risk) > 0 || std::ranges::any_of(run.summary.workloads, met_it))
-      return std::nullopt;
-    for (const Service& each : run.summary.services) {
-      if (each.risk(risk).empty()) continue;
-      if (facts.runs.empty()) facts.why = each.risk(risk);
-      facts.runs.push_back(run.name);
-      break;
-    }
-  }
-  return facts.runs.empty() || facts.runs.size() == runs.size() ? std::nullopt
-                                                                : std::optional(finding(facts));
-}
-
-/// The cheapest and the most expensive run, if their bills differ enough.
-std::optional<Finding> cost_contrast(const ComparedRuns& runs) {
-  const summary::ComparedMetric monthly{[](const Summary& run) { return run.bill().monthly; }};
-  std::vector<std::pair<double, std::size_t>> bills;
-  std::set<std::string> currencies;
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    const auto& prices = runs[i].summary.cost;
-    if (!prices || !(runs[i].summary.bill().monthly > 0)) continue;
-    bills.emplace_back(runs[i].summary.bill().monthly, i);
-    currencies.insert(prices->currency);
-  }
-  if (currencies.size() != 1) return std::nullopt;
-  const auto [least, most] = std::ranges::minmax(bills);
-  if (most.first < summary::harm_kinds()["cost.monthly"].ratio * least.first ||
-      significance(runs, monthly, least.second, most.second) != summary::Significance::significant)
-    return std::nullopt;
-  return finding(CostContrast{runs[least.second].name, runs[most.second].name, *currencies.begin(),
-                              least.first, most.first});
-}
-
-/// Adds a finding for each run that is worse in a harm which no finding has `told`.
-void add_untold_harms(const ComparedRuns& runs, const std::set<std::string>& told, bool brief,
-                      Findings& found) {
-  std::vector<summary::Harms> harms;
-  summary::Harms best;
-  for (const ComparedRun& run : runs)
-    keep_least_harms(best, harms.emplace_back(measure_harms(run.summary)), run.name);
-  const bool tells_latency = std::ranges::count(found, "latency", &Finding::chart) > 0;
-  std::set<std::string> titles;
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    OtherHarms facts{runs[i].name, runs.size() == 2 ? runs[1 - i].name : "the best of the others"};
-    for (const summary::WorseHarm& harm : worse_harms(best, harms[i])) {
-      const std::string title = harm.name.substr(0, harm.name.rfind(" of "));
-      if (told.contains(harm.name) || told.contains(title)) continue;
-      const bool of_latency = harm.is.kind().kind == "latency";
-      if (of_latency) {
-        const std::string of = harm.name.substr(harm.name.find(" of ") + 4);
-        const Requests& faster = std::ranges::find(runs, harm.was.at, &ComparedRun::name)
-                                     ->summary.workloads[of]
-                                     .baseline();
-        if (hidden_failures(faster, runs[i].summary.workloads[of].phases[faster.name]).known())
-          continue;
-      }
-      facts.harms.push_back(harm);
-      if (!of_latency || !tells_latency) titles.insert(title);
-    }
-    if (!facts.harms.empty() && !brief) found.push_back(finding(facts));
-  }
-  if (brief && !titles.empty())
-    found.push_back(finding(OtherDifferences{{titles.begin(), titles.end()}}));
-}
 
 /// One sentence if all runs rest on the same guesses; else those of the first two that have any.
 std::string caveats_of_compared(const ComparedRuns& runs) {
@@ -296,19 +86,237 @@ std::string caveats_of_compared(const ComparedRuns& runs) {
   return count > 2 ? fmt::format("{} The same goes for {} more.", text, count - 2) : text;
 }
 
+/// How the runs stand in one dimension.
+struct Standing : Dimension {
+  std::vector<Measured> values{};
+  std::size_t best = 0;
+  std::set<std::size_t> worse{};
+  bool unproven = false;  ///< means of trials differ, but not significantly
+
+  Standing(Dimension dimension, const ComparedRuns& runs) : Dimension(std::move(dimension)) {
+    for (const ComparedRun& run : runs) {
+      const Measured own = values.emplace_back(metric.value_of(run.summary));
+      if (!values[best].known() || (more_is_better ? own > values[best] : own < values[best]))
+        best = values.size() - 1;
+    }
+    for (std::size_t run = 0; run < runs.size(); ++run) {
+      const auto [low, high] = more_is_better ? std::pair(run, best) : std::pair(best, run);
+      if (!(values[high] > values[low] * min_ratio && values[high] - values[low] > min_gap))
+        continue;
+      const Significance verdict = significance(runs, metric, low, high);
+      // A loss shows that the design can lose data, however much trials differ.
+      if (verdict == Significance::significant || (topic == "losses" && values[low] == 0))
+        worse.insert(run);
+      else
+        unproven |= verdict == Significance::not_significant;
+    }
+  }
+
+  /// Whether clients see it as an error, and not as a matter of speed or money.
+  bool is_harm() const {
+    return topic != "latency" && topic != "load" && topic != "cost" && topic != "metrics";
+  }
+
+  /// A finding names each subject once.
+  std::string subject() const {
+    return topic == "outage" ? "availability" : (topic == "guarantee" ? "staleness" : topic);
+  }
+};
+
+class TradeOffs {
+ public:
+  explicit TradeOffs(const ComparedRuns& runs) : runs_(runs) {
+    for (Dimension& each : dimensions_of(runs)) standings_.emplace_back(std::move(each), runs);
+  }
+
+  Findings findings() {
+    // Runs that pay the same first price are one side of the trade-off.
+    std::vector<std::pair<const Standing*, Side>> sides;
+    for (std::size_t run = 0; run < runs_.size(); ++run) {
+      const auto prices = named({run}, true);
+      const Standing* first = prices.empty() ? nullptr : prices[0];
+      auto side = std::ranges::find(sides, first, [](const auto& each) { return each.first; });
+      if (side == sides.end() || runs_.size() <= max_findings)
+        side = sides.insert(sides.end(), {first, {}});
+      side->second.push_back(run);
+    }
+    for (const auto& [first, side] : sides) add(side, named(side, false), named(side, true));
+    const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
+      return each.is_harm() && each.always_shown && !each.topic.empty() && !each.worse.empty();
+    });
+    if (const auto shared = shared_harm())
+      found_.insert(differ_in_harm ? found_.end() : found_.begin(), *shared);
+    // The price of consistency is paid without any fault, too.
+    for (const auto& [first, side] : sides) {
+      if (first != nullptr && first->is_harm()) add(side, {}, named(side, true, "latency"));
+    }
+    NotSignificant open{{}, runs_[0].summary.trials, false};
+    for (const ComparedRun& run : runs_) open.resampled |= run.summary.resamples.values > 0;
+    for (const Standing& each : standings_) {
+      if (each.unproven && each.worse.empty() && !each.topic.empty())
+        open.metrics.push_back(each.title);
+    }
+    if (!open.metrics.empty()) found_.push_back(finding(open));
+    return found_;
+  }
+
+  std::vector<Comparison::Row> table() const {
+    std::vector<Comparison::Row> rows;
+    for (const Standing& each : standings_) {
+      const auto is_positive = [](double value) { return value > 0; };
+      if (each.worse.empty() &&
+          !(each.always_shown && std::ranges::any_of(each.values, is_positive)))
+        continue;
+      rows.push_back({each.title, {}, each.values});
+      for (const Measured& value : each.values)
+        rows.back().cells.push_back(value.known() ? each.format(value) : "unknown");
+    }
+    return rows;
+  }
+
+ private:
+  using Side = std::vector<std::size_t>;
+  using Standings = std::vector<const Standing*>;
+
+  bool describes(const Standing& standing, std::size_t run) const {
+    return standing.values[run].known() &&
+           (!standing.describes || standing.describes(runs_[run].summary));
+  }
+
+  /// The two weightiest `prices` or gains that all runs of a side have.
+  Standings named(const Side& side, bool prices, const std::string& only = "") const {
+    Standings found;
+    for (const Standing& each : standings_) {
+      const auto applies = [&](std::size_t run) {
+        return describes(each, run) && each.worse.contains(run) == prices &&
+               (prices || !(each.values[run] == 0 ? each.if_zero : each.if_better).empty());
+      };
+      if (each.worse.empty() || each.topic.empty() || (!only.empty() && each.topic != only) ||
+          !std::ranges::all_of(side, applies) ||
+          (each.topic == "latency" && !describes(each, each.best)))
+        continue;
+      const auto factor = [&](const Standing& of) {
+        return of.values[prices ? side[0] : *of.worse.begin()] / of.values[of.best];
+      };
+      const auto twin = std::ranges::find(found, each.subject(), &Standing::subject);
+      if (twin == found.end()) {
+        // Speed and money are no match for a harm in the same breath.
+        if (found.empty() || (found.size() == 1 && found[0]->is_harm() == each.is_harm()))
+          found.push_back(&each);
+      } else if (each.topic == "latency" && factor(each) > 1.5 * factor(**twin) &&
+                 (each.always_shown || factor(**twin) < 1.5)) {
+        *twin = &each;
+      }
+    }
+    return found;
+  }
+
+  TradeOff::Item item(const Standing& standing, const Side& side, bool is_price) const {
+    const auto [least, most] =
+        std::ranges::minmax(side, {}, [&](std::size_t run) { return standing.values[run].value; });
+    TradeOff::Item found{standing.title, standing.values[least], standing.values[most], ""};
+    found.predicate =
+        is_price ? standing.if_worse : (found.to == 0 ? standing.if_zero : standing.if_better);
+    std::string value = standing.format(found.from);
+    if (value != standing.format(found.to)) value += " to " + standing.format(found.to);
+    if (standing.topic == "outage" && is_price && side.size() == 1) {
+      const auto outage = runs_[most].summary.workloads[standing.metric.of].longest_outage();
+      value += (outage.kind.empty() ? "" : " for " + wording::operations_of_kind(outage.kind)) +
+               joined_by("in", wording::listed(outage.places));
+    }
+    if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
+      found.predicate.replace(at, 2, value);
+    return found;
+  }
+
+  /// The first run's, which is named unless all of the side have the same.
+  std::string cause(const Standing& standing, const Side& side) const {
+    const auto of = [&](std::size_t run) {
+      return cause_of_price(standing, runs_[run].summary, runs_[standing.best].summary);
+    };
+    std::string first = of(side[0]);
+    if (first.empty() || std::ranges::count(side, first, of) == std::ssize(side)) return first;
+    first[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(first[0])));
+    return fmt::format("in {}, {}", runs_[side[0]].name, first);
+  }
+
+  Finding trade_off(const Side& side, const Standings& gains, const Standings& prices) const {
+    TradeOff facts;
+    for (const std::size_t run : side) facts.runs.push_back(runs_[run].name);
+    for (const Standing* each : gains) facts.gains.push_back(item(*each, side, false));
+    for (const Standing* each : prices)
+      facts.prices.insert(facts.prices.begin(), item(*each, side, true));
+    if (!prices.empty()) facts.cause = cause(*prices[0], side);
+    Finding found = finding(facts);
+    const std::string subject = (prices.empty() ? gains : prices)[0]->subject();
+    found.chart =
+        subject == "losses" ? "consistency" : (subject == "anomalies" ? "metrics" : subject);
+    return found;
+  }
+
+  void add(const Side& side, const Standings& gains, const Standings& prices) {
+    if (!gains.empty() || !prices.empty()) found_.push_back(trade_off(side, gains, prices));
+  }
+
+  /// The weightiest harm that no choice among the runs avoids.
+  std::optional<Finding> shared_harm() const {
+    Side all(runs_.size());
+    std::iota(all.begin(), all.end(), 0);
+    for (const Standing& each : standings_) {
+      const auto suffers = [&](std::size_t run) {
+        return each.values[run] > each.min_gap && describes(each, run);
+      };
+      if (!each.is_harm() || !each.always_shown || each.topic.empty() || !each.worse.empty() ||
+          each.unproven || !std::ranges::all_of(all, suffers))
+        continue;
+      Finding found = trade_off(all, {}, {&each});
+      found.id = "shared_harm";
+      return found;
+    }
+    return std::nullopt;
+  }
+
+  const ComparedRuns& runs_;
+  std::vector<Standing> standings_;
+  Findings found_;
+};
+
+/// Rows that name a class, and so have no better or worse.
+void add_class_rows(const ComparedRuns& runs, std::vector<Comparison::Row>& table) {
+  const auto add = [&](const std::string& title,
+                       const std::function<std::string(const Summary&)>& cell_of) {
+    Names cells;
+    for (const ComparedRun& run : runs) cells.push_back(cell_of(run.summary));
+    if (std::ranges::count(cells, "") == 0 &&
+        std::ranges::count(cells, cells[0]) < std::ssize(cells))
+      table.push_back({title, cells});
+  };
+  for (const Service& service : runs[0].summary.services) {
+    for (const Service::Guarantee& each : service.guarantees) {
+      add(wording::in_words(each.name) + " at " + service.name, [&](const Summary& run) {
+        const auto& [name, measured, claimed] = run.services[service.name].guarantees[each.name];
+        return measured == claimed ? measured : measured + " (claims " + claimed + ")";
+      });
+    }
+    add("hot shard of " + service.name, [&](const Summary& run) {
+      const auto& hot = run.diagnosis.sharding[service.name].hot_shard;
+      return hot ? wording::whole_percent(hot->requests) + " of requests" : "none";
+    });
+  }
+  add("PACELC in this run", [](const Summary& run) -> std::string {
+    const summary::Pacelc& measured = run.measured.front();
+    if (run.measured.size() != 1 || measured.partition.empty()) return "";
+    return measured.partition == "-" ? "neither PA nor PC" : pacelc_text(measured);
+  });
+}
+
 }  // namespace
 
-Findings findings_of_comparison(const ComparedRuns& runs, bool brief) {
-  Findings found;
-  const CapSides sides(runs);
-  if (sides.has_both()) found.push_back(finding(sides));
-  std::vector<std::vector<Dimension>> by_workload;
-  for (const Workload& each : runs[0].summary.workloads) {
-    const auto has_it = [&](const ComparedRun& run) {
-      return run.summary.workloads.contains(each.name);
-    };
-    if (std::ranges::count_if(runs, has_it) > 1) by_workload.push_back(dimensions_of(runs, each));
-  }
+Comparison compare_runs(const ComparedRuns& runs) {
+  TradeOffs trade_offs(runs);
+  Comparison answer{trade_offs.findings(), trade_offs.table()};
+  add_class_rows(runs, answer.table);
+  Findings& found = answer.findings;
   NotCompared apart{runs[0].name};
   for (const ComparedRun& run : runs) {
     const auto is_shared = [&](const Workload& each) {
@@ -316,56 +324,16 @@ Findings findings_of_comparison(const ComparedRuns& runs, bool brief) {
     };
     if (std::ranges::none_of(run.summary.workloads, is_shared)) apart.runs.push_back(run.name);
   }
-  if (!apart.runs.empty()) found.push_back(finding(apart));
-  if (by_workload.empty()) return found;
-
-  Contrasts contrasts(runs);
-  std::map<std::string, std::string> harm_of_sentence;
-  for (std::size_t i = 0; i < by_workload.front().size(); ++i) {
-    for (const std::vector<Dimension>& dimensions : by_workload) {
-      const auto contrast = contrasts.of(dimensions[i]);
-      if (contrast && harm_of_sentence.insert_or_assign(contrast->harm, dimensions[i].harm).second)
-        found.push_back(*contrast);
-    }
-  }
-  add_service_contrasts(runs, contrasts, found);
-  // Where the runs are CP and AP, the first sentence has said why.
-  if (const auto& cause = contrasts.cause(); cause && !sides.has_both()) {
-    const auto difference = std::ranges::find(found, cause->chart, &Finding::chart);
-    if (difference != found.end()) found.insert(difference + 1, *cause);
-  }
-  if (const auto hot = hot_shard_contrast(runs)) found.push_back(*hot);
-  if (const auto unproven = contrasts.unproven()) found.push_back(*unproven);
-  const auto cost = cost_contrast(runs);
-  found.resize(std::min(found.size(), max_findings - (cost ? 1 : 0)));
-  if (cost) found.push_back(*cost);
-
-  std::set<std::string> told{harm_name("cost.monthly")};
-  if (sides.has_both()) told.insert(harm_name("linearizable"));
-  for (const Finding& each : found)
-    told.insert({harm_of_sentence[each.harm], harm_name(each.metric)});
-  Findings risks;
-  for (const char* key : {"loss_risk", "stale_risk"}) {
-    if (const auto unmet = unmet_risk(runs, summary::harm_kinds()[key].risk)) {
-      risks.push_back(*unmet);
-      told.insert(harm_name(key));
-    }
-  }
-  add_untold_harms(runs, told, brief && found.size() >= max_findings, found);
+  if (!apart.runs.empty()) found.insert(found.begin(), finding(apart));
   if (found.empty()) {
-    const bool is_open = contrasts.latency_is_open();
-    found.push_back(
-        {.harm = is_open ? "No difference was found, but latencies cannot be compared: they "
-                           "leave out too many failed requests."
-                         : "No clear difference: availability, stale reads, lost writes, "
-                           "latency and goodput are about the same.",
-         .chart = "latency",
-         .id = is_open ? "latency_not_comparable" : "no_difference"});
+    found.push_back({.harm = "No clear difference was found in availability, consistency, latency "
+                             "or capacity.",
+                     .chart = "latency",
+                     .id = "no_difference"});
   }
-  if (const auto hot = lasting_hot_shard(runs)) found.push_back(*hot);
-  found.insert(found.end(), risks.begin(), risks.end());
   found.front().caveats += caveats_of_compared(runs);
-  return found;
+  for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;
+  return answer;
 }
 
 }  // namespace faultline::findings

@@ -1,7 +1,6 @@
-// The conclusion of a comparison.
+// The answer of a comparison: what each run gains, what it pays and why, and one table.
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "sim/findings/finding.hpp"
@@ -9,8 +8,17 @@
 
 namespace faultline::findings {
 
-/// Differences too small to matter are left out. If `brief`, the harms beyond the first findings
-/// are only named.
-Findings findings_of_comparison(const std::vector<summary::ComparedRun>& runs, bool brief = false);
+struct Comparison {
+  struct Row {
+    std::string title;
+    Names cells{};                   ///< by run
+    std::vector<Measured> values{};  ///< behind the cells; of availability, the share not served
+    FAULTLINE_FIELDS(title, cells, values)
+  };
+  Findings findings;
+  std::vector<Row> table;
+};
+
+Comparison compare_runs(const std::vector<summary::ComparedRun>& runs);
 
 }  // namespace faultline::findings

@@ -24,26 +24,27 @@ struct Verdicts {
   FAULTLINE_FINDING("consistency", model, holding, violating, other_violations, checked, trials,
                     dirty_reads, sampled, lost_writes, guaranteed, promised, caveat)
 
+  std::string property() const { return property_checked_by(model); }
+
+  const char* evidence() const {
+    return sampled ? " in a sample" : (trials > 1 ? " in these trials" : " in this run");
+  }
+
   /// "store is linearizable", "a is not serializable, b is"
   std::string guarantee() const {
-    // Most checks are named by an adjective.
-    const std::string property = model.ends_with("able") ? wording::in_words(model) : "convergent";
     const auto are = [](const Names& names) {
       return wording::listed(names) + (names.size() > 1 ? " are" : " is");
     };
     const char* const scope = sampled ? " in a sample" : "";
     if (!violating.empty())
-      return fmt::format("{} not {}{}", are(violating), property,
+      return fmt::format("{} not {}{}", are(violating), property(),
                          holding.empty() ? "" : ", " + are(holding) + scope);
     if (holding.empty()) return "";
-    if (property == "convergent") return are(holding) + " convergent";
+    if (property() == "convergent") return are(holding) + " convergent";
     if (lost_writes)
-      return fmt::format("{} {} only because no read met a lost write", are(holding), property);
+      return fmt::format("{} {} only because no read met a lost write", are(holding), property());
     return fmt::format(
-        "{} {}{}{}{}", are(holding), property,
-        sampled || guaranteed ? scope
-        : trials > 1          ? " in these trials"
-                              : " in this run",
+        "{} {}{}{}{}", are(holding), property(), guaranteed ? scope : evidence(),
         checked > 0 ? " (" + wording::counted(checked, "operation") + " checked)" : "",
         promised
             ? ""
@@ -67,6 +68,8 @@ struct Verdicts {
                   Tone::bad, "consistency", violating.empty() ? "" : violating[0]};
     if (violating.empty() && !holding.empty())
       found.tone = other_violations.empty() && !lost_writes ? Tone::good : Tone::plain;
+    found.is_detail = found.tone != Tone::bad &&
+                      (other_violations.empty() || other_violations == Names{"convergence"});
     if (dirty_reads > 0)
       found.cause = wording::counted(dirty_reads, "dirty read") +
                     " returned an unacknowledged write that was then rolled back.";
@@ -94,13 +97,14 @@ struct StaleReads {
       return {wording::sentence(joined_clauses({stale, verdicts.guarantee(), verdicts.others()})),
               Tone::bad, "staleness"};
     // The store behind a stale cache is not to blame.
-    const std::string guarantee = source->source == "cache" ? "" : verdicts.guarantee();
-    return {
-        .harm = episode ? findings_of_episode(*episode, !workload.empty()).front().harm
-                        : wording::sentence(stale),
-        .tone = Tone::bad,
-        .chart = "staleness",
-        .cause = joined_clauses({stale_source_text(*source), guarantee, verdicts.others()}) + "."};
+    const std::string checks =
+        joined_clauses({source->source == "cache" ? "" : verdicts.guarantee(), verdicts.others()});
+    return {.harm = episode ? findings_of_episode(*episode, !workload.empty()).front().harm
+                            : wording::sentence(stale),
+            .tone = Tone::bad,
+            .chart = "staleness",
+            .cause = stale_source_text(*source) + ".",
+            .aside = checks.empty() ? "" : " Consistency: " + checks + "."};
   }
 };
 
@@ -140,15 +144,30 @@ std::string outcome_of(const Check& check) {
   return check.guaranteed ? "guaranteed" : outcomes.at(static_cast<std::size_t>(check.verdict));
 }
 
+std::string verdict_text(const Summary& run) {
+  const Verdicts all = verdicts_of(run);
+  const std::string of =
+      run.measured.size() > 1
+          ? " (" + wording::listed(all.violating.empty() ? all.holding : all.violating) + ")"
+          : "";
+  if (!all.violating.empty()) return wording::sentence("not " + all.property() + of);
+  if (all.holding.empty() || all.lost_writes) return "";
+  if (all.guaranteed) return wording::sentence(all.property() + of + ", as the settings guarantee");
+  return wording::sentence(all.property() + of + all.evidence() +
+                           (all.promised ? "" : ", but not guaranteed"));
+}
+
 std::string pacelc_text(const summary::Pacelc& measured) {
-  const auto word = [&](const std::string& partition) {
-    return fmt::format("P{}/E{}", partition.empty() ? "?" : partition,
-                       measured.otherwise.empty() ? "?" : measured.otherwise);
-  };
-  return word(measured.partition) + (measured.sampled ? " in a sample" : "") +
-         (measured.partition_by_abadi.empty()
-              ? ""
-              : " (Abadi: " + word(measured.partition_by_abadi) + ")");
+  const bool by_abadi = !measured.partition_by_abadi.empty();
+  const std::string partition = by_abadi ? measured.partition_by_abadi : measured.partition;
+  Names parts;
+  if (!partition.empty()) parts.push_back(partition == "-" ? "neither PA nor PC" : "P" + partition);
+  if (!measured.otherwise.empty())
+    parts.push_back(measured.otherwise == "-" ? "neither EL nor EC" : "E" + measured.otherwise);
+  if (parts.empty()) return "unknown";
+  return fmt::format("{}{}{}",
+                     fmt::join(parts, partition == "-" || measured.otherwise == "-" ? ", " : "/"),
+                     by_abadi ? " (Abadi)" : "", measured.sampled ? " in a sample" : "");
 }
 
 std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes& stale) {

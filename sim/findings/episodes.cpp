@@ -206,6 +206,8 @@ class EpisodeWording {
     }
     if (const std::string whom = affected(""); !whom.empty())
       count += (whom[0] == ' ' ? ", mostly" : ", mostly ") + whom;
+    if (symptom_.full_outage > 1)
+      count += ", and none was served for " + wording::duration(symptom_.full_outage);
     // A share of a moment says nothing.
     if (is_moment_ || failures < 3) {
       const char* const relation =

@@ -32,7 +32,8 @@ using summary::Basis, summary::Delay, summary::Episode, summary::Guesses, summar
     summary::Measured, summary::Names, summary::Requests, summary::Service, summary::Summary,
     summary::SymptomKind, summary::Tone, summary::Workload;
 
-inline constexpr std::size_t max_findings = 5;
+/// Of a screen. All others are details.
+inline constexpr std::size_t max_findings = 3;
 
 struct Finding {
   /// The order of a run's findings. A `caveat` has no place of its own, but joins another.
@@ -60,7 +61,9 @@ struct Finding {
   std::string cause{};
   std::string setting{};  ///< the likeliest to decide it, as a JSON pointer into the scenario
   std::string caveats{};  ///< each with a leading blank
+  std::string aside{};    ///< further sentences for --verbose, each with a leading blank
   Rank rank = Rank::detail;
+  bool is_detail = false;  ///< only --verbose prints it
   std::string_view id{};
   decltype(summary::json_of(true)) fields{};  ///< only to be written
 

@@ -91,8 +91,8 @@ struct NoLostWrites {
   Finding text() const {
     Finding found{"No acknowledged write was lost.", Tone::good, "consistency"};
     if (unacknowledged_applied > 0)
-      found.caveats = fmt::format(" {} took effect despite an error or a timeout.",
-                                  wording::counted(unacknowledged_applied, "write"));
+      found.aside = fmt::format(" {} took effect despite an error or a timeout.",
+                                wording::counted(unacknowledged_applied, "write"));
     if (risk.empty()) return found;
     found.harm = fmt::format("No acknowledged write was lost in {}, but {} can lose some.",
                              trials > 1 ? "these trials" : "this run", at_risk);

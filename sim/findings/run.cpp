@@ -15,76 +15,70 @@ class RunFindings {
     // What the start of the system did comes after all else that went wrong.
     const bool harmed = !episodes_.empty() && episodes_[0]->trigger.kind != "start";
     const Episode& worst = harmed ? *episodes_[0] : summary::nothing<Episode>();
-    const bool is_blocked = !worst.reasons.empty();
     const bool is_outage = worst.symptom.outage > 1;
     const double failures =
         is_outage || worst.is(SymptomKind::errors) ? worst.symptom.affected.value_or(0) : 0;
     const auto served = finding_of_availability(run_, episodes_);
     const auto aborts = finding_of_aborts(run_, harmed ? 0.01 : 0.001);
-    const auto rank_of_data = [&](double operations) {
-      return !worst.limit && operations >= failures && !aborts &&
-                     !(served && served->tone == Tone::bad)
-                 ? Rank::data
-                 : Rank::harm;
-    };
-    const auto bill = finding_of_cost(run_);
-    // Of a whole design, load and latency come before the details of its parts.
-    const Rank of_parts = bill && !is_blocked ? Rank::detail : Rank::overview;
+    const bool data_may_lead = !worst.limit && !aborts && !(served && served->tone == Tone::bad);
+    // How a system usually behaves is the answer only if nothing disturbed it.
+    const Rank usual = harmed || !run_.faults.empty() ? Rank::detail : Rank::overview;
+    const Rank remark = harmed ? Rank::detail : Rank::remark;
 
     for (const Finding& each : findings_of_setup(run_))
       add(each, Rank::incomplete, Rank::incomplete);
-    const Findings monitored = findings_of_monitors(run_);
-    std::size_t anomalies = 0;
-    std::size_t remarks = 0;
-    for (const Finding& each : monitored) {
-      if (each.rank == Rank::caveat || (each.tone != Tone::bad && ++remarks > 2)) continue;
-      if (each.tone == Tone::bad) ++anomalies;
-      const bool is_explained =
-          worst.limit || (is_blocked && failures >= 10 && each.rank != Rank::anomaly);
-      add(each,
-          anomalies > 3  ? Rank::further_harm
-          : is_explained ? Rank::side_effect
-                         : Rank::anomaly,
-          bill ? Rank::detail : Rank::remark);
-    }
     if (harmed) add_episode(0, Rank::episode);
+    const Rank beside_worst = harmed ? Rank::episode : Rank::harm;
+    add(aborts, harmed ? Rank::further_harm : Rank::harm, Rank::harm);
+    add(served, Rank::harm, served && served->id == "median_rise" ? Rank::detail : Rank::remark);
+    const Findings monitored = findings_of_monitors(run_, failures);
+    const bool has_anomaly = std::ranges::count(monitored, Tone::bad, &Finding::tone) > 0;
+    if (const auto losses = finding_of_losses(run_);
+        losses && (!has_anomaly || !losses->of.empty() || losses->tone == Tone::bad)) {
+      add(losses,
+          data_may_lead && run_.total("lost_writes") >= failures ? Rank::data : beside_worst,
+          loses_nodes(run_) ? Rank::overview : Rank::detail);
+    }
+    const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
+    add(finding_of_consistency(run_, stale_),
+        data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data : Rank::harm,
+        Rank::overview);
+    for (const Finding& each : monitored) {
+      const bool leads = !worst.limit && (failures < 10 || each.rank == Rank::anomaly);
+      if (each.rank != Rank::caveat && (each.tone == Tone::bad || !run_.cost))
+        add(each, leads ? Rank::anomaly : Rank::side_effect, remark);
+    }
     for (const Finding& each : findings_of_shards(run_)) found_.push_back(each);
     for (const Finding& each : findings_of_replicas(run_))
-      add(each, harmed ? Rank::side_effect : Rank::overload, Rank::remark);
-    for (const Finding& each : findings_of_tcp(run_)) add(each, Rank::side_effect, Rank::remark);
+      add(each, harmed ? Rank::side_effect : Rank::overload,
+          stale > 0 ? Rank::remark : Rank::detail);
+    for (const Finding& each : findings_of_tcp(run_)) add(each, Rank::side_effect, Rank::detail);
     add(finding_of_rejections(run_), Rank::remark, Rank::remark);
-    add(aborts, harmed ? Rank::further_harm : Rank::harm, Rank::harm);
-    add(served, Rank::harm, Rank::overview);
-    if (const auto losses = finding_of_losses(run_);
-        losses && (anomalies == 0 || !losses->of.empty() || losses->tone == Tone::bad))
-      add(losses, rank_of_data(run_.total("lost_writes")), of_parts);
-    const auto guarantees = finding_of_consistency(run_, stale_);
-    const bool is_news = guarantees && (guarantees->tone != Tone::good || is_blocked);
-    if (is_news) {
-      const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
-      add(guarantees,
-          is_outage || stale < worst.symptom.affected ? Rank::harm : rank_of_data(stale), of_parts);
+    for (std::size_t i = harmed ? 1 : 0; i < std::min<std::size_t>(episodes_.size(), 3); ++i) {
+      const Episode& each = *episodes_[i];
+      const bool is_minor = !each.is(SymptomKind::lag) && each.symptom.affected < failures / 100;
+      const bool is_echo = each.is(SymptomKind::latency) && !(each.symptom.outage > 0) &&
+                           failures >= 10 && each.trigger.fault == worst.trigger.fault;
+      add_episode(i, is_minor || is_echo ? Rank::detail : Rank::harm);
     }
-    for (std::size_t i = harmed ? 1 : 0; i < std::min<std::size_t>(episodes_.size(), 3); ++i)
-      add_episode(i, Rank::harm);
-    add(finding_of_ratio(run_), Rank::further_harm, is_blocked ? Rank::detail : of_parts);
-    add(finding_of_latency(run_), Rank::overview, Rank::overview);
+    add(finding_of_latency(run_), usual, usual);
     const bool is_always_overloaded = run_.faults.empty() || !run_.extrapolation.overloaded.empty();
     add(finding_of_bottleneck(run_, episodes_),
-        is_always_overloaded ? Rank::overload : Rank::side_effect, Rank::overview);
-    if (!harmed) add(finding_of_slowest_hop(run_), Rank::overview, Rank::overview);
-    if (!is_news) add(guarantees, Rank::detail, Rank::detail);
+        is_always_overloaded ? Rank::overload : Rank::side_effect, usual);
+    add(finding_of_ratio(run_), Rank::further_harm, usual);
+    if (!harmed) add(finding_of_slowest_hop(run_), usual, usual);
+    // Of a whole design, load and latency come before the details of its parts.
+    for (const Finding& each : monitored) {
+      if (each.rank != Rank::caveat && each.tone != Tone::bad && run_.cost) add(each, usual, usual);
+    }
+    add(finding_of_cost(run_), Rank::detail, Rank::detail);
 
     // That a store passed its checks is no comfort beside what a monitor found.
     std::erase_if(found_, [&](const Finding& each) {
-      return anomalies > 0 && each.tone == Tone::good && each.chart == "consistency";
+      return has_anomaly && each.tone == Tone::good && each.chart == "consistency";
     });
-    cold_sort(found_, {}, &Finding::rank);
-    found_.resize(std::min(found_.size(), max_findings - (bill ? 1 : 0)));
-    // Where nothing went wrong, the bill is among the first three.
-    const bool healthy = std::ranges::count(found_, Tone::bad, &Finding::tone) == 0;
-    if (bill)
-      found_.insert(healthy && found_.size() > 2 ? found_.begin() + 2 : found_.end(), *bill);
+    cold_sort(found_, {},
+              [](const Finding& each) { return each.is_detail ? Rank::detail : each.rank; });
     for (const Finding& each : monitored) {
       if (each.rank != Rank::caveat || found_.empty()) continue;
       const auto about = std::ranges::find_if(found_, [&](const Finding& other) {
@@ -92,10 +86,23 @@ class RunFindings {
       });
       (about == found_.end() ? found_.front() : *about).caveats += " " + each.harm;
     }
+    mark_details();
     return found_;
   }
 
  private:
+  /// A third finding is shown only if all three take about seven lines.
+  void mark_details() {
+    constexpr std::size_t max_length = 640;
+    std::size_t length = 0;
+    for (std::size_t i = 0; i < found_.size(); ++i) {
+      Finding& each = found_[i];
+      length += each.text().size();
+      each.is_detail = i > 0 && (each.is_detail || each.rank == Rank::detail || i >= max_findings ||
+                                 (i > 1 && length > max_length));
+    }
+  }
+
   void add(std::optional<Finding> finding, Rank if_bad, Rank otherwise) {
     if (!finding) return;
     finding->rank = finding->tone == Tone::bad ? if_bad : otherwise;
@@ -116,7 +123,7 @@ class RunFindings {
         told->caveats.insert(0, " It hit " + episode.of + " as well.");
       return;
     }
-    if (position == 0 && !episode.is(SymptomKind::lag)) own[0].caveats += spared();
+    if (position == 0 && !episode.is(SymptomKind::lag)) own[0].caveats += spared(episode);
     if (is_first_of_fault) {
       const bool failed = episode.is(SymptomKind::errors) ||
                           run_.services[episode.of].all().numbers("redeliveries") > 0;
@@ -136,14 +143,16 @@ class RunFindings {
   }
 
   /// Who had nothing to suffer beside the first episode.
-  std::string spared() const {
+  std::string spared(const Episode& first) const {
     Names names;
     bool none_failed = true;
     for (const Workload& each : run_.workloads) {
       none_failed &= !(each.all().availability < 1);
-      if (each.all().availability == 1) names.push_back(each.name);
+      if (each.all().served() == 1 && each.name != first.of) names.push_back(each.name);
     }
-    if (none_failed) return " No request failed.";
+    if (none_failed)
+      return first.symptom.outage > 0 ? " Requests waited instead of failing."
+                                      : " No request failed.";
     return names.empty() ? "" : " None failed for " + wording::listed(names) + ".";
   }
 

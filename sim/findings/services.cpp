@@ -114,7 +114,7 @@ std::optional<Finding> ratio_finding(const Summary& run, const std::string& metr
 
 }  // namespace
 
-Findings findings_of_monitors(const Summary& run) {
+Findings findings_of_monitors(const Summary& run, double unserved) {
   std::vector<std::pair<std::size_t, Finding>> ranked;
   for (const Service& service : run.services) {
     std::size_t rank = 0;
@@ -132,7 +132,10 @@ Findings findings_of_monitors(const Summary& run) {
       if (each.caveat) found.rank = Rank::caveat;
       // Among equals, those that count something, such as losses, come first.
       const bool counts = !each.quotes.empty() && service.metrics[each.quotes[0]].type == "counter";
-      if (counts && each.tone == Tone::bad) found.rank = Rank::anomaly;
+      if (counts && each.tone == Tone::bad &&
+          (facts.values[each.quotes[0]] >= unserved ||
+           summary::harm_kinds()[each.quotes[0]].kind == "loss"))
+        found.rank = Rank::anomaly;
       rank += 2;
       ranked.emplace_back(rank - (counts ? 1 : 0), std::move(found));
     }

@@ -45,7 +45,7 @@ struct Resharded {
     if (move.interrupted)
       found.caveats += " This assumes that the migration resumes by itself after a fault.";
     if (redirects > 0)
-      found.caveats +=
+      found.aside =
           fmt::format(" Clients with an old shard map were redirected {}, a round trip each.",
                       wording::counted(redirects, "time"));
     return found;
@@ -141,10 +141,15 @@ Findings findings_of_shards(const Summary& run) {
     bool is_limit = run.diagnosis.bottleneck && run.diagnosis.bottleneck->of == service;
     for (const Episode& each : run.diagnosis.episodes)
       is_limit |= each.limit && each.limit->of == service;
+    const auto& busiest = run.bottlenecks(run.billed_phase());
+    const bool is_idle =
+        busiest.empty() || busiest[0].of != service || busiest[0].utilisation < 0.5;
     if (hot && !is_limit)
-      found.push_back(identified(
-          {.harm = hot_shard_text(*hot).substr(1), .chart = "load", .rank = Rank::remark},
-          "hot_shard", *hot, service));
+      found.push_back(identified({.harm = hot_shard_text(*hot).substr(1),
+                                  .chart = "load",
+                                  .rank = Rank::remark,
+                                  .is_detail = is_idle},
+                                 "hot_shard", *hot, service));
     if (fan_out) found.push_back(finding(ScatterGather{service, *fan_out}));
   }
   return found;

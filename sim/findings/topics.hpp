@@ -32,9 +32,22 @@ inline std::string among_several(const Summary& run, const Workload& workload) {
   return run.workloads.size() > 1 ? workload.name : "";
 }
 
+/// Whether a fault took nodes away, and so put replication to the test.
+inline bool loses_nodes(const Summary& run) {
+  return std::ranges::any_of(run.faults, [](const summary::Fault& each) {
+    return each.kind == "crash" || each.kind == "partition" || each.kind == "pause" ||
+           each.kind == "region_outage" || each.kind == "random_crashes";
+  });
+}
+
 /// " for shoppers" of "for" and "shoppers"; empty without a name.
 inline std::string joined_by(const char* preposition, const std::string& name) {
   return name.empty() ? "" : fmt::format(" {} {}", preposition, name);
+}
+
+/// Most checks are named by an adjective.
+inline std::string property_checked_by(const std::string& model) {
+  return model.ends_with("able") ? wording::in_words(model) : "convergent";
 }
 
 /// Where time went: "on the network to db".
@@ -65,8 +78,9 @@ std::optional<Finding> finding_of_ratio(const Summary& run);
 std::optional<Finding> finding_of_cost(const Summary& run);
 /// Why the run does not answer its question: it was cut short, or its fault hit nothing.
 Findings findings_of_setup(const Summary& run);
-/// The most important of each service, then the second of each, and so on.
-Findings findings_of_monitors(const Summary& run);
+/// The most important of each service, then the second of each, and so on. A count has the rank
+/// `anomaly` if it is one of losses, or outweighs the requests that were `unserved`.
+Findings findings_of_monitors(const Summary& run, double unserved = 0);
 Findings findings_of_replicas(const Summary& run);
 /// Without the hot shard of a service that is a limit, which goes with that limit.
 Findings findings_of_shards(const Summary& run);

@@ -113,6 +113,9 @@ std::string fault_name(std::string label) {
        {"pause", "pause"},
        {"slow", "slowdown"},
        {"region_outage", "region outage"}}};
+  if (label == "packet loss") return "the packet loss";
+  if (constexpr std::string_view skew = "clock skew "; label.starts_with(skew))
+    return "the clock skew of " + label.substr(skew.size());
   const std::string kind = label.substr(0, label.find(' '));
   const std::string target = label.substr(kind.size());
   if (is_change(kind)) return fmt::format("the {}{}{}", kind, target.empty() ? "" : " of", target);
@@ -132,7 +135,7 @@ std::string fault_name(std::string label) {
   }
   // What follows the kind in a generated label names nodes, hosts or a region.
   const bool generated =
-      target.empty() || target.find('/') != std::string::npos || kind == "region_outage";
+      target.empty() || target.find_first_of("/-") != std::string::npos || kind == "region_outage";
   for (const auto& [key, name] : names) {
     if (key == kind && generated) {
       return fmt::format("the {}{}{}", name, target.empty() ? "" : " of", target);

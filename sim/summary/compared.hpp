@@ -20,7 +20,7 @@ struct Difference {
 };
 
 struct ComparedRun {
-  std::string name;  ///< of its folder: short enough for a column and a list
+  std::string name;  ///< as the user typed it; of a file, the name of its folder
   Summary summary;
   std::vector<Difference> differences{};
 };

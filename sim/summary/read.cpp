@@ -55,6 +55,12 @@ void complete_service(Service& service, const Summary& run, const Json& json) {
     if (run.services[name].parts && member_at(json, {"calls", "all", name}).is_null())
       service.untraced.push_back(name);
   }
+  if (json.contains("nodes")) {
+    const double nodes = static_cast<double>(json["nodes"].size()) - json.value("spare_nodes", 0.0);
+    service.size = json.contains("part_of") || service.embedded
+                       ? 0
+                       : json.value("hosts", json.value("initial_size", nodes));
+  }
   service.preset_assumes = assumption_of(service, "");
   // A preset that uses no CPU time is a managed service, whose limits are quotas.
   const auto names_preset = [](const std::string& note) {

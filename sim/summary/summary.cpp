@@ -208,6 +208,56 @@ Measured Summary::total(const std::string& metric) const {
   return sum;
 }
 
+Measured Summary::nodes() const {
+  double sum = 0;
+  for (const Service& service : services) sum += service.size;
+  return sum;
+}
+
+std::string Summary::risk(const std::string& anomaly) const {
+  for (const Service& service : services) {
+    if (!service.risk(anomaly).empty()) return service.risk(anomaly);
+  }
+  return "";
+}
+
+Measured Summary::capacity() const {
+  const std::vector<Busiest>& busiest = bottlenecks(billed_phase());
+  if (busiest.empty() || (billed_phase() == "all" && !faults.empty())) return {};
+  double goodput = 0;
+  bool fails = false;  // for another reason than this resource, or in a collapse below its capacity
+  for (const Workload& each : workloads) {
+    goodput += each.baseline().goodput.value_or(0);
+    fails |= busiest[0].saturated ? each.baseline().unknown > 0.01 * each.baseline().operations
+                                  : each.baseline().served() < 0.9;
+  }
+  const Service& owner = services[busiest[0].of];
+  if (fails || owner.needs_no_cpu || services_without_cpu().size() == services.size()) return {};
+  if (!busiest[0].saturated) return busiest[0].saturates_at;
+  // Consumers and replicas fall behind without slowing their clients down.
+  return owner.consumes.empty() && !owner.apply_backlog ? goodput : Measured::unknown;
+}
+
+const Fault* Summary::site_loss() const {
+  for (const Fault& each : faults) {
+    const std::string target = each.first_target();
+    const bool is_place = !each.hosts.empty() && std::ranges::count(each.hosts, target) == 0 &&
+                          !services.contains(target.substr(0, target.find_first_of("./")));
+    if (each.kind == "region_outage" || (each.kind == "crash" && is_place)) return &each;
+  }
+  return nullptr;
+}
+
+Measured Summary::site_recovery(const Workload& workload) const {
+  const Fault* const loss = site_loss();
+  for (const auto& [fault, after] : workload.recoveries) {
+    if (loss == nullptr || fault != loss->label) continue;
+    const double length = std::fmin(loss->to, duration) - loss->from;
+    return after < 0.97 * length ? after.value : INFINITY;
+  }
+  return {};
+}
+
 bool Summary::has_reads_and_writes() const {
   bool reads = false;
   bool writes = false;

@@ -106,18 +106,24 @@ struct Workload {
     FAULTLINE_FIELDS(total, client, hops)
   };
   struct Paths {
-    Path p99;
-    FAULTLINE_FIELDS(p99)
+    Path p50, p99;
+    FAULTLINE_FIELDS(p50, p99)
+  };
+  struct Timeline {
+    Names places;
+    std::vector<Measured> served;
+    FAULTLINE_FIELDS(places, served)
   };
   std::string name, target;
   Named<Requests> phases;
   std::vector<OutageGroup> outages;  ///< with those of sides
   std::vector<Recovery> recoveries;
+  std::vector<Timeline> timeline;
   Keyed<Paths> latency_by_hop;
   Keyed<Names> understated_percentiles;
   Measured ended_at, deadline;
-  FAULTLINE_FIELDS(target, phases, outages, recoveries, latency_by_hop, understated_percentiles,
-                   ended_at, deadline)
+  FAULTLINE_FIELDS(target, phases, outages, recoveries, timeline, latency_by_hop,
+                   understated_percentiles, ended_at, deadline)
 
   const Requests& all() const { return phases["all"]; }
   const Requests& before() const { return phases["before"]; }
@@ -168,7 +174,8 @@ struct Pacelc {
   std::string name, partition, otherwise;
   std::string partition_by_abadi;  ///< where Abadi's definition differs from the measured letter
   bool sampled = false;
-  FAULTLINE_FIELDS(partition, otherwise, partition_by_abadi, sampled)
+  Measured region_round_trip{};  ///< the shortest, if the store spans regions
+  FAULTLINE_FIELDS(partition, otherwise, partition_by_abadi, sampled, region_round_trip)
 };
 
 struct ApplyBacklog {
@@ -205,6 +212,8 @@ struct Service {
   Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads;
   bool writes_untracked = false, embedded = false;
   Names upstream, notes, figures;
+  Keyed<std::string> waits_for;  ///< by kind of operation
+  Measured size;  ///< its nodes or hosts at the start; 0 if it is a part of another service
   Pacelc claims;
   std::optional<Keyed<std::string>> risks;  ///< why its settings allow each anomaly
   Named<MetricStyle> metrics;
@@ -222,8 +231,9 @@ struct Service {
   bool needs_no_cpu = false;   ///< it took requests, but used neither CPU time nor a thread
   FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, copies, stranded_writes,
                    unacknowledged_writes_applied, dirty_reads, writes_untracked, embedded, upstream,
-                   notes, figures, claims, risks, metrics, phases, understated_percentiles,
-                   slow_fsync, apply_backlog, full_copy, findings, guarantees, parts)
+                   notes, figures, waits_for, claims, risks, metrics, phases,
+                   understated_percentiles, slow_fsync, apply_backlog, full_copy, findings,
+                   guarantees, parts)
 
   const ServicePhase& all() const { return phases["all"]; }
   std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }
@@ -337,6 +347,16 @@ struct Summary {
 
   /// The sum of a metric of the whole run over all services.
   Measured total(const std::string& metric) const;
+  Measured nodes() const;
+  /// Why the settings of some store allow the anomaly; empty if those of none do.
+  std::string risk(const std::string& anomaly) const;
+  /// The load at which the busiest resource saturates without faults, by the utilisation law, or
+  /// the goodput if it is saturated. Unknown where that service is given no CPU time.
+  Measured capacity() const;
+  /// The first fault that takes a whole zone or region; null if there is none.
+  const Fault* site_loss() const;
+  /// The time to recover from it. Infinite if clients did not recover while it lasted.
+  Measured site_recovery(const Workload& workload) const;
   /// A month is not made of outages, so the bill is that of the baseline.
   const std::string& billed_phase() const { return workloads.front().baseline().name; }
   /// Of the whole design.

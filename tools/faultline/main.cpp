@@ -61,6 +61,7 @@
 #include "tools/faultline/help/help.hpp"
 #include "tools/faultline/help/man_page.hpp"
 #include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/run_screen.hpp"
 #include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
@@ -76,9 +77,11 @@ namespace {
 
 int run_command(const RunOptions& options) {
   if (options.repeats()) return trials_command(options);
-  std::vector<Scenario> scenarios = read_all(options);
+  std::vector<summary::Names> assumed;
+  std::vector<Scenario> scenarios = read_all(options, true, &assumed);
   check_trial_options(options, scenarios);
   check_out(options, scenarios, false);
+  if (options.has_short_screen()) warn_of_files(scenarios);
   warn_of_resilience_expectations(scenarios);
   const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
   if (settled != exit_ok) return settled;
@@ -114,7 +117,8 @@ int run_command(const RunOptions& options) {
       result["as_run"] = scenarios[i].as_run;  // enough to reproduce it from what is printed
       all.push_back(std::move(result));
     } else {
-      fmt::print("{}{}", i > 0 ? "\n" : "", run_summary(result, options.verbose));
+      fmt::print("{}{}", i > 0 ? "\n" : "",
+                 options.verbose ? run_summary(result) : run_screen(result, assumed[i]));
       std::cout.flush();
     }
   }

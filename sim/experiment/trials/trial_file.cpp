@@ -58,7 +58,7 @@ Json outline_of(const Json& result) {
   for (const auto& [name, service] : result["services"].items()) {
     for (const char* key :
          {"figures", "metrics", "findings", "guarantees", "understated_percentiles", "notes",
-          "claims", "claims_caveat", "risks", "guaranteed", "not_guaranteed"}) {
+          "claims", "claims_caveat", "risks", "guaranteed", "not_guaranteed", "waits_for"}) {
       if (service.contains(key)) outline["services"][name][key] = service[key];
     }
   }

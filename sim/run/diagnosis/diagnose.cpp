@@ -24,12 +24,13 @@
 namespace faultline {
 namespace {
 
-/// Of workloads that fared about as badly as the worst, a much larger one goes first.
+/// Of workloads that fared about as badly as the worst, a much larger one goes first. The share of
+/// a handful of requests is chance.
 void lead_with_largest(std::vector<Episode>& episodes) {
   for (auto other = episodes.begin(); other != episodes.end(); ++other) {
     const Episode& first = episodes.front();
     if (other->symptom.kind == first.symptom.kind && other->trigger.end() == first.trigger.end() &&
-        other->severity > 0.8 * first.severity &&
+        (other->severity > 0.8 * first.severity || first.symptom.affected < 10) &&
         other->symptom.affected > 10 * first.symptom.affected) {
       std::rotate(episodes.begin(), other, std::next(other));
     }

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <cstdint>
 
+#include <fmt/format.h>
+
 #include "sim/run/diagnosis/loss_cause.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
@@ -66,6 +69,40 @@ bool changes_settings(const Scenario& scenario, OwnerId store) {
 }
 
 }  // namespace
+
+void add_waits(Json& json, const Scenario& scenario, OwnerId service) {
+  const ServiceSettings& store = scenario.services[service];
+  const Json settings = scenario.as_run["services"].value(store.name, Json::object());
+  const auto value = [&](const char* key) { return settings.value(key, Json()); };
+  const auto quorum = [&](const char* key) {
+    return fmt::format("{} ({})",
+                       value(key).is_number() ? wording::counted(value(key), "replica")
+                                              : value(key).get<std::string>(),
+                       key);
+  };
+  std::string reads;
+  std::string writes;
+  if (!value("read_quorum").is_null() && !value("write_quorum").is_null()) {
+    reads = quorum("read_quorum");
+    writes = quorum("write_quorum") + (value("write_versions") == "quorum" ? " in two rounds" : "");
+  } else if (settings.contains("min_insync_replicas")) {
+    writes = value("acks") == 0   ? "no broker"
+             : value("acks") == 1 ? "the leader"
+                                  : "all in-sync replicas";
+    writes += " (acks)";
+  } else if (settings.contains("read_from") && value("acks").is_number()) {
+    reads = value("read_from") == "leader" ? "the leader (read_from)" : "one replica (read_from)";
+    writes =
+        value("acks") == 0 ? "the leader" : wording::counted(value("acks"), "follower") + " (acks)";
+  } else if (settings.contains("reads") && settings.contains("election_timeout_min")) {
+    reads = value("reads") == "lease" ? "the leader (reads)" : "a majority (reads)";
+    if (!store.stale_because.empty()) reads = "one replica (reads)";
+    writes = "a majority";
+  }
+  if (writes.empty()) return;
+  if (!reads.empty()) json["waits_for"]["get"] = reads;
+  json["waits_for"]["put"] = writes + (value("durability") == "fsync" ? " and an fsync" : "");
+}
 
 void add_guarantees(Json& json, const Scenario& scenario, OwnerId service, const Claims& claims) {
   const ServiceSettings& store = scenario.services[service];

@@ -191,6 +191,7 @@ Json measured_class(const Run& run, std::size_t service,
                {"linearizable", evidence.linearizable},
                {"why", measured.why}};
   if (measured.partition_by_abadi) json["partition_by_abadi"] = *measured.partition_by_abadi;
+  if (spans_regions(run, service)) json["region_round_trip"] = evidence.nearest_region_round_trip;
   if (linearizable && sampled) json["sampled"] = true;
   return json;
 }

@@ -24,6 +24,7 @@
 #include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/query_figures.hpp"
 #include "sim/run/result/services_json.hpp"
+#include "sim/run/result/timeline.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/run/store_log.hpp"
 #include "sim/run/tcp.hpp"
@@ -286,6 +287,7 @@ class Analyst {
         {"recoveries", outages_[workload].recoveries()},
         {"ended_early", cut_short.has_value()},
         {"ended_at", instant(cut_short.value_or(never))}};
+    workloads_[name]["timeline"] = timeline_json(run_, name, series);
     workloads_[name]["calls"] = load_->call_rates(run_.calls().caller_of_workload(workload));
     workloads_[name]["latency_by_hop"] = load_->latency_by_hop(workload);
   }

@@ -15,6 +15,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/comparison.hpp"
 #include "sim/experiment/trials/pilots.hpp"
+#include "sim/findings/comparison.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
@@ -30,6 +31,7 @@
 #include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace {
@@ -54,6 +56,16 @@ Json names_of(const std::vector<std::string>& folders) {
   return names;
 }
 
+/// As the user typed them. A file, or a name that is given twice, has the name of its folder.
+Json typed_names(const RunOptions& options, Json folders) {
+  for (std::size_t i = 0; i < folders.size(); ++i) {
+    const std::string& word = options.scenarios[i];
+    if (!what_if::names_file(word) && std::ranges::count(options.scenarios, word) == 1)
+      folders[i] = word;
+  }
+  return folders;
+}
+
 /// Scenarios of one name are told apart by their folders, in all that is said and written of them.
 void tell_apart(std::vector<Scenario>& scenarios, const Json& folders) {
   std::map<std::string, std::size_t> bearers;
@@ -70,30 +82,12 @@ void write_comparison(const std::string& out, const Json& comparison) {
   try_to_write([&] { write_json(Manifest(out).claim("comparison.json"), comparison); }, console());
 }
 
-/// What the table of single runs does not show: workloads cut short, percentiles that hide
-/// failures.
+/// What the table of single runs does not show.
 std::string caveats_of_run(const Json& result, bool verbose) {
-  constexpr std::size_t max_phases = 3;
   const auto scenario = result["scenario"].get<std::string>();
-  std::string text = large_run_line(result, scenario + ": ");
+  std::string text = verbose ? large_run_line(result, scenario + ": ") : "";
   for (const auto& [name, workload] : result["workloads"].items()) {
     if (workload["ended_early"] == true) text += cut_short_line(name, "in " + scenario);
-    if (!verbose) continue;  // the short table marks its percentiles itself
-    for (const std::string metric : {"latency.p50", "latency.p99"}) {
-      std::vector<std::string> phases;
-      for (const auto& [phase, figures] : workload["phases"].items()) {
-        if (phase == "all" && !phases.empty()) continue;
-        if (percentile_hides_failures(result, pointer_to(name, phase, metric)))
-          phases.push_back(phase);
-      }
-      if (phases.empty()) continue;
-      if (phases.size() > max_phases) {
-        phases.resize(max_phases);
-        phases.emplace_back("...");
-      }
-      text += fmt::format("{}: {} of {} ({}){}\n", scenario, metric, name, fmt::join(phases, ", "),
-                          failures_mark);
-    }
   }
   return text;
 }
@@ -106,7 +100,7 @@ void show_uncompared(const RunOptions& options, const std::vector<std::string>& 
   Json results = Json::array();
   for (const std::string& folder : folders) {
     results.push_back(read_result(folder));
-    if (!options.json) fmt::print("{}\n", run_summary(results.back(), options.verbose));
+    if (!options.json) fmt::print("{}\n", run_summary(results.back()));
   }
   if (options.json && no_comparison) print_json(results);
   if (options.out.empty()) return;
@@ -119,7 +113,8 @@ void show_uncompared(const RunOptions& options, const std::vector<std::string>& 
 }
 
 /// Each scenario once.
-int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& scenarios) {
+int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& scenarios,
+                        const std::vector<summary::Names>& assumed) {
   std::optional<ScratchFolder> scratch;
   if (options.out.empty()) scratch.emplace();
   const std::string out = scratch ? scratch->path() : options.out;
@@ -147,7 +142,8 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
     show_uncompared(options, apart, results.size() < 2);
     if (results.size() < 2) return exit_interrupted;
   }
-  const Json summary = comparison_of(results, names_of(folders));
+  Json summary = comparison_of(results, names_of(folders));
+  summary["names"] = typed_names(options, summary["folders"]);
   if (!scratch) write_comparison(out, summary);
   if (options.json) {
     for (std::size_t i = 0; i < results.size(); ++i)
@@ -158,18 +154,16 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
     std::vector<Json> as_run;
     std::string caveats;
     for (std::size_t i = 0; i < results.size(); ++i) {
-      runs.push_back({summary["folders"][i], summary::read_summary(results[i])});
+      runs.push_back({summary["names"][i], summary::read_summary(results[i])});
       as_run.push_back(scenarios[i].as_run);
       caveats += caveats_of_run(results[i], options.verbose);
     }
-    fmt::print("{}", extrapolations_of(summary["folders"], results));
-    fmt::print("{}{}{}{}\n{}",
-               comparison_table(runs, summary::differing_settings(as_run), options.verbose),
-               caveats, failures_footnote(caveats), unmet_lines(summary["unmet"]),
-               conclusion_text(runs,
-                               fmt::format("seed {}, one trial each; --verbose shows all metrics",
-                                           *options.seed),
-                               options.verbose));
+    fmt::print("{}{}{}{}",
+               options.verbose ? findings_text(findings::compare_runs(runs).findings, true) + "\n" +
+                                     comparison_table(runs, summary::differing_settings(as_run))
+                               : comparison_screen(runs, assumed),
+               extrapolations_of(summary["names"], results), caveats,
+               unmet_lines(summary["unmet"]));
     std::cout.flush();
   }
   if (scratch || options.no_report) return status;
@@ -202,6 +196,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
                                        [](const Scenario& each) { return !each.faults.empty(); });
   Json result = comparison_of(all, sets, names_of(folders_for(options, "", true)),
                               compared_metrics(with_faults));
+  result["names"] = typed_names(options, result["folders"]);
   scratch.clear();  // what is to be written may need the room
   if (!options.out.empty()) {
     write_comparison(options.out, result);
@@ -215,14 +210,13 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
   } else {
     std::vector<summary::ComparedRun> runs;
     for (std::size_t i = 0; i < sets.size(); ++i) {
-      runs.push_back({result["folders"][i], summary::read_summary(sets[i].summary),
+      runs.push_back({result["names"][i], summary::read_summary(sets[i].summary),
                       summary::differences_of_run(result, i)});
     }
     fmt::print("{}{}", partial_trials_line(sets.front().summary),
                extrapolations_of(result["folders"], result["scenarios"]));
-    fmt::print("{}\n{}", trial_comparison(result),
-               conclusion_text(runs, fmt::format("means of {} trials", sets.front().trials.size()),
-                               options.verbose));
+    fmt::print("{}\n{}", findings_text(findings::compare_runs(runs).findings, options.verbose),
+               trial_comparison(result));
     std::cout.flush();
   }
   if (options.out.empty()) return status;
@@ -264,7 +258,8 @@ int compare_command(RunOptions options) {
     first.quiet = true;
     options.seed = read_all(first).front().seed;
   }
-  std::vector<Scenario> scenarios = read_all(options);
+  std::vector<summary::Names> assumed;
+  std::vector<Scenario> scenarios = read_all(options, true, &assumed);
   tell_apart(scenarios, names_of(folders_for(options, "", true)));
   check_trial_options(options, scenarios);
   check_out(options, scenarios, true);
@@ -274,7 +269,7 @@ int compare_command(RunOptions options) {
   if (settled != exit_ok) return settled;
   catch_interrupts();
   return options.repeats() ? compare_trials_of(options, scenarios)
-                           : compare_single_runs(options, scenarios);
+                           : compare_single_runs(options, scenarios, assumed);
 }
 
 }  // namespace faultline

@@ -9,6 +9,7 @@
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
 
 #include "tools/faultline/commands/page_facts.hpp"
@@ -41,6 +42,7 @@ Json findings_json(const findings::Findings& findings) {
                                          {"chart", finding.chart},
                                          {"of", finding.of.empty() ? Json() : Json(finding.of)}});
     if (!finding.cause.empty()) entry.update({{"harm", finding.harm}, {"cause", finding.cause}});
+    if (finding.is_detail) entry["detail"] = true;
     if (!finding.setting.empty()) entry["setting"] = finding.setting;
     if (!finding.metric.empty()) entry["metric"] = finding.metric;
     if (finding.time) entry.update({{"from", finding.time->first}, {"to", finding.time->second}});
@@ -100,10 +102,16 @@ void write_conclusion(const std::string& out, const std::vector<std::string>& fo
   for (const std::string& folder : folders) {
     runs.push_back({std::filesystem::path(folder).filename().string(), stored_summary(folder),
                     summary::differences_of_run(comparison, runs.size())});
+    if (const Json& names = member_at(comparison, {"names"});
+        names.is_array() && names.size() == folders.size() && names[runs.size() - 1].is_string())
+      runs.back().name = names[runs.size() - 1];
     const Json scenario = stored_json(folder + "/scenario.json");
     scenarios.push_back(scenario.is_null() ? Json::object() : scenario);
   }
-  Json page = findings_json(findings::findings_of_comparison(runs));
+  const findings::Comparison answer = findings::compare_runs(runs);
+  Json page = findings_json(answer.findings);
+  for (const summary::ComparedRun& run : runs) page["names"].push_back(run.name);
+  page["table"] = summary::json_of(answer.table);
   page["settings"] = summary::json_of(summary::differing_settings(scenarios));
   write_json(Manifest(out).claim("findings.json"), page);
 }

@@ -94,14 +94,18 @@ bool report(const Scenario& scenario, const Json& stored_scenario, const Remains
 Json compare_again(const Original& original, const Repetition& now) {
   const Json& stored = original.results.comparison;
   const Json folders = stored.value("folders", Json());
+  const auto named = [&](Json again) {
+    if (stored.contains("names")) again["names"] = stored["names"];
+    return again;
+  };
   if (original.results.runs[0].trials.is_null()) {
     std::vector<Json> results;
     for (const Remains& run : now.runs) results.push_back(run.result);
-    return comparison_of(results, folders);
+    return named(comparison_of(results, folders));
   }
   std::vector<const Scenario*> scenarios;
   for (const Scenario& scenario : original.scenarios) scenarios.push_back(&scenario);
-  return comparison_of(scenarios, now.sets, folders, metrics_compared_in(stored));
+  return named(comparison_of(scenarios, now.sets, folders, metrics_compared_in(stored)));
 }
 
 int reproduce(const Original& original, std::int64_t jobs) {

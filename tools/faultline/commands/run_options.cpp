@@ -118,7 +118,8 @@ void check_jobs(std::int64_t jobs) {
   check_range("--jobs", jobs, most);
 }
 
-std::vector<Scenario> read_all(const RunOptions& options, bool to_run) {
+std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
+                               std::vector<std::vector<std::string>>* outlines) {
   std::vector<Scenario> scenarios;
   std::vector<Problem> problems;
   std::vector<std::pair<std::string, what_if::Question>> questions;
@@ -152,7 +153,10 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run) {
   }
   if (!problems.empty()) throw BadInput(std::move(problems));
   for (const auto& [word, question] : questions) {
-    if (!options.quiet) say_assumptions(word, question.assumptions(), "assumes");
+    if (outlines != nullptr && options.has_short_screen())
+      outlines->push_back(question.outline(scenarios[outlines->size()]));
+    else if (!options.quiet)
+      say_assumptions(word, question.assumptions(), "assumes");
   }
   return scenarios;
 }

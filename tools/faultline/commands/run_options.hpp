@@ -49,6 +49,7 @@ struct RunOptions {
     if (with_mechanisms) return Mechanisms::always;
     return no_report ? Mechanisms::none : Mechanisms::if_cheap;
   }
+  bool has_short_screen() const { return !verbose && !json && !stream && !repeats(); }
   /// Whether figures are wanted from more than one run.
   bool repeats() const { return trials.value_or(1) != 1 || !precision.empty(); }
 };
@@ -80,7 +81,9 @@ void check_range(const std::string& option, std::int64_t value, std::int64_t mos
 
 /// Reads every scenario before anything runs. Throws BadInput with what is wrong with all of them.
 /// `to_run`: this includes a warm-up that cannot be detected.
-std::vector<Scenario> read_all(const RunOptions& options, bool to_run = true);
+/// For a short screen, `outlines` gets what each assumes in brief; otherwise that is printed.
+std::vector<Scenario> read_all(const RunOptions& options, bool to_run = true,
+                               std::vector<std::vector<std::string>>* outlines = nullptr);
 
 /// The paths of what a command reads: a scenario's file, the files that it names, and plug-ins.
 std::vector<std::string> inputs_of(const std::string& path, const Scenario& scenario);

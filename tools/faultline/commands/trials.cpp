@@ -124,7 +124,8 @@ int trials_command(const RunOptions& options) {
     if (one.sets.empty()) break;
     const TrialSet& set = one.sets.front();
     if (!folders[i].empty()) write_trials(set, folders[i], console());
-    if (!options.json) fmt::print("{}{}", i > 0 ? "\n" : "", trial_summary(set.summary));
+    if (!options.json)
+      fmt::print("{}{}", i > 0 ? "\n" : "", trial_summary(set.summary, options.verbose));
     std::cout.flush();
     all.push_back(with_scenario(with_page(set.summary), scenarios[i]));
   }

@@ -15,6 +15,7 @@
 
 #include "tools/faultline/screens/cost_summary.hpp"
 #include "tools/faultline/screens/summary.hpp"
+#include "tools/faultline/screens/timeline.hpp"
 #include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
@@ -37,25 +38,20 @@ std::string pacelc_cell(const Summary& run, bool claimed) {
   return classes.empty() ? "-" : fmt::format("{}", fmt::join(classes, ", "));
 }
 
-/// Explains the signs in `table` that are no letters of PACELC.
-std::string pacelc_footnote(const std::string& table) {
-  std::string text;
-  const auto explain = [&](const char* sign, const char* meaning) {
-    if (table.find(sign) != std::string::npos) text += terminal::paragraph(meaning);
-  };
-  explain("P-/E", "P-: neither available during the partition (PA) nor found linearizable (PC)");
-  explain("/E-", "E-: without a fault, neither fast (EL) nor free of stale reads (EC)");
-  explain("/E?", "E?: the run does not show whether the store favours latency or consistency");
-  return text;
+std::vector<std::string> column_names(const std::vector<ComparedRun>& runs) {
+  std::vector<std::string> names{""};
+  for (const ComparedRun& run : runs) names.push_back(run.name);
+  return names;
 }
 
 class SideBySide {
  public:
-  SideBySide(const std::vector<ComparedRun>& runs, bool verbose)
-      : runs_(runs), first_(runs.front().summary), verbose_(verbose), table_(column_names(runs)) {}
+  explicit SideBySide(const std::vector<ComparedRun>& runs)
+      : runs_(runs), first_(runs.front().summary), table_(column_names(runs)) {}
 
   std::string text(const std::vector<summary::DifferingSetting>& settings) {
-    add_settings(settings);
+    heading_ = "what differs";
+    for (const auto& [path, values] : settings) add_cells(path.substr(path.find('.') + 1), values);
     std::vector<const Summary*> all;
     all.reserve(runs_.size());
     for (const ComparedRun& run : runs_) all.push_back(&run.summary);
@@ -69,17 +65,11 @@ class SideBySide {
     add_headline_services();
     add_cost();
     const std::string text = table_.text();
-    return text + failures_footnote(text) + pacelc_footnote(text);
+    return text + failures_footnote(text);
   }
 
  private:
   using CellOf = std::function<std::string(const Summary& run)>;
-
-  static std::vector<std::string> column_names(const std::vector<ComparedRun>& runs) {
-    std::vector<std::string> names{""};
-    for (const ComparedRun& run : runs) names.push_back(run.name);
-    return names;
-  }
 
   /// A heading appears only if a row follows it.
   void add_cells(const std::string& title, std::vector<std::string> cells) {
@@ -98,38 +88,16 @@ class SideBySide {
     return cells;
   }
 
-  /// Leaves out a row of nothing but "-" and, unless all is asked for, one of nothing but `usual`.
-  void add_row(const std::string& title, const CellOf& cell_of, const std::string& usual = "-") {
+  /// Leaves out a row of nothing but "-".
+  void add_row(const std::string& title, const CellOf& cell_of) {
     const auto cells = cells_of(cell_of);
-    const auto is_usual = [&](const std::string& cell) {
-      return cell == "-" || (cell == usual && !verbose_);
-    };
-    if (!std::ranges::all_of(cells, is_usual)) add_cells(title, cells);
-  }
-
-  void add_settings(const std::vector<summary::DifferingSetting>& settings) {
-    constexpr std::size_t max_settings = 3;
-
-    const std::size_t shown = verbose_ ? settings.size() : std::min(settings.size(), max_settings);
-    heading_ = "what differs";
-    if (shown < settings.size()) heading_ += fmt::format(" ({} of {})", shown, settings.size());
-    for (std::size_t i = 0; i < shown; ++i) {
-      const std::string& path = settings[i].setting;
-      add_cells(path.substr(path.find('.') + 1), settings[i].values);
-    }
+    if (std::ranges::count(cells, "-") < std::ssize(cells)) add_cells(title, cells);
   }
 
   void add_phase(const std::string& workload, const std::string& phase) {
-    const bool has_faults = first_.phases.size() > 1;
     const auto requests = [&](const Summary& run) -> const Requests& {
       return run.workloads[workload].phases[phase];
     };
-    const bool all_available =
-        !any_run([&](const Summary& run) { return requests(run).served() < 0.99; });
-    // The short table has the baseline and the faults.
-    const bool is_fault = is_during_fault(phase);
-    if (!verbose_ && has_faults && (phase == "all" || (is_after_fault(phase) && all_available)))
-      return;
     const std::string name = phase == "before" ? "before the first fault" : phase;
     heading_ = first_.workloads.size() > 1 ? workload + ", " + name : name;
     if (phase == more_phases) table_.add({phase}, terminal::Tone::dim);
@@ -142,16 +110,16 @@ class SideBySide {
     const CellOf worst = [&](const Summary& run) {
       return number_cell(requests(run).least_served().served(), terminal::percent);
     };
-    add_row("availability", metric("availability"), has_faults && !is_fault ? "100 %" : "-");
+    add_row("availability", metric("availability"));
     const bool has_sides =
         any_run([&](const Summary& run) { return !requests(run).sides.empty(); });
     if (cells_of(worst) != cells_of(metric("availability")))
       add_row(has_sides ? "  on the worst side" : "  in the worst region", worst);
-    if (verbose_ || !has_faults) add_row("goodput/s", metric("goodput"));
-    if (verbose_ || !is_fault) add_row("latency p50", metric("latency.p50"));
-    if (verbose_ || !is_fault || all_available) add_row("latency p99", metric("latency.p99"));
+    add_row("goodput/s", metric("goodput"));
+    add_row("latency p50", metric("latency.p50"));
+    add_row("latency p99", metric("latency.p99"));
     for (const BuiltinMetric& each : metrics_of_view("comparison")) {
-      if (each.anomaly) add_row(each.title, metric(each.path), format_of(each.path)(0));
+      if (each.anomaly) add_row(each.title, metric(each.path));
     }
   }
 
@@ -166,8 +134,7 @@ class SideBySide {
              : run.workloads.contains(workload) ? "none"
                                                 : "-";
     };
-    add_row("longest outage" + (first_.workloads.size() > 1 ? " of " + workload : ""), longest,
-            "none");
+    add_row("longest outage" + (first_.workloads.size() > 1 ? " of " + workload : ""), longest);
   }
 
   /// Unless it is zero in all runs.
@@ -185,12 +152,6 @@ class SideBySide {
   void add_service(const summary::Service& service) {
     for (const std::string& metric : own_metrics(service)) {
       if (!service.headline_metrics().empty() && service.metrics.contains(metric)) continue;
-      const auto lacks = [&](const Summary& run) {
-        return !run.services[service.name].all().numbers(metric).known();
-      };
-      if (!verbose_ && metric != "lost_writes" &&
-          (service.metrics[metric].chart.empty() || any_run(lacks)))
-        continue;
       add_service_row(
           wording::in_words(metric) + (first_.services.size() > 1 ? " of " + service.name : ""),
           service.name, metric, format_of(metric, service));
@@ -217,7 +178,7 @@ class SideBySide {
       heading_ = service.name + ", whole run";
       std::vector<std::string> metrics = service.headline_metrics();
       for (const summary::MetricStyle& each : service.metrics) {
-        if (verbose_ && !each.headline) metrics.push_back(each.name);
+        if (!each.headline) metrics.push_back(each.name);
       }
       for (const std::string& metric : metrics) {
         add_service_row(wording::in_words(metric), service.name, metric, [&](double value) {
@@ -243,8 +204,7 @@ class SideBySide {
     std::vector<std::string> shown;
     for (const ComparedRun& run : runs_) {
       for (const summary::Check& check : run.summary.checks) {
-        if (check.service == service.name && (verbose_ || check.violated()) &&
-            std::ranges::count(shown, check.model()) == 0)
+        if (check.service == service.name && std::ranges::count(shown, check.model()) == 0)
           shown.push_back(check.model());
       }
     }
@@ -279,16 +239,13 @@ class SideBySide {
       add_row(wording::in_words(check.name), [&](const Summary& run) {
         return run.checks.contains(check.name) ? findings::outcome_of(run.checks[check.name]) : "-";
       });
-      if (!verbose_) break;  // the strongest comes first
     }
-    if (verbose_)
-      add_row("PACELC, claimed", [](const Summary& run) { return pacelc_cell(run, true); });
+    add_row("PACELC, claimed", [](const Summary& run) { return pacelc_cell(run, true); });
     add_row("PACELC, measured", [](const Summary& run) { return pacelc_cell(run, false); });
   }
 
   const std::vector<ComparedRun>& runs_;
   const Summary& first_;
-  bool verbose_;
   terminal::Table table_;
   std::string heading_;
 };
@@ -296,15 +253,41 @@ class SideBySide {
 }  // namespace
 
 std::string comparison_table(const std::vector<summary::ComparedRun>& runs,
-                             const std::vector<summary::DifferingSetting>& settings, bool verbose) {
-  return SideBySide(runs, verbose).text(settings);
+                             const std::vector<summary::DifferingSetting>& settings) {
+  return SideBySide(runs).text(settings);
 }
 
-std::string conclusion_text(const std::vector<summary::ComparedRun>& runs, const std::string& basis,
-                            bool verbose) {
-  return fmt::format(
-      "{} ({})\n{}", terminal::tinted("Conclusion", terminal::Tone::strong), basis,
-      findings_text(findings::findings_of_comparison(runs, !verbose && runs.size() > 2)));
+std::string comparison_screen(const std::vector<ComparedRun>& runs,
+                              const std::vector<summary::Names>& assumed) {
+  const auto is_particular = [&](const std::string& phrase) {
+    return std::ranges::any_of(
+        assumed, [&](const auto& own) { return std::ranges::count(own, phrase) == 0; });
+  };
+  summary::Names shared = assumed[0];
+  std::erase_if(shared, is_particular);
+  std::string particulars;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    summary::Names own = assumed[i];
+    std::erase_if(own, [&](const std::string& phrase) {
+      return !is_particular(phrase) || runs[i].name.find(phrase) != std::string::npos;
+    });
+    if (!own.empty()) particulars += fmt::format("{} has {}. ", runs[i].name, fmt::join(own, ", "));
+  }
+  const findings::Comparison answer = findings::compare_runs(runs);
+  terminal::Table table(column_names(runs));
+  for (findings::Comparison::Row row : answer.table) {
+    row.cells.insert(row.cells.begin(), "  " + row.title);
+    table.add(row.cells);
+  }
+  return (shared.empty()
+              ? ""
+              : terminal::paragraph(fmt::format("{}", fmt::join(shared, ", ")), "") + "\n") +
+         findings_text(answer.findings, false) + "\n" + timeline_text(runs) + table.text() + "\n" +
+         (particulars.empty() ? "" : terminal::paragraph(particulars, "")) +
+         terminal::tinted(terminal::paragraph("More: --open for charts, --verbose for all metrics "
+                                              "and settings, --trials 10 to rule out chance.",
+                                              ""),
+                          terminal::Tone::dim);
 }
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// What the terminal shows of a comparison: the runs side by side, and the conclusion.
+// What the terminal shows of a comparison.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace faultline {
 
-/// The settings and metrics in which single runs differ. `verbose`: all metrics of all phases.
+/// All settings that differ, and all metrics of all phases, for --verbose.
 std::string comparison_table(const std::vector<summary::ComparedRun>& runs,
-                             const std::vector<summary::DifferingSetting>& settings, bool verbose);
+                             const std::vector<summary::DifferingSetting>& settings);
 
-/// `basis` says what the conclusion rests on: "means of 20 trials".
-std::string conclusion_text(const std::vector<summary::ComparedRun>& runs, const std::string& basis,
-                            bool verbose);
+/// The short screen of single runs. `assumed`: phrases on the setup of each.
+std::string comparison_screen(const std::vector<summary::ComparedRun>& runs,
+                              const std::vector<summary::Names>& assumed);
 
 }  // namespace faultline

@@ -80,39 +80,6 @@ void add_other_checks(std::string& text, const Json& result) {
   }
 }
 
-/// "consistency of store: violated: linearizable and 1 more; not violated in this run: ...".
-std::string verdicts_in_brief(const std::string& service, const Json& levels, bool meaningful) {
-  std::map<std::string, std::vector<std::string>> by_verdict;
-  for (const Json& level : levels) {
-    if (level["level"] != "bounded_staleness")
-      by_verdict[level["verdict"]].push_back(in_words(level["level"]));
-  }
-  const std::string lead = "consistency of " + service + ":";
-  if (!by_verdict.contains("invalid") && !by_verdict.contains("unknown")) {
-    if (!meaningful)
-      return terminal::paragraph(lead + " nothing to check without both reads and writes", "");
-    const bool sampled = by_verdict.contains(valid_in_sample);
-    const auto& names = by_verdict[sampled ? valid_in_sample : "valid"];
-    return terminal::paragraph(
-        fmt::format("{} no violation in {} ({}{})", lead, sampled ? "a sample" : "this run",
-                    names.front(), names.size() > 1 ? " and weaker" : ""),
-        "");
-  }
-  std::vector<std::string> parts;
-  const auto add = [&](const char* verdict, const char* word) {
-    if (!by_verdict.contains(verdict)) return;
-    const auto& names = by_verdict[verdict];
-    parts.push_back(word + names.front() +
-                    (names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : ""));
-  };
-  add("invalid", "violated: ");
-  add("unknown", "unknown: ");
-  add("valid", "not violated in this run: ");
-  add(valid_in_sample, "not violated in a sample: ");
-  return terminal::paragraph(fmt::format("{} {} (see --verbose)", lead, fmt::join(parts, "; ")),
-                             "");
-}
-
 std::string about_sample(const Json& result, const std::string& service) {
   const Json& sample = member_at(result, {"sampling", "checks", service});
   if (sample.is_null()) return "";
@@ -126,8 +93,7 @@ std::string about_sample(const Json& result, const std::string& service) {
 
 }  // namespace
 
-void add_consistency(std::string& text, const Json& result, const summary::Summary& run,
-                     bool verbose) {
+void add_consistency(std::string& text, const Json& result, const summary::Summary& run) {
   for (const auto& [service, consistency] : result["consistency"].items()) {
     Table table({"consistency of " + service, "", "first violation", "violations"});
     std::string weakest;
@@ -140,15 +106,16 @@ void add_consistency(std::string& text, const Json& result, const summary::Summa
       if (level["verdict"] != "invalid" || level["because"].is_string()) continue;
       if (level["level"] != "convergence" || weakest.empty()) weakest = level["level"];
     }
-    text += verbose ? table.text()
-                    : verdicts_in_brief(service, consistency["levels"], run.has_reads_and_writes());
+    text += table.text();
+    if (!run.has_reads_and_writes())
+      text += terminal::paragraph("nothing to check without both reads and writes");
     if (weakest.empty() && reasons.empty() && run.has_reads_and_writes() &&
         run.services[service].all().lost_writes > 0) {
       text += terminal::paragraph("no read met a lost write, so the checks cannot show the loss");
     }
     text += about_sample(result, service);
     for (const std::string& reason : reasons) text += terminal::paragraph("unknown: " + reason);
-    if (weakest.empty() || !verbose) continue;
+    if (weakest.empty()) continue;
     const Json& check = check_of(result, weakest, service);
     if (check["witness"].empty()) continue;
     text += terminal::paragraph(in_words(weakest) + ": " +

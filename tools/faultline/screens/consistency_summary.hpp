@@ -11,7 +11,6 @@ namespace faultline {
 /// The promises, the strongest first, and what broke the weakest of those that broke: who breaks a
 /// weak promise breaks the strong ones, too. (Convergence stands apart; it is shown if it alone
 /// broke.)
-void add_consistency(std::string& text, const Json& result, const summary::Summary& run,
-                     bool verbose);
+void add_consistency(std::string& text, const Json& result, const summary::Summary& run);
 
 }  // namespace faultline

@@ -38,13 +38,11 @@ class LoadTable {
   using Limit = summary::Limit;
 
  public:
-  LoadTable(const summary::Summary& run, bool verbose) : run_(run), verbose_(verbose) {
+  LoadTable(const summary::Summary& run) : run_(run) {
     for (const Limit& each : resources_) {
       if (!is_service(each) || std::ranges::count(nouns_, each.noun) > 0) continue;
       // Beside a limit, a resource that is nearly idle is not worth a column.
-      const bool idle = each.utilisation < 0.05 && each.waiting < 0.05 && each.refused == 0 &&
-                        each.noun != limit_.noun;
-      if (verbose || limit_.of.empty() || !idle) nouns_.push_back(each.noun);
+      nouns_.push_back(each.noun);
     }
     for (const BuiltinMetric& metric : metrics_) table_.add_column(metric.heading);
     for (const std::string& noun : nouns_) table_.add_column(noun);
@@ -52,10 +50,9 @@ class LoadTable {
 
   std::string text() {
     for (const summary::Service& each : run_.services) {
-      if (verbose_ || !each.embedded || limit_.of == each.name) add_service(each);
+      add_service(each);
     }
     add_remainder();
-    if (!verbose_) table_.drop_columns_of({"", "-", "0 %", "<1 %", "0.00 ms"}, 3);
     return table_.text() + episode_note() + also_saturated() + notes_ + "\n";
   }
 
@@ -158,7 +155,6 @@ class LoadTable {
   }
 
   const summary::Summary& run_;
-  bool verbose_;
   const summary::Episode* episode_ = run_.limited_episode("all");
   Limit limit_ = run_.limit_in("all").value_or(Limit{});  ///< of nobody, if none was diagnosed
   std::string phase_ = run_.load_phase();
@@ -171,8 +167,6 @@ class LoadTable {
 
 }  // namespace
 
-std::string load_summary(const summary::Summary& run, bool verbose) {
-  return LoadTable(run, verbose).text();
-}
+std::string load_summary(const summary::Summary& run) { return LoadTable(run).text(); }
 
 }  // namespace faultline

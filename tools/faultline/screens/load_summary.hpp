@@ -7,6 +7,6 @@
 
 namespace faultline {
 
-std::string load_summary(const summary::Summary& run, bool verbose);
+std::string load_summary(const summary::Summary& run);
 
 }  // namespace faultline

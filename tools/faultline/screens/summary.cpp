@@ -38,19 +38,6 @@ using terminal::Tone;
 using wording::counted;
 using wording::in_words;
 
-/// Whether a store's replication did the harm, and no resource was short. Load, counters and the
-/// bill then explain nothing, and are left to --verbose.
-bool is_about_replication(const Summary& run) {
-  const auto of_store = [&](const summary::Cause& each) {
-    return !run.services[each.service].claims.partition.empty();
-  };
-  const auto is_blocked = [&](const summary::Episode& each) {
-    return std::ranges::any_of(each.reasons, of_store) && !each.trigger.fault.empty();
-  };
-  return !run.limit_in("all") &&
-         (std::ranges::any_of(run.diagnosis.episodes, is_blocked) || !run.diagnosis.losses.empty());
-}
-
 std::string shown(const Json& value, std::string (*as)(double)) {
   return value.is_number() ? as(value.get<double>()) : "-";
 }
@@ -122,14 +109,12 @@ void add_group(Table& table, const std::string& label, const summary::Workload& 
 }
 
 /// Columns of anomalies that did not occur are left out; with `verbose` only the last.
-std::string text_of_workloads(Table table, bool verbose, bool brief = false) {
+std::string text_of_workloads(Table table, bool verbose) {
   const std::vector<BuiltinMetric> metrics = metrics_of_view("run");
   const auto first_anomaly = std::ranges::find_if(metrics, &BuiltinMetric::anomaly);
   table.drop_columns_of(
       {"-", "0", "0 %"},
       verbose ? metrics.size() : static_cast<std::size_t>(first_anomaly - metrics.begin()) + 1);
-  const auto max = std::ranges::find(metrics, "latency.max", &BuiltinMetric::path);
-  if (brief) table.drop_column(static_cast<std::size_t>(max - metrics.begin()) + 1);
   return table.text();
 }
 
@@ -179,17 +164,6 @@ std::vector<std::string> facts_of_connections(const Json& all) {
   return facts;
 }
 
-/// Whether the median latency of one region is at least twice that of another, and 5 ms more.
-bool regions_differ(const Requests& phase) {
-  double fastest = NAN;
-  double slowest = NAN;
-  for (const Requests& region : phase.regions) {
-    fastest = std::fmin(fastest, region.latency.p50);
-    slowest = std::fmax(slowest, region.latency.p50);
-  }
-  return slowest >= 2 * fastest && slowest - fastest >= 0.005;
-}
-
 /// The row of the whole run is followed by one for each region, if they differ.
 void add_phase(Table& table, const std::string& label, const summary::Workload& workload,
                const std::string& phase, const Json& intervals) {
@@ -200,8 +174,7 @@ void add_phase(Table& table, const std::string& label, const summary::Workload& 
     add_group(table, "  " + region.name, workload, phase, region, "regions." + region.name + ".");
 }
 
-std::string workload_notes(const Json& workload, const std::vector<std::string>& phases,
-                           bool verbose) {
+std::string workload_notes(const Json& workload, const std::vector<std::string>& phases) {
   std::string text;
   for (const std::string& phase : phases) {
     if (!workload["phases"].contains(phase)) continue;
@@ -211,20 +184,19 @@ std::string workload_notes(const Json& workload, const std::vector<std::string>&
     text += terminal::filled(facts, "; ");
   }
   for (const auto& [phase, figures] : workload["intervals"].items()) {
-    if (verbose) text += about_intervals(figures, phase == "before");
+    text += about_intervals(figures, phase == "before");
   }
   return text;
 }
 
 /// Without faults, workloads are the rows of one table; otherwise each has a table of its phases.
-void add_workloads(std::string& text, const Json& result, const Summary& run, bool verbose,
-                   bool brief) {
+void add_workloads(std::string& text, const Json& result, const Summary& run) {
   const auto phases = phase_names({&run});
   const auto intervals = [&](const std::string& name) {
-    return verbose ? result["workloads"][name]["intervals"] : Json();
+    return result["workloads"][name]["intervals"];
   };
   const auto notes_on = [&](const summary::Workload& each) {
-    return about_outages(each) + workload_notes(result["workloads"][each.name], phases, verbose);
+    return about_outages(each) + workload_notes(result["workloads"][each.name], phases);
   };
   if (phases.size() == 1 && run.workloads.size() > 1) {
     Table table = workload_table("workload");
@@ -234,7 +206,7 @@ void add_workloads(std::string& text, const Json& result, const Summary& run, bo
       if (const std::string own = about_kinds(each) + notes_on(each); !own.empty())
         notes += each.name + "\n" + own;
     }
-    text += text_of_workloads(std::move(table), verbose) + notes + "\n";
+    text += text_of_workloads(std::move(table), true) + notes + "\n";
     return;
   }
   for (const summary::Workload& each : run.workloads) {
@@ -243,8 +215,7 @@ void add_workloads(std::string& text, const Json& result, const Summary& run, bo
       if (phase == more_phases) table.add({"  " + phase}, Tone::dim);
       if (each.phases.contains(phase)) add_phase(table, phase, each, phase, intervals(each.name));
     }
-    text += text_of_workloads(std::move(table), verbose, brief) + (brief ? "" : about_kinds(each)) +
-            notes_on(each) + "\n";
+    text += text_of_workloads(std::move(table), true) + about_kinds(each) + notes_on(each) + "\n";
   }
 }
 
@@ -309,14 +280,14 @@ std::vector<std::string> facts_of_replicas(const Json& result, const std::string
 }
 
 /// What its model counts: whatever has happened at all, and is not in a table of headline metrics.
-std::vector<std::string> facts_of_model(const summary::Service& service, bool verbose) {
+std::vector<std::string> facts_of_model(const summary::Service& service) {
   const bool has_table = !service.headline_metrics().empty();
   std::vector<std::string> facts;
   for (const std::string& name : service.figures) {
     const double value = service.all().numbers(name);
     const summary::MetricStyle& style = service.metrics[name];
     const bool is_declared = has_table && service.metrics.contains(name);
-    if (!(value > 0) || (is_declared && (!verbose || style.headline))) continue;
+    if (!(value > 0) || (is_declared && style.headline)) continue;
     facts.push_back(in_words(name) + ": " +
                     (is_declared || style.unit == "size" ? wording::quantity(value, style.unit)
                                                          : format_of(name, service)(value)));
@@ -384,41 +355,33 @@ std::string size_text(const Json& service) {
          (first < nodes ? fmt::format(" at first, up to {}", nodes) : "");
 }
 
-void add_services(std::string& text, const Json& result, const Summary& run, bool verbose,
-                  bool brief) {
+void add_services(std::string& text, const Json& result, const Summary& run) {
   for (const auto& [name, service] : result["services"].items()) {
-    if (service.contains("part_of") && !verbose) continue;
     const auto copies = service.value("copies", std::size_t{1});
-    const bool has_counters = !brief || keeps_data(service) || service.contains("parts");
-    const std::string table = has_counters ? headline_table(run, run.services[name]) : "";
+    const std::string table = headline_table(run, run.services[name]);
     const bool has_table = !table.empty();
     if (has_table && !text.ends_with("\n\n")) text += "\n";
-    const std::size_t begin = text.size();
     const Json& full = member_at(result, {"extrapolation", "services", name, "full_nodes"});
     const bool shrunk = full.is_number() && full != service["nodes"].size();
     text +=
         fmt::format("{} ({}, {}{})\n", tinted(name, Tone::strong),
                     service["model"].get<std::string>(), size_text(service),
                     shrunk ? fmt::format(" in the run, {} nodes at full size", full.dump()) : "");
-    const std::size_t body = text.size();
-    text += table + verdicts_of_service(run, run.services[name], verbose);
-    for (const Json& note : service["notes"]) {
-      if (verbose || std::ranges::count(member_at(service, {"verbose_notes"}), note) == 0)
-        text += terminal::paragraph(note);
-    }
+    text += table + verdicts_of_service(run, run.services[name], true);
+    for (const Json& note : service["notes"]) text += terminal::paragraph(note);
     const Json& all = service["phases"]["all"];
     std::vector<std::string> facts;
     if (service.contains("leader_regions")) {
       facts.push_back(
           leader_location(service, service["leader_regions"].get<std::vector<std::string>>()));
     }
-    if (verbose && all["messages_per_operation"].is_number()) {
+    if (all["messages_per_operation"].is_number()) {
       facts.push_back(fmt::format("{:.1f} messages and {} bytes per operation",
                                   all["messages_per_operation"].get<double>(),
                                   shown(all["bytes_per_operation"], terminal::count)));
     }
     if ((!keeps_data(service) || copies > 1) && !service.contains("initial_size") &&
-        all["imbalance"] > (verbose ? 0 : 1.05)) {
+        all["imbalance"] > 0) {
       facts.push_back(fmt::format("the busiest {} took {:.2f} times the mean load",
                                   copies == 1 ? "node" : "replica group",
                                   all["imbalance"].get<double>()));
@@ -427,20 +390,18 @@ void add_services(std::string& text, const Json& result, const Summary& run, boo
     }
     for (const auto& more :
          {keeps_data(service) ? facts_of_replicas(result, name) : std::vector<std::string>(),
-          facts_of_connections(all), facts_of_model(run.services[name], verbose)}) {
+          facts_of_connections(all), facts_of_model(run.services[name])}) {
       facts.insert(facts.end(), more.begin(), more.end());
     }
-    if (!facts.empty() && has_counters) text += terminal::filled(facts, "; ");
-    text += about_lost_writes(run.services[name].all(), !result["faults"].empty() && !brief);
+    if (!facts.empty()) text += terminal::filled(facts, "; ");
+    text += about_lost_writes(run.services[name].all(), !result["faults"].empty());
     for (const Healings& healings : healings_of(service)) {
       text += healings.line(service["convergence"]["diverged_keys_at_end"] != 0);
     }
     if (const auto more = service["convergence"].value("not_measured", 0U); more > 0) {
       text += fmt::format("  convergence was not measured after {} more faults ended\n", more);
     }
-    if (verbose) text += worst_parts(service);
-    if (!verbose && !shrunk && !service.contains("hosts") && text.size() == body)
-      text.resize(begin);
+    text += worst_parts(service);
     if (has_table) text += "\n";
   }
   if (text.ends_with("\n\n")) text.pop_back();
@@ -471,11 +432,8 @@ std::string judged(const Json& expectation, const Json& result) {
 }
 
 /// What each service was measured to be, why, and what it claims.
-void add_classes(std::string& text, const Json& result, const Summary& run, bool verbose) {
+void add_classes(std::string& text, const Json& result, const Summary& run) {
   for (const summary::Pacelc& measured : run.measured) {
-    if (!verbose &&
-        (measured.partition.empty() || measured.otherwise.empty() || measured.otherwise == "-"))
-      continue;
     const summary::Pacelc& claims = run.services[measured.name].claims;
     const bool was_lucky = (measured.partition == "C" && claims.partition == "A") ||
                            (measured.otherwise == "C" && claims.otherwise == "L");
@@ -483,7 +441,7 @@ void add_classes(std::string& text, const Json& result, const Summary& run, bool
                         findings::pacelc_text(measured), findings::pacelc_text(claims),
                         was_lucky ? " (a C that is only measured is no guarantee)" : "");
     for (const Json& why : result["measured"][measured.name]["why"]) {
-      if (verbose) text += terminal::paragraph(why);
+      text += terminal::paragraph(why);
     }
   }
 }
@@ -506,6 +464,16 @@ std::vector<std::string> phase_names(const std::vector<const Summary*>& runs) {
   return names;
 }
 
+bool regions_differ(const Requests& phase) {
+  double fastest = NAN;
+  double slowest = NAN;
+  for (const Requests& region : phase.regions) {
+    fastest = std::fmin(fastest, region.latency.p50);
+    slowest = std::fmax(slowest, region.latency.p50);
+  }
+  return slowest >= 2 * fastest && slowest - fastest >= 0.005;
+}
+
 summary::Names own_metrics(const summary::Service& service) {
   summary::Names metrics = service.figures;
   if (std::ranges::count(metrics, "lost_writes") == 0) metrics.emplace_back("lost_writes");
@@ -520,11 +488,13 @@ NumberFormat format_of(const std::string& figure, const summary::Service& servic
                                            : terminal::count;
 }
 
-std::string findings_text(const findings::Findings& findings) {
+std::string findings_text(const findings::Findings& findings, bool verbose) {
   std::string text;
   for (const findings::Finding& finding : findings) {
+    if (finding.is_detail && !verbose) continue;
     const Tone tone = finding.tone == summary::Tone::bad ? Tone::bad : Tone::plain;
-    text += tinted(terminal::paragraph(finding.text(), "- "), tone);
+    text +=
+        tinted(terminal::paragraph(finding.text() + (verbose ? finding.aside : ""), "- "), tone);
   }
   return text;
 }
@@ -533,26 +503,25 @@ std::string expectation_line(const std::string& text, bool met) {
   return tinted(terminal::paragraph(text, met ? "met   " : "UNMET "), met ? Tone::good : Tone::bad);
 }
 
-std::string run_summary(const Json& result, bool verbose) {
+std::string run_summary(const Json& result) {
   std::string text = fmt::format(
       "{}  (seed {}{})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
       result["seed"].get<std::uint64_t>(), result.contains("partial") ? ", partial" : "");
   const Json& scaled = member_at(result, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
   const Summary run = summary::read_summary(result);
-  text += findings_text(findings::findings_of_run(run)) + "\n" + extrapolation_caveats(scaled) +
-          about_strikes(result["strikes"]);
-  const bool brief = !verbose && is_about_replication(run);
+  text += findings_text(findings::findings_of_run(run), true) + "\n" +
+          extrapolation_caveats(scaled) + about_strikes(result["strikes"]);
   text += overload_line(scaled);
-  add_workloads(text, result, run, verbose, brief);
+  add_workloads(text, result, run);
   text += large_run_line(result) + warmup_found(result);
-  add_services(text, result, run, verbose, brief);
-  if (!brief) text += "\n" + load_summary(run, verbose);
-  add_consistency(text, result, run, verbose);
-  add_classes(text, result, run, verbose);
+  add_services(text, result, run);
+  text += "\n" + load_summary(run);
+  add_consistency(text, result, run);
+  add_classes(text, result, run);
   if (text.ends_with("\n\n")) text.pop_back();
-  text += findings::open_guesses_text(run.guesses, verbose);
-  if (result.contains("cost") && !brief) text += "\n" + cost_summary(run);
+  text += findings::open_guesses_text(run.guesses, true);
+  if (result.contains("cost")) text += "\n" + cost_summary(run);
   if (!result["expectations"].empty()) {
     text += "\n";
     for (const Json& each : result["expectations"])

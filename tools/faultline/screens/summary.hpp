@@ -11,11 +11,13 @@
 
 namespace faultline {
 
-/// `verbose` adds confidence intervals, traffic, every check with a witness, and PACELC's reasons.
-std::string run_summary(const Json& result, bool verbose = false);
-/// As a list.
-std::string findings_text(const findings::Findings& findings);
+/// All metrics, checks and notes, for --verbose.
+std::string run_summary(const Json& result);
 
+/// As a list. `verbose`: with the details.
+std::string findings_text(const findings::Findings& findings, bool verbose);
+/// Whether the median latency of one region is at least twice that of another, and 5 ms more.
+bool regions_differ(const summary::Requests& phase);
 std::string expectation_line(const std::string& text, bool met);
 
 inline constexpr std::string_view more_phases = "... (all are in result.json)";

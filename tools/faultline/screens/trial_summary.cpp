@@ -17,6 +17,7 @@
 
 #include "tools/faultline/screens/cost_summary.hpp"
 #include "tools/faultline/screens/extrapolation_summary.hpp"
+#include "tools/faultline/screens/run_screen.hpp"
 #include "tools/faultline/screens/service_summary.hpp"
 #include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/screens/warmups.hpp"
@@ -170,9 +171,13 @@ void add_classes_found(std::string& text, const Json& trials, const summary::Sum
       if (letters.starts_with("P?")) continue;  // there was no partition
       summary::Pacelc agreed = run.measured[service];
       agreed.sampled = false;
-      found.push_back(fmt::format(
-          "{} in {}", count == trials["trials"] ? findings::pacelc_text(agreed) : letters,
-          count.dump()));
+      if (count != trials["trials"]) {
+        const auto letter = [word = letters](std::size_t at) {
+          return word.at(at) == '?' ? "" : word.substr(at, 1);
+        };
+        agreed = {service, letter(1), letter(4), ""};
+      }
+      found.push_back(fmt::format("{} in {}", findings::pacelc_text(agreed), count.dump()));
     }
     if (found.empty()) continue;
     text += fmt::format("\nPACELC{}: measured {} of {}{}\n",
@@ -460,7 +465,7 @@ std::string partial_trials_line(const Json& trials) {
                 Tone::bad);
 }
 
-std::string trial_summary(const Json& trials) {
+std::string trial_summary(const Json& trials, bool verbose) {
   std::string text =
       fmt::format("{}  ({} trials, first seed {}; ± is the 95 % confidence interval)\n\n",
                   tinted(trials["scenario"].get<std::string>(), Tone::strong),
@@ -469,8 +474,8 @@ std::string trial_summary(const Json& trials) {
   const summary::Summary run = summary::read_summary(trials);
   const Json& scaled = member_at(trials, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
-  text += findings_text(findings::findings_of_run(run)) + "\n" + extrapolation_caveats(scaled) +
-          overload_line(scaled);
+  text += findings_text(findings::findings_of_run(run), verbose) + "\n" +
+          extrapolation_caveats(scaled) + overload_line(scaled);
   for (const auto& [name, workload] : trials["workloads"].items()) {
     add_workload(text, run.workloads[name], workload["phases"]);
   }
@@ -479,10 +484,14 @@ std::string trial_summary(const Json& trials) {
                               findings::open_guesses_text(run.guesses, false);
   if (!caveats.empty()) text += caveats + "\n";
   text += warmup_found(trials);
-  add_service_metrics(text, run);
-  if (run.cost) text += cost_summary(run) + "\n";
-  add_checks(text, trials);
-  add_classes_found(text, trials, run);
+  if (verbose) {
+    add_service_metrics(text, run);
+    if (run.cost) text += cost_summary(run) + "\n";
+    add_checks(text, trials);
+    add_classes_found(text, trials, run);
+  } else {
+    text += closing_facts(run);
+  }
   if (trials.contains("monitors") && text.ends_with("\n\n")) text.pop_back();
   if (!trials["expectations"].empty()) {
     text += "\n";

@@ -11,7 +11,7 @@
 namespace faultline {
 
 /// Of trials.json.
-std::string trial_summary(const Json& trials);
+std::string trial_summary(const Json& trials, bool verbose);
 
 /// What the trials of several scenarios have not always met (summary.hpp, unmet_in).
 Json unmet_in_trials(const Json& summaries);

@@ -438,6 +438,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm);
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
+  setup_phrases_ = setup.size();
   for (const Given& each : given_) {
     const std::string text = each.name + "=" + each.value;
     if (each.layer == Layer::setting && !text.starts_with('/') &&
@@ -458,6 +459,14 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
       document_.set("/interval", "500ms");
   }
   assumptions_.push_back(fmt::format("a run of {:g} s", duration));
+}
+
+std::vector<std::string> Question::outline(const Scenario& scenario) const {
+  std::vector<std::string> phrases = setup_of(scenario, true);
+  // The last is the length of the run, which a timeline shows.
+  for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
+    phrases.push_back(assumptions_[i]);
+  return phrases;
 }
 
 /// A problem with what an option has set is reported as a problem with that option.

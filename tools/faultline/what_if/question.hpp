@@ -83,6 +83,8 @@ class Question {
   const Document& document() const { return document_; }
   /// Phrases; none for a file with nothing but --set.
   const std::vector<std::string>& assumptions() const { return assumptions_; }
+  /// The most important of them, for any scenario. `scenario` is read from document().
+  std::vector<std::string> outline(const Scenario& scenario) const;
   /// The overrides with the schedule written out, so that further settings cannot move it.
   const std::vector<std::string>& pinned_overrides() const { return pinned_; }
 
@@ -122,6 +124,7 @@ class Question {
   std::string applying_;
   std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
   std::vector<std::string> assumptions_;
+  std::size_t setup_phrases_ = 0;  ///< the first of the assumptions
 };
 
 }  // namespace faultline::what_if

@@ -24,11 +24,12 @@ double total_load(const Scenario& scenario) {
   return load / capacity::simulated_fraction(scenario);
 }
 
-std::vector<std::string> setup_of(const Scenario& scenario) {
+std::vector<std::string> setup_of(const Scenario& scenario, bool brief) {
   std::vector<std::string> phrases;
   const Json& services = scenario.as_run["services"];
   for (const ServiceSettings& service : scenario.services) {
     if (!service.part_of.empty() || (services.size() > 2 && !service.model->keeps_data())) continue;
+    if (brief && services.size() > 3) break;
     const Json& settings = services[service.name];
     const auto shards = settings.value("shards", service.copies);
     phrases.push_back(fmt::format(
@@ -39,7 +40,7 @@ std::vector<std::string> setup_of(const Scenario& scenario) {
         with_count(settings.value("nodes", service.nodes_each()), "node")));
     if (service.is_cluster())
       phrases.back() += " on " + with_count(hosts_in_use(service, shards), "host");
-    if (settings.value("work", Json()) == "0s" && !settings.contains("write_work") &&
+    if (!brief && settings.value("work", Json()) == "0s" && !settings.contains("write_work") &&
         services.size() == 1)
       phrases.emplace_back("no CPU time (work)");
     for (const auto& [name, key] :
@@ -50,19 +51,23 @@ std::vector<std::string> setup_of(const Scenario& scenario) {
                scenario.topology.regions.size() == 1)
         phrases.push_back(fmt::format("{}={}", name, shown_value(settings[key].front())));
     }
+    if (brief) continue;
     if (settings.value("read_repair", Json()) == "blocking")
       phrases.emplace_back("reads write back (read_repair)");
     if (settings.value("write_versions", Json()) == "quorum")
       phrases.emplace_back("writes first ask for the latest version (write_versions)");
   }
   const Topology& topology = scenario.topology;
-  phrases.push_back(topology.regions.size() > 1 ? wording::listed(topology.regions)
-                                                : with_count(topology.zones.size(), "zone"));
+  phrases.push_back(topology.regions.size() > 1
+                        ? (brief ? with_count(topology.regions.size(), "region")
+                                 : wording::listed(topology.regions))
+                        : with_count(topology.zones.size(), "zone"));
   if (const double load = total_load(scenario); load > 0)
     phrases.push_back(load < 10 ? fmt::format("{:.2g} requests/s", load)
                                 : wording::counted(std::round(load), "request") + "/s");
   const WorkloadSettings& clients = scenario.workloads.front();
-  if (scenario.workloads.size() > 1 || clients.type != nullptr) return phrases;
+  if (scenario.workloads.size() > 1 || clients.type != nullptr || (brief && services.size() > 3))
+    return phrases;
   const double reads = clients.mix[static_cast<std::size_t>(OperationKind::get)];
   const double inserts = clients.mix[static_cast<std::size_t>(OperationKind::insert)];
   const double writes = inserts + clients.mix[static_cast<std::size_t>(OperationKind::put)];

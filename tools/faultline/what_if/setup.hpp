@@ -11,7 +11,7 @@ namespace faultline::what_if {
 /// The mean requests a second of all workloads while they run, at full size. Closed loops add none.
 double total_load(const Scenario& scenario);
 
-/// Phrases on its stores, its places and its load.
-std::vector<std::string> setup_of(const Scenario& scenario);
+/// Phrases on its stores, its places and its load. `brief`: those that fit the top of a screen.
+std::vector<std::string> setup_of(const Scenario& scenario, bool brief = false);
 
 }  // namespace faultline::what_if

@@ -1,0 +1,314 @@
+#include "sim/findings/dimensions.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sim/findings/topics.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
+
+namespace faultline::findings {
+namespace {
+
+class DimensionList {
+ public:
+  explicit DimensionList(const ComparedRuns& runs) : runs_(runs) {}
+
+  std::vector<Dimension> all() {
+    add_losses();
+    for_each_workload(&DimensionList::add_failures);
+    add_service_metrics(/*anomalies=*/true);
+    for_each_workload(&DimensionList::add_staleness);
+    add_guarantees();
+    add_capacity();
+    for_each_workload(&DimensionList::add_latencies);
+    add_service_metrics(/*anomalies=*/false);
+    add_cost();
+    return std::move(all_);
+  }
+
+ private:
+  using Reading = std::function<Measured(const Requests&)>;
+
+  bool any_run(const std::function<bool(const Summary&)>& holds) const {
+    return std::ranges::any_of(runs_, holds, &ComparedRun::summary);
+  }
+
+  void for_each_workload(void (DimensionList::*add_own)()) {
+    for (const Workload* each : ranking(
+             first_.workloads, [](const Workload& w) { return w.all().operations.value_or(0); })) {
+      workload_ = each->name;
+      whose_ = joined_by("for", among_several(first_, *each));
+      const auto lacks_baseline = [&](const Summary& run) {
+        return run.workloads[workload_].baseline().name != "before";
+      };
+      usual_ = any_run(lacks_baseline) ? "all" : "before";
+      (this->*add_own)();
+    }
+  }
+
+  /// With the unit and thresholds of a harm of metrics.json.
+  Dimension& add(const std::string& harm, const std::string& title, const std::string& topic,
+                 const summary::ComparedMetric& metric, const Names& predicates = {"", "", ""}) {
+    const summary::HarmKind& kind = summary::harm_kinds()[harm];
+    const auto format = [&kind](double value) {
+      return wording::quantity(kind.complement ? 1 - value : value, kind.unit);
+    };
+    all_.push_back({title, topic, metric, format, kind.ratio, kind.gap, kind.falls,
+                    kind.kind == "loss" || kind.kind == "failures" || kind.kind == "staleness",
+                    predicates[0], predicates[1], predicates[2]});
+    return all_.back();
+  }
+
+  summary::ComparedMetric metric_in(const std::string& phase, const std::string& path,
+                                    const Reading& read = {}) const {
+    const auto value_of = [=, workload = workload_](const Summary& run) {
+      const Requests& requests = run.workloads[workload].phases[phase];
+      return read ? read(requests) : requests.numbers(path);
+    };
+    return {value_of, workload_, phase, path};
+  }
+
+  std::string titled(const std::string& metric, const std::string& phase) const {
+    return metric + whose_ + (phase == "before" ? " without faults" : wording::in_phase(phase));
+  }
+
+  /// The phase in which the reading of any run is highest, among those that all of them have.
+  std::string worst_phase(const Reading& read) const {
+    std::pair<double, std::string> worst{0, "all"};
+    for (const Requests& phase : first_.workloads[workload_].phases) {
+      const auto lacks = [&](const Summary& run) {
+        return !run.workloads[workload_].phases.contains(phase.name);
+      };
+      if (phase.name != "all" && any_run(lacks)) return "all";
+      for (const ComparedRun& run : runs_) {
+        const double own = read(run.summary.workloads[workload_].phases[phase.name]);
+        if (phase.name != "all" && own > worst.first) worst = {own, phase.name};
+      }
+    }
+    return worst.second;
+  }
+
+  void add_losses() {
+    Names how;
+    if (any_run([](const Summary& run) { return run.total("rolled_back_writes") > 0; }))
+      how.emplace_back("rolled back");
+    if (any_run([](const Summary& run) { return run.total("discarded_writes") > 0; }))
+      how.emplace_back("discarded in a conflict");
+    add("lost_writes", "lost writes" + (how.size() == 1 ? " (" + how[0] + ")" : ""), "losses",
+        {[](const Summary& run) { return run.total("lost_writes"); }},
+        {"lost no write", "lost fewer writes ({})", "lost {} of its acknowledged writes"});
+    for_each_workload(&DimensionList::add_lost_updates);
+  }
+
+  void add_lost_updates() {
+    add("lost_updates", "lost updates" + whose_, "losses", metric_in("all", "lost_updates"),
+        {"lost no update", "lost fewer updates ({})", "lost {} of its updates"});
+  }
+
+  void add_failures() {
+    const Reading unserved = [](const Requests& each) {
+      const Measured share = each.served();
+      return Measured(1 - share.value, 1 - share.high, 1 - share.low);
+    };
+    const Reading at_worst = [=](const Requests& each) { return unserved(each.least_served()); };
+    const std::string phase = worst_phase(at_worst);
+    const auto overall = metric_in(phase, "availability", unserved);
+    const bool has_sides = any_run(
+        [&](const Summary& run) { return !run.workloads[workload_].phases[phase].sides.empty(); });
+    const auto worst = metric_in(
+        phase, has_sides ? "sides.worst.availability" : "regions.worst.availability", at_worst);
+    const bool is_uneven = any_run(
+        [&](const Summary& run) { return worst.value_of(run) > overall.value_of(run) + 0.05; });
+
+    const auto outage = [name = workload_](const Summary& run) {
+      return run.workloads.contains(name) ? run.workloads[name].longest_outage().length
+                                          : Measured();
+    };
+    add("outage.longest", "longest outage" + whose_, "outage",
+        {outage, workload_, "all", is_uneven ? "" : "outage.longest"},
+        {"", "had a shorter outage" + whose_ + " ({})", "had an outage of {}" + whose_})
+        .describes = [=, name = workload_](const Summary& run) {
+      // Most failures may lie outside it.
+      const double failed = 1 - run.workloads[name].all().served();
+      return outage(run) > failed * (run.duration - run.warmup) / 2;
+    };
+    const std::string when = whose_ + (phase == "before" ? "" : wording::in_phase(phase));
+    add("availability", titled("availability", phase), "availability", overall,
+        {"stayed available" + whose_, "served more requests" + when + " ({})",
+         "served only {} of requests" + when})
+        .min_gap = 0.005;
+    if (is_uneven)
+      add("availability", has_sides ? "  on the worst side" : "  in the worst region", "", worst);
+    add("outage.longest", "recovery time (RTO)" + whose_, "",
+        {[name = workload_](const Summary& run) { return run.site_recovery(run.workloads[name]); }})
+        .format = [](double time) {
+      return std::isinf(time) ? "no recovery" : wording::quantity(time, "duration");
+    };
+    add("degraded_fraction", "degraded responses" + whose_, "degraded",
+        metric_in("all", "degraded_fraction"),
+        {"", "degraded fewer responses ({})", "degraded {} of its responses"});
+  }
+
+  void add_staleness() {
+    const std::string phase = worst_phase(&Requests::stale_fraction);
+    add("stale_fraction", titled("stale reads", phase), "staleness",
+        metric_in(phase, "stale_fraction"),
+        {"had no stale read" + whose_, "had fewer stale reads ({})", "had {} stale reads" + whose_})
+        .min_gap = 0;
+    if (is_during_or_after_fault(phase) && usual_ == "before")
+      add("stale_fraction", "  without faults", "", metric_in(usual_, "stale_fraction"));
+  }
+
+  void add_guarantees() {
+    std::set<std::string> checks;
+    for (const ComparedRun& run : runs_) {
+      for (const summary::Pacelc& store : run.summary.measured) {
+        const summary::Check* check = run.summary.strongest_check(store.name);
+        if (check != nullptr && run.summary.has_reads_and_writes()) checks.insert(check->name);
+      }
+    }
+    for (const std::string& name : checks) {
+      const auto level = [name](const Summary& run) -> Measured {
+        const summary::Check& check = run.checks[name];
+        if (check.guaranteed) return 0;
+        return check.violated() ? 2 : (check.passed() ? 1 : Measured::unknown);
+      };
+      const std::string property = property_checked_by(name.substr(0, name.find(" of ")));
+      Dimension& added = add("checks", wording::in_words(name), "guarantee", {level},
+                             {"is " + property, "", "was not " + property});
+      added.format = [](double value) {
+        return value == 0 ? "guaranteed" : (value == 1 ? "not violated" : "violated");
+      };
+      added.describes = [=](const Summary& run) { return level(run) != 1; };
+    }
+    add_risk("lost_writes", "losses", "can lose acknowledged writes", "keeps acknowledged writes");
+    add_risk("stale_reads", "staleness", "can serve stale reads", "");
+  }
+
+  /// Unless all runs with that risk met it.
+  void add_risk(const std::string& risk, const char* topic, const char* title, const char* safe) {
+    const auto met = [risk](const Summary& run) {
+      return run.total(risk) > 0 || std::ranges::any_of(run.workloads, [&](const Workload& each) {
+               return each.all().numbers(risk) > 0;
+             });
+    };
+    const auto at_risk = [=](const Summary& run) -> Measured {
+      if (run.measured.empty()) return {};
+      return met(run) || !run.risk(risk).empty() ? 1 : 0;
+    };
+    if (!any_run([&](const Summary& run) { return at_risk(run) == 1 && !met(run); })) return;
+    add("checks", title, topic, {at_risk}, {safe, "", title}).format = [](double value) {
+      return value > 0 ? "yes" : "no";
+    };
+  }
+
+  void add_capacity() {
+    Dimension& added = add("goodput", "capacity (projected)", "load", {&Summary::capacity},
+                           {"", "has more capacity (about {})", "saturates at about {}"});
+    added.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
+    added.min_ratio = 1.2;
+    added.always_shown = true;
+  }
+
+  void add_latencies() {
+    const auto add_latency = [&](const std::string& what, const std::string& phase,
+                                 const summary::ComparedMetric& metric) -> Dimension& {
+      const std::string when = whose_ + (phase == usual_ ? "" : wording::in_phase(phase));
+      Dimension& added =
+          add("latency.p50", titled(what, phase), "latency", metric,
+              {"", "had a lower " + what + when + " ({})", "had a " + what + " of {}" + when});
+      // A run that fails its slow requests only looks fast.
+      added.describes = [=, name = workload_](const Summary& run) {
+        return !(run.workloads[name].phases[phase].served() < 0.95);
+      };
+      return added;
+    };
+    // A fault that fails nothing may still slow requests down.
+    const std::string slow = worst_phase([](const Requests& each) { return each.latency.p99; });
+    const auto tail = metric_in(slow, "latency.p99");
+    const auto usual_tail = metric_in(usual_, "latency.p99");
+    if (is_during_or_after_fault(slow) && any_run([&](const Summary& run) {
+          return tail.value_of(run) > 2 * usual_tail.value_of(run);
+        }) &&
+        !any_run([&](const Summary& run) {
+          return run.workloads[workload_].phases[slow].served() < 0.99;
+        }))
+      add_latency("p99 latency", slow, tail).always_shown = true;
+    if (any_run([&](const Summary& run) {
+          const auto& kinds = run.workloads[workload_].phases[usual_].kinds;
+          return kinds.size() != 2 || !kinds.contains("get") || !kinds.contains("put");
+        })) {
+      add_latency("median latency", usual_, metric_in(usual_, "latency.p50")).always_shown = true;
+    } else {
+      for (const std::string kind : {"get", "put"}) {
+        const auto median = [kind](const Requests& each) { return each.kinds[kind].latency.p50; };
+        add_latency(kind == "get" ? "median read latency" : "median write latency", usual_,
+                    metric_in(usual_, "kinds." + kind + ".latency.p50", median))
+            .always_shown = true;
+      }
+    }
+    add_latency("p99 latency", usual_, usual_tail);
+    add("goodput", titled("goodput", usual_), "load", metric_in(usual_, "goodput"),
+        {"", "had a higher goodput ({})", "had a goodput of only {}"});
+  }
+
+  /// The headline metrics of models. `anomalies`: the counts of what should not happen.
+  void add_service_metrics(bool anomalies) {
+    std::set<std::string> titles;
+    for (const ComparedRun& run : runs_) {
+      for (const Service& service : run.summary.services) {
+        const auto metric_of = [&](const std::string& key, const std::string& phase) {
+          const auto value_of = [=, name = service.name](const Summary& of) {
+            return of.services[name].phases[phase].numbers(key);
+          };
+          return summary::ComparedMetric{value_of, service.name, phase, key};
+        };
+        const std::string lag = summary::harm_name("replication_lag_mean", service.name);
+        if (!anomalies && titles.insert(lag).second)
+          add("replication_lag_mean", lag, "", metric_of("replication_lag_mean", usual_));
+        for (const summary::MetricStyle& style : service.metrics) {
+          const std::string title = wording::in_words(style.name) + " of " + service.name;
+          if (!(style.headline || style.name.ends_with("hit_ratio")) ||
+              anomalies != (style.type == "counter" && style.better == "less") ||
+              !titles.insert(title).second)
+            continue;
+          const std::string has = anomalies ? "had {} " + title : "had {} as " + title;
+          Dimension& added = add("counters", title,
+                                 style.better.empty() ? "" : (anomalies ? "anomalies" : "metrics"),
+                                 metric_of(style.name, "all"), {"had no " + title, has, has});
+          added.format = [unit = style.unit](double value) {
+            return wording::quantity(value, unit);
+          };
+          added.more_is_better = style.better == "more";
+          if (!anomalies) added.min_ratio = style.type == "gauge" ? 2 : 1.1;
+        }
+      }
+    }
+  }
+
+  void add_cost() {
+    const std::string currency = first_.cost ? first_.cost->currency : "";
+    if (any_run([&](const Summary& run) { return !run.cost || run.cost->currency != currency; })) {
+      add("cost.monthly", "nodes", "cost", {&Summary::nodes},
+          {"", "needs fewer nodes ({})", "needs {} nodes"});
+      return;
+    }
+    Dimension& added = add("cost.monthly", "monthly cost", "cost",
+                           {[](const Summary& run) { return run.bill().monthly; }},
+                           {"", "costs less ({} a month)", "costs {} a month"});
+    added.format = [currency](double amount) { return wording::number(amount) + " " + currency; };
+    added.always_shown = true;
+  }
+
+  const ComparedRuns& runs_;
+  const Summary& first_ = runs_.front().summary;
+  std::string workload_, whose_;
+  std::string usual_;  ///< the phase without faults, or else the whole run
+  std::vector<Dimension> all_;
+};
+
+}  // namespace
+
+std::vector<Dimension> dimensions_of(const ComparedRuns& runs) { return DimensionList(runs).all(); }
+
+}  // namespace faultline::findings

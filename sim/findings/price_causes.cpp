@@ -1,0 +1,115 @@
+// Why a compared run is worse than another in one dimension.
+#include <algorithm>
+
+#include "sim/findings/dimensions.hpp"
+#include "sim/findings/topics.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
+
+namespace faultline::findings {
+namespace {
+
+/// Of the first episode of that kind that hit enough requests to explain the metric.
+std::string episode_cause(const Summary& run, const summary::ComparedMetric& metric,
+                          bool failures) {
+  const double min_share = failures ? 0.001 : (metric.path.ends_with("p99") ? 0.005 : 0.25);
+  for (const Episode* each : run.episodes_in(metric.phase)) {
+    const bool fails = each->is(SymptomKind::errors) || each->symptom.outage > 0;
+    if (each->of != metric.of || !(fails || (!failures && each->is(SymptomKind::latency))) ||
+        each->symptom.affected <
+            min_share * run.workloads[metric.of].phases[metric.phase].operations)
+      continue;
+    const auto& causes = each->causes.empty() ? each->reasons : each->causes;
+    const auto main = std::ranges::max_element(causes, {}, &summary::Cause::share);
+    if (!each->reasons.empty() && main->reason != "limit" && !main->text.empty())
+      return (main->share < 0.5 ? "in part, " : "") + with_setting(*main);
+    if (each->limit) return "the bottleneck is " + qualified_limit_text(*each->limit);
+    if (each->trigger.retransmitted) return "requests waited for TCP to retransmit lost packets";
+    return fails ? failure_text(each->delay) : "";
+  }
+  return "";
+}
+
+/// The part of a request's path that has most of the difference.
+std::string slower_hop(const Workload::Path& slow, const Workload::Path& fast) {
+  for (const Workload::Hop& hop : slow.hops) {
+    const auto other = std::ranges::find(fast.hops, hop.service, &Workload::Hop::service);
+    for (const auto& [part, place] : {std::pair(&Workload::Hop::queue, "queueing for "),
+                                      std::pair(&Workload::Hop::network, "on the network to "),
+                                      std::pair(&Workload::Hop::work, "in ")}) {
+      const double more = hop.*part - (other == fast.hops.end() ? 0 : ((*other).*part).value);
+      if (slow.total > 1.1 * fast.total && more > (slow.total - fast.total) / 2)
+        return fmt::format("requests spend {} more {}{}", wording::duration(more), place,
+                           hop.service);
+    }
+  }
+  return "";
+}
+
+std::string latency_cause(const Summary& run, const Summary& best,
+                          const summary::ComparedMetric& metric) {
+  if (std::string cause = episode_cause(run, metric, false); !cause.empty()) return cause;
+  if (const auto limit = run.limit_in(metric.phase))
+    return "the bottleneck is " + qualified_limit_text(*limit);
+  const Workload& slow = run.workloads[metric.of];
+  const Workload& fast = best.workloads[metric.of];
+  const bool is_tail = metric.path.ends_with("p99");
+  Names waits;
+  for (const Service& store : run.services) {
+    for (const auto& [kind, what] : store.waits_for) {
+      const auto latency = [&, name = kind](const Workload& of) {
+        const Requests& phase = of.phases[metric.phase];
+        const Requests& own = phase.kinds.contains(name) ? phase.kinds[name] : phase;
+        return is_tail ? own.latency.p99 : own.latency.p50;
+      };
+      const bool is_other_kind =
+          metric.path.starts_with("kinds.") && !metric.path.starts_with("kinds." + kind);
+      if (!is_other_kind && best.services.contains(store.name) &&
+          what != best.services[store.name].waits_for(kind) && latency(slow) > 1.25 * latency(fast))
+        waits.push_back(wording::operations_of_kind(kind) + " wait for " + what);
+    }
+  }
+  if (waits.empty()) {
+    const auto path = is_tail ? &Workload::Paths::p99 : &Workload::Paths::p50;
+    return slower_hop(slow.latency_by_hop(metric.phase).*path,
+                      fast.latency_by_hop(metric.phase).*path);
+  }
+  const double trip = run.measured.front().region_round_trip;
+  const bool is_far = trip > 0 && metric.value_of(run) - metric.value_of(best) > 0.8 * trip &&
+                      !is_during_or_after_fault(metric.phase);
+  return wording::listed(waits) + (is_far ? ", which means crossing regions" : "");
+}
+
+}  // namespace
+
+std::string cause_of_price(const Dimension& dimension, const Summary& run, const Summary& best) {
+  const std::string& topic = dimension.topic;
+  const summary::ComparedMetric& metric = dimension.metric;
+  if (topic == "outage" || topic == "availability") return episode_cause(run, metric, true);
+  if (topic == "latency") return latency_cause(run, best, metric);
+  if (topic == "load") {
+    const auto& busiest = run.bottlenecks(run.billed_phase());
+    if (busiest.empty() || (!metric.path.empty() && !busiest[0].saturated)) return "";
+    return fmt::format("the limit is {} ({} at this load)", busiest[0].of,
+                       resource_in_use(busiest[0]));
+  }
+  if (topic == "losses") {
+    if (!run.diagnosis.losses.empty()) return loss_cause_text(run.diagnosis.losses.begin()->second);
+    return metric.path.empty() ? run.risk("lost_writes") : "";
+  }
+  if (topic == "staleness" || topic == "guarantee") {
+    const auto found = run.diagnosis.stale.find(metric.of);
+    if (found == run.diagnosis.stale.end()) return run.risk("stale_reads");
+    const summary::StaleSource& stale = found->second;
+    return stale.because.empty() || stale.source == "cache" ? stale_source_text(stale)
+                                                            : stale.because;
+  }
+  const Service& service = run.services[metric.of];
+  for (const summary::MonitorFinding& each : service.findings) {
+    if (each.tone != Tone::bad || std::ranges::count(each.quotes, metric.path) == 0) continue;
+    const std::string text = service.filled_in(each, service.all());
+    return text.substr(0, std::min(text.find(". "), text.size() - 1));
+  }
+  return "";
+}
+
+}  // namespace faultline::findings

@@ -1,0 +1,70 @@
+#include "sim/run/result/timeline.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+
+namespace faultline {
+namespace {
+
+struct TimelineRow {
+  static constexpr std::size_t steps = 60;
+  std::vector<std::string> places;
+  std::array<double, steps> served{}, weight{};
+
+  /// NaN where nothing was sent.
+  double share(std::size_t step) const { return served[step] / weight[step]; }
+
+  /// Small differences are chance, and so is an outage that ends one step later.
+  bool is_like(const TimelineRow& other) const {
+    double distance = 0;
+    for (std::size_t i = 0; i < steps; ++i) {
+      if (const double gap = share(i) - other.share(i); std::abs(gap) > 0.15)
+        distance += std::max(share(i), other.share(i)) > 0.95 ? std::abs(gap) : gap * gap;
+    }
+    return distance < 2;
+  }
+};
+
+}  // namespace
+
+Json timeline_json(const Run& run, const std::string& workload, const Series& series) {
+  const double from = seconds(run.scenario().warmup);
+  const double step = (seconds(run.scenario().duration) - from) / TimelineRow::steps;
+  const bool has_sides = std::ranges::count(series, "side", &SeriesRow::scope) > 0;
+  std::map<std::string, TimelineRow> by_place;
+  for (const SeriesRow& sample : series) {
+    if (sample.metric != "served_fraction" || sample.scope != (has_sides ? "side" : "region"))
+      continue;
+    TimelineRow& row = by_place[sample.name.substr(workload.size() + 1)];
+    const double begin = (seconds(sample.at) - from) / step;
+    const double end = std::min<double>(begin + seconds(run.interval()) / step, TimelineRow::steps);
+    for (double at = std::max(0.0, std::floor(begin)); at < end; ++at) {
+      const double overlap = std::min(end, at + 1) - std::max(begin, at);
+      row.served[static_cast<std::size_t>(at)] += overlap * sample.value;
+      row.weight[static_cast<std::size_t>(at)] += overlap;
+    }
+  }
+  std::vector<TimelineRow> rows;
+  for (const auto& [place, own] : by_place) {
+    auto row = rows.begin();
+    while (row != rows.end() && !row->is_like(own)) ++row;
+    if (row == rows.end()) row = rows.emplace(row);
+    row->places.push_back(place);
+    for (std::size_t i = 0; i < TimelineRow::steps; ++i) {
+      row->served[i] += own.served[i];
+      row->weight[i] += own.weight[i];
+    }
+  }
+  Json list = Json::array();
+  for (const TimelineRow& row : rows) {
+    Json shares = Json::array();
+    for (std::size_t i = 0; i < TimelineRow::steps; ++i)
+      shares.push_back(row.weight[i] > 0 ? Json(std::round(100 * row.share(i)) / 100) : Json());
+    list.push_back({{"places", row.places}, {"served", shares}});
+  }
+  return list;
+}
+
+}  // namespace faultline
