@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <numeric>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -223,6 +225,7 @@ class ServiceAnalyst {
     figures.update(load_.metrics(index, phase));
     if (has_replicas(index)) {
       figures.update(figures_of_replicas(index, tally));
+      if (const auto span = lost_writes_span(index, phase)) figures["lost_writes_span"] = *span;
     }
     const ServiceSettings& settings = scenario_.services[index];
     if (has_connections(*settings.model, settings.parameters.get())) {
@@ -345,6 +348,28 @@ class ServiceAnalyst {
             {"detection_first", mean(detection.first_total, detection.crashes)},
             {"detection_last",
              detection.last == Duration::zero() ? Json(nullptr) : Json(seconds(detection.last))}};
+  }
+
+  /// The most seconds of acknowledged writes that one fault has rolled back. An isolated leader
+  /// goes on acknowledging writes after the fault, and may drop them only much later.
+  std::optional<double> lost_writes_span(std::size_t index, std::size_t phase) const {
+    if (run_.stopped_early()) return std::nullopt;
+    const bool is_whole_run = phase == run_.phases().size();
+    const auto& faults = run_.spans();
+    std::map<Time, std::pair<Time, Time>> by_fault;
+    std::optional<double> longest;
+    for (const LostWrite& lost : run_.recorder().losses(index).writes) {
+      if (lost.how != Loss::rolled_back || !lost.by_failure || lost.write == nobody) continue;
+      if (lost.node == no_endpoint || (!is_whole_run && lost.phase != phase)) continue;
+      const auto next = std::ranges::upper_bound(faults, lost.at, {}, &FaultSpan::from);
+      const Time fault = next == faults.begin() ? lost.at : std::prev(next)->from;
+      const Time acknowledged = run_.history().operations[lost.write].completed;
+      auto& [from, to] = by_fault.try_emplace(fault, acknowledged, fault).first->second;
+      from = std::min(from, acknowledged);
+      to = std::max(to, acknowledged);
+      longest = std::max(longest.value_or(0), seconds(to - from));
+    }
+    return longest;
   }
 
   Json convergence(std::size_t index) const {
