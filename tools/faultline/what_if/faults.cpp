@@ -36,7 +36,12 @@ class IncidentReader {
         add_nodes(*count, found);
       } else if (word == "zone" || word == "region") {
         const Topology& topology = scenario_.topology;
-        const Host& host = topology.hosts[index_of(scenario_.services.front().hosts.front())];
+        // The first service may run at the users' site, as a DNS resolver does.
+        auto store = std::ranges::find_if(scenario_.services, [](const ServiceSettings& each) {
+          return each.model->keeps_data();
+        });
+        if (store == scenario_.services.end()) store = scenario_.services.begin();
+        const Host& host = topology.hosts[index_of(store->hosts.front())];
         found.push_back(word == "zone" ? topology.zones[host.zone].name
                                        : topology.regions[host.region]);
       } else if (is_one_of(word, {"leader", "leaders", "primary", "master", "follower", "followers",

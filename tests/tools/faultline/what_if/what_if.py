@@ -36,6 +36,15 @@ def table(line):
 
 
 class Questions(ProgramCase):
+    def test_the_lost_region_is_that_of_the_store(self):
+        write("s.json", {
+            "duration": "10s", "topology": {"regions": {"eu-west-1": 1, "us-east-1": 3}},
+            "services": {"edge": {"model": "microservice", "on": "eu-west-1", "upstream": "db"},
+                         "db": {"model": "raft", "on": "us-east-1"}},
+            "workloads": {"clients": {"target": "edge", "arrivals": {"poisson": "10/s"}}}})
+        self.assertIn("during crash us-east-1",
+                      result("run s.json --crash region")["workloads"]["clients"]["phases"])
+
     def test_three_of_five_replicas_make_a_quorum_of_three_but_not_of_four(self):
         for quorum, expected in (3, 1), (4, 0):
             run = result(f"run quorum --set N=5 --set R=3 --set W={quorum} --crash 2 {LIGHT}")
