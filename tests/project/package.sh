@@ -105,6 +105,8 @@ done
 root/usr/bin/faultline run root$scenario --out result > log 2>&1 ||
   complain "its program fails: $(< log)"
 [[ -s result/report.html ]] || complain "its program draws no report"
+root/usr/bin/faultline run root/usr/share/faultline/scenarios/rate_limiter/flood.json --lesson \
+  > log 2>&1 || complain "its program prints no lesson: $(< log)"
 root/usr/bin/faultline report result --chart architecture > log 2>&1 ||
   complain "its program exports no image: $(< log)"
 FAULTLINE=root/usr/bin/faultline node "$tests/tools/lab/installed.mjs" > log 2>&1 ||

@@ -6,6 +6,7 @@ import {fileURLToPath} from 'node:url';
 import {parseArgs} from 'node:util';
 
 import {runOf, unmetByButtons} from './buttons.mjs';
+import {unprintedTables} from './command.mjs';
 import {undeclaredDifferences} from './differences.mjs';
 import {InputError} from './errors.mjs';
 import {needsSeries} from './metrics.mjs';
@@ -23,8 +24,8 @@ Regenerates the tables, pictures and command output of lessons and other pages (
 in scenarios/, README.md and all of docs/). docs/internals/lessons.md describes the comments that
 ask for them. A folder named reference gets the pages of the reference.
   --check         changes nothing; exits with status 1 if anything is out of date, or if a lesson
-                  lacks a diagram or a chart, has an SVG file that no comment generates, or fails
-                  the checks of --expectations
+                  lacks a diagram or a chart, has an SVG file that no comment generates or a
+                  command that does not print its table, or fails the checks of --expectations
   --expectations  only checks the expectations of the lessons' scenarios and buttons, and that
                   the cases of each table differ only as its comment says
   --sample        only checks the expectations of one scenario of each lesson
@@ -244,7 +245,7 @@ async function main() {
   const lessons = pages.filter(
     (_, i) => !named[i].endsWith('.md') && !references.includes(named[i]),
   );
-  for (const {file} of lessons) readSections(dirname(file), 'README.md'); // checks lab comments
+  const unprinted = lessons.flatMap(unprintedTables); // also checks lab comments
   const checked = values.check || values.expectations ? lessons : [];
   if (values.sample) return checkSample(lessons, program, jobs);
   if (values.expectations) {
@@ -261,7 +262,7 @@ async function main() {
     if (changes.length > 0) stale.push(changes.join('\n'));
   }
 
-  const lacking = [...lessons.flatMap(omissions), ...unmet];
+  const lacking = [...lessons.flatMap(omissions), ...unprinted, ...unmet];
   for (const line of [...stale, ...lacking]) console.log(line);
   for (const failure of failures) console.error(`lessons: ${failure}`);
   const parts = pages.flatMap((page) => [page.tables, page.pictures, page.outputs]).flat();

@@ -14,9 +14,12 @@ import {runsOf, words} from './words.mjs';
  * @typedef {{run: Run, set: string[], note: string} & import('./buttons.mjs').Button} Change
  * @typedef {object} Section
  * @property {string} id  as "quorum#hinted-handoff"
+ * @property {number} from  the index of its heading in the page's lines
+ * @property {number} to  the index of the line after its last
  * @property {string} title
  * @property {string} question
  * @property {string} answer
+ * @property {string} statedAnswer  empty if the answer is only the section's first sentence
  * @property {string[]} paragraphs
  * @property {string} corner  what the cases differ in
  * @property {string[]} metrics
@@ -37,7 +40,7 @@ export const unlinked = (markdown) =>
     .trim();
 
 /** @type {(markdown: string) => string} */
-const plain = (markdown) => unlinked(markdown).replaceAll('`', '');
+export const plain = (markdown) => unlinked(markdown).replaceAll('`', '');
 
 /** @type {(title: string) => string} */
 const anchorOf = (title) => title.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
@@ -95,6 +98,12 @@ function readCases(folder, lines, chosen) {
 
 const ownerPattern = /^\/(?:services|workloads)\/([^/=]+)\//;
 
+/** @type {(file: string, set: string[]) => boolean} Has it the services and workloads they set? */
+export const hasOwners = (file, set) =>
+  set
+    .flatMap((each) => ownerPattern.exec(each)?.[1] ?? [])
+    .every((name) => readFileSync(file, 'utf8').includes(`"${name}":`));
+
 /**
  * Each `--set ...` in a paragraph, with the text up to the next as its note. It applies to the file
  * that its sentence names, or to the first run that has the services and workloads that it sets.
@@ -109,12 +118,10 @@ function readChanges(paragraphs, runs, course) {
       const own = words(code.slice(1, -1)).filter((word) => word.startsWith('/'));
       const earlier = sentence.startsWith('Add ') ? changes.at(-1) : undefined;
       const set = [...(earlier?.set ?? []), ...own];
-      const names = set.flatMap((each) => ownerPattern.exec(each)?.[1] ?? []);
       const [file] = /[\w-]+\.json/.exec(sentence) ?? [];
-      const run = earlier?.run ?? runs.find(([path]) => {
-        const text = readFileSync(join(course, path), 'utf8');
-        return file ? path.endsWith(`/${file}`) : names.every((name) => text.includes(`"${name}":`));
-      }) ?? runs[0];
+      const run = earlier?.run ?? runs.find(([path]) =>
+        file ? path.endsWith(`/${file}`) : hasOwners(join(course, path), set),
+      ) ?? runs[0];
       const note = sentence
         .replace(code, '\n')
         .replace(/^(Try |Add |With )?\n[:.,]? */, '')
@@ -126,8 +133,8 @@ function readChanges(paragraphs, runs, course) {
   return changes;
 }
 
-/** @type {(course: string, folder: string, text: string) => Section | null} */
-function readSection(course, folder, text) {
+/** @type {(course: string, folder: string, text: string, from: number) => Section | null} */
+function readSection(course, folder, text, from) {
   const lines = text.split('\n');
   const lab = readLabComment(text);
   const table = readCases(folder, lines, lab.metrics);
@@ -156,9 +163,12 @@ function readSection(course, folder, text) {
   const buttons = readButtons(text, changes.length);
   return {
     id: `${folder}#${anchorOf(title)}`,
+    from,
+    to: from + lines.length - 1,
     title,
     question: plain(question),
     answer: plain(answer || plotTitle || claim),
+    statedAnswer: plain(answer || (question && plotTitle) || ''),
     paragraphs,
     ...table,
     changes: changes.map((change, i) => ({...change, ...buttons[i]})),
@@ -181,7 +191,8 @@ export function readSections(course, page) {
     .split(/^(?=## )/m)
     .flatMap((text) => {
       const place = `${join(course, page)}:${line}`;
+      const from = line - 1;
       line += text.split('\n').length - 1;
-      return at(place, () => readSection(course, dirname(page), text)) ?? [];
+      return at(place, () => readSection(course, dirname(page), text, from)) ?? [];
     });
 }

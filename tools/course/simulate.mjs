@@ -27,8 +27,9 @@ function execute(program, command, cwd) {
   const env = {...process.env, COLUMNS: '100', NO_COLOR: '1'};
   return new Promise((done, fail) => {
     execFile(program, command, {cwd, env, maxBuffer: 2 ** 28}, (error, output, messages) => {
+      const cause = messages.trim() || error?.message;
       if (!error || (error.code === 1 && output)) done(output);
-      else fail(new InputError(`${command.join(' ')}: ${messages.trim() || error.message}`));
+      else fail(new InputError(`${command.join(' ')}: ${cause}`, {cause}));
     });
   });
 }

@@ -15,6 +15,8 @@ import {describesRun, keyOf, runsOf, words} from './words.mjs';
  * @property {Run} run
  * @typedef {object} Table
  * @property {string} place
+ * @property {number} from  the index of its header in the page's lines
+ * @property {number} to  the index of the line after its last
  * @property {Cell[]} cells
  * @property {string[]} metrics  the labels of the templates; the table's corner comes first
  * @property {string[]} cases  the same for the cases
@@ -97,7 +99,8 @@ export function readTable(folder, lines, start) {
   );
   const [top, side] = [table[0], table.filter((_, r) => r !== 1).map((row) => row[0])];
   const differs = axes.differs.flatMap(words);
-  return {cells, differs, metrics: inRows ? side : top, cases: inRows ? top : side};
+  const [metrics, cases] = inRows ? [side, top] : [top, side];
+  return {from: header, to: after, cells, differs, metrics, cases};
 }
 
 /** @type {(cell: Cell, outcomes: Outcomes) => import('./metrics.mjs').Value} */

@@ -31,7 +31,7 @@ add_custom_command(TARGET faultline POST_BUILD
 
 # What the program reads lies beside it as when installed: bin and share in one folder.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/tools/share/faultline)
-foreach(name lab report python starters)
+foreach(name course lab report python starters)
   file(CREATE_LINK ${CMAKE_SOURCE_DIR}/tools/${name}
        ${CMAKE_BINARY_DIR}/tools/share/faultline/${name} SYMBOLIC)
 endforeach()

@@ -40,6 +40,7 @@
 #include "tools/faultline/commands/import.hpp"
 #include "tools/faultline/commands/init.hpp"
 #include "tools/faultline/commands/lab.hpp"
+#include "tools/faultline/commands/lesson.hpp"
 #include "tools/faultline/commands/models.hpp"
 #include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/placement.hpp"
@@ -167,9 +168,13 @@ int validate_command(const RunOptions& options) {
 }
 
 /// `run` or `compare`, followed by --open.
-int run_scenarios(RunOptions& options, bool comparing) {
+int run_scenarios(const CLI::App& parsed, RunOptions& options) {
+  const bool comparing = parsed.get_name() == "compare";
   if (options.stream) begin_stream(options);
-  const auto command = [&] { return comparing ? compare_command(options) : run_command(options); };
+  const auto command = [&] {
+    if (parsed.count("--lesson") > 0) return lesson_command(parsed, options);
+    return comparing ? compare_command(options) : run_command(options);
+  };
   if (!options.open) return command();
   return run_and_open(options.out, command, [&] {
     auto pages = comparing ? std::vector{options.out} : folders_for(options, options.out, false);
@@ -442,6 +447,10 @@ int parse_and_run(int argc, char** argv) {
                  "follow one key and the shards in a second run of each scenario")
       ->needs("--out")
       ->excludes("--trials", "--precision", "--resilience");
+  const std::string lesson_help =
+      "print the table of the file's lesson; --lesson=SECTION chooses among several";
+  run->add_flag("--lesson", lesson_help)->excludes("--trace-window", "--stream");
+  compare->add_flag("--lesson", lesson_help)->excludes("--resilience");
   ReportOptions reporting;
   CLI::App* report = add(running, "report", "Draw reports again, or their charts as PNG or PDF");
   add_report_options(*report, reporting);
@@ -519,7 +528,8 @@ int parse_and_run(int argc, char** argv) {
     if (imports->parsed()) return import_command(importing);
     if (cap->parsed()) return cap_command(partitioning);
     if (survey->parsed() || surveying.compared) return resilience_command(options, surveying);
-    if (run->parsed() || compare->parsed()) return run_scenarios(options, compare->parsed());
+    if (run->parsed() || compare->parsed())
+      return run_scenarios(run->parsed() ? *run : *compare, options);
     if (validate->parsed()) return validate_command(options);
     if (draw->parsed()) return draw_command(options);
     if (check->parsed()) return check_command(judging);

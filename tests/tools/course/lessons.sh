@@ -247,6 +247,14 @@ expect 0 --program counted claims/README.md
   complain "$(< claims/README.md)"
 expect 0 --expectations --program counted claims
 
+echo 'faultline run claims/one.json' >> claims/README.md
+expect 1 --check --program counted claims
+says 'README.md:2: no command of its section prints this table'
+sed -i '$s/$/ --lesson=shops/' claims/README.md
+expect 2 --check --program counted claims
+warns 'unknown section "shops"'
+sed -i '$s/shops/stores/' claims/README.md
+
 # fails STATUS FILE EDIT: the claims, with one file changed by sed.
 fails() {
   sed -i.old "$3" "claims/$2"

@@ -1,0 +1,92 @@
+#!/usr/bin/python3
+"""Tests --lesson against the tables that lessons store.
+
+    tests/tools/course/print.py FAULTLINE
+"""
+
+import json
+import os
+import re
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
+from program import ROOT, ProgramCase, output  # noqa: E402
+
+SCENARIO = {
+    "duration": "2s", "topology": {"regions": {"here": 1}, "within": {"latency": "5ms"}},
+    "services": {"store": {"model": "quorum", "replicas": 1}},
+    "workloads": {"clients": {"target": "store", "arrivals": {"poisson": "100/s"}}}}
+PAGE = f"""## Near
+> **How long does a request take?** One round trip.
+
+<!-- lessons
+rows: a.json | b.json
+columns: {{latency.p50 of clients: .0 ms}}
+-->
+| | p50 |
+| - | - |
+| `a` | 10 ms |
+| [b](b.json) | 10 ms |
+
+## Far away
+<!-- lessons a.json
+rows: /topology/within/latency=20ms
+columns: {{latency.p50 of clients: .0 ms}}
+-->
+| | p50 |
+| - | - |
+| {"far " * 40}| 1 ms |
+"""
+
+
+class Lesson(ProgramCase):
+    def setUp(self) -> None:
+        super().setUp()
+        for name in "abc":
+            (self.folder / f"{name}.json").write_text(json.dumps(SCENARIO))
+        (self.folder / "README.md").write_text(PAGE)
+        (self.folder / "scenarios").symlink_to(ROOT / "scenarios")
+
+    def output(self, line: str, status: int = 0) -> str:
+        text = output(*line.split(), status=status, env={**os.environ, "BROWSER": "true"})
+        self.assertNotRegex(text, ".{101}")
+        return text
+
+    def test_commands_of_the_course_print_the_stored_tables(self) -> None:
+        for lesson, title in ("raft", "Membership change"), ("cap", "PACELC: latency"):
+            page = (ROOT / "scenarios" / lesson / "README.md").read_text()
+            section = page.split(f"\n## {title}")[1].split("\n## ")[0]
+            printed = self.output(re.findall("^faultline (.*)", section, re.M)[0]).splitlines()
+            self.assertIn(f"> **{printed[0]}**", section)
+            stored = re.findall(r"^\|(?! ---).*", section, re.M)
+            self.assertEqual([line.split() for line in printed if line.startswith("  ")],
+                             [row.replace("|", "").split() for row in stored])
+
+    def test_a_section_is_chosen_and_simulated(self) -> None:
+        self.assertRegex(self.output("run --lesson a.json"), "(?s)round trip.*--lesson=far-away")
+        self.assertIn("1 ms -> 40 ms", self.output("run a.json --lesson=far"))
+
+    def test_set_changes_the_named_file_and_its_report(self) -> None:
+        text = self.output("run a.json --lesson --set /topology/within/latency=15ms --out o --open")
+        self.assertRegex(text, "a +10 ms -> 30 ms\n +b +10 ms\n")
+        self.assertNotIn("round trip", text)
+        self.assertTrue(text.endswith("report o/report.html\n"), text)
+        result = json.loads((self.folder / "o/result.json").read_text())
+        latency = result["workloads"]["clients"]["phases"]["all"]["latency"]
+        self.assertAlmostEqual(latency["p50"], 0.03, delta=0.001)
+
+    def test_refusals(self) -> None:
+        for words, message in {
+                "postgres --lesson": "no scenario file", "a.json --lesson far": "--lesson=SECTION",
+                "c.json --lesson": "no table of c.json", "a.json --lesson=x": "near, far-away",
+                "a.json --lesson --json": "--json", "a.json --lesson --trials 2": "--trials",
+                "a.json b.json --lesson": "compare", "a.json --lesson --set /x=1": '"x"'}.items():
+            self.assertIn(message, self.output(f"run {words}", 2))
+        (self.folder / "README.md").write_text(PAGE.replace("| b.json", "| b.json --out=x"))
+        self.assertIn("cannot use --out=x", self.output("run a.json --lesson", 2))
+
+
+if __name__ == "__main__":
+    unittest.main()
