@@ -91,9 +91,7 @@ struct StayedAvailable {
                               rises.empty() ? "" : ", but " + wording::listed(rises)),
                   rises.empty() ? Tone::good : Tone::plain,
                   rises.empty() ? "availability" : "latency"};
-    if (waits_for.size() == 2)
-      found.cause =
-          fmt::format("Reads wait for {}, and writes for {}.", waits_for("get"), waits_for("put"));
+    found.cause = waits_text(waits_for);
     return found;
   }
 };

@@ -36,9 +36,10 @@ struct TradeOff {
     std::string why = cause.substr(0, cause.size() - (cause.ends_with('.') ? 1 : 0));
     if (why.size() > 1 && std::islower(static_cast<unsigned char>(why[1])) != 0)
       why[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(why[0])));
-    return {fmt::format("{}{} {}{}{}{}.", runs.size() > 1 ? "Each of " : "", wording::listed(runs),
-                        predicates(gains), gains.empty() || prices.empty() ? "" : ", but ",
-                        predicates(prices), why.empty() ? "" : ": " + why)};
+    return {fmt::format(
+        "{}{} {}{}{}{}.", runs.size() > 1 ? "Each of " : "", wording::listed(runs),
+        predicates(gains), gains.empty() || prices.empty() ? "" : ", but ", predicates(prices),
+        why.empty() ? "" : (why.find(": ") == std::string::npos ? ": " : ", since ") + why)};
   }
 };
 
@@ -86,6 +87,21 @@ std::string caveats_of_compared(const ComparedRuns& runs) {
   return count > 2 ? fmt::format("{} The same goes for {} more.", text, count - 2) : text;
 }
 
+/// What decided the failovers of the runs, each said once.
+std::string assumptions_of(const ComparedRuns& runs) {
+  std::string text;
+  for (const ComparedRun& run : runs) {
+    const auto& episodes = run.summary.diagnosis.episodes;
+    std::string own = episodes.empty() ? "" : assumptions_caveat(episodes[0].assumes);
+    for (const Finding& each : findings_of_monitors(run.summary)) {
+      if (each.rank == Rank::caveat && run.summary.measured.contains(each.of))
+        own += " " + each.harm;
+    }
+    if (text.find(own) == std::string::npos) text += fmt::format(" For {}:{}", run.name, own);
+  }
+  return text;
+}
+
 /// How the runs stand in one dimension.
 struct Standing : Dimension {
   std::vector<Measured> values{};
@@ -117,6 +133,20 @@ struct Standing : Dimension {
     return topic != "latency" && topic != "load" && topic != "cost" && topic != "metrics";
   }
 
+  /// Beside a long outage, a short one is a gain even if a third run had none.
+  bool is_price(std::size_t run) const {
+    const auto is_far_worse = [&](double other) { return other > 5 * values[run]; };
+    return worse.contains(run) &&
+           (subject() != "availability" || std::ranges::none_of(values, is_far_worse));
+  }
+
+  Comparison::Row row() const {
+    Comparison::Row found{title, {}, values};
+    for (const Measured& value : values)
+      found.cells.push_back(value.known() ? format(value) : "unknown");
+    return found;
+  }
+
   /// A finding names each subject once.
   std::string subject() const {
     return topic == "outage" ? "availability" : (topic == "guarantee" ? "staleness" : topic);
@@ -142,7 +172,7 @@ class TradeOffs {
     }
     for (const auto& [first, side] : sides) add(side, named(side, false), named(side, true));
     const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
-      return each.is_harm() && each.always_shown && !each.topic.empty() && !each.worse.empty();
+      return each.is_harm() && !each.topic.empty() && !each.worse.empty();
     });
     if (const auto shared = shared_harm())
       found_.insert(differ_in_harm ? found_.end() : found_.begin(), *shared);
@@ -167,11 +197,18 @@ class TradeOffs {
       if (each.worse.empty() &&
           !(each.always_shown && std::ranges::any_of(each.values, is_positive)))
         continue;
-      rows.push_back({each.title, {}, each.values});
-      for (const Measured& value : each.values)
-        rows.back().cells.push_back(value.known() ? each.format(value) : "unknown");
+      rows.push_back(each.row());
     }
     return rows;
+  }
+
+  Comparison::Row leading() const {
+    for (const Standing& each : standings_) {
+      if (each.always_shown && !each.worse.empty() && each.topic != "availability" &&
+          !each.topic.empty())
+        return each.row();
+    }
+    return {};
   }
 
  private:
@@ -185,19 +222,19 @@ class TradeOffs {
 
   /// The two weightiest `prices` or gains that all runs of a side have.
   Standings named(const Side& side, bool prices, const std::string& only = "") const {
+    const auto factor = [&](const Standing& of) {
+      return of.values[prices ? side[0] : *of.worse.begin()] / of.values[of.best];
+    };
     Standings found;
     for (const Standing& each : standings_) {
       const auto applies = [&](std::size_t run) {
-        return describes(each, run) && each.worse.contains(run) == prices &&
+        return describes(each, run) && each.is_price(run) == prices &&
                (prices || !(each.values[run] == 0 ? each.if_zero : each.if_better).empty());
       };
       if (each.worse.empty() || each.topic.empty() || (!only.empty() && each.topic != only) ||
           !std::ranges::all_of(side, applies) ||
           (each.topic == "latency" && !describes(each, each.best)))
         continue;
-      const auto factor = [&](const Standing& of) {
-        return of.values[prices ? side[0] : *of.worse.begin()] / of.values[of.best];
-      };
       const auto twin = std::ranges::find(found, each.subject(), &Standing::subject);
       if (twin == found.end()) {
         // Speed and money are no match for a harm in the same breath.
@@ -208,6 +245,9 @@ class TradeOffs {
         *twin = &each;
       }
     }
+    if (found.size() == 2 && found[1]->topic == "latency" &&
+        factor(*found[1]) > 1 / factor(*found[0]))
+      std::swap(found[0], found[1]);
     return found;
   }
 
@@ -218,7 +258,9 @@ class TradeOffs {
     found.predicate =
         is_price ? standing.if_worse : (found.to == 0 ? standing.if_zero : standing.if_better);
     std::string value = standing.format(found.from);
-    if (value != standing.format(found.to)) value += " to " + standing.format(found.to);
+    std::string last = standing.format(found.to);
+    if (standing.topic == "availability") value.swap(last);
+    if (value != last) value += " to " + last;
     if (standing.topic == "outage" && is_price && side.size() == 1) {
       const auto outage = runs_[most].summary.workloads[standing.metric.of].longest_outage();
       value += (outage.kind.empty() ? "" : " for " + wording::operations_of_kind(outage.kind)) +
@@ -266,8 +308,12 @@ class TradeOffs {
       const auto suffers = [&](std::size_t run) {
         return each.values[run] > each.min_gap && describes(each, run);
       };
-      if (!each.is_harm() || !each.always_shown || each.topic.empty() || !each.worse.empty() ||
-          each.unproven || !std::ranges::all_of(all, suffers))
+      const auto differs = [&](const Standing& other) {
+        return other.subject() == each.subject() && !other.worse.empty();
+      };
+      if (!each.is_harm() || !each.always_shown || each.topic.empty() ||
+          std::ranges::any_of(standings_, differs) || each.unproven ||
+          !std::ranges::all_of(all, suffers))
         continue;
       Finding found = trade_off(all, {}, {&each});
       found.id = "shared_harm";
@@ -314,7 +360,7 @@ void add_class_rows(const ComparedRuns& runs, std::vector<Comparison::Row>& tabl
 
 Comparison compare_runs(const ComparedRuns& runs) {
   TradeOffs trade_offs(runs);
-  Comparison answer{trade_offs.findings(), trade_offs.table()};
+  Comparison answer{trade_offs.findings(), trade_offs.table(), trade_offs.leading()};
   add_class_rows(runs, answer.table);
   Findings& found = answer.findings;
   NotCompared apart{runs[0].name};
@@ -331,7 +377,8 @@ Comparison compare_runs(const ComparedRuns& runs) {
                      .chart = "latency",
                      .id = "no_difference"});
   }
-  found.front().caveats += caveats_of_compared(runs);
+  found[std::min(found.size(), max_findings) - 1].caveats +=
+      assumptions_of(runs) + caveats_of_compared(runs);
   for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;
   return answer;
 }

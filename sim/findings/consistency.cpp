@@ -151,7 +151,7 @@ std::string verdict_text(const Summary& run) {
           ? " (" + wording::listed(all.violating.empty() ? all.holding : all.violating) + ")"
           : "";
   if (!all.violating.empty()) return wording::sentence("not " + all.property() + of);
-  if (all.holding.empty() || all.lost_writes) return "";
+  if (all.holding.size() != 1 || all.lost_writes) return "";
   if (all.guaranteed) return wording::sentence(all.property() + of + ", as the settings guarantee");
   return wording::sentence(all.property() + of + all.evidence() +
                            (all.promised ? "" : ", but not guaranteed"));

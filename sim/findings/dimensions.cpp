@@ -68,8 +68,14 @@ class DimensionList {
     return {value_of, workload_, phase, path};
   }
 
-  std::string titled(const std::string& metric, const std::string& phase) const {
-    return metric + whose_ + (phase == "before" ? " without faults" : wording::in_phase(phase));
+  /// Brief if there is only one fault to mean.
+  std::string when(const std::string& phase) const {
+    if (phase == "before") return whose_ + " without faults";
+    if (first_.faults.size() != 1 || !is_during_or_after_fault(phase))
+      return whose_ + wording::in_phase(phase);
+    const std::string& kind = first_.faults[0].kind;
+    return whose_ + (is_during_fault(phase) ? " during the " : " after the ") +
+           (kind == "partition" || wording::is_change(kind) ? kind : "fault");
   }
 
   /// The phase in which the reading of any run is highest, among those that all of them have.
@@ -93,7 +99,7 @@ class DimensionList {
     if (any_run([](const Summary& run) { return run.total("rolled_back_writes") > 0; }))
       how.emplace_back("rolled back");
     if (any_run([](const Summary& run) { return run.total("discarded_writes") > 0; }))
-      how.emplace_back("discarded in a conflict");
+      how.emplace_back("in conflicts");
     add("lost_writes", "lost writes" + (how.size() == 1 ? " (" + how[0] + ")" : ""), "losses",
         {[](const Summary& run) { return run.total("lost_writes"); }},
         {"lost no write", "lost fewer writes ({})", "lost {} of its acknowledged writes"});
@@ -132,10 +138,9 @@ class DimensionList {
       const double failed = 1 - run.workloads[name].all().served();
       return outage(run) > failed * (run.duration - run.warmup) / 2;
     };
-    const std::string when = whose_ + (phase == "before" ? "" : wording::in_phase(phase));
-    add("availability", titled("availability", phase), "availability", overall,
-        {"stayed available" + whose_, "served more requests" + when + " ({})",
-         "served only {} of requests" + when})
+    add("availability", "availability" + when(phase), "availability", overall,
+        {"stayed available" + whose_, "served more requests" + when(phase) + " ({})",
+         "served only {} of requests" + when(phase)})
         .min_gap = 0.005;
     if (is_uneven)
       add("availability", has_sides ? "  on the worst side" : "  in the worst region", "", worst);
@@ -151,7 +156,7 @@ class DimensionList {
 
   void add_staleness() {
     const std::string phase = worst_phase(&Requests::stale_fraction);
-    add("stale_fraction", titled("stale reads", phase), "staleness",
+    add("stale_fraction", "stale reads" + when(phase), "staleness",
         metric_in(phase, "stale_fraction"),
         {"had no stale read" + whose_, "had fewer stale reads ({})", "had {} stale reads" + whose_})
         .min_gap = 0;
@@ -213,10 +218,10 @@ class DimensionList {
   void add_latencies() {
     const auto add_latency = [&](const std::string& what, const std::string& phase,
                                  const summary::ComparedMetric& metric) -> Dimension& {
-      const std::string when = whose_ + (phase == usual_ ? "" : wording::in_phase(phase));
       Dimension& added =
-          add("latency.p50", titled(what, phase), "latency", metric,
-              {"", "had a lower " + what + when + " ({})", "had a " + what + " of {}" + when});
+          add("latency.p50", what + when(phase), "latency", metric,
+              {"", "had a lower " + what + (phase == usual_ ? whose_ : when(phase)) + " ({})",
+               "had a " + what + " of {}" + when(phase)});
       // A run that fails its slow requests only looks fast.
       added.describes = [=, name = workload_](const Summary& run) {
         return !(run.workloads[name].phases[phase].served() < 0.95);
@@ -238,17 +243,17 @@ class DimensionList {
           const auto& kinds = run.workloads[workload_].phases[usual_].kinds;
           return kinds.size() != 2 || !kinds.contains("get") || !kinds.contains("put");
         })) {
-      add_latency("median latency", usual_, metric_in(usual_, "latency.p50")).always_shown = true;
+      add_latency("p50 latency", usual_, metric_in(usual_, "latency.p50")).always_shown = true;
     } else {
       for (const std::string kind : {"get", "put"}) {
         const auto median = [kind](const Requests& each) { return each.kinds[kind].latency.p50; };
-        add_latency(kind == "get" ? "median read latency" : "median write latency", usual_,
+        add_latency(kind == "get" ? "read p50" : "write p50", usual_,
                     metric_in(usual_, "kinds." + kind + ".latency.p50", median))
             .always_shown = true;
       }
     }
     add_latency("p99 latency", usual_, usual_tail);
-    add("goodput", titled("goodput", usual_), "load", metric_in(usual_, "goodput"),
+    add("goodput", "goodput" + when(usual_), "load", metric_in(usual_, "goodput"),
         {"", "had a higher goodput ({})", "had a goodput of only {}"});
   }
 
@@ -272,14 +277,16 @@ class DimensionList {
               anomalies != (style.type == "counter" && style.better == "less") ||
               !titles.insert(title).second)
             continue;
-          const std::string has = anomalies ? "had {} " + title : "had {} as " + title;
+          const std::string count = wording::in_words(style.name) + " at " + service.name;
+          const std::string has = anomalies ? "had {} " + count : "had {} as the " + title;
           Dimension& added = add("counters", title,
                                  style.better.empty() ? "" : (anomalies ? "anomalies" : "metrics"),
-                                 metric_of(style.name, "all"), {"had no " + title, has, has});
+                                 metric_of(style.name, "all"), {"had no " + count, has, has});
           added.format = [unit = style.unit](double value) {
             return wording::quantity(value, unit);
           };
           added.more_is_better = style.better == "more";
+          added.always_shown = summary::harm_kinds()[style.name].kind == "loss";
           if (!anomalies) added.min_ratio = style.type == "gauge" ? 2 : 1.1;
         }
       }

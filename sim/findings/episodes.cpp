@@ -165,6 +165,9 @@ class EpisodeWording {
                          wording::duration(symptom_.regional_outage));
     if (narrow && symptom_.full_outage > 1)
       return fmt::format(" (of all requests: {})", wording::duration(symptom_.full_outage));
+    if (errors_ && symptom_.kinds.size() == 1 && symptom_.kinds[0] != "put" &&
+        symptom_.kinds[0] != "get")
+      return fmt::format(" ({} of all requests failed)", wording::whole_percent(symptom_.value));
     const auto& [length, share] = symptom_.partial_before;
     if (!(length > std::max(2.0, symptom_.outage / 10))) return "";
     return fmt::format(" (after {} in which {} of requests failed)", wording::duration(length),

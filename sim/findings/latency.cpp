@@ -23,7 +23,8 @@ struct UsualLatency {
   std::string by{};        ///< "workload", "region" or "kind"; empty if there is only `slow`
   std::string fsync_of{};  ///< the service whose fsyncs are a good part of the writes' latency
   std::optional<summary::SlowFsync> fsync{};
-  FAULTLINE_FINDING("latency", phase, availability, slow, fast, by, fsync_of, fsync)
+  summary::Keyed<std::string> waits_for{};
+  FAULTLINE_FINDING("latency", phase, availability, slow, fast, by, fsync_of, fsync, waits_for)
 
   Finding text() const {
     std::string text = "latency is " + slow.text();
@@ -42,7 +43,7 @@ struct UsualLatency {
                           fsync->blocks_reads ? "Both reads and writes wait" : "Writes wait",
                           fsync_of, wording::duration(fsync->mean));
     }
-    return {text, Tone::plain, "latency"};
+    return {.harm = text, .chart = "latency", .cause = fsync ? "" : waits_text(waits_for)};
   }
 };
 
@@ -118,6 +119,8 @@ std::optional<Finding> finding_of_latency(const Summary& run) {
         2 * commonest->operations > usual.operations && commonest != kinds.front();
     contrast("kind", *kinds.front(), *(is_majority ? commonest : kinds.back()));
   }
+  if (!by_workload && usual.kinds.contains("get") && usual.kinds.contains("put"))
+    facts.waits_for = run.services[workload.target].waits_for;
   const Requests::Latency& writes = usual.kinds["put"].latency;
   if (const auto& sync = run.services[workload.target].slow_fsync;
       sync && sync->mean >= 0.1 * writes.p50 && writes.p99 >= sync->mean) {

@@ -93,8 +93,10 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
                        resource_in_use(busiest[0]));
   }
   if (topic == "losses") {
-    if (!run.diagnosis.losses.empty()) return loss_cause_text(run.diagnosis.losses.begin()->second);
-    return metric.path.empty() ? run.risk("lost_writes") : "";
+    if (run.diagnosis.losses.empty()) return metric.path.empty() ? run.risk("lost_writes") : "";
+    summary::LossCause loss = run.diagnosis.losses.begin()->second;
+    if (loss.cause == "conflict") loss.because.clear();
+    return loss_cause_text(loss);
   }
   if (topic == "staleness" || topic == "guarantee") {
     const auto found = run.diagnosis.stale.find(metric.of);
@@ -104,10 +106,16 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
                                                             : stale.because;
   }
   const Service& service = run.services[metric.of];
+  if (metric.path == "lost_records" && service.waits_for.contains("put") &&
+      service.waits_for != best.services[metric.of].waits_for)
+    return "producers wait only for " + service.waits_for("put");
+  // A model words its own findings, and gives the cause of a count after "because".
   for (const summary::MonitorFinding& each : service.findings) {
-    if (each.tone != Tone::bad || std::ranges::count(each.quotes, metric.path) == 0) continue;
     const std::string text = service.filled_in(each, service.all());
-    return text.substr(0, std::min(text.find(". "), text.size() - 1));
+    const std::size_t at = text.find("because ");
+    if (at == std::string::npos || std::ranges::count(each.quotes, metric.path) == 0) continue;
+    const std::string cause = text.substr(text.find(' ', at) + 1);
+    return cause.substr(0, cause.find(". "));
   }
   return "";
 }

@@ -45,8 +45,13 @@ class RunFindings {
         Rank::overview);
     for (const Finding& each : monitored) {
       const bool leads = !worst.limit && (failures < 10 || each.rank == Rank::anomaly);
+      // The episode has told what blocked that service, and a repair shows only in stale reads.
+      const bool is_told = each.rank != Rank::anomaly &&
+                           std::ranges::count(worst.reasons, each.of, &summary::Cause::service) > 0;
+      const bool is_unseen = run_.measured.contains(each.of) && loses_nodes(run_) && stale == 0;
       if (each.rank != Rank::caveat && (each.tone == Tone::bad || !run_.cost))
-        add(each, leads ? Rank::anomaly : Rank::side_effect, remark);
+        add(each, leads ? Rank::anomaly : (is_told ? Rank::detail : Rank::side_effect),
+            is_unseen ? Rank::detail : remark);
     }
     for (const Finding& each : findings_of_shards(run_)) found_.push_back(each);
     for (const Finding& each : findings_of_replicas(run_))
@@ -79,14 +84,14 @@ class RunFindings {
     });
     cold_sort(found_, {},
               [](const Finding& each) { return each.is_detail ? Rank::detail : each.rank; });
+    mark_details();
     for (const Finding& each : monitored) {
       if (each.rank != Rank::caveat || found_.empty()) continue;
       const auto about = std::ranges::find_if(found_, [&](const Finding& other) {
-        return other.of == each.of && other.rank != Rank::anomaly;
+        return other.of == each.of && other.rank != Rank::anomaly && !other.is_detail;
       });
       (about == found_.end() ? found_.front() : *about).caveats += " " + each.harm;
     }
-    mark_details();
     return found_;
   }
 
@@ -148,7 +153,13 @@ class RunFindings {
     bool none_failed = true;
     for (const Workload& each : run_.workloads) {
       none_failed &= !(each.all().availability < 1);
-      if (each.all().served() == 1 && each.name != first.of) names.push_back(each.name);
+      // Subscribers fail nothing when nothing is sent to them.
+      const auto is_starved = [&](const Requests& phase) {
+        return phase.goodput < each.baseline().goodput / 2;
+      };
+      if (each.all().served() == 1 && each.name != first.of &&
+          std::ranges::none_of(each.phases, is_starved))
+        names.push_back(each.name);
     }
     if (none_failed)
       return first.symptom.outage > 0 ? " Requests waited instead of failing."

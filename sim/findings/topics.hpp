@@ -45,6 +45,13 @@ inline std::string joined_by(const char* preposition, const std::string& name) {
   return name.empty() ? "" : fmt::format(" {} {}", preposition, name);
 }
 
+/// A sentence, or nothing.
+inline std::string waits_text(const summary::Keyed<std::string>& waits_for) {
+  return waits_for.size() < 2 ? ""
+                              : fmt::format("Reads wait for {}, and writes for {}.",
+                                            waits_for("get"), waits_for("put"));
+}
+
 /// Most checks are named by an adjective.
 inline std::string property_checked_by(const std::string& model) {
   return model.ends_with("able") ? wording::in_words(model) : "convergent";

@@ -354,11 +354,10 @@ void LogMonitor::report_producer_caveats(MonitorReport& report) const {
          .caveat = true});
   }
   if (has_repeated_retries_ && parameters_.producer.retry_backoff < std::chrono::seconds(1)) {
-    report.findings.push_back({.text = fmt::format("Caveat: producers of {} retried at a constant "
+    report.findings.push_back({.text = fmt::format("Producers of {} retried at a constant "
                                                    "retry_backoff; Kafka's grows to 1 s, so a "
                                                    "record can wait that much longer.",
-                                                   service().name()),
-                               .caveat = true});
+                                                   service().name())});
   }
 }
 

@@ -75,10 +75,15 @@ void add_waits(Json& json, const Scenario& scenario, OwnerId service) {
   const Json settings = scenario.as_run["services"].value(store.name, Json::object());
   const auto value = [&](const char* key) { return settings.value(key, Json()); };
   const auto quorum = [&](const char* key) {
-    return fmt::format("{} ({})",
-                       value(key).is_number() ? wording::counted(value(key), "replica")
-                                              : value(key).get<std::string>(),
-                       key);
+    const Json size = value(key);
+    const Json levels = {{"ONE", "1 replica"},
+                         {"QUORUM", "a majority"},
+                         {"ALL", "all replicas"},
+                         {"LOCAL_ONE", "1 local replica"},
+                         {"LOCAL_QUORUM", "a majority in their region"}};
+    if (size.is_number()) return fmt::format("{} ({})", wording::counted(size, "replica"), key);
+    const auto level = size.get<std::string>();
+    return fmt::format("{} ({})", levels.value(level, level), key);
   };
   std::string reads;
   std::string writes;

@@ -269,9 +269,12 @@ std::string comparison_screen(const std::vector<ComparedRun>& runs,
   for (std::size_t i = 0; i < runs.size(); ++i) {
     summary::Names own = assumed[i];
     std::erase_if(own, [&](const std::string& phrase) {
-      return !is_particular(phrase) || runs[i].name.find(phrase) != std::string::npos;
+      return !is_particular(phrase) ||
+             runs[i].name.ends_with(":" + phrase.substr(phrase.find('=') + 1));
     });
-    if (!own.empty()) particulars += fmt::format("{} has {}. ", runs[i].name, fmt::join(own, ", "));
+    // A name with settings says how it differs.
+    if (!own.empty() && runs[i].name.find('=') == std::string::npos)
+      particulars += fmt::format("{} has {}. ", runs[i].name, fmt::join(own, ", "));
   }
   const findings::Comparison answer = findings::compare_runs(runs);
   terminal::Table table(column_names(runs));
@@ -282,8 +285,8 @@ std::string comparison_screen(const std::vector<ComparedRun>& runs,
   return (shared.empty()
               ? ""
               : terminal::paragraph(fmt::format("{}", fmt::join(shared, ", ")), "") + "\n") +
-         findings_text(answer.findings, false) + "\n" + timeline_text(runs) + table.text() + "\n" +
-         (particulars.empty() ? "" : terminal::paragraph(particulars, "")) +
+         findings_text(answer.findings, false) + "\n" + timeline_text(runs, answer.leading) +
+         table.text() + "\n" + (particulars.empty() ? "" : terminal::paragraph(particulars, "")) +
          terminal::tinted(terminal::paragraph("More: --open for charts, --verbose for all metrics "
                                               "and settings, --trials 10 to rule out chance.",
                                               ""),

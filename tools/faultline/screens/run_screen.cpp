@@ -118,6 +118,16 @@ std::string recovery_objectives(const summary::Summary& run) {
 
 std::string closing_facts(const summary::Summary& run) {
   summary::Names facts{recovery_objectives(run), findings::verdict_text(run)};
+  const auto counts_records = [](const summary::Service& each) {
+    return each.metrics.contains("lost_records");
+  };
+  if (run.site_loss() == nullptr && findings::loses_nodes(run) && !run.partial &&
+      run.total("lost_records") == 0 && std::ranges::any_of(run.services, counts_records))
+    facts.emplace_back("No acknowledged record was lost.");
+  // From 5 % on, the projection is a finding.
+  if (run.faults.empty() && run.capacity().known() && run.bottlenecks("all")[0].utilisation < 0.05)
+    facts.push_back(fmt::format("Projected capacity: about {} requests/s.",
+                                wording::rounded(run.capacity(), 2)));
   for (const summary::Sharding& each : run.diagnosis.sharding) {
     if (each.hot_shard && run.faults.empty())
       facts.push_back(fmt::format("The busiest shard of {} takes {} of its requests.", each.name,

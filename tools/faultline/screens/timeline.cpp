@@ -71,24 +71,40 @@ std::string marks_of(const summary::Summary& run, std::size_t width) {
   return wording::in_words(line) + end;
 }
 
+double missed(const LabelledShares::value_type& row) {
+  double sum = 0;
+  for (const summary::Measured& share : row.second) sum += 1 - share.value_or(1);
+  return sum;
+}
+
+std::string bar_chart(const std::vector<summary::ComparedRun>& runs,
+                      const findings::Comparison::Row& row, std::size_t indent, std::size_t width) {
+  double largest = 0;
+  for (const double value : row.values) largest = std::fmax(largest, value);
+  std::string text = std::string(indent, ' ') + row.title + "\n";
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const auto length = static_cast<std::size_t>(
+        std::ceil(row.values[i].value_or(0) / largest * static_cast<double>(width)));
+    text += fmt::format("{:{}}{} {}\n", runs[i].name, indent, bars_of(Shares(length, 1), length),
+                        row.cells[i]);
+  }
+  return text + "\n";
+}
+
 /// The rows of those who were served least. One row stands for all if all were served.
 LabelledShares timeline_rows(const summary::Summary& run) {
   constexpr std::size_t max_rows = 3;
-  const auto missed = [](const auto& row) {
-    double sum = 0;
-    for (const summary::Measured& share : row.second) sum += 1 - share.value_or(1);
-    return sum;
-  };
   LabelledShares rows;
   for (const summary::Workload& workload : run.workloads) {
     if (run.workloads.size() > 1 && workload.all().operations < 10) continue;
     for (const auto& [places, shares] : workload.timeline) {
-      std::string label = run.workloads.size() > 1 ? workload.name : "";
-      if (workload.timeline.size() > 1) {
-        label += label.empty() ? "" : " in ";
-        label +=
-            places.size() > 1 ? fmt::format("{} +{}", places[0], places.size() - 1) : places[0];
-      }
+      std::string label = run.workloads.size() > 1 ? ", " + workload.name : "";
+      if (workload.timeline.size() == 2 &&
+          places.size() >
+              std::min(workload.timeline[0].places.size(), workload.timeline[1].places.size()))
+        label += " elsewhere";
+      else if (workload.timeline.size() > 1)
+        label += " in " + wording::listed(places, 2);
       rows.emplace_back(label, shares);
     }
   }
@@ -100,16 +116,22 @@ LabelledShares timeline_rows(const summary::Summary& run) {
 
 }  // namespace
 
-std::string timeline_text(const std::vector<summary::ComparedRun>& runs) {
+std::string timeline_text(const std::vector<summary::ComparedRun>& runs,
+                          const findings::Comparison::Row& instead) {
   std::vector<LabelledShares> by_run;
   std::size_t indent = 0;
   for (const summary::ComparedRun& run : runs) {
     for (auto& [label, shares] : by_run.emplace_back(timeline_rows(run.summary))) {
-      label.insert(0, (runs.size() > 1 ? run.name : "served") + (label.empty() ? "" : ", "));
+      label.insert(0, runs.size() > 1 ? run.name : "served");
       indent = std::max(indent, layout::display_width(label) + 2);
     }
   }
   const std::size_t width = std::clamp(layout::page_width(), indent + 20, indent + 60) - indent;
+  const auto is_full = [](const LabelledShares& rows) {
+    return rows.empty() || missed(rows[0]) == 0;
+  };
+  if (!instead.title.empty() && std::ranges::all_of(by_run, is_full))
+    return bar_chart(runs, instead, indent, width - 12);
   std::string text = runs.size() > 1 ? std::string(indent, ' ') + "share of requests served\n" : "";
   for (std::size_t i = 0; i < runs.size(); ++i) {
     for (const auto& [label, shares] : by_run[i]) {
