@@ -87,17 +87,12 @@ std::string caveats_of_compared(const ComparedRuns& runs) {
   return count > 2 ? fmt::format("{} The same goes for {} more.", text, count - 2) : text;
 }
 
-/// What decided the failovers of the runs, each said once.
-std::string assumptions_of(const ComparedRuns& runs) {
-  std::string text;
-  for (const ComparedRun& run : runs) {
-    const auto& episodes = run.summary.diagnosis.episodes;
-    std::string own = episodes.empty() ? "" : assumptions_caveat(episodes[0].assumes);
-    for (const Finding& each : findings_of_monitors(run.summary)) {
-      if (each.rank == Rank::caveat && run.summary.measured.contains(each.of))
-        own += " " + each.harm;
-    }
-    if (text.find(own) == std::string::npos) text += fmt::format(" For {}:{}", run.name, own);
+/// What decided the failover of a run.
+std::string failover_caveats(const Summary& run) {
+  const auto& episodes = run.diagnosis.episodes;
+  std::string text = episodes.empty() ? "" : assumptions_caveat(episodes[0].assumes);
+  for (const Finding& each : findings_of_monitors(run)) {
+    if (each.rank == Rank::caveat && run.measured.contains(each.of)) text += " " + each.harm;
   }
   return text;
 }
@@ -135,6 +130,7 @@ struct Standing : Dimension {
 
   /// Beside a long outage, a short one is a gain even if a third run had none.
   bool is_price(std::size_t run) const {
+    if (topic == "guarantee") return worse.contains(run) && format(values[run]) == "violated";
     const auto is_far_worse = [&](double other) { return other > 5 * values[run]; };
     return worse.contains(run) &&
            (subject() != "availability" || std::ranges::none_of(values, is_far_worse));
@@ -170,12 +166,26 @@ class TradeOffs {
         side = sides.insert(sides.end(), {first, {}});
       side->second.push_back(run);
     }
-    for (const auto& [first, side] : sides) add(side, named(side, false), named(side, true));
+    std::set<std::string> caveats;
+    for (const auto& [first, side] : sides) {
+      const std::string own = failover_caveats(runs_[side[0]].summary);
+      if (add(side, named(side, false), named(side, true)) && caveats.insert(own).second)
+        found_.back().caveats = own;
+    }
+    // A price that buys nothing is no trade-off.
+    if (std::ranges::all_of(standings_, [](const Standing& each) {
+          return each.worse.empty() || each.topic.empty() || each.title == "nodes";
+        }))
+      found_.clear();
     const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
       return each.is_harm() && !each.topic.empty() && !each.worse.empty();
     });
     if (const auto shared = shared_harm())
       found_.insert(differ_in_harm ? found_.end() : found_.begin(), *shared);
+    // The better side may still fail many requests.
+    const Standing& served = *std::ranges::find(standings_, "availability", &Standing::topic);
+    if (!served.worse.empty() && served.values[served.best] > 0.2)
+      add({served.best}, {}, {&served});
     // The price of consistency is paid without any fault, too.
     for (const auto& [first, side] : sides) {
       if (first != nullptr && first->is_harm()) add(side, {}, named(side, true, "latency"));
@@ -205,6 +215,7 @@ class TradeOffs {
   Comparison::Row leading() const {
     for (const Standing& each : standings_) {
       if (each.always_shown && !each.worse.empty() && each.topic != "availability" &&
+          (each.topic != "staleness" || each.values[*each.worse.begin()] > 0.01) &&
           !each.topic.empty())
         return each.row();
     }
@@ -240,7 +251,8 @@ class TradeOffs {
         // Speed and money are no match for a harm in the same breath.
         if (found.empty() || (found.size() == 1 && found[0]->is_harm() == each.is_harm()))
           found.push_back(&each);
-      } else if (each.topic == "latency" && factor(each) > 1.5 * factor(**twin) &&
+      } else if (each.topic == "latency" && each.metric.phase == (*twin)->metric.phase &&
+                 factor(each) > 1.5 * factor(**twin) &&
                  (each.always_shown || factor(**twin) < 1.5)) {
         *twin = &each;
       }
@@ -296,8 +308,10 @@ class TradeOffs {
     return found;
   }
 
-  void add(const Side& side, const Standings& gains, const Standings& prices) {
-    if (!gains.empty() || !prices.empty()) found_.push_back(trade_off(side, gains, prices));
+  bool add(const Side& side, const Standings& gains, const Standings& prices) {
+    if (gains.empty() && prices.empty()) return false;
+    found_.push_back(trade_off(side, gains, prices));
+    return true;
   }
 
   /// The weightiest harm that no choice among the runs avoids.
@@ -372,13 +386,11 @@ Comparison compare_runs(const ComparedRuns& runs) {
   }
   if (!apart.runs.empty()) found.insert(found.begin(), finding(apart));
   if (found.empty()) {
-    found.push_back({.harm = "No clear difference was found in availability, consistency, latency "
-                             "or capacity.",
+    found.push_back({.harm = "No clear difference was found in what clients saw.",
                      .chart = "latency",
                      .id = "no_difference"});
   }
-  found[std::min(found.size(), max_findings) - 1].caveats +=
-      assumptions_of(runs) + caveats_of_compared(runs);
+  found[std::min(found.size(), max_findings) - 1].caveats += caveats_of_compared(runs);
   for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;
   return answer;
 }

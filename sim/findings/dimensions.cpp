@@ -130,10 +130,12 @@ class DimensionList {
       return run.workloads.contains(name) ? run.workloads[name].longest_outage().length
                                           : Measured();
     };
-    add("outage.longest", "longest outage" + whose_, "outage",
-        {outage, workload_, "all", is_uneven ? "" : "outage.longest"},
-        {"", "had a shorter outage" + whose_ + " ({})", "had an outage of {}" + whose_})
-        .describes = [=, name = workload_](const Summary& run) {
+    Dimension& longest =
+        add("outage.longest", "longest outage" + whose_, "outage",
+            {outage, workload_, "all", is_uneven ? "" : "outage.longest"},
+            {"", "had a shorter outage" + whose_ + " ({})", "had an outage of {}" + whose_});
+    longest.min_gap = 0.5;
+    longest.describes = [=, name = workload_](const Summary& run) {
       // Most failures may lie outside it.
       const double failed = 1 - run.workloads[name].all().served();
       return outage(run) > failed * (run.duration - run.warmup) / 2;
@@ -179,12 +181,13 @@ class DimensionList {
         return check.violated() ? 2 : (check.passed() ? 1 : Measured::unknown);
       };
       const std::string property = property_checked_by(name.substr(0, name.find(" of ")));
-      Dimension& added = add("checks", wording::in_words(name), "guarantee", {level},
-                             {"is " + property, "", "was not " + property});
+      Dimension& added =
+          add("checks", wording::in_words(name),
+              any_run([&](const Summary& run) { return level(run) == 2; }) ? "guarantee" : "",
+              {level}, {"is " + property, "stayed " + property, "was not " + property});
       added.format = [](double value) {
         return value == 0 ? "guaranteed" : (value == 1 ? "not violated" : "violated");
       };
-      added.describes = [=](const Summary& run) { return level(run) != 1; };
     }
     add_risk("lost_writes", "losses", "can lose acknowledged writes", "keeps acknowledged writes");
     add_risk("stale_reads", "staleness", "can serve stale reads", "");
@@ -229,16 +232,19 @@ class DimensionList {
       return added;
     };
     // A fault that fails nothing may still slow requests down.
-    const std::string slow = worst_phase([](const Requests& each) { return each.latency.p99; });
-    const auto tail = metric_in(slow, "latency.p99");
-    const auto usual_tail = metric_in(usual_, "latency.p99");
-    if (is_during_or_after_fault(slow) && any_run([&](const Summary& run) {
-          return tail.value_of(run) > 2 * usual_tail.value_of(run);
-        }) &&
-        !any_run([&](const Summary& run) {
-          return run.workloads[workload_].phases[slow].served() < 0.99;
-        }))
-      add_latency("p99 latency", slow, tail).always_shown = true;
+    for (const std::string quantile : {"p50", "p99"}) {
+      const std::string path = "latency." + quantile;
+      const std::string slow =
+          worst_phase([&](const Requests& each) { return each.numbers(path); });
+      const auto rose = [&](const Summary& run) {
+        return metric_in(slow, path).value_of(run) > 2 * metric_in(usual_, path).value_of(run);
+      };
+      const auto fails = [&](const Summary& run) {
+        return run.workloads[workload_].phases[slow].served() < 0.99;
+      };
+      if (is_during_or_after_fault(slow) && any_run(rose) && !any_run(fails))
+        add_latency(quantile + " latency", slow, metric_in(slow, path)).always_shown = true;
+    }
     if (any_run([&](const Summary& run) {
           const auto& kinds = run.workloads[workload_].phases[usual_].kinds;
           return kinds.size() != 2 || !kinds.contains("get") || !kinds.contains("put");
@@ -252,7 +258,7 @@ class DimensionList {
             .always_shown = true;
       }
     }
-    add_latency("p99 latency", usual_, usual_tail);
+    add_latency("p99 latency", usual_, metric_in(usual_, "latency.p99"));
     add("goodput", "goodput" + when(usual_), "load", metric_in(usual_, "goodput"),
         {"", "had a higher goodput ({})", "had a goodput of only {}"});
   }

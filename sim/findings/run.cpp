@@ -37,7 +37,7 @@ class RunFindings {
         losses && (!has_anomaly || !losses->of.empty() || losses->tone == Tone::bad)) {
       add(losses,
           data_may_lead && run_.total("lost_writes") >= failures ? Rank::data : beside_worst,
-          loses_nodes(run_) ? Rank::overview : Rank::detail);
+          loses_nodes(run_) && hits_a_store() ? Rank::overview : Rank::detail);
     }
     const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
     add(finding_of_consistency(run_, stale_),
@@ -96,6 +96,14 @@ class RunFindings {
   }
 
  private:
+  bool hits_a_store() const {
+    return std::ranges::any_of(run_.faults, [&](const summary::Fault& each) {
+      const std::string owner = each.first_owner();
+      return each.kind == "partition" || !run_.services.contains(owner) ||
+             run_.services[owner].risks;
+    });
+  }
+
   /// A third finding is shown only if all three take about seven lines.
   void mark_details() {
     constexpr std::size_t max_length = 640;
@@ -144,7 +152,7 @@ class RunFindings {
                         each.reasons.empty() ? "" : each.reasons[0].text);
     };
     return story(earlier) == story(later) && later.length >= 0.8 * earlier.length &&
-           later.symptom.value >= 0.8 * earlier.symptom.value;
+           later.length <= 2 * earlier.length && later.symptom.value >= 0.8 * earlier.symptom.value;
   }
 
   /// Who had nothing to suffer beside the first episode.

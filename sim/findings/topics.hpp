@@ -54,6 +54,7 @@ inline std::string waits_text(const summary::Keyed<std::string>& waits_for) {
 
 /// Most checks are named by an adjective.
 inline std::string property_checked_by(const std::string& model) {
+  if (model == "strict_serializable") return "strictly serializable";
   return model.ends_with("able") ? wording::in_words(model) : "convergent";
 }
 

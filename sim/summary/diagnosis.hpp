@@ -92,6 +92,10 @@ struct Fault {
   FAULTLINE_FIELDS(label, fault, kind, what, targets, services, hosts, from, to)
 
   std::string first_target() const;
+  /// The service or region in that name.
+  std::string first_owner() const {
+    return first_target().substr(0, first_target().find_first_of("./"));
+  }
 };
 
 /// Its `kind` is empty if nothing set the episode off, and may be "start" or "surge".

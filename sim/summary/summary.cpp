@@ -242,7 +242,7 @@ const Fault* Summary::site_loss() const {
   for (const Fault& each : faults) {
     const std::string target = each.first_target();
     const bool is_place = !each.hosts.empty() && std::ranges::count(each.hosts, target) == 0 &&
-                          !services.contains(target.substr(0, target.find_first_of("./")));
+                          !services.contains(each.first_owner());
     if (each.kind == "region_outage" || (each.kind == "crash" && is_place)) return &each;
   }
   return nullptr;

@@ -110,8 +110,10 @@ class Diagnostician {
       const bool by_itself = episode.symptom.kind == Symptom::Kind::errors && !trigger.fault &&
                              !trigger.surge && episode.symptom.value > 0.1 &&
                              episode.severity > 0.2;
-      return std::tuple(!trigger.start, by_itself, episode.symptom.outage > std::chrono::seconds(1),
-                        episode.severity);
+      return std::tuple(
+          !trigger.start, by_itself,
+          std::max(episode.symptom.outage, episode.symptom.full_outage) > std::chrono::seconds(1),
+          episode.severity);
     });
     lead_with_largest(all);
     lead_with_original(run_, all);
@@ -440,11 +442,15 @@ class Diagnostician {
                          outlasts_trigger(episode);
   }
 
-  /// What happened in a store is named only if requests waited for that store.
+  /// What happened in a store is named only if requests waited for that store, or if an
+  /// outage ended with it.
   void drop_bystanders(Episode& episode) const {
     std::erase_if(episode.changes, [&](const ReasonLog::Entry& event) {
       const ServiceSettings& service = scenario_.services[event.service];
-      return has_replicas(*service.model, service.parameters.get()) &&
+      const Duration to_end = episode.symptom.outage_from + episode.symptom.outage - event.at;
+      const bool ends_outage = episode.blockages.empty() && to_end >= Duration::zero() &&
+                               20 * to_end < episode.symptom.outage;
+      return has_replicas(*service.model, service.parameters.get()) && !ends_outage &&
              std::ranges::count(episode.blockages, event.service, &Blockage::service) == 0 &&
              !(episode.limit && episode.limit->usage.key.of == event.service) &&
              !(episode.delay && episode.delay->charge.resource.of == event.service);

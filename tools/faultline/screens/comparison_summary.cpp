@@ -273,7 +273,8 @@ std::string comparison_screen(const std::vector<ComparedRun>& runs,
              runs[i].name.ends_with(":" + phrase.substr(phrase.find('=') + 1));
     });
     // A name with settings says how it differs.
-    if (!own.empty() && runs[i].name.find('=') == std::string::npos)
+    if (!own.empty() && runs[i].summary.services.size() < 3 &&
+        runs[i].name.find('=') == std::string::npos)
       particulars += fmt::format("{} has {}. ", runs[i].name, fmt::join(own, ", "));
   }
   const findings::Comparison answer = findings::compare_runs(runs);
