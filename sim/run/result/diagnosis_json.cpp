@@ -2,19 +2,17 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/core/cold_sort.hpp"
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
-#include "sim/run/result/architecture.hpp"
+#include "sim/run/result/cause_wording.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/sharding_json.hpp"
 #include "sim/run/result/usage_figures.hpp"
@@ -23,13 +21,6 @@
 
 namespace faultline {
 namespace {
-
-void fill_in(std::string& text, std::string_view placeholder, const std::string& value) {
-  for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;) {
-    text.replace(at, placeholder.size(), value);
-    at += value.size();
-  }
-}
 
 class DiagnosisWriter {
  public:
@@ -96,28 +87,7 @@ class DiagnosisWriter {
       const OwnerId service = of.limit->usage.key.of;
       json["limit"]["cold_factor"] = scenario_.services[service].lifecycle.cold_factor;
     }
-    for (OwnerId service = 0; service < scenario_.services.size(); ++service) {
-      const auto& assumptions = scenario_.services[service].failover_assumptions;
-      const auto is_its = [&](const ReasonLog::Entry& change) { return change.service == service; };
-      if (assumptions.empty() || of.stale) continue;
-      const bool is_dead_router =
-          !scenario_.services[service].part_of.empty() &&
-          std::ranges::any_of(of.blockages, [&](const Blockage& each) {
-            return each.service == service && each.example.obstacle.kind == &obstacles::dead_node;
-          });
-      if (!is_dead_router && (std::ranges::none_of(of.changes, is_its) ||
-                              !failed_over(run_, service, {of.from(), of.to()})))
-        continue;
-      const bool has_driver =
-          !is_service(of.of) &&
-          scenario_.workloads[of.of - scenario_.services.size()].client == ClientMode::driver;
-      for (const std::string& each : assumptions) {
-        if (has_driver && each == scenario_.services[service].client_assumption) continue;
-        if (each == scenario_.services[service].silence_assumption && kills_processes(of.trigger))
-          continue;
-        json["assumes"].push_back(each);
-      }
-    }
+    for (const std::string& each : words_.assumptions(of)) json["assumes"].push_back(each);
     if (healed_before_failover(run_, of)) json["no_failover"] = true;
     note_packet_loss(of, json["trigger"]);
     if (Json shards = blocked_shards_json(run_, of); !shards.is_null()) json["shards"] = shards;
@@ -153,45 +123,10 @@ class DiagnosisWriter {
     return {};
   }
 
-  /// Whether all its faults are crashes that leave the hosts running.
-  bool kills_processes(const Trigger& trigger) const {
-    return trigger.fault && std::ranges::all_of(trigger.faults, [&](const FaultSpan& each) {
-             const auto* crash = std::get_if<CrashFault>(&scenario_.faults[each.fault].fault);
-             return crash != nullptr && crash->hosts.empty() && crash->whole_host != true;
-           });
-  }
-
   Json conflicts(const Conflicts& of) const {
     return {{"of", name(of.of)},
             {"affected", of.affected},
             {"verdict", of.verdict ? delay(*of.verdict) : Json()}};
-  }
-
-  std::string why_stale(const StaleSource& source, const Trigger& trigger) const {
-    const ServiceSettings& store = scenario_.services[source.keeper];
-    if (!source.blames_replicas()) return "";
-    const auto slows_disks = [&](const FaultSpan& each) {
-      const auto* disk = std::get_if<DiskFault>(&scenario_.faults[each.fault].fault);
-      if (disk == nullptr || disk->factor >= 1) return false;
-      const Json hit = services_hit(scenario_.faults[each.fault]);
-      return std::find(hit.begin(), hit.end(), store.name) != hit.end();
-    };
-    if (!store.stale_because.empty() && !trigger.faults.empty() &&
-        std::ranges::all_of(trigger.faults, slows_disks))
-      return store.stale_because + ", and a slow disk held writes back";
-    if (store.lag_because.empty()) return store.stale_because;
-    if (source.missed_while_down)
-      return store.stale_because + ", and they missed writes while they were down";
-    if (source.missed_while_cut_off)
-      return store.stale_because + ", and the partition kept writes from them";
-    if (source.during_backlog) return store.stale_because;  // its own finding says why
-    // A slow link or a pause delays writes too, so under those the usual lag is not named.
-    const bool names_usual_lag = std::ranges::all_of(trigger.faults, [&](const FaultSpan& each) {
-      const FaultKind& fault = scenario_.faults[each.fault].fault;
-      return std::holds_alternative<PartitionFault>(fault) ||
-             std::holds_alternative<CrashFault>(fault) || std::holds_alternative<Change>(fault);
-    });
-    return store.stale_because + (names_usual_lag ? ", and " + store.lag_because : "");
   }
 
   Json stale_source(const StaleSource& source, const Trigger& trigger = {}) const {
@@ -203,15 +138,12 @@ class DiagnosisWriter {
                                                 : Json(run_.world().endpoint(source.node).name())},
             {"filled_from", source.filled_stale ? Json(name(source.keeper)) : Json(nullptr)},
             {"share", source.share},
-            {"because", why_stale(source, trigger)}};
+            {"because", words_.why_stale(source, trigger)}};
   }
 
  private:
   bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
-  std::string name(OwnerId owner) const {
-    return is_service(owner) ? scenario_.services[owner].name
-                             : scenario_.workloads[owner - scenario_.services.size()].name;
-  }
+  std::string name(OwnerId owner) const { return words_.name(owner); }
 
   /// With a kind if its workload has others, and with a workload if there are others.
   Json user(const HeavyUser& of) const {
@@ -224,7 +156,6 @@ class DiagnosisWriter {
             {"share_of_requests", of.share_of_requests}};
   }
 
-  /// Those with a node on the hosts that a fault hit.
   /// Of a node that has stopped since, only the time of that stop is known.
   bool had_cold_nodes(const ResourceKey& limit, const Episode& episode) const {
     if (!is_service(limit.of) ||
@@ -267,27 +198,13 @@ class DiagnosisWriter {
            (scenario_.services[service].spare > 0 || is_autoscaled(scenario_.services, service));
   }
 
-  Json services_hit(const FaultSettings& fault) const {
-    const Json hosts = targets_of_fault(scenario_, fault)["hosts"];
-    const auto names = hosts.get<std::set<std::string>>();
-    Json list = Json::array();
-    for (const ServiceSettings& service : scenario_.services) {
-      const auto is_hit = [&](HostId host) {
-        return names.contains(scenario_.topology.hosts[index_of(host)].name);
-      };
-      if (service.part_of.empty() && std::ranges::any_of(service.hosts, is_hit))
-        list.push_back(service.name);
-    }
-    return list;
-  }
-
   /// Unless the service has no parameter of that name.
   void add_setting(Json& list, OwnerId owner, std::string_view setting, const char* role,
                    std::string_view remedy) const {
     if (setting.empty() || owner == no_owner) return;
     std::string key(setting);
     if (!is_service(owner)) {
-      fill_in(key, "connection_", "connection/");
+      if (key.starts_with("connection_")) key[key.find('_')] = '/';
     } else if (scenario_.services[owner].model->parameters().find(key) == nullptr) {
       return;
     }
@@ -357,7 +274,7 @@ class DiagnosisWriter {
     }
     if (of.gauge != nullptr) {
       json["metric"] = of.gauge->figure;
-      json["text"] = text_of(*of.gauge->reason, episode.of, name(episode.of));
+      json["text"] = words_.text_of(*of.gauge->reason, episode.of, name(episode.of));
     }
     return json;
   }
@@ -368,61 +285,18 @@ class DiagnosisWriter {
             {"kind", of.kind},
             {"what", of.what},
             {"targets", named_targets(scenario_, of)},
-            {"services", services_hit(of)},
+            {"services", words_.services_hit(of)},
             {"from", seconds(span.from)}};
-  }
-
-  std::string callers(const BlockedAttempt& attempt) const {
-    if (attempt.parent == RequestSpan::root) return "clients";
-    const RequestSpan& span = run_.request_spans()[attempt.parent];
-    const ServiceSettings& caller = scenario_.services[span.service];
-    if (caller.part_of.empty() || caller.embedded) return "clients";
-    return fmt::format("routers (such as {})", run_.world().endpoint(span.to).name());
   }
 
   Json blockage(const Blockage& of) const {
     const Obstacle& obstacle = of.example.obstacle;
     const Service& service = *run_.services()[of.service];
-    const ServiceSettings& settings = scenario_.services[of.service];
-    const std::string group =
-        settings.part_of.empty() || settings.model->keeps_data()
-            ? service.view(service.copy_of(service.number_of(of.example.peer))).name
-            : settings.part_of;
-    std::string text =
-        text_of({.text = obstacle.kind->text}, of.service,
-                of.groups.size() > 1 ? fmt::format("each of {} shards", of.groups.size()) : group);
-    if (of.groups.size() > 1 && of.nodes.size() > 1 && text.find("{node}") != std::string::npos &&
-        obstacle.kind->text.find("{service}") == std::string_view::npos) {
-      text += fmt::format(", and likewise in {} more shard{}", of.groups.size() - 1,
-                          of.groups.size() > 2 ? "s" : "");
-    } else if (of.nodes.size() > 1 && ((of.example.is_misdirected && !obstacle.setting.empty()) ||
-                                       obstacle.kind == &obstacles::dead_node ||
-                                       obstacle.kind == &obstacles::isolated_node)) {
-      text += fmt::format(", and to {} more such node{}", of.nodes.size() - 1,
-                          of.nodes.size() > 2 ? "s" : "");
-    }
-    if (const std::uint32_t others = of.example.other_slow_disks;
-        others > 0 && of.groups.size() == 1) {
-      text += others == 1 ? ", and one more node had a slow disk"
-                          : fmt::format(", and {} more nodes had slow disks", others);
-    }
-    if (of.reached.size() > 1 && obstacle.kind->name == obstacles::too_few_replicas.name)
-      fill_in(text, "{have}", fmt::format("{} to {}", *of.reached.begin(), *of.reached.rbegin()));
-    fill_in(text, "{clients}", callers(of.example));
-    if (obstacle.node != no_endpoint) {
-      fill_in(text, "{node}", run_.world().endpoint(obstacle.node).name());
-      fill_in(text, "{callee}",
-              scenario_.services[run_.recorder().service_of(obstacle.node)].hop_name());
-    }
-    fill_in(text, "{state}", of.example.state);
-    fill_in(text, "{have}", std::to_string(obstacle.have));
-    fill_in(text, "{of}", std::to_string(obstacle.of));
-    fill_in(text, "{need}", std::to_string(obstacle.need));
     const bool has_setting =
         service.settings().model->parameters().find(obstacle.setting) != nullptr;
     return {{"service", service.name()},
             {"reason", obstacle.kind->name},
-            {"text", text},
+            {"text", words_.blockage(of)},
             {"setting", has_setting ? obstacle.setting : ""},
             {"reached", obstacle.have},
             {"needed", obstacle.need},
@@ -521,49 +395,16 @@ class DiagnosisWriter {
             {"seconds", of.seconds}};
   }
 
-  /// `services`: what stands for {service}.
-  std::string text_of(const Reason& reason, OwnerId owner, const std::string& services) const {
-    std::string text(reason.text);
-    fill_in(text, "{service}", services);
-    if (is_service(owner) && !scenario_.services[owner].upstreams.empty()) {
-      fill_in(text, "{upstream}", name(scenario_.services[owner].upstreams.front()));
-    }
-    return text;
-  }
-
   Json amplifier(const Amplifier& of) const {
-    const auto [first, reason] = of.sources.front();
-    std::vector<std::string> names;
-    for (const Amplifier::Source& source : of.sources) {
-      if (source.reason->text == reason->text) names.push_back(name(source.owner));
-    }
-    const std::string last = names.back();
-    names.pop_back();
-    const std::string all =
-        names.empty() ? last : fmt::format("{} and {}", fmt::join(names, ", "), last);
-    return {{"text", text_of(*reason, first, all)}, {"of", name(of.of)}, {"factor", of.factor}};
-  }
-
-  /// With its region, if its service is in several.
-  std::string node_name(const ReasonLog::Entry& event) const {
-    const Topology& topology = scenario_.topology;
-    const auto region_of = [&](HostId host) { return topology.hosts[index_of(host)].region; };
-    const Endpoint& node = run_.world().endpoint(event.node);
-    const bool spread =
-        std::ranges::any_of(scenario_.services[event.service].hosts,
-                            [&](HostId host) { return region_of(host) != region_of(node.host()); });
-    return node.name() + (spread ? " in " + topology.regions[region_of(node.host())] : "");
+    return {{"text", words_.amplifier(of)}, {"of", name(of.of)}, {"factor", of.factor}};
   }
 
   Json events(const Episode& of) const {
     Json list = Json::array();
     for (const ReasonLog::Entry& change : of.changes) {
-      std::string text = text_of(*change.reason, change.service, name(change.service));
-      fill_in(text, "{node}", node_name(change));
-      fill_in(text, "{number}", std::to_string(change.number));
       list.push_back({{"at", seconds(change.at)},
                       {"service", name(change.service)},
-                      {"text", text},
+                      {"text", words_.event(change)},
                       {"setting", change.reason->setting},
                       {"times", change.count}});
     }
@@ -600,6 +441,7 @@ class DiagnosisWriter {
 
   const Run& run_;
   const Scenario& scenario_;
+  CauseWording words_{run_};
 };
 
 }  // namespace

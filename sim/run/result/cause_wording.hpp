@@ -1,0 +1,38 @@
+// The clauses in which a result states its causes, and the assumptions behind them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/run/diagnosis/diagnosis.hpp"
+#include "sim/scenario/json/json.hpp"
+
+namespace faultline {
+
+class CauseWording {
+ public:
+  explicit CauseWording(const Run& run) : run_(run), scenario_(run.scenario()) {}
+
+  std::string name(OwnerId owner) const;
+  /// The names of those with a node on the hosts that a fault hit.
+  Json services_hit(const FaultSettings& fault) const;
+  /// `services`: what stands for {service}.
+  std::string text_of(const Reason& reason, OwnerId owner, const std::string& services) const;
+  std::string blockage(const Blockage& of) const;
+  std::string amplifier(const Amplifier& of) const;
+  std::string event(const ReasonLog::Entry& change) const;
+  std::string why_stale(const StaleSource& source, const Trigger& trigger) const;
+  /// Those that decide the episode, as noun phrases.
+  std::vector<std::string> assumptions(const Episode& of) const;
+
+ private:
+  bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
+  bool kills_processes(const Trigger& trigger) const;
+  std::string callers(const BlockedAttempt& attempt) const;
+  std::string node_name(const ReasonLog::Entry& event) const;
+
+  const Run& run_;
+  const Scenario& scenario_;
+};
+
+}  // namespace faultline
