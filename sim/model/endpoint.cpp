@@ -94,6 +94,7 @@ void Endpoint::stop() {
   tasks_.destroy_all();
   forget_deferred();
   node_ = nullptr;
+  meter_.set_threads(since_, 0, 0);
 }
 
 void Endpoint::set_cold(Duration period, double factor) {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/run/metrics/same_outage.hpp"
 #include "sim/summary/diagnosis.hpp"
 
 namespace faultline::summary {
@@ -32,11 +33,7 @@ struct OutageGroup {
   bool is_start_up() const { return longest_from < 0.05 && !ongoing; }
 };
 
-/// A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
-inline bool is_same_outage(double of_smaller_group, double of_larger_group) {
-  return of_smaller_group - of_larger_group <=
-         std::min(of_smaller_group / 5, of_smaller_group / 50 + 2);
-}
+using faultline::is_same_outage;
 
 /// The requests of a workload in one phase, or those of one kind, region or side among them. That
 /// is the scope of each number, and `operations` is its count of samples.

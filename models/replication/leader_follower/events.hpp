@@ -22,6 +22,20 @@ inline constexpr Reason no_acks{
 inline constexpr EventKind acks_timed_out =
     EventKind{"acknowledgements timed out", "", true}.with(no_acks);
 
+inline constexpr Reason no_standby{.text =
+                                       "With no standby in reach, {service} could accept writes "
+                                       "only by falling back to asynchronous "
+                                       "replication (min_acks = 0).",
+                                   .topic = "caveat"};
+inline constexpr EventKind went_on_alone = EventKind{"went on without a standby"}.with(no_standby);
+inline constexpr Reason remote_lock_store{
+    .text =
+        "This assumes that the lock store of {service} survives elsewhere, since {service} lost "
+        "half or more of its hosts (upstream, witnesses).",
+    .topic = "caveat"};
+inline constexpr EventKind lock_store_assumed =
+    EventKind{"lock store assumed"}.with(remote_lock_store);
+
 /// A follower has answered before its full copy. No check sees that it missed rows from before the
 /// run, since those have no values.
 inline constexpr EventKind empty_read{"read at an empty replica", "empty_replica_reads"};

@@ -85,7 +85,7 @@ Figures LeaderFollower::figures(const Parameters& parameters) {
          Figures({&resumed_empty, &acks_timed_out, &standby_replaced, &failover_blocked,
                   &promotion_refused, &sync_source_timed_out, &replication_stopped,
                   &copy_to_empty_node_began, &full_copy_began, &full_copy_ended, &backlog_discarded,
-                  &empty_read});
+                  &empty_read, &went_on_alone, &lock_store_assumed});
 }
 
 }  // namespace faultline::leader_follower

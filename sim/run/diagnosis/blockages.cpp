@@ -123,14 +123,17 @@ class PoolHolders {
   std::map<std::size_t, Time> held_;
 };
 
-/// Whether no limit explains the episode, unless it is a pool whose holders wait for other nodes.
+/// Whether no limit explains the episode, unless it is a pool whose holders wait for other nodes
+/// or for locks.
 bool may_queue_behind_blocked(const Episode& episode) {
   if (!episode.limit) return true;
   const ResourceUsage& usage = episode.limit->usage;
   return usage.key.kind->type == resources::pool &&
          (usage.capacity > 0 || usage.key.kind->name == resources::locks.name) &&
          (!episode.delay || episode.delay->charge.kind == Charge::Kind::coordination ||
-          episode.delay->charge.kind == Charge::Kind::unreachable);
+          episode.delay->charge.kind == Charge::Kind::unreachable ||
+          (episode.delay->charge.is_of_resource() &&
+           episode.delay->charge.resource.kind->name == resources::locks.name));
 }
 
 /// Whether the episode's delay already says all that these do: that a service did not answer.

@@ -124,6 +124,7 @@ std::vector<ReasonLog::Entry> find_changes(const Evidence& evidence, const Episo
   for (const auto& interval : run.recorder().reason_log().intervals()) {
     for (const ReasonLog::Entry& entry : interval) {
       if (entry.reason->role != Reason::Role::change || !concerned[entry.service]) continue;
+      if (is_caveat(*entry.reason)) continue;
       const bool leads = entry.reason == &reasons::election ||
                          entry.reason == &reasons::appointment ||
                          entry.reason == &reasons::resumption;

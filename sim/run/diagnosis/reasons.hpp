@@ -10,6 +10,10 @@
 
 namespace faultline {
 
+/// A change with the topic "caveat" is part of no episode. Its text is a sentence about an
+/// assumption that the run has come to rest on, and becomes a finding of its service.
+inline bool is_caveat(const Reason& reason) { return reason.topic == "caveat"; }
+
 /// The services that an episode is about: those that its workload or service reaches, and those
 /// that operate or feed them. By position.
 std::vector<bool> services_concerned(const Scenario& scenario, OwnerId of);

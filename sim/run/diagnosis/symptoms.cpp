@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/run/metrics/latency.hpp"
+#include "sim/run/metrics/same_outage.hpp"
 
 namespace faultline {
 namespace {
@@ -93,11 +94,8 @@ void add_outage(const WorkloadOutages& clients, Episode& episode) {
   const TimeWindow widest =
       std::ranges::max(episode.windows, {}, [](TimeWindow time) { return time.to - time.from; });
   if (longest == Duration::zero() || 5 * longest < 3 * (widest.to - widest.from)) return;
-  // A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
-  const bool is_busy = static_cast<double>(episode.symptom.affected) > 50 * seconds(longest);
   std::erase_if(groups, [&](const GroupOutages& each) {
-    return longest - each.longest >
-           std::min<Duration>(longest / 5, longest / 50 + std::chrono::seconds(is_busy ? 2 : 4));
+    return !is_same_outage(seconds(longest), seconds(each.longest));
   });
   const auto narrowness = [](const GroupOutages& each) {
     return std::tuple(each.group->kind.has_value(), each.group->side.has_value(),

@@ -38,7 +38,8 @@ constexpr ObstacleKind in_rotation{"in_rotation",
                                    "{service} kept sending requests to {node}, which was {state}"};
 constexpr ObstacleKind reconnecting{"reconnecting",
                                     "{clients} had no working connection to {service}"};
-constexpr ObstacleKind only_node{"unreachable", "{node} was {state}"};
+constexpr ObstacleKind only_node{"unreachable",
+                                 "no other node could take over from {node}, which was {state}"};
 
 const char* state_of(const Endpoint& node, const char* if_running) {
   return node.paused() ? "paused" : node.up() ? if_running : "down";

@@ -247,10 +247,10 @@ std::vector<ResourceUsage> ResourceSeries::usage(const Intervals& intervals) con
   }
   for (auto& [site, sum] : sums) {
     const auto share = down.find(sites_[site].node);
-    if (share == down.end() || sites_[site].of_host) continue;
+    if (share == down.end()) continue;
     if (share->second > (sum.refused ? 0.99 : 0.5)) continue;
-    sum.utilisation =
-        std::max(sum.utilisation, std::min(1.0, sum.utilisation / (1 - share->second)));
+    const double missed = sum.own * share->second / (1 - share->second);
+    sum.utilisation = std::max(sum.utilisation, std::min(1.0, sum.utilisation + missed));
   }
   std::map<ResourceKey, std::vector<std::uint32_t>> members;
   for (const auto& [site, sum] : sums) {

@@ -1,14 +1,17 @@
 #include "sim/run/result/cause_wording.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <variant>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/components/rpc/library/settings.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/result/architecture.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 namespace {
@@ -18,6 +21,25 @@ void fill_in(std::string& text, std::string_view placeholder, const std::string&
     text.replace(at, placeholder.size(), value);
     at += value.size();
   }
+}
+
+/// Whether a client that chose its node better would not have met it.
+bool is_clients_choice(const ObstacleKind& kind) {
+  constexpr std::array<std::string_view, 5> names{"dead_node", "isolated_node", "finding_leader",
+                                                  "reconnecting", "stalled_connection"};
+  return std::ranges::count(names, kind.name) > 0 && kind.text.starts_with("{clients}");
+}
+
+/// What the library does to meet such an obstacle, as a relative clause; empty if that is unclear.
+std::string habit_of(const LibrarySettings& library, const ObstacleKind& kind) {
+  if (&kind == &obstacles::finding_leader && library.connect_timeout &&
+      library.discovery != LibrarySettings::Discovery::monitor)
+    return fmt::format(", which waits up to {:g} s for a silent node",
+                       seconds(*library.connect_timeout));
+  if (kind.name == "reconnecting" || &kind == &obstacles::finding_leader) return "";
+  if (library.discovery == LibrarySettings::Discovery::round_robin)
+    return ", which keeps unresponsive nodes in its round robin";
+  return library.ordered ? ", which sends all requests over one connection" : "";
 }
 
 }  // namespace
@@ -166,29 +188,52 @@ bool CauseWording::kills_processes(const Trigger& trigger) const {
          });
 }
 
+OwnerId CauseWording::caller(const Episode& of, const BlockedAttempt& attempt) const {
+  return attempt.parent == RequestSpan::root ? of.of : run_.request_spans()[attempt.parent].service;
+}
+
+const Blockage* CauseWording::due_to_driver(const Episode& of) const {
+  constexpr double min_share = 0.2;
+  const Blockage* largest = nullptr;
+  double share = 0;
+  for (const Blockage& each : of.blockages) {
+    if (scenario_.services[each.service].library == nullptr ||
+        !is_clients_choice(*each.example.obstacle.kind) || !has_driver(caller(of, each.example)))
+      continue;
+    share += each.share;
+    if (largest == nullptr || each.share > largest->share) largest = &each;
+  }
+  return share >= min_share ? largest : nullptr;
+}
+
+bool CauseWording::has_driver(OwnerId owner) const {
+  return is_service(owner)
+             ? is_set_to(scenario_.services[owner], "client", "driver")
+             : scenario_.workloads[owner - scenario_.services.size()].client == ClientMode::driver;
+}
+
 std::vector<std::string> CauseWording::assumptions(const Episode& of) const {
   std::vector<std::string> all;
+  if (const Blockage* cause = due_to_driver(of)) {
+    const LibrarySettings& library = *scenario_.services[cause->service].library;
+    all.push_back("that clients use " + library.name +
+                  habit_of(library, *cause->example.obstacle.kind) + " (client = driver)");
+  }
   for (OwnerId service = 0; service < scenario_.services.size(); ++service) {
-    const auto& assumptions = scenario_.services[service].failover_assumptions;
+    const ServiceSettings& store = scenario_.services[service];
     const auto is_its = [&](const ReasonLog::Entry& change) { return change.service == service; };
-    if (assumptions.empty() || of.stale) continue;
+    if (store.failover_assumptions.empty() || of.stale) continue;
     const bool is_dead_router =
-        !scenario_.services[service].part_of.empty() &&
-        std::ranges::any_of(of.blockages, [&](const Blockage& each) {
+        !store.part_of.empty() && std::ranges::any_of(of.blockages, [&](const Blockage& each) {
           return each.service == service && each.example.obstacle.kind == &obstacles::dead_node;
         });
     if (!is_dead_router && (std::ranges::none_of(of.changes, is_its) ||
                             !failed_over(run_, service, {of.from(), of.to()})))
       continue;
-    const bool has_driver =
-        !is_service(of.of) &&
-        scenario_.workloads[of.of - scenario_.services.size()].client == ClientMode::driver;
-    for (const std::string& each : assumptions) {
-      if (has_driver && each == scenario_.services[service].client_assumption) continue;
-      if (each == scenario_.services[service].silence_assumption && kills_processes(of.trigger))
-        continue;
-      all.push_back(each);
-    }
+    if (!store.silence_assumption.empty() && !kills_processes(of.trigger))
+      all.push_back(store.silence_assumption);
+    if (!store.client_assumption.empty() && !has_driver(of.of))
+      all.push_back(store.client_assumption);
   }
   return all;
 }

@@ -22,11 +22,17 @@ class CauseWording {
   std::string amplifier(const Amplifier& of) const;
   std::string event(const ReasonLog::Entry& change) const;
   std::string why_stale(const StaleSource& source, const Trigger& trigger) const;
+  /// The workload or service that made the attempt.
+  OwnerId caller(const Episode& of, const BlockedAttempt& attempt) const;
+  /// The largest cause that is due to a real client library, if such causes explain a fifth of the
+  /// episode; else null.
+  const Blockage* due_to_driver(const Episode& of) const;
   /// Those that decide the episode, as noun phrases.
   std::vector<std::string> assumptions(const Episode& of) const;
 
  private:
   bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
+  bool has_driver(OwnerId owner) const;
   bool kills_processes(const Trigger& trigger) const;
   std::string callers(const BlockedAttempt& attempt) const;
   std::string node_name(const ReasonLog::Entry& event) const;

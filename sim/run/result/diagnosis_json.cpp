@@ -222,6 +222,8 @@ class DiagnosisWriter {
       add_setting(list, each.service, each.example.obstacle.setting, "reason",
                   each.example.obstacle.remedy);
     }
+    if (const Blockage* cause = words_.due_to_driver(of))
+      add_setting(list, words_.caller(of, cause->example), "client", "reason", "failover");
     if (of.amplifier) {
       for (const auto& [owner, reason] : of.amplifier->sources) {
         add_setting(list, owner, reason->setting, "amplifier", reason->remedy);

@@ -4,12 +4,15 @@
 #include <cmath>
 #include <limits>
 #include <numeric>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "sim/check/consistency/convergence.hpp"
 #include "sim/model/key_layout.hpp"
+#include "sim/run/diagnosis/reasons.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
+#include "sim/run/result/cause_wording.hpp"
 #include "sim/run/result/guarantees.hpp"
 #include "sim/run/result/monitor_json.hpp"
 #include "sim/run/result/result.hpp"
@@ -124,7 +127,23 @@ class ServiceAnalyst {
       json.update(monitor_json(*service.monitor(), run_.recorder().reports()[index],
                                run_.recorder().series()));
     }
+    add_caveats(static_cast<OwnerId>(index), json);
     return json;
+  }
+
+  void add_caveats(OwnerId service, Json& json) const {
+    const CauseWording words(run_);
+    std::set<std::string_view> told;
+    for (const auto& interval : run_.recorder().reason_log().intervals()) {
+      for (const ReasonLog::Entry& each : interval) {
+        if (each.service != service || !is_caveat(*each.reason) ||
+            !told.insert(each.reason->text).second)
+          continue;
+        json.emplace("guarantees", Json::object());
+        json["findings"].push_back(
+            {{"text", words.event(each)}, {"tone", "plain"}, {"metric", ""}, {"caveat", true}});
+      }
+    }
   }
 
   static Json apply_backlog(const Service& service, const ApplyBacklog& backlog) {

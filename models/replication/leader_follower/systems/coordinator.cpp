@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "models/replication/leader_follower/events.hpp"
 #include "models/replication/leader_follower/members.hpp"
 #include "models/replication/leader_follower/systems/host_ping.hpp"
 #include "sim/components/replication/leader_group.hpp"
@@ -64,6 +65,17 @@ Weights tie_breakers(const World& world, std::span<const EndpointId> nodes) {
   return hosts;
 }
 
+/// Whether a lock store on the hosts of the voters would have a majority in reach of `own`.
+bool has_majority_of_hosts(const Endpoint& own, std::span<const EndpointId> voters) {
+  const World& world = own.world();
+  const auto is_in_reach = [&](EndpointId each) {
+    const Endpoint& voter = world.endpoint(each);
+    return (voter.up() || voter.refuses_connections()) &&
+           !(world.cut && world.cut(own.host(), voter.host()));
+  };
+  return 2 * std::ranges::count_if(voters, is_in_reach) > std::ssize(voters);
+}
+
 }  // namespace
 
 LeaderLock& leader_lock(const Context& context, EndpointId first_leader, Duration ttl) {
@@ -88,6 +100,7 @@ Task<bool> reaches_coordinator(Context& context, std::span<const EndpointId> vot
     }
     co_await context.sleep(std::min(pause, timeout - waited));
   }
+  if (!has_majority_of_hosts(endpoint, voters)) context.emit(lock_store_assumed);
   co_return true;
 }
 

@@ -113,5 +113,48 @@ class Stores(ProgramCase):
         self.assertIsNone(episode["trigger"]["load"])
 
 
+class Assumptions(ProgramCase):
+    def caveats(self, question):
+        result = json.loads(output("run", *question.split(), "--load", "10/s", "--json"))
+        return " ".join(each["text"] for each in result["services"]["db"].get("findings", []))
+
+    def test_a_library_is_named_only_if_it_is_the_cause(self):
+        """Round robin sends a third of the requests to a silent member, and none to a dead one."""
+        episode = episodes("etcd", "--regions", "3", "--crash", "region", "--load", "30/s")[0]
+        self.assertRegex(episode["assumes"][0], r"Go client.*round robin \(client = driver\)")
+        self.assertNotIn("assumes", episodes("etcd", "--crash", "leader", "--load", "30/s")[0])
+
+    def test_patroni_falls_back_only_without_any_standby(self):
+        for fault, falls_back in (("--nodes 2 --crash follower", True),
+                                  ("--nodes 2 --crash leader", True),
+                                  ("--nodes 2 --crash follower --writes 0%", True),
+                                  ("--crash db/1 --crash db/2", True),
+                                  ("--crash db/1", False), ("--crash leader", False)):
+            said = self.caveats(f"postgres:synchronous {fault}")
+            self.assertEqual("asynchronous" in said, falls_back, fault)
+        self.assertEqual(self.caveats("postgres:acks=1,min_acks=1 --nodes 2 --crash follower"), "")
+
+    def test_the_lock_store_is_assumed_only_if_half_of_the_hosts_are_lost(self):
+        for fault, assumed in (("--regions 2 --crash region", True),
+                               ("--regions 2 --nodes 2 --crash us-west-2", True),
+                               ("--regions 3 --crash region", False),
+                               ("--regions 2 --crash leader", False)):
+            self.assertEqual("lock store" in self.caveats(f"postgres {fault}"), assumed, fault)
+
+
+class Bottlenecks(ProgramCase):
+    def test_a_crashed_consumer_is_not_busy(self):
+        result = json.loads(output("run", "kafka", "--load", "1000/s", "--duration", "20s",
+                                   "--crash", "billing/0@8s+10s", "--json"))
+        self.assertFalse(result["bottlenecks"]["during crash billing/0"][0]["saturated"])
+
+    def test_downtime_does_not_lower_the_utilisation(self):
+        """The load needs 20 cores, so the node is saturated in the 16 s of 20 s that it runs."""
+        services = {"api": application({"work": "100ms"}, nodes=1)}
+        crash = {"at": "10s", "for": "4s", "crash": "api/0"}
+        limit = episodes(design(services, "api", crash, duration="20s", rate="200/s"))[0]["limit"]
+        self.assertEqual((limit["resource"], limit["saturated"]), ("cpu", True))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -3,6 +3,7 @@
 #include <tuple>
 #include <utility>
 
+#include "models/replication/leader_follower/events.hpp"
 #include "models/replication/leader_follower/systems/patroni/lock.hpp"
 #include "sim/core/cold_sort.hpp"
 
@@ -72,6 +73,11 @@ void Lock::record_standbys(Time asked) {
     }
   }
   acks_ = standbys.size();
+  const auto answers = [&](const Follower& each) {
+    return each.has_data && each.contact >= recently;
+  };
+  if (acks_ == 0 && *parameters_.acks > 0 && std::ranges::none_of(followers, answers))
+    emit(went_on_alone);
   lock_.acks = lock_.standbys.size();
   commit_at_renewal_ = replica.committed();
   replica.advance_commit();

@@ -1,0 +1,14 @@
+// When the outages of two groups of requests are one. Lengths are in seconds.
+#pragma once
+
+#include <algorithm>
+
+namespace faultline {
+
+/// A smaller group has fewer requests to bound its outage, which therefore looks a little longer.
+inline bool is_same_outage(double of_smaller_group, double of_larger_group) {
+  return of_smaller_group - of_larger_group <=
+         std::min(of_smaller_group / 5, of_smaller_group / 50 + 2);
+}
+
+}  // namespace faultline
