@@ -18,14 +18,9 @@ std::string shift_text(const Rerun& rerun) {
                      measured_text(rerun.from, rerun.unit), measured_text(rerun.to, rerun.unit));
 }
 
-/// `lead`, then what a rerun changes, and at what price.
+/// `lead`, then what a rerun changes.
 Finding of_rerun(std::string_view id, const std::string& lead, const Rerun& rerun) {
-  std::string text = lead + shift_text(rerun);
-  if (rerun.cost_change.known())
-    text += fmt::format(" ({} {} a month)", signed_amount(rerun.cost_change), rerun.currency);
-  const Names price = price_texts(rerun.price);
-  if (!price.empty()) text += fmt::format(", but it {}", fmt::join(price, "; it "));
-  return identified({text + "."}, id, rerun);
+  return identified({lead + shift_text(rerun) + "."}, id, rerun);
 }
 
 struct NoChangeHelped {
@@ -100,7 +95,10 @@ Findings findings_without_concern(const Summary& run) {
 
 Finding finding_of_verdict(const explain::Outcomes& found) {
   const explain::Indicator& symptom = found.concern->symptom;
-  if (found.proof != nullptr) return of_rerun("confirmed", "Confirmed: ", *found.proof);
+  if (found.proof != nullptr)
+    return found.proof == found.remedies[0]
+               ? identified({best_remedy_text(found)}, "confirmed", *found.proof)
+               : of_rerun("confirmed", "Confirmed: ", *found.proof);
   const NotTested untested{found.starved,
                            std::isfinite(effect_on(symptom, symptom)) ? "" : symptom.label,
                            found.not_tried.size()};
@@ -129,6 +127,29 @@ explain::Triage triage_of(const Summary& run) {
   const Service& service = run.services[all[0].of];
   if (!(service.all().numbers(metric) > 0) || !service.consumes.empty()) return triage;
   return {triage.is_harmed, service.name, metric};
+}
+
+std::string best_remedy_text(const explain::Outcomes& found) {
+  const Rerun& best = *found.remedies[0];
+  Names unhelped;
+  for (const auto& [kind, was] : found.concern->symptom.by_kind) {
+    const Measured is = best.observed->symptom.by_kind(kind);
+    if (is < 0.9 && is < was + 0.01)
+      unhelped.push_back(wording::operations_of_kind(kind) + " stay at " + wording::percent(is));
+  }
+  // The availability during an outage is a poor measure of a faster failover.
+  const Measured outage = found.concern->episode.symptom.outage;
+  const Measured left =
+      best.observed->run.workloads[found.concern->symptom.of].longest_outage().length;
+  const bool is_shorter = left > 0 && left < 0.9 * outage &&
+                          std::abs(1 - left / outage - best.effect) < explain::min_noise;
+  const std::string gain =
+      is_shorter ? fmt::format("with {}, the outage lasts {} instead of {}", best.change,
+                               wording::duration(left), wording::duration(outage))
+                 : shift_text(best);
+  return fmt::format("Best remedy: {}{}. Price: {}.", gain,
+                     unhelped.empty() ? "" : ", but " + wording::listed(unhelped),
+                     price_text(best));
 }
 
 Finding finding_of_concern(const explain::Outcomes& found) {
@@ -163,12 +184,16 @@ Findings findings_of_explanation(const explain::Outcomes& found) {
     if (symptom.min_value) return tells_of_harm(each);
     return each.rank == Rank::anomaly || (each.id == "lost_writes" && !each.cause.empty());
   });
-  if (also && also->fields != all[0].fields) all[0].caveats += " " + also->text();
+  if (also && also->fields != all[0].fields)
+    all[0].caveats += " " + also->harm + (also->cause.empty() ? "" : " ") + also->cause;
+  for (const Finding& each : findings_of_monitors(run)) {
+    if (each.rank == Rank::caveat && found.concern->position) all[0].caveats += " " + each.harm;
+  }
   all.push_back(finding_of_verdict(found));
   if (found.remedies.empty()) return all;
   const Rerun& best = *found.remedies[0];
   if (found.proof != nullptr && found.proof != &best)
-    all.push_back(of_rerun("best_remedy", "Best remedy: ", best));
+    all.push_back(identified({best_remedy_text(found)}, "best_remedy", best));
   for (const Rerun* each : std::span(found.remedies).first(found.best)) {
     const std::string harm = each->count.empty() ? "loss of acknowledged writes" : each->count;
     if (each->is_safeguard())
@@ -185,11 +210,9 @@ Findings findings_of_explanation(const explain::Outcomes& found) {
 
 Names notes_of_explanation(const explain::Outcomes& found) {
   Names notes;
-  if (!found.remedies.empty() || !found.no_help.empty() || !found.triggers.empty()) {
-    notes.push_back(fmt::format("a change of up to {} of the symptom counts as no effect{}",
-                                wording::whole_percent(found.level()),
-                                found.noise ? ", judged by two other seeds" : ""));
-  }
+  if (!found.no_help.empty())
+    notes.push_back("effects of up to " + wording::whole_percent(found.level()) +
+                    " count as noise");
   const auto affected = [&](const char* group, const Names& names) {
     if (!names.empty())
       notes.push_back(
@@ -204,9 +227,7 @@ Names notes_of_explanation(const explain::Outcomes& found) {
     notes.emplace_back("the spread between seeds was not measured, so small effects may be noise");
   const std::size_t episodes = found.baseline->run.diagnosis.episodes.size() +
                                (found.concern && !found.concern->position ? 1 : 0);
-  if (episodes > 1)
-    notes.push_back(
-        fmt::format("this is the worst of {} episodes; faultline run has the others", episodes));
+  if (episodes > 1) notes.push_back(fmt::format("this is the worst of {} episodes", episodes));
   if (found.out_of_runs) notes.emplace_back("a higher --max-runs would try more");
   if (found.status == exit_interrupted) notes.emplace_back("partial result: interrupted");
   return notes;
@@ -214,6 +235,9 @@ Names notes_of_explanation(const explain::Outcomes& found) {
 
 Names price_texts(const explain::SideEffects& price) {
   Names all;
+  std::ranges::transform(price.stopped, std::back_inserter(all), [](const std::string& kind) {
+    return "stops all " + wording::operations_of_kind(kind);
+  });
   if (price.slow_requests.known())
     all.push_back("leaves requests that take " + wording::duration(price.slow_requests));
   if (price.other_outage.known())
@@ -224,16 +248,19 @@ Names price_texts(const explain::SideEffects& price) {
   return all;
 }
 
+std::string price_text(const explain::Rerun& remedy) {
+  Names all = price_texts(remedy.price);
+  if (remedy.cost_change >= 0.5)
+    all.push_back(fmt::format("costs {} {} more a month",
+                              wording::number(std::round(remedy.cost_change)), remedy.currency));
+  return all.empty() ? "no harm showed in this run" : fmt::format("{}", fmt::join(all, "; "));
+}
+
 std::string measured_text(Measured value, const std::string& unit) {
   if (!value.known()) return "not measured";
   if (unit == "duration") return wording::duration(value);
   if (unit == "size") return wording::bytes(value);
   return unit == "fraction" ? wording::percent(value) : wording::number(value);
-}
-
-std::string signed_amount(double amount) {
-  const double whole = std::round(std::abs(amount));
-  return (whole > 0 && amount < 0 ? "-" : "+") + wording::number(whole);
 }
 
 }  // namespace faultline::findings

@@ -12,14 +12,16 @@ explain::Triage triage_of(const Summary& run);
 
 /// What was tested. Precondition: `found` has a concern.
 Finding finding_of_concern(const explain::Outcomes& found);
+/// Its change, its effect and its price. Precondition: `found` has a remedy.
+std::string best_remedy_text(const explain::Outcomes& found);
 Findings findings_of_explanation(const explain::Outcomes& found);
 Names notes_of_explanation(const explain::Outcomes& found);
 
 /// "raises lost writes of db from 0 to 12", "needs more hosts"
 Names price_texts(const explain::SideEffects& price);
+/// All of them, and a higher bill.
+std::string price_text(const explain::Rerun& remedy);
 /// "12.3 ms", "99.2 %", "not measured"
 std::string measured_text(Measured value, const std::string& unit);
-/// "+1,400", "-3", "+0"
-std::string signed_amount(double amount);
 
 }  // namespace faultline::findings

@@ -14,6 +14,7 @@ std::string worse_text(const summary::WorseHarm& harm) {
   if (!kind.risk.empty())
     return fmt::format("risks {} since {}", wording::in_words(kind.risk), is.why);
   if (!is.reason.empty()) return "loses the " + name + " since " + is.reason;
+  if (name == "linearizable") return "violates linearizability";
   if (kind.kind == "guarantee") return (is.harm == "checks" ? "violates " : "loses the ") + name;
   return fmt::format("{} {} from {} to {}", kind.falls ? "lowers" : "raises", name,
                      harm_value_text(was), harm_value_text(is));

@@ -22,11 +22,11 @@ inline constexpr Reason no_acks{
 inline constexpr EventKind acks_timed_out =
     EventKind{"acknowledgements timed out", "", true}.with(no_acks);
 
-inline constexpr Reason no_standby{.text =
-                                       "With no standby in reach, {service} could accept writes "
-                                       "only by falling back to asynchronous "
-                                       "replication (min_acks = 0).",
-                                   .topic = "caveat"};
+inline constexpr Reason no_standby{
+    .text =
+        "With no standby in reach, {service} could accept writes only by falling back to "
+        "asynchronous replication (min_acks = 0).",
+    .topic = "caveat"};
 inline constexpr EventKind went_on_alone = EventKind{"went on without a standby"}.with(no_standby);
 inline constexpr Reason remote_lock_store{
     .text =

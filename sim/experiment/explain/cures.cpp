@@ -91,6 +91,8 @@ std::string declared_price(std::string_view model, const std::string& setting) {
   return own.empty() ? string_at(declared(all_models, "prices"), {setting}) : own;
 }
 
+const Json& independent_settings(std::string_view model) { return declared(model, "independent"); }
+
 bool is_adjustable(const ServiceSettings& service, const std::string& setting) {
   const Json& system = member_at(declared(all_models, "presets"), {service.preset});
   const Json& listed = member_at(system, {system.contains("only") ? "only" : "lacks"});

@@ -21,6 +21,9 @@ std::vector<Json> declared_cures(const ServiceSettings& service,
 /// The price of changing a setting as a diagnosis suggests; empty if none is declared.
 std::string declared_price(std::string_view model, const std::string& setting);
 
+/// Settings that the model derives from one another, and that no remedy may change unasked.
+const Json& independent_settings(std::string_view model);
+
 /// Whether users of the real system can change this setting. "nodes" stands for all hardware.
 bool is_adjustable(const ServiceSettings& service, const std::string& setting);
 

@@ -59,6 +59,7 @@ void measure_requests(const RunHistory& history, Duration deadline, Measured slo
   double all = 0;
   double served = 0;
   double answered = 0;
+  std::map<OperationKind, std::pair<double, double>> kinds;  // all, and those served
   LatencyCollector collector(history.large());
   for (const Operation& operation : history.operations) {
     if (operation.workload != workload || operation.part) continue;
@@ -68,13 +69,26 @@ void measure_requests(const RunHistory& history, Duration deadline, Measured slo
       continue;
     }
     ++all;
-    if (is_served(operation, deadline)) ++served;
+    auto& [of_kind, served_of_kind] = kinds[operation.kind];
+    ++of_kind;
+    if (is_served(operation, deadline)) {
+      ++served;
+      ++served_of_kind;
+    }
     if (!operation.answered()) continue;
     ++answered;
     collector.add(operation.latency());
   }
   symptom.value = served / all;
-  if (symptom.kind == Kind::errors) return;
+  if (symptom.kind == Kind::errors) {
+    constexpr double min_requests = 20;
+    symptom.by_kind.clear();
+    for (const auto& [kind, count] : kinds) {
+      if (count.first >= min_requests)
+        symptom.by_kind[std::string(name_of(kind))] = count.second / count.first;
+    }
+    return;
+  }
   symptom.failed = 1 - answered / all;
   const Latencies latencies = collector.take();
   for (const Tail& tail : tails) {
@@ -257,6 +271,10 @@ std::string measurement_problem(const Indicator& before, const Indicator& after)
 }
 
 double effect_on(const Indicator& before, const Indicator& after) {
+  constexpr double max_loss = 0.1;
+  for (const auto& [kind, served] : before.by_kind) {
+    if (served - after.by_kind(kind) > max_loss) return after.by_kind(kind) - served;
+  }
   const double ideal = before.kind == Kind::errors ? 1 : 0;
   const double was = std::abs(before.value - ideal);
   const double is = std::abs(after.value - ideal);

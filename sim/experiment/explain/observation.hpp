@@ -27,8 +27,9 @@ struct Indicator {
   std::string count{};                  ///< the name of a count: "lost updates of users"
   bool is_harm = false;                 ///< of a count: it is worth a cure in its run
   std::vector<std::vector<Measured>> series{};
+  summary::Keyed<Measured> by_kind{};  ///< of errors: the availability of each kind of operation
   FAULTLINE_FIELDS(kind, of, metric, label, unit, from, to, value, usual, kinds, regions, failed,
-                   min_value, count, series)
+                   min_value, count, series, by_kind)
 };
 
 constexpr auto names_of(Indicator::Kind) {
@@ -68,6 +69,7 @@ Observation read_observation(const Json& observed);
 std::string measurement_problem(const Indicator& before, const Indicator& after);
 
 /// The share of the symptom that is gone in `after`: 1 all of it, negative if it has grown.
+/// If one kind of operation clearly fails more often, that loss of availability is the effect.
 /// Not finite if either has no value.
 double effect_on(const Indicator& before, const Indicator& after);
 

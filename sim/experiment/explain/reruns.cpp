@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -55,6 +56,14 @@ Rerun with_step(const Rerun& base, const Intervention& step) {
   return next;
 }
 
+/// Whether `step` sets a value that `earlier` would still claim to have set.
+bool overwrites(const Intervention& step, const Intervention& earlier) {
+  return !step.cure.empty() && step.subject != earlier.subject &&
+         std::ranges::any_of(step.assignments, [&](const Assignment& each) {
+           return std::ranges::count(earlier.assignments, each.pointer, &Assignment::pointer) > 0;
+         });
+}
+
 class Investigation {
  public:
   Investigation(const Document& document, const Registry& registry, const std::string& folder,
@@ -87,7 +96,7 @@ class Investigation {
   bool has_textbook_cure() const {
     return std::ranges::any_of(found_.reruns, [](const Rerun& each) {
       return each.effect > max_noise && !each.steps[0].cure.empty() &&
-             !each.observed->meets_a_limit();
+             !each.steps[0].other_workload && !each.observed->meets_a_limit();
     });
   }
 
@@ -118,7 +127,7 @@ class Investigation {
 
   std::optional<Observation> observe_as_it_is() {
     Rerun rerun;
-    simulate({&rerun}, {read_scenario(document_, registry_, folder_)}, "the scenario as it is");
+    simulate({&rerun}, {original_}, "the scenario as it is");
     return std::move(rerun.observed);
   }
 
@@ -136,9 +145,8 @@ class Investigation {
       const std::size_t position = episode_to_test(episodes);
       return Concern{episodes[position], found_.baseline->symptom, position};
     }
-    const Scenario scenario = read_scenario(document_, registry_, folder_);
-    for (const Concern& each : standing_concerns(*found_.baseline, scenario)) {
-      if (remedies_for(each, run.diagnosis, scenario, document_.root(), registry_).empty())
+    for (const Concern& each : standing_concerns(*found_.baseline, original_)) {
+      if (remedies_for(each, run.diagnosis, original_, document_.root(), registry_).empty())
         continue;
       if (each.symptom.kind == Indicator::Kind::count) return each;
       if (runs_left() < 2 || interrupted()) continue;
@@ -154,17 +162,19 @@ class Investigation {
     const Diagnosis& diagnosis = found_.baseline->run.diagnosis;
     const Scenario scenario = full_size(document_);
     std::vector<Rerun> batch;
-    Rerun without_amplifier;
+    std::map<std::string, Rerun> groups;
     for (const Intervention& step :
          remedies_for(*found_.concern, diagnosis, scenario, document_.root(), registry_)) {
-      batch.push_back(with_valid_step({}, step));
-      if (step.amplifier && step.obstacle.empty()) {
-        without_amplifier = with_step(without_amplifier, batch.back().steps.front());
-      }
+      Rerun& alone = batch.emplace_back(
+          with_valid_step({step.other_workload ? Purpose::trigger : Purpose::remedy}, step));
+      if (!step.group.empty() && step.obstacle.empty() && read(alone))
+        groups[step.group] = with_step(groups[step.group], alone.steps.front());
     }
-    // Retries at several levels multiply, and those of one level may be enough for a storm.
-    without_amplifier.depth = 1;
-    if (without_amplifier.steps.size() > 1) batch.push_back(std::move(without_amplifier));
+    // The retries of one level are enough for a storm, and the slowest timer for an outage.
+    for (auto& [name, together] : groups) {
+      together.depth = 1;
+      if (together.steps.size() > 1) batch.push_back(std::move(together));
+    }
     const auto guard_against = [&](const Indicator& harm) {
       for (const Intervention& step :
            remedies_for({{}, harm}, diagnosis, scenario, document_.root(), registry_))
@@ -223,10 +233,12 @@ class Investigation {
                                                  full_size(document), document.root(), registry_)) {
       if (std::ranges::count(best->steps, step.idea(), &Intervention::cure) > 0) continue;
       Rerun next = with_valid_step(*best, step);
-      const auto undone = [](const Intervention& each) {
-        return !each.from.empty() && each.from == each.to;
+      const auto undone = [&](const Intervention& each) {
+        return (!each.from.empty() && each.from == each.to) || overwrites(step, each);
       };
-      if (step.minor || !step.obstacle.empty() || std::ranges::any_of(next.steps, undone)) continue;
+      if (step.minor || step.other_workload || !step.obstacle.empty() ||
+          std::ranges::any_of(next.steps, undone))
+        continue;
       batch.push_back(std::move(next));
     }
     run(std::move(batch), runs_left() - reserved, "combinations");
@@ -256,7 +268,6 @@ class Investigation {
     if (tried_other_seeds_ || has_textbook_cure() || runs_left() < noise_runs) return;
     if (std::ranges::none_of(found_.reruns, in_doubt)) return;
     tried_other_seeds_ = true;
-    const Scenario scenario = read_scenario(document_, registry_, folder_);
     std::vector<Rerun> reruns(noise_runs);
     std::vector<Rerun*> open;
     std::vector<Scenario> scenarios;
@@ -264,7 +275,7 @@ class Investigation {
     scenarios.reserve(noise_runs);
     for (Rerun& each : reruns) {
       open.push_back(&each);
-      scenarios.push_back(with_seed(scenario, seed_of_trial(scenario.seed, open.size() + 1)));
+      scenarios.push_back(with_seed(original_, seed_of_trial(original_.seed, open.size() + 1)));
     }
     simulate(open, scenarios, "other seeds");
     double spread = 0;
@@ -278,7 +289,11 @@ class Investigation {
   /// Nothing, and an obstacle in `rerun`, if the reader refuses it.
   std::optional<Scenario> read(Rerun& rerun) const {
     try {
-      return read_scenario(document_of(rerun), registry_, folder_);
+      Scenario scenario = read_scenario(document_of(rerun), registry_, folder_);
+      const std::vector<Assignment> held = held_settings(original_, scenario, rerun.assignments);
+      if (held.empty()) return scenario;
+      rerun.assignments.push_back(held.front());  // the others may follow from it
+      return read(rerun);
     } catch (const BadInput& error) {
       const Problem& problem = error.problems().front();
       // Expectations may name a phase or a node that is gone.
@@ -357,6 +372,7 @@ class Investigation {
   const std::string& folder_;
   RerunOptions options_;
   Progress& progress_;
+  Scenario original_ = read_scenario(document_, registry_, folder_);
   std::optional<Indicator> tested_;
   bool tried_other_seeds_ = false;
   std::set<std::set<std::string>> seen_;

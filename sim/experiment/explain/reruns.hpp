@@ -19,8 +19,9 @@ struct SideEffects {
   Measured slow_requests{};  ///< the latency that takes the place of errors
   Measured other_outage{};   ///< the length of one at another time
   std::vector<summary::WorseHarm> worse{};
-  Names risks{};  ///< declared prices, which no run shows
-  FAULTLINE_FIELDS(slow_requests, other_outage, worse, risks)
+  Names risks{};    ///< declared prices, which no run shows
+  Names stopped{};  ///< kinds of operation that were served in some phase, and no longer are
+  FAULTLINE_FIELDS(slow_requests, other_outage, worse, risks, stopped)
 };
 
 struct Rerun {

@@ -74,11 +74,18 @@ class SuspectSetting {
       }
     };
     std::visit(take, service->parameter(info_->name));
+    if (name.ends_with("_quorum") && value_.is_number_integer())
+      replicas_ = SuspectSetting(group, of, "replicas", scenario).value_;
   }
 
   bool is_parameter() const { return info_ != nullptr; }
   bool is_set() const { return !value_.is_null(); }
   const Json& value() const { return value_; }
+  const std::string& pointer() const { return pointer_; }
+  bool is_timer() const {
+    return value_.is_string() &&
+           std::regex_match(value_text(value_), std::regex("[0-9.]+(.?s|min|h)"));
+  }
 
   /// `remedy`: JSON, a factor such as "x2", or empty for the other choices.
   void add_changes(const std::string& remedy, std::vector<Intervention>& changes) const {
@@ -125,6 +132,11 @@ class SuspectSetting {
     const double factor = remedy.starts_with('x') ? std::strtod(&remedy[1], nullptr) : 0;
     if (factor > 0) {
       if (const auto value = multiplied(value_, factor)) all.push_back(*value);
+    } else if (replicas_.is_number_integer() &&
+               (remedy == "ONE" || remedy == "QUORUM" || remedy == "ALL")) {
+      // A number stays a number, since a named level brings Cassandra's defaults with it.
+      const int replicas = replicas_.get<int>();
+      all.emplace_back(remedy == "ONE" ? 1 : remedy == "ALL" ? replicas : replicas / 2 + 1);
     } else if (!remedy.empty()) {
       const Json value = parse_or_discard(remedy);
       all.push_back(value.is_discarded() ? Json(remedy) : value);
@@ -155,6 +167,7 @@ class SuspectSetting {
   std::string price_;
   bool adjustable_ = true;
   Json value_;
+  Json replicas_;  ///< of a quorum that is given as a number
   const ParameterInfo* info_ = nullptr;
   std::shared_ptr<const SuspectSetting> upper_;  ///< of a range's lower end: it scales along
 };
@@ -245,6 +258,7 @@ class Prescription {
                .assignments = whole.assignments};
     whole.cure = cure.value("name", parts.front().subject);
     whole.risk = cure.value("price", parts.front().risk);
+    whole.other_workload = cure.value("other_workload", false);
     whole.allows = cure.value("allows", "");
     changes.push_back(std::move(whole));
   }
@@ -425,7 +439,10 @@ std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& 
     if (setting.role == "freshness" && !declared_cures(*owner, {"stale:replica"}).empty()) continue;
     std::vector<Intervention>& changes = by_suspect.emplace_back();
     sibling(name).add_changes(setting.remedy, changes);
-    if (!changes.empty()) changes.front().amplifier = setting.role == "amplifier";
+    if (!changes.empty() && setting.role == "amplifier") changes.front().group = "amplifier";
+    if (!changes.empty() && setting.role == "reason")
+      changes.front().group =
+          name == "client" || sibling(name).is_timer() ? "timers" : "settings of " + setting.of;
     const bool detects = std::ranges::any_of(episode.reasons, [&](const summary::Cause& each) {
       return each.reason == "detection" && each.setting == name;
     });
@@ -446,7 +463,7 @@ std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& 
     if (breaker.is_parameter() && !breaker.is_set()) breaker.add_changes("0.5", changes);
     const SuspectSetting backoff = sibling(of_clients ? "retry/backoff" : "retry_backoff");
     if (backoff.is_set()) backoff.add_changes("full_jitter", changes);
-    for (Intervention& each : changes) each.cure = each.amplifier ? "" : each.subject;
+    for (Intervention& each : changes) each.cure = each.group.empty() ? each.subject : "";
   }
   if (episode.limit) {
     by_suspect.push_back(steer_around(*episode.limit, scenario, registry));
@@ -455,10 +472,34 @@ std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& 
   }
   std::vector<Intervention> all = textbook_cures(concern, diagnosis, scenario, file);
   for (Intervention& each : interleaved(by_suspect)) {
-    if (each.amplifier || std::ranges::count(all, each.subject, &Intervention::cure) == 0)
+    const auto cure = std::ranges::find(all, each.subject, &Intervention::cure);
+    if (cure != all.end() && each.group == "timers") {
+      cure->group = each.group;
+    } else if (cure == all.end() || !each.group.empty()) {
       all.push_back(std::move(each));
+    }
   }
   return all;
+}
+
+std::vector<Assignment> held_settings(const Scenario& before, const Scenario& after,
+                                      const std::vector<Assignment>& assignments) {
+  std::vector<Assignment> held;
+  for (const ServiceSettings& service : before.services) {
+    std::vector<Assignment> moved;
+    bool is_changed = false;
+    for (const Json& each : independent_settings(service.model->name())) {
+      const auto name = each.get<std::string>();
+      const SuspectSetting was("services", service.name, name, before);
+      if (std::ranges::count(assignments, was.pointer(), &Assignment::pointer) > 0) {
+        is_changed = true;
+      } else if (was.value() != SuspectSetting("services", service.name, name, after).value()) {
+        moved.push_back({was.pointer(), was.value()});
+      }
+    }
+    if (is_changed) held.insert(held.end(), moved.begin(), moved.end());
+  }
+  return held;
 }
 
 std::vector<Intervention> trigger_tests(const Episode& episode, const Scenario& scenario,

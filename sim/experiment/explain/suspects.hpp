@@ -24,7 +24,8 @@ struct Intervention {
   std::string to{};
   std::vector<Assignment> assignments{};
   std::string obstacle{};          ///< why there are no assignments
-  bool amplifier = false;          ///< switches off one source of the episode's amplifier
+  std::string group{};             ///< changes of one group are also tried together
+  bool other_workload = false;     ///< it tests the trigger, and is no remedy
   bool minor = false;              ///< another one goes further in the same direction
   bool competitor = false;         ///< removes another workload
   bool one_fault = false;          ///< removes one of several faults
@@ -48,6 +49,11 @@ struct Intervention {
 std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& diagnosis,
                                        const Scenario& scenario, const Json& file,
                                        const Registry& registry);
+
+/// What keeps the "independent" settings of each model as they are in `before`, where `assignments`
+/// set one of them and the model has derived another from it in `after`.
+std::vector<Assignment> held_settings(const Scenario& before, const Scenario& after,
+                                      const std::vector<Assignment>& assignments);
 
 /// The scenario without the episode's fault, without each competing workload, and without its surge
 /// or with less load.

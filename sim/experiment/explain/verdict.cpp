@@ -1,6 +1,7 @@
 // What the reruns say of the diagnosis (docs/reference/tools/explain.md).
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <tuple>
 
 #include "sim/core/cold_sort.hpp"
@@ -10,12 +11,25 @@
 namespace faultline::explain {
 namespace {
 
+Names stopped_kinds(const Summary& before, const Summary& after) {
+  std::set<std::string> kinds;
+  for (const summary::Workload& workload : before.workloads) {
+    for (const summary::Requests& phase : workload.phases) {
+      const summary::Requests& now = after.workloads[workload.name].phases[phase.name];
+      for (const summary::Requests& kind : phase.kinds) {
+        if (kind.served() > 0.5 && now.kinds[kind.name].served() < 0.05) kinds.insert(kind.name);
+      }
+    }
+  }
+  return {kinds.begin(), kinds.end()};
+}
+
 SideEffects measure_side_effects(const Outcomes& found, const Observation& after) {
   const Observation& before = *found.baseline;
-  SideEffects all;
+  SideEffects all{.stopped = stopped_kinds(before.run, after.run)};
   const Episode* left = after.remaining();
   if (left != nullptr && after.symptom.kind == Indicator::Kind::errors &&
-      !left->is(summary::SymptomKind::errors))
+      !left->is(summary::SymptomKind::errors) && left->symptom.value > 10 * left->symptom.usual)
     all.slow_requests = left->symptom.value;
   for (const Episode& episode : after.run.diagnosis.episodes) {
     const auto overlaps = [&](const Episode& known) {
@@ -38,7 +52,18 @@ SideEffects measure_side_effects(const Outcomes& found, const Observation& after
     if (was_violated && !has_new_risk && can_pass_by_luck(was.name)) was.high = 1;
   }
   all.worse = worse_harms(known, after.harms);
-  std::erase_if(all.worse, [](const auto& each) { return each.is.kind().kind == "cost"; });
+  double median_growth = 0;  // it stands for a tail that only grows along with it
+  for (const auto& [name, was, is] : all.worse) {
+    if (is.harm == "latency.p50") median_growth = std::max(median_growth, is.value / was.value);
+  }
+  std::erase_if(all.worse, [&](const summary::WorseHarm& each) {
+    // Replicas that differ are a price only as the stale reads that they cause.
+    if (each.name.starts_with("convergence")) return true;
+    if (each.is.harm == "stale_risk" && !each.was.why.empty())
+      return after.symptom.kind != Indicator::Kind::staleness;
+    return each.is.kind().kind == "cost" ||
+           (each.is.harm == "latency.p99" && each.is.value < 2 * median_growth * each.was.value);
+  });
   return all;
 }
 
@@ -63,16 +88,21 @@ void judge_rerun(Rerun& rerun, const Outcomes& found) {
   rerun.price = measure_side_effects(found, after);
   for (const Intervention& step : rerun.steps) {
     if (step.risk.empty() || (!found.helps(rerun) && rerun.effect <= found.level())) continue;
+    // An anomaly is stated once: as measured, or else in the words of the cure.
+    const auto is_measured = [&](const summary::WorseHarm& each) {
+      return each.is.harm == (step.allows == "stale_reads" ? "stale_fraction" : step.allows);
+    };
+    if (std::ranges::any_of(rerun.price.worse, is_measured)) continue;
     std::erase_if(rerun.price.worse, [&](const summary::WorseHarm& each) {
-      return !step.allows.empty() && each.is.kind().risk == step.allows && each.was.why.empty();
+      return !step.allows.empty() && each.is.kind().risk == step.allows;
     });
     std::erase(rerun.price.risks, step.risk);
     rerun.price.risks.push_back(step.risk);
   }
 }
 
-/// Those that lose data come last. Textbook cures that work keep their declared order. Of other
-/// changes that do about as well, the harmless, the cheap and the simple come first.
+/// Those that stop reads or writes, or lose data, come last. Textbook cures that work keep their
+/// declared order. Among changes that do about as well, the harmless, cheap and simple come first.
 void sort_remedies(Reruns& remedies, const Outcomes& found) {
   const Reruns tested = remedies;
   cold_sort(remedies, {}, [&](const Rerun* each) {
@@ -80,11 +110,18 @@ void sort_remedies(Reruns& remedies, const Outcomes& found) {
                              (each->effect > 1 - min_noise || each->is_safeguard());
     const SideEffects seen = measure_side_effects(found, *each->observed);
     return std::tuple(
-        each->is_safeguard(), each->observed->count("").value > 2 * found.baseline->count("").value,
+        each->is_safeguard(), !seen.stopped.empty(),
+        each->observed->count("").value > 2 * found.baseline->count("").value,
         is_textbook ? std::ranges::find(tested, each) : tested.end(), !each->removes(found.level()),
         -std::round(20 * each->effect),
         std::ssize(seen.worse) + seen.slow_requests.known() + seen.other_outage.known(),
         std::round(each->cost_change.value_or(0)), each->depth);
+  });
+}
+
+bool gives_up_a_guarantee(const Rerun& remedy) {
+  return std::ranges::any_of(remedy.price.worse, [](const summary::WorseHarm& each) {
+    return each.is.kind().kind == "guarantee";
   });
 }
 
@@ -105,6 +142,7 @@ std::size_t choose_best(Reruns& remedies, double noise) {
       if (!each->is_safeguard() && !chosen->is_safeguard() && each->removes(noise) &&
           !chosen->removes(noise))
         return false;
+      if (each->price.worse.empty() && gives_up_a_guarantee(*chosen)) return false;
       return chosen->steps[0].idea() == each->steps[0].idea() || includes(chosen, each) ||
              includes(each, chosen);
     };

@@ -116,8 +116,9 @@ class Guesses(Case):
         for command, *more in (["run"], ["explain", "--max-runs", "2"], ["compare", "other.json"],
                                ["run", "--trials", "2", "--set", "/resamples=null"]):
             findings = call(command, "mine.json", *more).stdout.split("\n- ")
+            harm = findings[2 if command == "explain" else 1]  # explain opens with its remedy
             self.assertIn("This rests on guesses: pool_size 2 and pool_timeout 100ms of orders "
-                          "(answer them in mine.overlay.json).", " ".join(findings[1].split()))
+                          "(answer them in mine.overlay.json).", " ".join(harm.split()))
 
     def test_split_of_a_traced_time(self) -> None:
         split = "/services/db/cpu_fraction"

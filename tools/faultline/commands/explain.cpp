@@ -108,32 +108,62 @@ Json document_of(const Scenario& scenario, const Names& overrides, const Outcome
   return json;
 }
 
-std::string rerun_table(const Outcomes& found) {
-  using terminal::Tone;
-  const Indicator& symptom = found.concern->symptom;
-  const Summary& run = found.baseline->run;
-  const bool billed = run.cost && run.bill().monthly.known();
-  terminal::Table table({"", symptom.label, billed ? run.cost->currency + " a month" : ""});
-  table.add_column("effect", terminal::Table::Align::left);
-  table.add_column("change", terminal::Table::Align::left);
-  table.add({"as it is", measured_text(symptom.value, symptom.unit),
-             billed ? wording::number(run.bill().monthly) : "", "", ""});
-  const auto add = [&](const std::string& label, const Rerun& each, Tone tone) {
-    const bool is_spare = each.outcome == "adds nothing";
-    const std::string outcome = each.is_safeguard() ? other_harm_text(each) : each.outcome;
-    table.add({is_spare ? "helps too" : label,
-               measured_text(each.observed->symptom.value, symptom.unit),
-               each.cost_change.known() ? findings::signed_amount(each.cost_change) : "",
-               is_spare ? "no clear gain" : outcome, each.change});
-    table.tint(3, is_spare || each.is_safeguard() ? Tone::plain : tone);
+/// The kinds of operation, if their availability differs in the scenario or with a remedy.
+Names kinds_to_show(const Outcomes& found) {
+  const auto differ = [](const Indicator& symptom) {
+    return std::ranges::any_of(symptom.by_kind, [&](const auto& each) {
+      return std::abs(each.second - symptom.value) > 0.05;
+    });
   };
+  bool shown = differ(found.concern->symptom);
   for (std::size_t i = 0; i < found.best; ++i)
-    add(fmt::format("remedy {}", i + 1), *found.remedies[i], Tone::good);
-  for (const Rerun* each : found.no_help) add("no help", *each, Tone::bad);
-  for (const Rerun* each : found.triggers) add("trigger", *each, Tone::plain);
-  table.drop_columns_of({""}, 2);
+    shown |= differ(found.remedies[i]->observed->symptom);
+  Names kinds;
+  for (const auto& [kind, served] : found.concern->symptom.by_kind) {
+    if (shown) kinds.push_back(kind);
+  }
+  return kinds;
+}
+
+std::string rerun_table(const Outcomes& found) {
+  constexpr std::size_t max_no_help = 3;
+  const Indicator& symptom = found.concern->symptom;
+  const Names kinds = kinds_to_show(found);
+  terminal::Table table({"", symptom.label});
+  for (const std::string& kind : kinds)
+    table.add_column(wording::operations_of_kind(kind), terminal::Table::Align::right);
+  table.add_column("change", terminal::Table::Align::left);
+  const auto add = [&](const std::string& label, const Indicator& seen, const std::string& change) {
+    Names cells{label, measured_text(seen.value, symptom.unit)};
+    for (const std::string& kind : kinds)
+      cells.push_back(measured_text(seen.by_kind(kind), symptom.unit));
+    cells.push_back(change);
+    table.add(cells);
+  };
+  const auto add_rerun = [&](const std::string& label, const Rerun& each) {
+    add(label, each.observed->symptom,
+        each.change + (each.is_safeguard() ? " (" + other_harm_text(each) + ")" : ""));
+  };
+  add("as it is", symptom, "");
+  for (std::size_t i = 0; i < found.best; ++i) {
+    add_rerun(fmt::format("remedy {}", i + 1), *found.remedies[i]);
+    table.tint(0, terminal::Tone::good);
+  }
+  std::size_t no_help = 0;
+  for (const Rerun* each : found.no_help) {
+    if (each->depth == 1 && each->outcome != "adds nothing" && ++no_help <= max_no_help)
+      add_rerun("no help", *each);
+  }
+  for (const Rerun* each : found.triggers) add_rerun("trigger", *each);
   return fmt::format("\n{} from {} to {}\n{}", symptom.of, findings::instant_text(symptom.from),
                      findings::instant_text(symptom.to), table.text(2));
+}
+
+/// The answer, and then the problem. The table stands for the other findings.
+Names leading_sentences(const Json& result, const Outcomes& found) {
+  auto all = result["findings"].get<Names>();
+  if (!found.concern) return all;
+  return {found.proof != nullptr ? findings::best_remedy_text(found) : all[1], all[0]};
 }
 
 std::string summary_text(const Json& result, const Outcomes& found) {
@@ -142,24 +172,27 @@ std::string summary_text(const Json& result, const Outcomes& found) {
       layout::sentence(fmt::format("{}  (seed {})", result["scenario"].get<std::string>(),
                                    result["seed"].dump())) +
       extrapolation_line(scaled);
-  for (const Json& finding : result["findings"]) {
-    text += layout::wrap("- ", finding.get<std::string>(), 2);
-  }
+  for (const std::string& each : leading_sentences(result, found))
+    text += layout::wrap("- ", each, 2);
   if (found.runs > 1 && found.concern) text += rerun_table(found);
   if (found.best > 0) text += "\nto apply a remedy, add to faultline run" + plugin_options() + "\n";
   for (std::size_t i = 0; i < found.best; ++i) {
     // In one line, however long, to be pasted.
     text += fmt::format("  {}  {}\n", i + 1, string_at(result["remedies"][i], {"arguments"}));
-    Names price = findings::price_texts(found.remedies[i]->price);
-    if (price.empty()) price.emplace_back("no harm showed in this run");
-    text += layout::wrap("     price: ", fmt::format("{}", fmt::join(price, "; ")), 12);
+    if (i > 0 || found.proof == nullptr)
+      text += layout::wrap("     price: ", findings::price_text(*found.remedies[i]), 12);
   }
-  if (const std::size_t more = found.remedies.size() - found.best; more > 0)
-    text += fmt::format("  --json and the report have {} more that helped\n", more);
-  if (!found.not_tried.empty()) text += "\nnot tested\n";
-  for (const Rerun* each : found.not_tried)
+  Reruns untested = found.not_tried;
+  // Beside a remedy, a change that the scenario's reader refused is no news.
+  if (found.best > 0)
+    std::erase_if(untested, [](const Rerun* each) {
+      return each->starved || each->obstacle.starts_with('/');
+    });
+  if (!untested.empty()) text += "\nnot tested\n";
+  for (const Rerun* each : untested)
     text += layout::wrap("  ", each->change + ": " + each->obstacle, 4);
   std::string notes = wording::counted(static_cast<double>(found.runs), "run");
+  if (found.runs > 1) notes += " (--open shows all changes)";
   for (const Json& note : result["notes"]) notes += "; " + note.get<std::string>();
   return text + "\n" + extrapolation_caveats(scaled) + layout::sentence(notes);
 }

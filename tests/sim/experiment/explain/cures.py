@@ -25,14 +25,12 @@ QUESTIONS = [
     ("redis --crash leader --load 20", "election_timeout_min", "needless failovers"),
     ("postgres:acks=1,min_acks=1 --nodes 2 --crash follower --load 20", "nodes 2 → 3", "hosts"),
     ("redis --nodes 1 --crash 1 --load 20", "nodes 1 → 3", "more hosts"),
-    ("dynamodb --keys hot --load 3000 --writes 90% --duration 4s", "hot keys split", "suffix"),
     (f"cockroachdb:work=30ms --keys sequential --writes 90% {BRIEF}", "partitioner", "range scan"),
     ("etcd --regions 2 --nodes 4 --crash region --load 20", "at a third site", "third site"),
     ("etcd --regions 2 --nodes 3 --crash region --load 20", "moved to a third", "third site"),
     ("etcd --nodes 2 --crash 1 --load 20", "nodes 2 → 3", "more hosts"),
     ("cassandra:N=2,R=QUORUM,W=QUORUM --crash 1 --load 20", "replicas 2 → 3", "more copies"),
-    (f"cassandra:QUORUM --regions 3 {BRIEF}", "LOCAL_QUORUM and .*LOCAL_QUORUM", "other regions"),
-    ("multi_leader --partition minority --load 30", "CRDT", "counters"),
+    (f"cassandra:QUORUM --regions 3 {BRIEF}", "LOCAL_QUORUM and .*LOCAL_QUORUM", "stale reads"),
     ("multi_leader --partition minority --load 30", "siblings", "merge"),
     ("dynamodb --regions 2 --partition minority --load 30", "one home", "unavailable"),
     ("cassandra:QUORUM --clock-skew 2s --load 40", "corrected clocks", "NTP"),
@@ -41,7 +39,7 @@ QUESTIONS = [
     ("kafka:acks=1 --partition minority --load 30", "acks 1 → all", "two in-sync"),
     ("redis:partitioner=modulo --shards 4 --change shards=5 --load 20 --duration 20s",
      "consistent hashing", "less evenly"),
-    ("redis --shards 4 --keys hot --duration 4s", "hot keys split", "suffix"),
+    ("etcd --regions 3 --crash region --load 30", "client driver → failover", "client library"),
     ("etcd --pause leader@10s+1500ms --load 50", "election_timeout_min 1s → 5s", "real crash"),
     ("etcd --set zone_latency=700ms --set clients.timeout=10s --load 20", "1s → 5s", "real crash"),
     ("kafka --crash billing/0 --load 20", "idempotent", "ID of every record"),
@@ -122,7 +120,7 @@ class Cures(ProgramCase):
         text = output("explain", "redis-cluster:work=2ms", "--keys", "hot", "--duration", "8s")
         self.assertNotIn("threads=", text)
         self.assertIn("db threads: the real system has no such setting", text)
-        self.assertEqual(text.count("price: "), 3)
+        self.assertEqual(text.lower().count("price:"), text.count("\n  remedy "))
 
     def test_declarations_name_real_settings_and_a_price(self):
         common = json.loads((ROOT / "models/cures.json").read_text())["prices"]
@@ -134,6 +132,48 @@ class Cures(ProgramCase):
                     self.assertIn(f"\n  {name}  ", manual, path)
                 if "price" not in cure:
                     self.assertIn(next(iter(cure["set"])), common | declared["prices"])
+
+
+class NoHarm(ProgramCase):
+    def test_a_derived_quorum_is_held(self):
+        """A third of the clients reach 1 of 3 replicas. With W = 2, the rest go on writing."""
+        found = {each["change"]: each
+                 for each in remedies("quorum:cp --partition minority --load 60")}
+        self.assertIn("/services/db/write_quorum=2", found["db read_quorum 2 → 1"]["set"])
+        self.assertEqual(found["db read_quorum 2 → 1 and db write_quorum 2 → 1"]["value"], 1)
+
+    def test_both_quorums_move_and_still_overlap(self):
+        """3 of 5 replicas are left, and 3 + 3 > 5."""
+        best = remedies("quorum:N=5,R=2,W=4 --nodes 5 --crash 2 --load 30")[0]
+        self.assertEqual((best["change"], best["value"]),
+                         ("db read_quorum 2 → 3 and db write_quorum 4 → 3", 1))
+        self.assertNotRegex(str(best["harms"]), "stale|lineariz")
+
+    def test_writes_are_not_bought_with_reads(self):
+        """Majorities lift writes from 0 to 2/3, but cut reads from 1 to 2/3."""
+        question = "cassandra:R=ONE,W=ALL --partition minority --writes 80% --load 50 --json"
+        found = json.loads(call("explain", *question.split()).stdout)
+        self.assertEqual(found["symptom"]["by_kind"]["get"], 1)
+        [both] = [each for each in found["no_help"] if "read_quorum ONE → QUORUM" in each["change"]]
+        self.assertGreater(both["value"], found["symptom"]["value"])
+        self.assertAlmostEqual(both["effect"], -1 / 3, delta=0.07)
+
+    def test_another_workload_is_no_remedy(self):
+        question = "dynamodb --keys hot --load 3000 --writes 90% --duration 4s --json"
+        found = json.loads(call("explain", *question.split()).stdout)
+        self.assertNotIn("/workloads/", str([each["set"] for each in found["remedies"]]))
+        self.assertEqual((found["triggers"][0]["change"], found["triggers"][0]["outcome"]),
+                         ("an even load on 10,000 keys", "removes it"))
+
+    def test_the_timers_of_all_causes_are_tried_together(self):
+        """The driver waits 30 s for the dead host, however soon its successor leads."""
+        best = remedies("mysql --crash zone --load 20 --max-runs 5")[0]
+        self.assertRegex(best["change"], "election_timeout_min .* and .*client driver → failover")
+
+    def test_the_screen_opens_with_the_remedy_and_states_its_price_once(self):
+        text = call(*"explain cassandra:QUORUM --crash 2 --load 100".split()).stdout
+        self.assertRegex(" ".join(text.splitlines()[:4]), "Best remedy: .*Price:")
+        self.assertEqual(" ".join(text.split()).count("stale reads"), 1)
 
 
 if __name__ == "__main__":
