@@ -30,8 +30,8 @@ inline constexpr Reason no_standby{
 inline constexpr EventKind went_on_alone = EventKind{"went on without a standby"}.with(no_standby);
 inline constexpr Reason remote_lock_store{
     .text =
-        "This assumes that the lock store of {service} survives elsewhere, since {service} lost "
-        "half or more of its hosts (upstream, witnesses).",
+        "This assumes a lock store that survives elsewhere, since half or more of the hosts of "
+        "{service} were lost (upstream, witnesses).",
     .topic = "caveat"};
 inline constexpr EventKind lock_store_assumed =
     EventKind{"lock store assumed"}.with(remote_lock_store);

@@ -314,6 +314,10 @@ class Investigation {
       std::set<std::string> key;
       for (const Intervention& step : candidate.steps) key.insert(step.text());
       if (!seen_.insert(std::move(key)).second) continue;
+      // Other steps may have led to the same settings.
+      std::set<std::string> settings;
+      for (const Assignment& each : candidate.assignments) settings.insert(each.text());
+      if (!settings.empty() && !seen_.insert(std::move(settings)).second) continue;
       Rerun& rerun = found_.reruns.emplace_back(std::move(candidate));
       auto scenario = rerun.obstacle.empty() ? read(rerun) : std::nullopt;
       if (!scenario) continue;

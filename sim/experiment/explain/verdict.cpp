@@ -59,8 +59,6 @@ SideEffects measure_side_effects(const Outcomes& found, const Observation& after
   std::erase_if(all.worse, [&](const summary::WorseHarm& each) {
     // Replicas that differ are a price only as the stale reads that they cause.
     if (each.name.starts_with("convergence")) return true;
-    if (each.is.harm == "stale_risk" && !each.was.why.empty())
-      return after.symptom.kind != Indicator::Kind::staleness;
     return each.is.kind().kind == "cost" ||
            (each.is.harm == "latency.p99" && each.is.value < 2 * median_growth * each.was.value);
   });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <numeric>
 #include <set>
 
@@ -17,6 +18,7 @@
 #include "sim/run/result/monitor_json.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/usage_figures.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
@@ -131,18 +133,24 @@ class ServiceAnalyst {
     return json;
   }
 
+  /// Services that share a caveat are named in one sentence, which the first of them carries.
   void add_caveats(OwnerId service, Json& json) const {
-    const CauseWording words(run_);
-    std::set<std::string_view> told;
+    std::map<std::string_view, std::set<OwnerId>> by_text;
     for (const auto& interval : run_.recorder().reason_log().intervals()) {
       for (const ReasonLog::Entry& each : interval) {
-        if (each.service != service || !is_caveat(*each.reason) ||
-            !told.insert(each.reason->text).second)
-          continue;
-        json.emplace("guarantees", Json::object());
-        json["findings"].push_back(
-            {{"text", words.event(each)}, {"tone", "plain"}, {"metric", ""}, {"caveat", true}});
+        if (is_caveat(*each.reason)) by_text[each.reason->text].insert(each.service);
       }
+    }
+    for (const auto& [text, owners] : by_text) {
+      if (*owners.begin() != service) continue;
+      std::vector<std::string> names;
+      names.reserve(owners.size());
+      for (const OwnerId each : owners) names.push_back(scenario_.services[each].name);
+      const std::string sentence =
+          CauseWording(run_).text_of({.text = text}, service, wording::listed(names));
+      json.emplace("guarantees", Json::object());
+      json["findings"].push_back(
+          {{"text", sentence}, {"tone", "plain"}, {"metric", ""}, {"caveat", true}});
     }
   }
 
