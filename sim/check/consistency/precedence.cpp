@@ -25,13 +25,13 @@ bool Precedence::add(StepId before, StepId after, StepId reader) {
   return true;
 }
 
-void Precedence::append(StepId before, StepId after, StepId reader) {
+[[gnu::flatten]] void Precedence::append(StepId before, StepId after, StepId reader) {
   if (heads_.empty()) {
     heads_.resize(traces_.size(), no_edge);
     onward_.resize(traces_.size(), no_edge);
   }
   const auto edge = static_cast<std::uint32_t>(edges_.size());
-  edges_.push_back({before, after, reader, heads_[after], onward_[before]});
+  edges_.emplace_back(Edge{before, after, reader, heads_[after], onward_[before]});
   heads_[after] = onward_[before] = edge;
 }
 
@@ -171,7 +171,8 @@ void DependencyOrder::restart() {
   circle_.clear();
 }
 
-bool DependencyOrder::append(const Precedence& precedence, StepId step) {
+[[gnu::flatten]] bool DependencyOrder::append(const Precedence& precedence, StepId step,
+                                              std::span<const std::uint32_t> groups) {
   if (marks_[step] == round_ + 1) return true;
   marks_[step] = round_;
   way_.push_back({step, 0});
@@ -184,7 +185,7 @@ bool DependencyOrder::append(const Precedence& precedence, StepId step) {
     } else if (marks_[before] == round_) {
       close_circle(before);
       return false;
-    } else if (marks_[before] != round_ + 1) {
+    } else if (marks_[before] != round_ + 1 && (groups.empty() || groups[before] == groups[step])) {
       marks_[before] = round_;
       way_.push_back({before, 0});
     }

@@ -87,16 +87,16 @@ class Precedence {
       : traces_(traces), observer_(observer), telling_(telling) {}
 
   /// The observer's own steps, and its writes of unknown outcome.
-  bool sees_all_of(StepId step) const {
+  [[gnu::always_inline]] bool sees_all_of(StepId step) const {
     if (observer_ == everybody || traces_[step].chain == observer_) return true;
     const StepId before = traces_[step].before;
-    return before != no_step && traces_[before].chain == observer_;
+    return traces_[step].place == 1 && before != no_step && traces_[before].chain == observer_;
   }
-  StepId session_order(StepId step) const {
+  [[gnu::always_inline]] StepId session_order(StepId step) const {
     if (sees_all_of(step)) return traces_[step].before;
     return telling_ != nullptr ? (*telling_)[step] : traces_[step].written;
   }
-  std::span<const StepId> sources_of(StepId step) const {
+  [[gnu::always_inline]] std::span<const StepId> sources_of(StepId step) const {
     return telling_ != nullptr || sees_all_of(step) ? traces_.sources(step)
                                                     : std::span<const StepId>{};
   }
@@ -132,7 +132,9 @@ class DependencyOrder {
   /// Forgets everything; takes no time.
   void restart();
   /// False if the step can only come before itself; circle() says how. Then only restart() helps.
-  bool append(const Precedence& precedence, StepId step);
+  /// With `groups`, by step, the walk stays in the group of `step`.
+  bool append(const Precedence& precedence, StepId step,
+              std::span<const std::uint32_t> groups = {});
 
   /// What has been appended: nothing stands before what must come before it.
   std::span<const StepId> order() const { return order_; }

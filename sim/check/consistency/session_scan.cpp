@@ -11,12 +11,27 @@ SessionScan::SessionScan(const Traces& traces, const std::vector<StepId>* tellin
                                      : Precedence::of_arrivals(traces, 0)),
       order_(traces.size()),
       deadlines_(traces.size(), no_deadline),
-      keys_(traces.keys()) {}
+      keys_(traces.keys()) {
+  links_.reserve(traces.size());
+  for (StepId step = 0; step < traces.size(); ++step) {
+    const TraceStep& own = traces[step];
+    const auto sources = telling != nullptr ? traces.sources(step) : std::span<const StepId>();
+    links_.push_back({{telling != nullptr ? (*telling)[step] : own.written,
+                       sources.empty() ? no_step : sources[0]},
+                      own.write ? own.key : no_step,
+                      own.place == 1 || sources.size() > 1 ? no_step : own.chain});
+  }
+}
 
 std::size_t SessionScan::first_unexplained(std::uint32_t chain) {
   begin(chain);
   const auto own = traces_.chain(chain);
+  StepId prefetched = own.front();
   for (std::uint32_t position = 0; position < own.size(); ++position) {
+    // The walk visits recent steps in an order that the processor cannot predict.
+    constexpr StepId max_prefetched = 512;
+    prefetched = std::max(prefetched, own[position] - std::min(own[position], max_prefetched));
+    for (; prefetched < own[position]; prefetched += 4) __builtin_prefetch(&links_[prefetched]);
     work_.emplace_back(own[position], position);
     if (!propagate() || !add_read(own[position], position)) {
       const std::size_t earlier = first_cycle(position);
@@ -25,7 +40,7 @@ std::size_t SessionScan::first_unexplained(std::uint32_t chain) {
     if (effort_.spent()) return first_cycle(position);
     edges_.push_back(precedence_.added());
   }
-  return first_cycle(own.size());
+  return has_cycle() ? first_cycle(own.size()) : 0;
 }
 
 void SessionScan::begin(std::uint32_t chain) {
@@ -39,6 +54,7 @@ void SessionScan::begin(std::uint32_t chain) {
   }
   used_keys_.clear();
   work_.clear();
+  back_edges_.clear();
   edges_.assign(1, 0);
 }
 
@@ -65,29 +81,42 @@ bool SessionScan::add_read(StepId read, std::uint32_t position) {
   return propagate();
 }
 
-bool SessionScan::order_before(StepId write, const Run& run) {
+[[gnu::flatten]] bool SessionScan::order_before(StepId write, const Run& run) {
   if (run.source == no_step) return false;
-  const TraceStep& first = traces_[write];
-  const TraceStep& second = traces_[run.source];
-  if (first.chain == second.chain && first.place <= second.place) return true;
+  const auto chain_of = [&](StepId step) {
+    return links_[step].chain != no_step ? links_[step].chain : traces_[step].chain;
+  };
+  if (chain_of(write) == chain_of(run.source) && write <= run.source) return true;
   precedence_.append(write, run.source, traces_.chain(chain_)[run.last]);
-  work_.emplace_back(write, deadlines_[run.source]);
+  if (write > run.source) back_edges_.emplace_back(write, run.source);
+  if (deadlines_[write] > deadlines_[run.source]) work_.emplace_back(write, deadlines_[run.source]);
   return true;
 }
 
-bool SessionScan::lower_deadline(StepId step, std::uint32_t deadline) {
-  const TraceStep& lowered = traces_[step];
-  if (lowered.chain == chain_ && lowered.place - 1 > deadline) return false;
+[[gnu::flatten]] bool SessionScan::lower_deadline(StepId step, std::uint32_t deadline) {
+  const Links& links = links_[step];
   const std::uint32_t old = std::exchange(deadlines_[step], deadline);
   if (old == no_deadline) reached_.push_back(step);
-  std::uint64_t cursor = 0;
-  for (StepId before = precedence_.next_before(step, cursor); before != no_step;
-       before = precedence_.next_before(step, cursor)) {
+  const auto pass_on = [&](StepId before) __attribute__((flatten)) {
     if (deadlines_[before] > deadline) work_.emplace_back(before, deadline);
-    if (old != no_deadline) effort_.spend(1);
+    if (before >= step && old == no_deadline) back_edges_.emplace_back(before, step);
+  };
+  // Added edges only lead to steps that have a deadline.
+  if (old == no_deadline && links.chain != chain_ && links.chain != no_step) {
+    for (const StepId before : links.before) {
+      if (before != no_step) pass_on(before);
+    }
+  } else {
+    if (traces_[step].chain == chain_ && traces_[step].place - 1 > deadline) return false;
+    std::uint64_t cursor = 0;
+    for (StepId before = precedence_.next_before(step, cursor); before != no_step;
+         before = precedence_.next_before(step, cursor)) {
+      pass_on(before);
+      if (old != no_deadline) effort_.spend(1);
+    }
   }
-  if (!lowered.write) return true;
-  KeyReads& reads = reads_of(lowered.key);
+  if (links.written_key == no_step) return true;
+  KeyReads& reads = reads_of(links.written_key);
   if (reads.runs.empty() || reads.runs.back().last < deadline) {
     if (old == no_deadline) reads.pending.push_back(step);
     return true;
@@ -96,7 +125,7 @@ bool SessionScan::lower_deadline(StepId step, std::uint32_t deadline) {
   return run.last >= old || order_before(step, run);
 }
 
-bool SessionScan::propagate() {
+[[gnu::flatten]] bool SessionScan::propagate() {
   while (!work_.empty()) {
     const auto [step, deadline] = work_.back();
     work_.pop_back();
@@ -105,6 +134,17 @@ bool SessionScan::propagate() {
     if (!lower_deadline(step, deadline)) return false;
   }
   return true;
+}
+
+// Deadlines never fall along an edge, so the steps of a cycle share one. Every cycle also has a
+// back edge. Few edges meet both conditions, which spares most sessions a second walk of the
+// history.
+bool SessionScan::has_cycle() {
+  order_.restart();
+  return std::ranges::any_of(back_edges_, [&](const auto& edge) {
+    return deadlines_[edge.first] == deadlines_[edge.second] &&
+           !order_.append(precedence_, edge.first, deadlines_);
+  });
 }
 
 std::size_t SessionScan::first_cycle(std::size_t count) {

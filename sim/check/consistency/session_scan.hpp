@@ -8,6 +8,7 @@
 // a cycle.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -41,6 +42,13 @@ class SessionScan {
     std::vector<StepId> pending;  ///< writes with no read of the key from their deadline on
   };
 
+  /// What other sessions see of a step. Each of them visits most steps, so this is kept small.
+  struct Links {
+    std::array<StepId, 2> before;
+    std::uint32_t written_key;  ///< no_step for a read
+    std::uint32_t chain;        ///< no_step if only `precedence_` knows its predecessors
+  };
+
   void begin(std::uint32_t chain);
   KeyReads& reads_of(std::uint32_t key);
   // These return false at a contradiction.
@@ -48,6 +56,8 @@ class SessionScan {
   bool order_before(StepId write, const Run& run);
   bool lower_deadline(StepId step, std::uint32_t deadline);
   bool propagate();
+  /// Only valid once all deadlines are propagated.
+  bool has_cycle();
   /// The shortest prefix within `count` steps whose edges form a cycle; 0 if none.
   std::size_t first_cycle(std::size_t count);
 
@@ -56,9 +66,11 @@ class SessionScan {
   Precedence precedence_;
   DependencyOrder order_;
   std::uint32_t chain_ = 0;
+  std::vector<Links> links_;                            ///< by step
   std::vector<std::uint32_t> deadlines_;                ///< by step
   std::vector<StepId> reached_;                         ///< the steps that have one
   std::vector<std::pair<StepId, std::uint32_t>> work_;  ///< deadlines to apply
+  std::vector<std::pair<StepId, StepId>> back_edges_;   ///< against the order of invocation
   std::vector<KeyReads> keys_;
   std::vector<std::uint32_t> used_keys_;
   std::vector<std::size_t> edges_;  ///< by length of a prefix: the edges that it demands
