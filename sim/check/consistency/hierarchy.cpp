@@ -44,13 +44,13 @@ class HierarchyJudge {
   HierarchyJudge(const History& history, const CheckOptions& options)
       : history_(history), options_(options), verdicts_(levels.size()) {}
 
-  Hierarchy judge(const ReplicaStates* states) {
+  Hierarchy judge(const ReplicaStates* states, bool orders) {
     Hierarchy hierarchy;
     settle(check_linearizable(history_, options_));
     if (valid("linearizable")) {
       hierarchy.staleness = {0, Duration{0}};
     } else {
-      judge_orders();
+      if (orders) judge_orders();
       settle(check_read_your_writes(history_, options_));
       settle(check_monotonic_reads(history_, options_));
       settle(check_monotonic_writes(history_, options_));
@@ -182,8 +182,8 @@ std::vector<std::string_view> Hierarchy::strongest() const {
 }
 
 Hierarchy judge_hierarchy(const History& history, const CheckOptions& options,
-                          const ReplicaStates* states) {
-  return HierarchyJudge(history, options).judge(states);
+                          const ReplicaStates* states, bool orders) {
+  return HierarchyJudge(history, options).judge(states, orders);
 }
 
 }  // namespace faultline

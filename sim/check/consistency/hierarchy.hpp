@@ -61,8 +61,8 @@ struct Hierarchy {
 
 /// Judges all promises; what follows from others is not judged again. With `states`, those of the
 /// replicas in the end, convergence is one of them. Bounded staleness is judged against
-/// options.staleness.
+/// options.staleness. Without `orders`, the costly levels from sequential to PRAM are not judged.
 Hierarchy judge_hierarchy(const History& history, const CheckOptions& options = {},
-                          const ReplicaStates* states = nullptr);
+                          const ReplicaStates* states = nullptr, bool orders = true);
 
 }  // namespace faultline

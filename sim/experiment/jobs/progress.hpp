@@ -23,6 +23,8 @@ class Progress {
     virtual void step(std::string_view /*name*/) {}
     /// It consists of `total` runs, of which `finished` were done before it began.
     virtual void count_runs(std::uint64_t /*finished*/, std::uint64_t /*total*/) {}
+    /// Asks for an early warning, with this remedy, if its first part will take over a minute.
+    virtual void warn_if_slow(std::string_view /*remedy*/) {}
   };
 
   /// Keeps a message of if_interrupted() in force until it is destroyed.

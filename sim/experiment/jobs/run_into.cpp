@@ -18,6 +18,7 @@
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/run_status.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
+#include "sim/run/result/consistency.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/partial.hpp"
 #include "sim/run/result/replica_views.hpp"
@@ -228,11 +229,13 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
   RunStatus& state = *shared;
   // A stream's reader waits for the result, and without the history has no use for a witness.
   const bool films =
-      files != RunFiles::figures && (history || !on_frame || mechanisms == Mechanisms::always);
+      files >= RunFiles::all && (history || !on_frame || mechanisms == Mechanisms::always);
   const AmongProcesses<ReplayPlan> plan;
   auto bar = progress.stage(scenario.name);
+  bar->warn_if_slow("lower --load or --duration, or press Ctrl-C for the result so far");
   const int status = in_child(
       [&] {
+        if (files == RunFiles::screen && scenario.expectations.empty()) skip_order_checks();
         const auto attributor = reruns ? make_attributor(scenario) : nullptr;
         report_run_to(state);
         WatchedRun watched(
@@ -250,14 +253,14 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
         const std::string folder = run.stopped_early() ? folder_for_partial(out) : out;
         if (folder != out) prepare_folder(folder);
         state.step = RunStatus::Step::writing;
-        if (files == RunFiles::figures) {
+        if (files < RunFiles::all) {
           write_json(folder + "/result.json", analysis.result);
         } else {
           if (history) warn_of_large_history(run, folder, progress);
           try_to_write([&] { write_result(run, analysis, folder, history); }, progress);
           say_what_trace_lacks(run, progress);
         }
-        if (!run.stopped_early() && (on_frame || files != RunFiles::figures)) {
+        if (!run.stopped_early() && (on_frame || files >= RunFiles::all)) {
           try_to_write([&] { write_lost_writes(run, folder); }, progress);
         }
         if (!std::filesystem::exists(folder + "/result.json")) {

@@ -11,6 +11,7 @@ namespace faultline {
 
 /// What a run leaves in its folder.
 enum class RunFiles {
+  screen,   ///< result.json without the checks that neither a short screen nor "expect" needs
   figures,  ///< result.json by itself
   all,      ///< a result directory; the first violation is filmed in a second run
   messages  ///< with all messages besides

@@ -98,6 +98,7 @@ TrialsEnd run_in_turns(std::vector<TrialRunner>& runners, std::size_t begun, std
   const std::string what =
       many == 1 ? jobs.front().scenario->name : fmt::format("{} scenarios", many);
   const auto bar = progress.stage(fmt::format("{}, {} trials", what, number));
+  bar->warn_if_slow("lower --load or --duration, or run fewer trials");
   bar->count_runs(begun * many, number * many);
   TrialsEnd end = run_trials(
       jobs, static_cast<std::size_t>(options.jobs),

@@ -17,6 +17,8 @@
 namespace faultline {
 namespace {
 
+bool checks_orders = true;
+
 Json operation_json(const RunHistory& history, OperationId id) {
   const Operation& operation = history.operations[id];
   const auto value = [](Value v) { return v == nil ? Json(nullptr) : Json(v); };
@@ -202,7 +204,7 @@ ConsistencyReport report_sample(const RunHistory& history, const Sample& sample,
     for (CheckResult& result : results) sample.translate(result);
     return report_transactions(history, results, of);
   }
-  Hierarchy hierarchy = judge_hierarchy(sample.history, options, &states);
+  Hierarchy hierarchy = judge_hierarchy(sample.history, options, &states, checks_orders);
   hierarchy.staleness = anomalies.staleness;
   for (ConsistencyVerdict& level : hierarchy.levels) {
     sample.translate(level.result);
@@ -262,7 +264,8 @@ ConsistencyReport report_history(const Run& run, std::size_t service,
   const ReplicaStates states = run.replica_states(service);
   const DataKind kind = data_kind_of(run, service);
   if (kind == DataKind::registers) {
-    return report_registers(run.history(), judge_hierarchy(history, options, &states), of);
+    return report_registers(run.history(),
+                            judge_hierarchy(history, options, &states, checks_orders), of);
   }
   if (kind != DataKind::transactional) {
     return report_objects(run.history(), history, states, kind, options, of);
@@ -276,6 +279,8 @@ ConsistencyReport report_history(const Run& run, std::size_t service,
 }
 
 }  // namespace
+
+void skip_order_checks() { checks_orders = false; }
 
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
                                      const std::vector<std::uint16_t>& workloads) {

@@ -22,6 +22,9 @@ struct ConsistencyReport {
   Json sampling;  ///< what the checks saw; null if that was everything
 };
 
+/// In the child process of a run: leaves out the checks from sequential consistency to PRAM.
+void skip_order_checks();
+
 /// Judges what the clients of `workloads` saw of one service, together: the data is the same.
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
                                      const std::vector<std::uint16_t>& workloads);

@@ -45,7 +45,8 @@ class Interrupt(ProgramCase):
         write("short.json", SHORT)
 
     def start(self, *arguments: str, stderr: int = subprocess.PIPE, **variables: str) -> None:
-        variables |= {"FAULTLINE_PROGRESS_INTERVAL": "1ms", "TMPDIR": os.path.abspath("tmp")}
+        variables = {"FAULTLINE_PROGRESS_INTERVAL": "1ms", "TMPDIR": os.path.abspath("tmp"),
+                     **variables}
         self.process = self.enterContext(subprocess.Popen(
             ["env", "--default-signal=INT,HUP", PROGRAM, *arguments], stdout=subprocess.PIPE,
             stderr=stderr, text=True, start_new_session=True, env=os.environ | variables))
@@ -68,6 +69,15 @@ class Interrupt(ProgramCase):
         self.assertEqual(self.process.returncode, -number, err)
         self.assertEqual(list(Path().rglob("*.partial")) + list(Path("tmp").iterdir()), [])
         return out, err
+
+    def test_a_long_run_warns_before_its_first_line_of_progress(self) -> None:
+        for command in (["run"], ["compare", "short.json"], ["run", "--trials", "2", "-j", "1"]):
+            self.start(*command, "endless.json", FAULTLINE_PROGRESS_INTERVAL="30s")
+            assert self.process.stderr is not None
+            self.assertRegex(next(line for line in self.process.stderr if line.startswith("shop")),
+                             r": this will take about \d+ (h|min).* \(lower --load or --duration")
+            self.press()
+            self.assertNotIn("will take", self.end()[1])
 
     def test_partial_result(self) -> None:
         self.start("run", "endless.json", "--out", "out")

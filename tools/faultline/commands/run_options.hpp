@@ -43,6 +43,7 @@ struct RunOptions {
 
   /// Without --out nobody will see more of a run than its figures.
   RunFiles files() const {
+    if (out.empty() && !verbose && !json && !stream) return RunFiles::screen;
     return out.empty() ? RunFiles::figures : trace ? RunFiles::messages : RunFiles::all;
   }
   Mechanisms mechanisms() const {

@@ -121,6 +121,7 @@ void ProgressLine::show(double done) {
 
 void ProgressLine::step(std::string_view name) {
   if (name == step_) return;
+  if (!step_.empty()) remedy_.clear();
   step_ = name;
   begun_ = Clock::now();
   done_.reset();
@@ -157,11 +158,31 @@ std::string ProgressLine::state(Clock::time_point now, bool with_bar) const {
   return fmt::format("{}, about {} left", text, rough_time(left));
 }
 
+/// The speed is measured from the first progress on, since warming a cache can take seconds.
+void ProgressLine::print_forecast(Clock::time_point now) {
+  constexpr double min_sample_seconds = 2;
+  constexpr double slow_seconds = 60;
+  if (remedy_.empty() || !done_) return;
+  if (first_progress_ <= 0) {
+    first_progress_ = *done_;
+    first_progress_at_ = now;
+  }
+  const double elapsed = std::chrono::duration<double>(now - first_progress_at_).count();
+  if (elapsed < min_sample_seconds || *done_ <= first_progress_) return;
+  const double left = elapsed * (1 - *done_) / (*done_ - first_progress_);
+  if (left < slow_seconds) return;
+  erase();
+  std::fprintf(stderr, "%s: this will take about %s (%s)\n", label_.c_str(),
+               rough_time(left).c_str(), remedy_.c_str());
+  remedy_.clear();
+}
+
 void ProgressLine::print() {
   ProgressOutput& output = progress_output();
   const Clock::time_point now = Clock::now();
   const std::string what = step_.empty() ? label_ : label_ + ": " + step_;
   if (output.json) return print_json_progress(what, done_);
+  if (output.terminal || output.log_interval > 0) print_forecast(now);
   if (!output.terminal) {
     const double silent = std::chrono::duration<double>(now - output.logged).count();
     if (output.log_interval <= 0 || silent < output.log_interval) return;

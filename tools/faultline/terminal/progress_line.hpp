@@ -23,6 +23,7 @@ class ProgressLine : public Progress::Stage {
   void show(double done) override;
   void step(std::string_view name) override;
   void count_runs(std::uint64_t finished, std::uint64_t total) override;
+  void warn_if_slow(std::string_view remedy) override { remedy_ = remedy; }
 
   /// Progress::waiting() for the newest line, if there is one.
   static void refresh(double running);
@@ -35,6 +36,7 @@ class ProgressLine : public Progress::Stage {
   using Clock = std::chrono::steady_clock;
 
   void print();
+  void print_forecast(Clock::time_point now);
   std::string state(Clock::time_point now, bool with_bar) const;
 
   std::string label_;
@@ -45,6 +47,9 @@ class ProgressLine : public Progress::Stage {
   double done_before_ = 0;                  ///< at `begun_`
   double finished_ = 0;                     ///< without the runs in flight
   std::uint64_t runs_ = 0;
+  std::string remedy_;  ///< empty if no forecast is due
+  Clock::time_point first_progress_at_;
+  double first_progress_ = 0;
 };
 
 }  // namespace faultline
