@@ -2,17 +2,15 @@
 """Faultline: the CPU time of drawing the quickstart scenario's report, over that of its run.
 
     faultline_report.py PROGRAM        PROGRAM: the command line
-    faultline_report.py PROGRAM --baseline REPORT
+    faultline_report.py PROGRAM --baseline OTHER
 
---baseline prints a row for each of four inputs instead: the CPU time of drawing it, over that with
-REPORT, the tools/report of another commit with its node_modules. The quickstart's row includes its
-simulations on both sides.
+--baseline prints a row for each of four commands instead, with its CPU time over that of
+OTHER: the comparison of CP and AP in --help, and the README's three commands with their reports.
 """
 
 import argparse
 import json
 import resource
-import shutil
 import statistics
 import subprocess
 import sys
@@ -21,6 +19,12 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SCENARIO = ROOT / "scenarios" / "cap" / "quorum-ap.json"
+COMMANDS: dict[str, list[str | Path]] = {
+    "help": ["compare", "quorum:cp", "quorum:ap", "--regions", "3", "--partition", "minority"],
+    "postgres": ["run", "postgres", "--load", "2000/s", "--crash", "leader"],
+    "cp-ap": ["compare", SCENARIO.with_name("quorum-cp.json"), SCENARIO],
+    "url-shortener": ["run", ROOT / "scenarios/designs/url-shortener/url-shortener.json"],
+}
 
 
 def cpu_seconds(*command: str | Path) -> float:
@@ -31,47 +35,18 @@ def cpu_seconds(*command: str | Path) -> float:
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def wide_design(services: int) -> str:
-    """A scenario with a workload for each service."""
-    service = {"model": "microservice", "nodes": 2, "work": "exponential(1ms)"}
-    load = {"arrivals": {"poisson": "100/s"}, "mix": {"get": 1}}
-    return json.dumps({"duration": "10s", "services": {f"s{i}": service for i in range(services)},
-                       "workloads": {f"w{i}": {"target": f"s{i}"} | load for i in range(services)}})
+def beside_baseline(program: str, baseline: str, rounds: int) -> None:
+    def seconds(which: str, name: str) -> float:
+        with tempfile.TemporaryDirectory() as out:
+            return cpu_seconds(which, *COMMANDS[name], *([] if name == "help" else ["--out", out]))
 
-
-def drawing_seconds(report: Path, results: Path) -> float:
-    """CPU time of drawing a copy of a run's or a comparison's results."""
-    with tempfile.TemporaryDirectory() as scratch:
-        out = shutil.copytree(results, Path(scratch, "out"))
-        script = report / "report.mjs"
-        runs = sorted(path.parent for path in out.glob("*/result.json"))
-        if not runs:
-            return cpu_seconds("node", script, out)
-        if (report / "drawing.mjs").exists():  # earlier versions need two calls
-            return cpu_seconds("node", script, *runs, "--compare", out, *runs)
-        seconds = cpu_seconds("node", script, *runs)
-        return seconds + cpu_seconds("node", script, "--compare", out, *runs)
-
-
-def beside_baseline(program: str, baseline: Path, rounds: int) -> None:
-    with tempfile.TemporaryDirectory() as scratch:
-        designs, wide = ROOT / "scenarios" / "designs", Path(scratch, "wide.json")
-        wide.write_text(wide_design(60))
-        inputs = {"url-shortener": [designs / "url-shortener" / "url-shortener.json"],
-                  "cameras": [designs / "cameras" / "cameras.json"],
-                  "60-services": [wide],
-                  "quickstart": sorted(SCENARIO.parent.glob("*-[ac]p.json"))}
-        for name, scenarios in inputs.items():
-            out = Path(scratch, name)
-            command = "compare" if len(scenarios) > 1 else "run"
-            simulating = cpu_seconds(program, command, *scenarios, "--out", out, "--no-report")
-            shared = simulating if command == "compare" else 0
-            pairs = [[shared + drawing_seconds(each, out)
-                      for each in (ROOT / "tools" / "report", baseline)] for _ in range(rounds)]
-            seconds = statistics.median(own for own, _ in pairs)
-            ratio = statistics.median(own / other for own, other in pairs)
-            print(json.dumps({"name": f"faultline_report/{name}", "seconds": round(seconds, 3),
-                              "baseline_ratio": round(ratio, 3)}), flush=True)
+    for name in COMMANDS:
+        seconds(program, name)  # fills the cache of compiled charts
+        pairs = [(seconds(program, name), seconds(baseline, name)) for _ in range(rounds)]
+        ratio = statistics.median(own / other for own, other in pairs)
+        print(json.dumps({"name": f"faultline_report/{name}",
+                          "seconds": round(statistics.median(own for own, _ in pairs), 3),
+                          "baseline_ratio": round(ratio, 3)}), flush=True)
 
 
 def beside_run(program: str) -> None:
@@ -90,7 +65,7 @@ def beside_run(program: str) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument("program")
-    parser.add_argument("--baseline", type=Path, metavar="REPORT")
+    parser.add_argument("--baseline", metavar="OTHER")
     parser.add_argument("--rounds", type=int, default=3, help="with --baseline (default: 3)")
     arguments = parser.parse_args()
     if arguments.rounds < 1:

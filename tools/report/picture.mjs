@@ -1,9 +1,12 @@
 // A chart's specification as a picture.
+import {deserialize, serialize} from 'node:v8';
+
+import {readCached, writeCached} from './cache.mjs';
 import {escape} from './html.mjs';
 import {withSafeLabels, wordJoiner} from './labels.mjs';
 import {rounded} from './rounding.mjs';
 import {templateOf} from './template.mjs';
-import {libraries} from './vega.mjs';
+import {library, versionOf} from './vega.mjs';
 
 const narrow = /[fijlrt .,:;'|()[\]-]/g;
 const wide = /[mwMW%±–]/g;
@@ -65,7 +68,9 @@ function compact(svg, {name, spec}) {
 
 /** @param {object} template @param {string} name for messages @returns {object} for a vega.View */
 function dataflowOf(template, name) {
-  const {vega, vegaLite} = libraries();
+  const key = JSON.stringify([versionOf('vega'), versionOf('vega-lite'), template]);
+  const cached = readCached(key);
+  if (cached) return deserialize(cached);
   const warnings = [];
   const logger = {
     level: () => logger,
@@ -74,9 +79,11 @@ function dataflowOf(template, name) {
     debug: () => logger,
     error: (...m) => (warnings.push(m.join(' ')), logger),
   };
-  const {spec} = vegaLite.compile(template, {logger});
+  const {spec} = library('vega-lite').compile(template, {logger});
   if (warnings.length > 0) throw new Error(`chart ${name}: ${warnings.join('; ')}`);
-  return vega.parse(spec);
+  const dataflow = library('vega').parse(spec);
+  writeCached(key, () => serialize(dataflow));
+  return dataflow;
 }
 
 /** @type {Map<string, object>} by the JSON of their templates */
@@ -84,7 +91,7 @@ const dataflows = new Map();
 
 /** The SVG of a chart ({name, spec}); what Vega warns of is an error. */
 export async function pictured(chart) {
-  const {vega} = libraries();
+  const vega = library('vega');
   vega.resetSVGDefIds();
   vega.textMetrics.width = widthOf;
   const {template, signals, tables} = templateOf(withSafeLabels(still(chart.spec)));

@@ -3,7 +3,9 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {createRequire} from 'node:module';
 import {join} from 'node:path';
-import {compileFunction} from 'node:vm';
+import {Script} from 'node:vm';
+
+import {digestOf, readCached, writeCached} from './cache.mjs';
 
 /** @type {Map<string, string>} */
 const sources = new Map();
@@ -42,23 +44,30 @@ function cachedFunction(...parts) {
 }
 cachedFunction.prototype = Function.prototype;
 
-/** @param {string} name @param {object} [dependency] @returns {any} the package's exports */
-function load(name, dependency) {
-  const module = {exports: {}};
-  const parameters = ['module', 'exports', 'require', 'Function'];
-  const run = compileFunction(sourceOf(name), parameters, {filename: name});
-  run(module, module.exports, () => dependency, cachedFunction);
-  return module.exports;
+/** @type {Map<string, string>} */
+const digests = new Map();
+
+/** Changes with the package's code. @param {string} name */
+export function versionOf(name) {
+  if (!digests.has(name)) digests.set(name, digestOf(sourceOf(name)).toString('hex'));
+  return `${name} ${digests.get(name)}`;
 }
 
-/** @type {{vega: any, vegaLite: any} | undefined} */
-let loaded;
+/** @type {Map<string, any>} */
+const loaded = new Map();
 
-/** Both libraries, loaded at the first call. */
-export function libraries() {
-  if (loaded === undefined) {
-    const vega = load('vega');
-    loaded = {vega, vegaLite: load('vega-lite', vega)};
+/** Loads a package at the first call. @param {string} name @returns {any} its exports */
+export function library(name) {
+  if (loaded.has(name)) return loaded.get(name);
+  const cachedData = readCached(versionOf(name));
+  const code = `(function(module, exports, require, Function) {${sourceOf(name)}\n})`;
+  const script = new Script(code, {filename: name, cachedData});
+  if (!cachedData || script.cachedDataRejected) {
+    // V8 compiles a function at its first call, so the bytecode is complete only at the end.
+    process.once('exit', () => writeCached(versionOf(name), () => script.createCachedData()));
   }
-  return loaded;
+  const module = {exports: {}};
+  script.runInThisContext()(module, module.exports, library, cachedFunction);
+  loaded.set(name, module.exports);
+  return module.exports;
 }

@@ -1,9 +1,9 @@
 // Draws a chart as the report does, and says what Vega had to say about it.
-import {libraries} from '../../../tools/report/vega.mjs';
+import {library} from '../../../tools/report/vega.mjs';
 
 /** {svg, warnings} of a specification. */
 export async function drawn(spec) {
-  const {vega, vegaLite} = libraries();
+  const [vega, vegaLite] = ['vega', 'vega-lite'].map(library);
   const warnings = [];
   const logger = {level: () => logger, info: () => logger, debug: () => logger};
   logger.warn = logger.error = (...words) => (warnings.push(words.join(' ')), logger);

@@ -12,7 +12,7 @@ import {convert, hatched} from '../../../tools/report/export.mjs';
 import {pictured} from '../../../tools/report/picture.mjs';
 import {templateOf} from '../../../tools/report/template.mjs';
 import {config, inLines, palette, titled} from '../../../tools/report/theme.mjs';
-import {libraries} from '../../../tools/report/vega.mjs';
+import {library} from '../../../tools/report/vega.mjs';
 import {drawn} from './drawn.mjs';
 
 const program = fileURLToPath(new URL('../../../tools/report/report.mjs', import.meta.url));
@@ -85,7 +85,7 @@ test('charts of one template look as if each were compiled alone', async () => {
 });
 
 test('accessors of one field keep their own names', () => {
-  const {vega} = libraries();
+  const vega = library('vega');
   const operators = ['first', 'second'].map((name, id) => ({
     id,
     type: 'operator',

@@ -43,6 +43,8 @@ bool call_report(const std::vector<std::string>& arguments, Progress& progress, 
   const int status = in_child(
       [&] {
         setsid();  // Ctrl-C is for this program to handle, whose end also ends node
+        // Node would parse all certificates at its start, and a report opens no connection.
+        unsetenv("NODE_EXTRA_CA_CERTS");
         become_command(words);
         return node_failed;
       },
