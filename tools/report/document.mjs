@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 
 import {escape} from './html.mjs';
 
-/** @typedef {{name: string, spec: object | null}} Chart */
+/** @typedef {{name: string, spec: object | null, pageOnly?: boolean}} Chart */
 
 /** @param {string} name */
 const beside = (name) => readFileSync(new URL(name, import.meta.url), 'utf8');

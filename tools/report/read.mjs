@@ -35,9 +35,9 @@ export function readFindings(directory) {
   const path = join(directory, 'findings.json');
   if (!existsSync(path)) return {findings: [], settings: []};
   const {findings, settings = [], ...decided} = readJson(path) ?? {};
-  const check = (name, list, isSound) => {
+  const check = (name, list, isSound, items = name) => {
     if (Array.isArray(list) && list.every(isSound)) return;
-    throw new BadInput(`${path}: /${name}: not a list of ${name} (run the scenario again)`);
+    throw new BadInput(`${path}: /${name}: not a list of ${items} (run the scenario again)`);
   };
   check('findings', findings, (each) => typeof each?.text === 'string');
   check(
@@ -45,6 +45,8 @@ export function readFindings(directory) {
     settings,
     (each) => typeof each?.setting === 'string' && Array.isArray(each.values),
   );
+  check('names', decided.names ?? [], (each) => typeof each === 'string');
+  check('table', decided.table ?? [], (row) => Array.isArray(row?.cells) && !row.cells.includes(null), 'rows');
   return {...decided, findings, settings};
 }
 
@@ -101,8 +103,11 @@ export function readRun(directory, {restoredScope} = {}) {
   };
 }
 
-/** Results or summaries of scenarios; those of one name are told apart by their folders. */
-export function toldApart(all, folders) {
+/** Results or summaries of scenarios, under their typed names or told apart by their folders. */
+export function toldApart(all, folders, typed = []) {
+  if (new Set(typed).size === all.length) {
+    return all.map((each, i) => ({...each, scenario: typed[i]}));
+  }
   const names = all.map(({scenario}) => scenario);
   return all.map((each, i) =>
     names.indexOf(names[i]) === names.lastIndexOf(names[i])

@@ -85,16 +85,16 @@ function comparisonReport(out, folders) {
   const path = join(out, 'comparison.json');
   const ofTrials = existsSync(path) && 'differences' in Object(readJson(path));
   const summary = ofTrials ? readComparison(path, read) : null;
-  const results = toldApart(
-    read.map(({result}) => result),
-    folders,
-  );
+  const decided = readFindings(out);
+  const results = toldApart(read.map(({result}) => result), folders, decided.names);
   const runs = read.map((run, i) => ({...run, result: results[i]}));
-  const comparison = summary && {...summary, scenarios: toldApart(summary.scenarios, folders)};
+  const comparison =
+    summary && {...summary, scenarios: toldApart(summary.scenarios, folders, decided.names)};
   const charts = chartsOfComparison(runs, comparison);
   const links = folders.map((folder) => `${relative(out, folder) || '.'}/report.html`);
   const diagrams = diagramsOf(runs);
-  const opening = {...readFindings(out), folders: folders.map((each) => basename(each)), diagrams};
+  const aliases = decided.names ? [] : folders.map((each) => basename(each));
+  const opening = {...decided, folders: aliases, diagrams};
   const page = () => comparisonPage(runs, comparison, charts, runtimeSources(), links, opening);
   return {folder: out, name: 'report.html', charts, diagrams, page};
 }

@@ -177,3 +177,11 @@ export function listed(words) {
   if (words.length < 2) return words.join('');
   return `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 }
+
+/** A PACELC class as result files hold it ("P-/E?"), in words. @param {string} code */
+export const pacelcText = (code) =>
+  code
+    .split('/')
+    .filter((half) => !half.includes('?'))
+    .map((half) => half.replace('P-', 'neither PA nor PC').replace('E-', 'neither EL nor EC'))
+    .join(code.includes('-') ? ', ' : '/') || 'unknown';

@@ -163,7 +163,7 @@ test('a report of trials has their intervals in its tables', () =>
     has(page, /9\u00a0of\u00a020<\/td><td>23 to 68\u00a0%/);
     has(page, /In the first of 20 trials:/);
     has(page, /moves: 42/);
-    has(page, /PC\/EL in 19 trials, PC\/E\? in 1 trial/);
+    has(page, /PC\/EL in 19 trials, PC in 1 trial/);
   }));
 
 test('a report of one trial says so, also where trials were before', () =>

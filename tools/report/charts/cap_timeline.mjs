@@ -87,11 +87,14 @@ export const capTimeline = (store) =>
   timelines(`In partitions, ${subjectOf(store)} ${behaviour(store.partitions)}`, store.partitions);
 
 /**
- * The first partition of every store, on one axis of time; null for one store.
+ * The first partition of every store, on one axis of time; null if that is the only partition.
  * @param {Store[]} stores
  */
 export function capOverview(stores) {
-  if (stores.length < 2) return null;
+  if (stores.length === 1) {
+    const [first, second] = stores[0].partitions;
+    return second ? timelines(`In a partition, ${subjectOf(stores[0])} ${behaviour([first])}`, [first]) : null;
+  }
   const firsts = stores.map((store) => ({
     ...store.partitions[0],
     name: `${subjectOf(store)} ${behaviour([store.partitions[0]])}`,

@@ -4,7 +4,8 @@ import {capOverview, capTimeline} from '../charts/cap_timeline.mjs';
 import {capTradeOff} from '../charts/cap_trade_off.mjs';
 import {page} from '../document.mjs';
 import {escape, figures, table} from '../html.mjs';
-import {count, counted, listed, percent, roughAvailability, span, unbroken} from '../words.mjs';
+import {count, counted, listed, pacelcText, percent, roughAvailability, span, unbroken} from '../words.mjs';
+import {findingsList} from './sections.mjs';
 
 /**
  * @typedef {import('../cap.mjs').Store} Store
@@ -17,14 +18,14 @@ const idOf = ({name}, index) =>
 
 /** @type {(stores: Store[]) => Chart[]} The overview, the trade-off, then the timelines. */
 export const chartsOfCap = (stores) => [
-  {name: 'cap-timelines', spec: capOverview(stores)},
+  {name: 'cap-timelines', spec: capOverview(stores), pageOnly: stores.length === 1},
   {name: 'cap-trade-off', spec: capTradeOff(stores)},
   ...stores.map((store, i) => ({name: `cap-timeline-${idOf(store, i)}`, spec: capTimeline(store)})),
 ];
 
 /** @type {Record<string, (store: Store) => string>} The cells of a comparison, by heading. */
 export const comparisonColumns = {
-  'CAP, PACELC': ({cap, pacelc}) => `${cap}, ${pacelc}`,
+  'CAP, PACELC': ({cap, pacelc}) => `${cap}, ${pacelcText(pacelc)}`,
   'read latency': ({calm}) => span(calm.read_latency),
   'write latency': ({calm}) => span(calm.write_latency),
   availability: ({partitions}) => roughAvailability(partitions[0].availability),
@@ -69,18 +70,19 @@ function partitionRows(partition) {
   }));
 }
 
-/** @type {(store: Store, timeline: Chart) => string} */
-function storeSection({findings, pacelc, evidence, partitions, setup, calm}, timeline) {
+/** @type {(store: Store, charts: Chart[]) => string} */
+function storeSection({findings, pacelc, evidence, partitions, setup, calm}, [main, ...others]) {
   const headings = [
     ...['partition', 'clients', 'can read', 'can write', 'stale', 'lost'],
     ...['not violated', 'converged', 'cause'],
   ];
   const href = calm.file ? ` href="${encodeURIComponent(calm.file)}"` : '';
   const stale = calm.reads ? ` had ${percent((calm.stale_reads ?? 0) / calm.reads)} stale reads` : '';
-  return `<ul class="findings">${findings.map((text) => `<li>${escape(unbroken(text))}</li>`).join('\n')}</ul>
-<p><strong>PACELC ${escape(pacelc)}</strong>: ${escape(evidence)}.</p>
-${figures([timeline])}
+  return `${findingsList(findings)}
+${figures([main])}
+<p><strong>PACELC ${escape(pacelcText(pacelc))}</strong>: ${escape(evidence)}.</p>
 ${table(headings, partitions.flatMap(partitionRows), 'partitions')}
+${figures(others)}
 <p class="dim">Setup: ${escape(setup)}. <a${href}>The run without a partition</a>${stale}.</p>`;
 }
 
@@ -102,7 +104,8 @@ export function capPage(stores, charts, runtime) {
   const title = `${names.length > 3 ? counted(names.length, 'store') : listed(names)} in network partitions`;
   const sections = stores.map((store, i) => {
     const heading = several ? `<h2 id="store-${idOf(store, i)}">${escape(store.name)}</h2>\n` : '';
-    return heading + storeSection(store, timelines[i]);
+    const opening = several || !overview.spec ? [] : [overview];
+    return heading + storeSection(store, [...opening, timelines[i]]);
   });
   const body = `<h1>${escape(title)}</h1>
 ${several ? figures([overview]) + comparison(stores, tradeOff) : ''}

@@ -91,10 +91,11 @@ export function capacityPage(result, diagram, charts, runtime) {
     ({text, why}) => `<li>${escape(text)} <span class="dim">(${escape(why)})</span></li>`,
   );
   const body = `<h1>${escape(title)}</h1>${extrapolationNote(result)}
-${findingsList(result.findings.map((text) => ({text})), [], '')}
+${findingsList(result.findings)}
+${figures(charts.slice(0, 1))}
 ${notes.map((text) => `<p class="dim">${escape(text)}.</p>`).join('\n')}
 ${diagram && `<figure id="bottlenecks" class="diagram">${diagram}</figure>`}
-${figures(charts)}
+${figures(charts.slice(1))}
 ${curveTable(result)}
 ${aside.length > 0 ? `<h2>Expectations set aside</h2>\n<ul>${aside.join('\n')}</ul>` : ''}
 ${notDrawn(charts)}`;

@@ -2,7 +2,7 @@
 import {spoken} from '../charts/promises.mjs';
 import {escape, folded, table} from '../html.mjs';
 import {hasPartition} from '../relevance.mjs';
-import {count, counted, listed, operationText, outcomeName} from '../words.mjs';
+import {count, counted, listed, operationText, outcomeName, pacelcText} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
@@ -19,7 +19,7 @@ export const outcomeCell = ({result, facts}, check) => ({
 export function classesOf({result, trials, facts}, name) {
   const {classes = {}, sampled} = (trials ?? result).measured[name];
   const {measured = 'unknown', claimed = 'unknown'} = facts?.pacelc?.[name] ?? {};
-  const found = Object.entries(classes).map(([word, times]) => `${word} in ${counted(times, 'trial')}`);
+  const found = Object.entries(classes).map(([word, times]) => `${pacelcText(word)} in ${counted(times, 'trial')}`);
   return [trials ? found.join(', ') + (sampled ? ' in a sample' : '') : measured, claimed];
 }
 

@@ -22,7 +22,7 @@ import {hasFault, isNothing, metricText, phasesOf} from './clients.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
 import {costsSideBySide} from './cost.mjs';
 import {sideBySide} from './partition.mjs';
-import {findingsList, namedCharts, topicSections} from './sections.mjs';
+import {findingsList, mainChart, namedCharts, topicSections} from './sections.mjs';
 import {servicesSideBySide} from './services.mjs';
 
 const worstOff = 'in the worst region or side';
@@ -235,7 +235,7 @@ function faultsOf(runs) {
   return runs.map(({result}) => faults(result, `Faults in ${result.scenario}`)).join('\n');
 }
 
-/** The settings in which the scenarios differ. Findings call a scenario by its folder. */
+/** The settings in which the scenarios differ. */
 function settingsTable(settings, names, folders) {
   if (settings.length === 0) return '';
   const rows = settings.map(({setting, values}) => ({
@@ -267,8 +267,8 @@ const diagramsOf = (diagrams) =>
     .join('\n');
 
 /**
- * `comparison` is of the trials of which `runs` are the first, or null. `opening` has the findings
- * and settings of findings.json, the names of the runs' folders, and diagrams: {name, svg, scenarios}.
+ * `comparison` is of the trials of which `runs` are the first, or null. `opening` has the findings,
+ * table and settings of findings.json, the names of the runs' folders, and diagrams: {name, svg, scenarios}.
  */
 export function comparisonPage(runs, comparison, charts, runtime, links, opening = {}) {
   const {findings = [], settings = [], folders = [], diagrams = []} = opening;
@@ -276,22 +276,26 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const sides = charts.filter(({kind}) => kind === 'side');
   const title = titleOf(names, sides.length > 0);
   const inDetail = (summary, html) => (sides.length > 0 && html ? folded(summary, html) : html);
+  const rows = (opening.table ?? []).map((row) => ({cells: [row.title, ...row.cells]}));
   const reports = names.map(
     (name, i) => `<a href="${escape(encodeURI(links[i]))}">${escape(name)}</a>`,
   );
   const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
   const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
   const large = (comparison?.scenarios ?? runs.map(({result}) => result)).map(largeRunNote).join('');
-  const named = namedCharts(findings, charts.filter((chart) => !sides.includes(chart)));
+  let named = namedCharts(findings, charts.filter((chart) => !sides.includes(chart)));
+  if (sides.length === 0 && !named.html) named = mainChart(findings, charts);
   const texts = {
     cost: {below: costsSideBySide(runs)},
     consistency: {below: classes(runs) + checks},
   };
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
-${unmetList(unmet)}${cutShort(runs, comparison)}${large}
-${sideBySide(runs, sides)}
+${unmetList(unmet)}${cutShort(runs, comparison)}
+${sideBySide(runs, sides.slice(0, 2)) || named.html}
+${rows.length > 0 ? table(['', ...names], rows, 'answer') : ''}${large}
+${sideBySide(runs, sides.slice(2), 'more-sides')}
 ${settingsTable(settings, names, folders)}
-${inDetail('All scenarios in one chart', figures(charts.filter(({kind}) => kind === 'partition')))}${named.html}
+${inDetail('All scenarios in one chart', figures(named.others.filter(({kind}) => kind === 'partition')))}${sides.length > 0 ? named.html : ''}
 ${inDetail('Architecture', diagramsOf(diagrams))}
 ${faultsOf(runs)}
 <p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>${servicesSideBySide(runs, comparison)}

@@ -6,6 +6,7 @@ import {escape, figures, table} from '../html.mjs';
 import {BadInput, requireMembers} from '../json.mjs';
 import {readJson} from '../json_file.mjs';
 import {amount, count, counted, percent, span} from '../words.mjs';
+import {findingsList} from './sections.mjs';
 
 /**
  * @typedef {{change: string, arguments?: string, why?: string, value: number | null,
@@ -126,7 +127,7 @@ export function explanationPage(result, charts, runtime) {
   const commands = result.remedies.map((each) => `<code>${escape(each.arguments)}</code>`);
   const notTried = result.not_tried.map(({change, why}) => escape(`${change}: ${why}`));
   const body = `<h1>${escape(title)}</h1>${extrapolationNote(result)}
-${list('', 'ul', result.findings.map(escape))}
+${findingsList(result.findings)}
 ${figures(charts)}
 ${result.symptom && result.runs > 1 ? rerunTable(result, result.symptom) : ''}
 ${list('<h2>To apply a remedy</h2>\n<p>Add to <code>faultline run</code>:</p>\n', 'ol', commands)}

@@ -1,4 +1,4 @@
-// CP beside AP: for each scenario its diagram in the network partition, above what its clients saw.
+// CP beside AP: for each scenario its diagram in the network partition, below what its clients saw.
 import {diagramAt} from '../architecture/index.mjs';
 import {escape, figures} from '../html.mjs';
 
@@ -21,13 +21,13 @@ function diagramOf(run) {
 }
 
 /** @param {Json[]} runs @param {Json[]} sides the charts of partitionSides() */
-export function sideBySide(runs, sides) {
+export function sideBySide(runs, sides, id = 'sides') {
   if (sides.length === 0) return '';
   const columns = sides.map((chart) => {
     const run = runs[chart.position];
     const {when, svg} = diagramOf(run);
     const name = `<span class="dim">${escape(run.result.scenario)}${when}</span>`;
-    return `<section><h2>${headings[chart.letter]} ${name}</h2>${svg}${figures([chart])}</section>`;
+    return `<section><h2>${headings[chart.letter]} ${name}</h2>${figures([chart])}${svg}</section>`;
   });
-  return `<div class="named sides" id="sides">\n${columns.join('\n')}</div>`;
+  return `<div class="named sides" id="${id}">\n${columns.join('\n')}</div>`;
 }

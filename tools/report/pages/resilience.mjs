@@ -7,6 +7,7 @@ import {BadInput, requireMembers} from '../json.mjs';
 import {readJson} from '../json_file.mjs';
 import {bad, config, palette, schema, titled} from '../theme.mjs';
 import {amount, counted, listed, lostWritesText, percent, roughPercent, span} from '../words.mjs';
+import {findingsList} from './sections.mjs';
 
 /**
  * @typedef {{name: string, kind: string, single_point_of_failure: boolean, availability: number,
@@ -192,7 +193,7 @@ export function resiliencePage(result, diagram, charts, runtime) {
       `<strong class="${met ? 'good' : 'bad'}">${met ? 'met' : 'unmet'}</strong> ${escape(`${text} (found ${found})`)}`,
   );
   const body = `<h1>${escape(title)}</h1>
-${list([...result.findings.map(escape), ...expectations])}
+${findingsList(result.findings)}${list(expectations)}
 <figure id="single-points"><div class="diagram">${diagram}</div></figure>
 ${figures(charts)}
 <h2>${counted(result.modes.length, 'failure mode')}</h2>

@@ -199,8 +199,12 @@ function textsOf(run) {
 export function runPage(run, charts, runtime, diagram = null) {
   const {result, trials, findings = []} = run;
   const named = namedCharts(findings, charts);
+  const notes = estimateNotes(result) + largeRunNote(trials ?? result) + sampleNote(result);
+  const description = `<p class="dim">${escape(result.description)}</p>`;
+  const fitsOneLine = description.length <= 140;
   const rest = `${warnings(run)}${named.html}
 ${diagram?.html ?? faults(result)}
+${fitsOneLine ? '' : description}${notes}
 ${trials ? tablesOfTrials(trials, result) : workloadTables(run)}${serviceTables(run)}
 ${topicSections(named.others, findings, textsOf(run))}
 <footer>
@@ -208,10 +212,9 @@ ${diagram ? faults(result) : ''}
 <p class="dim">${origin(result, trials)}</p>
 ${notDrawn(charts)}
 </footer>`;
-  const notes = estimateNotes(result) + largeRunNote(trials ?? result) + sampleNote(result);
   const body = `<h1>${escape(result.scenario)}</h1>
-<p class="dim">${escape(result.description)}</p>${extrapolationNote(result)}
-${findingsList(findings, charts, rest)}${notes}
+${fitsOneLine ? description : ''}${extrapolationNote(result)}
+${findingsList(findings, charts, rest)}
 ${rest}`;
   return page(result.scenario, body, charts, runtime, diagram ?? {});
 }

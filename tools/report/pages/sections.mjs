@@ -1,10 +1,10 @@
 // The opening of a page, and its sections by topic. Findings link to charts and order the sections.
 import {escape, figures, folded} from '../html.mjs';
-import {unbroken} from '../words.mjs';
+import {counted, unbroken} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{text: string, tone?: string, chart?: string, of?: string | null,
- *   metric?: string, from?: number, to?: number}} Finding */
+ *   metric?: string, from?: number, to?: number, detail?: boolean}} Finding */
 
 /**
  * Sections in their default order. Each has topics, as findings name them, and each topic has kinds
@@ -84,7 +84,8 @@ const chartNamedBy = (finding, charts) =>
  * @returns {{html: string, others: Json[]}}
  */
 export function namedCharts(findings, charts) {
-  const named = [...new Set(findings.flatMap((each) => chartNamedBy(each, charts) ?? []))];
+  const shown = findings.filter(({detail}) => !detail);
+  const named = [...new Set(shown.flatMap((each) => chartNamedBy(each, charts) ?? []))];
   const first = named.slice(0, 2);
   const open = figures(first.map((chart) => ({...chart, folded: false})));
   return {
@@ -125,11 +126,38 @@ function anchorOf(finding, charts, rest) {
 }
 
 /**
- * @param {Finding[]} findings
+ * The open chart of the first finding that has one, or else the first open chart.
+ * @type {typeof namedCharts}
+ */
+export function mainChart(findings, charts) {
+  const open = charts.filter((each) => each.spec && !each.folded);
+  const kinds = findings.flatMap(({chart = ''}) => sections[sectionOf(chart) ?? '']?.topics[chart] ?? []);
+  const [main] = [...ofKinds([/^partition$/, ...kinds], open), ...open];
+  return {html: figures(main ? [main] : []), others: charts.filter((chart) => chart !== main)};
+}
+
+/** More words of findings would push the main picture off a screen of 1280 x 720. */
+const maxOpenWords = 120;
+
+/**
+ * Details, and findings that have no room above the picture, are folded.
+ * @param {(Finding | string)[]} given
  * @param {Json[]} charts
  * @param {string} rest the page below them
  */
-export function findingsList(findings, charts, rest) {
+export function findingsList(given, charts = [], rest = '') {
+  const findings = given.map((each) => (typeof each === 'string' ? {text: each} : each));
+  let words = 0;
+  const open = findings
+    .filter(({detail}) => !detail)
+    .filter(({text}, i) => (words += text.split(/\s+/).length) <= maxOpenWords || i === 0);
+  const more = findings.filter((each) => !open.includes(each));
+  const details = listOf(more, charts, rest);
+  return listOf(open, charts, rest) + (details && folded(counted(more.length, 'more finding'), details));
+}
+
+/** @type {(findings: Finding[], charts: Json[], rest: string) => string} */
+function listOf(findings, charts, rest) {
   if (findings.length === 0) return '';
   const items = findings.map((finding) => {
     const anchor = anchorOf(finding, charts, rest);

@@ -149,10 +149,10 @@ export function sweepPage(sweep, charts, runtime, advice) {
   const others = drawn.filter((chart) => chart !== main).map((chart) => ({...chart, folded: true}));
   const body = `<h1>${escape(title)}</h1>
 <p>${escape(about)}</p>${extrapolationNote(sweep)}${sweep.extrapolation ? overloadHint : ''}
-${findingsList(advice?.findings ?? [], [], '')}
-<p class="dim">${counted(sweep.points.length, 'point')}, ${plans[sweep.plan] ?? escape(sweep.plan)}; ${trials}.${seedsOf(sweep)} ${advice?.method ?? ''}</p>
+${findingsList(advice?.findings ?? [])}
 ${caveats(sweep)}${conclusion(sweep, charts)}
 ${figures(main ? [main] : [])}
+<p class="dim">${counted(sweep.points.length, 'point')}, ${plans[sweep.plan] ?? escape(sweep.plan)}; ${trials}.${seedsOf(sweep)} ${advice?.method ?? ''}</p>
 ${withFootnote(tables.join('\n'))}
 ${folded('Parameters', parametersList(sweep))}
 ${others.length > 0 ? folded(counted(others.length, 'more chart'), figures(others)) : ''}
