@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
+#include <map>
 #include <numeric>
 #include <set>
 
@@ -102,7 +103,7 @@ struct Standing : Dimension {
   std::vector<Measured> values{};
   std::size_t best = 0;
   std::set<std::size_t> worse{};
-  bool unproven = false;  ///< means of trials differ, but not significantly
+  std::map<std::size_t, Significance> undecided{};  ///< runs whose means of trials only look worse
 
   Standing(Dimension dimension, const ComparedRuns& runs) : Dimension(std::move(dimension)) {
     for (const ComparedRun& run : runs) {
@@ -119,7 +120,7 @@ struct Standing : Dimension {
       if (verdict == Significance::significant || (topic == "losses" && values[low] == 0))
         worse.insert(run);
       else
-        unproven |= verdict == Significance::not_significant;
+        undecided.emplace(run, verdict);
     }
   }
 
@@ -130,7 +131,7 @@ struct Standing : Dimension {
 
   /// Beside a long outage, a short one is a gain even if a third run had none.
   bool is_price(std::size_t run) const {
-    if (topic == "guarantee") return worse.contains(run) && format(values[run]) == "violated";
+    if (topic == "guarantee") return worse.contains(run) && values[run] == violated_level;
     const auto is_far_worse = [&](double other) { return other > 5 * values[run]; };
     return worse.contains(run) &&
            (subject() != "availability" || std::ranges::none_of(values, is_far_worse));
@@ -156,9 +157,13 @@ class TradeOffs {
   }
 
   Findings findings() {
-    // Runs that pay the same first price are one side of the trade-off.
+    // Runs that pay the same first price are one side. More nodes alone are no trade-off.
     std::vector<std::pair<const Standing*, Side>> sides;
-    for (std::size_t run = 0; run < runs_.size(); ++run) {
+    const bool differ = std::ranges::any_of(standings_, [](const Standing& each) {
+      return !each.worse.empty() && !each.topic.empty() &&
+             (each.topic != "cost" || each.always_shown);
+    });
+    for (std::size_t run = 0; differ && run < runs_.size(); ++run) {
       const auto prices = named({run}, true);
       const Standing* first = prices.empty() ? nullptr : prices[0];
       auto side = std::ranges::find(sides, first, [](const auto& each) { return each.first; });
@@ -166,37 +171,40 @@ class TradeOffs {
         side = sides.insert(sides.end(), {first, {}});
       side->second.push_back(run);
     }
-    std::set<std::string> caveats;
+
     for (const auto& [first, side] : sides) {
-      const std::string own = failover_caveats(runs_[side[0]].summary);
-      if (add(side, named(side, false), named(side, true)) && caveats.insert(own).second)
-        found_.back().caveats = own;
+      const Standings gains = named(side, false);
+      // The better side may still fail many requests.
+      const bool still_fails = (first == nullptr || !first->is_harm()) && !gains.empty() &&
+                               gains[0]->topic == "availability" && gains[0]->values[side[0]] > 0.2;
+      if (still_fails)
+        add(side, {gains[0]}, {gains[0]});
+      else
+        add(side, gains, named(side, true));
     }
-    // A price that buys nothing is no trade-off.
-    if (std::ranges::all_of(standings_, [](const Standing& each) {
-          return each.worse.empty() || each.topic.empty() || each.title == "nodes";
-        }))
-      found_.clear();
     const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
       return each.is_harm() && !each.topic.empty() && !each.worse.empty();
     });
     if (const auto shared = shared_harm())
       found_.insert(differ_in_harm ? found_.end() : found_.begin(), *shared);
-    // The better side may still fail many requests.
-    const Standing& served = *std::ranges::find(standings_, "availability", &Standing::topic);
-    if (!served.worse.empty() && served.values[served.best] > 0.2)
-      add({served.best}, {}, {&served});
     // The price of consistency is paid without any fault, too.
     for (const auto& [first, side] : sides) {
       if (first != nullptr && first->is_harm()) add(side, {}, named(side, true, "latency"));
     }
+    Names hidden;
     NotSignificant open{{}, runs_[0].summary.trials, false};
     for (const ComparedRun& run : runs_) open.resampled |= run.summary.resamples.values > 0;
     for (const Standing& each : standings_) {
-      if (each.unproven && each.worse.empty() && !each.topic.empty())
-        open.metrics.push_back(each.title);
+      if (!each.undecided.empty() && each.worse.empty() && !each.topic.empty())
+        (each.undecided.begin()->second == Significance::not_significant ? open.metrics : hidden)
+            .push_back(each.title);
     }
     if (!open.metrics.empty()) found_.push_back(finding(open));
+    if (found_.empty() && !hidden.empty())
+      found_.push_back({.harm = "No difference was found, but latencies cannot be compared: they "
+                                "leave out too many failed requests.",
+                        .chart = "latency",
+                        .id = "latency_not_comparable"});
     return found_;
   }
 
@@ -240,6 +248,7 @@ class TradeOffs {
     for (const Standing& each : standings_) {
       const auto applies = [&](std::size_t run) {
         return describes(each, run) && each.is_price(run) == prices &&
+               !each.undecided.contains(run) &&
                (prices || !(each.values[run] == 0 ? each.if_zero : each.if_better).empty());
       };
       if (each.worse.empty() || each.topic.empty() || (!only.empty() && each.topic != only) ||
@@ -269,6 +278,8 @@ class TradeOffs {
     TradeOff::Item found{standing.title, standing.values[least], standing.values[most], ""};
     found.predicate =
         is_price ? standing.if_worse : (found.to == 0 ? standing.if_zero : standing.if_better);
+    if (is_price && !standing.worse.empty() && !standing.is_price(most))
+      found.predicate = "still failed the rest";
     std::string value = standing.format(found.from);
     std::string last = standing.format(found.to);
     if (standing.topic == "availability") value.swap(last);
@@ -294,28 +305,33 @@ class TradeOffs {
     return fmt::format("in {}, {}", runs_[side[0]].name, first);
   }
 
-  Finding trade_off(const Side& side, const Standings& gains, const Standings& prices) const {
+  Finding trade_off(const Side& side, const Standings& gains, const Standings& prices) {
     TradeOff facts;
     for (const std::size_t run : side) facts.runs.push_back(runs_[run].name);
     for (const Standing* each : gains) facts.gains.push_back(item(*each, side, false));
     for (const Standing* each : prices)
       facts.prices.insert(facts.prices.begin(), item(*each, side, true));
+    if (gains.empty() && prices[0]->topic == "latency")
+      facts.prices.back().predicate += fmt::format(" ({}: {})", runs_[prices[0]->best].name,
+                                                   prices[0]->row().cells[prices[0]->best]);
     if (!prices.empty()) facts.cause = cause(*prices[0], side);
     Finding found = finding(facts);
+    for (const std::size_t run : side) {
+      if (const std::string own = failover_caveats(runs_[run].summary); caveats_.insert(own).second)
+        found.caveats += own;
+    }
     const std::string subject = (prices.empty() ? gains : prices)[0]->subject();
     found.chart =
         subject == "losses" ? "consistency" : (subject == "anomalies" ? "metrics" : subject);
     return found;
   }
 
-  bool add(const Side& side, const Standings& gains, const Standings& prices) {
-    if (gains.empty() && prices.empty()) return false;
-    found_.push_back(trade_off(side, gains, prices));
-    return true;
+  void add(const Side& side, const Standings& gains, const Standings& prices) {
+    if (!gains.empty() || !prices.empty()) found_.push_back(trade_off(side, gains, prices));
   }
 
   /// The weightiest harm that no choice among the runs avoids.
-  std::optional<Finding> shared_harm() const {
+  std::optional<Finding> shared_harm() {
     Side all(runs_.size());
     std::iota(all.begin(), all.end(), 0);
     for (const Standing& each : standings_) {
@@ -326,7 +342,7 @@ class TradeOffs {
         return other.subject() == each.subject() && !other.worse.empty();
       };
       if (!each.is_harm() || !each.always_shown || each.topic.empty() ||
-          std::ranges::any_of(standings_, differs) || each.unproven ||
+          std::ranges::any_of(standings_, differs) || !each.undecided.empty() ||
           !std::ranges::all_of(all, suffers))
         continue;
       Finding found = trade_off(all, {}, {&each});
@@ -338,6 +354,7 @@ class TradeOffs {
 
   const ComparedRuns& runs_;
   std::vector<Standing> standings_;
+  std::set<std::string> caveats_;  ///< that a finding has
   Findings found_;
 };
 
@@ -353,10 +370,12 @@ void add_class_rows(const ComparedRuns& runs, std::vector<Comparison::Row>& tabl
   };
   for (const Service& service : runs[0].summary.services) {
     for (const Service::Guarantee& each : service.guarantees) {
-      add(wording::in_words(each.name) + " at " + service.name, [&](const Summary& run) {
-        const auto& [name, measured, claimed] = run.services[service.name].guarantees[each.name];
-        return measured == claimed ? measured : measured + " (claims " + claimed + ")";
-      });
+      const auto own = [&](const Summary& run) {
+        return run.services[service.name].guarantees[each.name];
+      };
+      const std::string title = wording::in_words(each.name) + " at " + service.name;
+      add(title + ", promised", [&](const Summary& run) { return own(run).claimed; });
+      add(title + ", in this run", [&](const Summary& run) { return own(run).measured; });
     }
     add("hot shard of " + service.name, [&](const Summary& run) {
       const auto& hot = run.diagnosis.sharding[service.name].hot_shard;

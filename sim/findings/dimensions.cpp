@@ -135,6 +135,7 @@ class DimensionList {
             {outage, workload_, "all", is_uneven ? "" : "outage.longest"},
             {"", "had a shorter outage" + whose_ + " ({})", "had an outage of {}" + whose_});
     longest.min_gap = 0.5;
+    longest.always_shown = any_run([&](const Summary& run) { return outage(run) > 0.5; });
     longest.describes = [=, name = workload_](const Summary& run) {
       // Most failures may lie outside it.
       const double failed = 1 - run.workloads[name].all().served();
@@ -149,7 +150,7 @@ class DimensionList {
     add("outage.longest", "recovery time (RTO)" + whose_, "",
         {[name = workload_](const Summary& run) { return run.site_recovery(run.workloads[name]); }})
         .format = [](double time) {
-      return std::isinf(time) ? "no recovery" : wording::quantity(time, "duration");
+      return std::isinf(time) ? "until restored" : wording::quantity(time, "duration");
     };
     add("degraded_fraction", "degraded responses" + whose_, "degraded",
         metric_in("all", "degraded_fraction"),
@@ -178,13 +179,14 @@ class DimensionList {
       const auto level = [name](const Summary& run) -> Measured {
         const summary::Check& check = run.checks[name];
         if (check.guaranteed) return 0;
-        return check.violated() ? 2 : (check.passed() ? 1 : Measured::unknown);
+        return check.violated() ? violated_level : (check.passed() ? 1 : Measured::unknown);
       };
       const std::string property = property_checked_by(name.substr(0, name.find(" of ")));
-      Dimension& added =
-          add("checks", wording::in_words(name),
-              any_run([&](const Summary& run) { return level(run) == 2; }) ? "guarantee" : "",
-              {level}, {"is " + property, "stayed " + property, "was not " + property});
+      Dimension& added = add(
+          "checks", wording::in_words(name),
+          any_run([&](const Summary& run) { return level(run) == violated_level; }) ? "guarantee"
+                                                                                    : "",
+          {level}, {"is " + property, "stayed " + property, "was not " + property});
       added.format = [](double value) {
         return value == 0 ? "guaranteed" : (value == 1 ? "not violated" : "violated");
       };
@@ -196,12 +198,15 @@ class DimensionList {
   /// Unless all runs with that risk met it.
   void add_risk(const std::string& risk, const char* topic, const char* title, const char* safe) {
     const auto met = [risk](const Summary& run) {
-      return run.total(risk) > 0 || std::ranges::any_of(run.workloads, [&](const Workload& each) {
-               return each.all().numbers(risk) > 0;
-             });
+      return run.total(risk) > 0 || (risk == "lost_writes" && run.total("lost_records") > 0) ||
+             std::ranges::any_of(
+                 run.workloads, [&](const Workload& each) { return each.all().numbers(risk) > 0; });
     };
+    const bool first_is_storeless = first_.measured.empty();
     const auto at_risk = [=](const Summary& run) -> Measured {
-      if (run.measured.empty()) return {};
+      if (run.measured.empty() != first_is_storeless ||
+          (!first_is_storeless && !run.services[run.measured.front().name].risks))
+        return {};
       return met(run) || !run.risk(risk).empty() ? 1 : 0;
     };
     if (!any_run([&](const Summary& run) { return at_risk(run) == 1 && !met(run); })) return;
@@ -215,7 +220,7 @@ class DimensionList {
                            {"", "has more capacity (about {})", "saturates at about {}"});
     added.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
     added.min_ratio = 1.2;
-    added.always_shown = true;
+    added.always_shown = !any_run([](const Summary& run) { return !run.capacity().known(); });
   }
 
   void add_latencies() {
@@ -276,7 +281,8 @@ class DimensionList {
         };
         const std::string lag = summary::harm_name("replication_lag_mean", service.name);
         if (!anomalies && titles.insert(lag).second)
-          add("replication_lag_mean", lag, "", metric_of("replication_lag_mean", usual_));
+          add("replication_lag_mean", lag, "",
+              metric_of("replication_lag_mean", first_.billed_phase()));
         for (const summary::MetricStyle& style : service.metrics) {
           const std::string title = wording::in_words(style.name) + " of " + service.name;
           if (!(style.headline || style.name.ends_with("hit_ratio")) ||

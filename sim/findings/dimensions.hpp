@@ -13,6 +13,9 @@ namespace faultline::findings {
 using summary::ComparedRun;
 using ComparedRuns = std::vector<ComparedRun>;
 
+/// Of a check. It has 0 if it is guaranteed, and 1 if it only passed.
+inline constexpr double violated_level = 2;
+
 struct Dimension {
   std::string title;
   /// That of its chart. A finding names one dimension of a topic, and none that has no topic.

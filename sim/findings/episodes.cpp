@@ -163,11 +163,12 @@ class EpisodeWording {
     if (!symptom_.kinds.empty() && symptom_.regional_outage > symptom_.full_outage + 1)
       return fmt::format(" (of all requests there: {})",
                          wording::duration(symptom_.regional_outage));
-    if (narrow && symptom_.full_outage > 1)
-      return fmt::format(" (of all requests: {})", wording::duration(symptom_.full_outage));
-    if (errors_ && symptom_.kinds.size() == 1 && symptom_.kinds[0] != "put" &&
+    if (episode_.outage_elsewhere > 1) return "";
+    if (errors_ && !symptom_.kinds.empty() && symptom_.kinds[0] != "put" &&
         symptom_.kinds[0] != "get")
       return fmt::format(" ({} of all requests failed)", wording::whole_percent(symptom_.value));
+    if (narrow && symptom_.full_outage > 1)
+      return fmt::format(" (of all requests: {})", wording::duration(symptom_.full_outage));
     const auto& [length, share] = symptom_.partial_before;
     if (!(length > std::max(2.0, symptom_.outage / 10))) return "";
     return fmt::format(" (after {} in which {} of requests failed)", wording::duration(length),
@@ -192,8 +193,11 @@ class EpisodeWording {
     if (prolonged || (outages == 1 && from > trigger_.from + 5))
       text += fmt::format(", from {} on", instant_text(from));
     if (outages > 1) text += fmt::format(" (the longest of {:g})", outages);
-    if (!episode_.ongoing || !errors_) return text;
-    return text + (outages > 1 ? "; the last one went on" : ",") + " until the run ended";
+    if (episode_.ongoing && errors_)
+      text += outages > 1 ? "; the last one went on until the run ended" : ", until the run ended";
+    if (episode_.outage_elsewhere > 1)
+      text += ", and one of " + wording::duration(episode_.outage_elsewhere) + " elsewhere";
+    return text;
   }
 
   std::string errors_text(const std::string& trigger) const {
@@ -207,7 +211,9 @@ class EpisodeWording {
     } else if (timeouts >= 0.05 * failures) {
       count += " or timed out";
     }
-    if (const std::string whom = affected(""); !whom.empty())
+    if (const std::string whom = affected(""); episode_.hit_other_kinds)
+      count += ", among them all " + whom;
+    else if (!whom.empty())
       count += (whom[0] == ' ' ? ", mostly" : ", mostly ") + whom;
     if (symptom_.full_outage > 1)
       count += ", and none was served for " + wording::duration(symptom_.full_outage);
@@ -237,14 +243,15 @@ class EpisodeWording {
         (never_heals || (episode_.from + episode_.to) / 2 < trigger_.to) && fault != "change";
     const bool began_during = !wording::is_change(fault) && episode_.from + 1 < trigger_.to;
     const double beyond = episode_.to - trigger_.to;
-    if ((lasts && lag_ && beyond > 0) || ((lasts || began_during) && stale_ && beyond > 1))
+    if ((lasts && lag_ && beyond > 0) ||
+        ((lasts || began_during) && !lag_ && beyond > (stale_ ? 1 : 5)))
       return "during and after ";
     return lasts ? "during " : "after ";
   }
 
   std::string harm() const {
     const std::string trigger = trigger_text(trigger_, episode_.length);
-    if (symptom_.outage > 0) return outage_text(trigger);
+    if (symptom_.outage > 0 && !episode_.hit_other_kinds) return outage_text(trigger);
     if (errors_) return errors_text(trigger);
     const std::string after = trigger.empty() ? "" : relation() + trigger + ", ";
     const double hit = symptom_.affected;

@@ -89,12 +89,17 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
   if (topic == "load") {
     const auto& busiest = run.bottlenecks(run.billed_phase());
     if (busiest.empty() || (!metric.path.empty() && !busiest[0].saturated)) return "";
+    if (busiest[0].resource == "apply_threads")
+      return "above that, its leader may still answer, but its replicas fall ever further behind "
+             "(apply_threads)";
     return fmt::format("the limit is {} ({} at this load)", busiest[0].of,
                        resource_in_use(busiest[0]));
   }
   if (topic == "losses") {
-    if (run.diagnosis.losses.empty()) return metric.path.empty() ? run.risk("lost_writes") : "";
-    summary::LossCause loss = run.diagnosis.losses.begin()->second;
+    if (!(run.total("lost_writes") > 0)) return metric.path.empty() ? run.risk("lost_writes") : "";
+    const auto losers = ranking(
+        run.services, [](const Service& each) { return each.all().numbers("lost_writes"); });
+    summary::LossCause loss = run.diagnosis.losses(losers[0]->name);
     if (loss.cause == "conflict") loss.because.clear();
     return loss_cause_text(loss);
   }
@@ -106,9 +111,8 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
                                                             : stale.because;
   }
   const Service& service = run.services[metric.of];
-  if (metric.path == "lost_records" && service.waits_for.contains("put") &&
-      service.waits_for != best.services[metric.of].waits_for)
-    return "producers wait only for " + service.waits_for("put");
+  if (metric.path == "lost_records" && !service.record_loss_risk.empty())
+    return service.record_loss_risk;
   // A model words its own findings, and gives the cause of a count after "because".
   for (const summary::MonitorFinding& each : service.findings) {
     const std::string text = service.filled_in(each, service.all());

@@ -8,7 +8,10 @@ class RunFindings {
  public:
   explicit RunFindings(const Summary& run) : run_(run) {
     for (const Episode& each : run.diagnosis.episodes)
-      (each.is(SymptomKind::staleness) ? stale_ : episodes_).push_back(&each);
+      (each.is(SymptomKind::staleness) ? stale_
+       : is_slight(each)               ? slight_
+                                       : episodes_)
+          .push_back(&each);
   }
 
   Findings all() {
@@ -40,8 +43,15 @@ class RunFindings {
           loses_nodes(run_) && hits_a_store() ? Rank::overview : Rank::detail);
     }
     const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
+    const bool is_trickle =
+        !run_.faults.empty() && !run_.diagnosis.stale.empty() &&
+        std::ranges::none_of(run_.workloads, [](const Workload& each) {
+          return each.stalest_phase().stale_fraction > 0.001 || each.all().staleness.time_max > 0.1;
+        });
     add(finding_of_consistency(run_, stale_),
-        data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data : Rank::harm,
+        is_trickle                                                         ? Rank::overview
+        : data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data
+                                                                           : Rank::harm,
         Rank::overview);
     for (const Finding& each : monitored) {
       const bool leads = !worst.limit && (failures < 10 || each.rank == Rank::anomaly);
@@ -66,6 +76,8 @@ class RunFindings {
                            failures >= 10 && each.trigger.fault == worst.trigger.fault;
       add_episode(i, is_minor || is_echo ? Rank::detail : Rank::harm);
     }
+    for (const Episode* each : slight_)
+      add(findings_of_episode(*each, run_.workloads.size() > 1)[0], Rank::detail, Rank::detail);
     add(finding_of_latency(run_), usual, usual);
     const bool is_always_overloaded = run_.faults.empty() || !run_.extrapolation.overloaded.empty();
     add(finding_of_bottleneck(run_, episodes_),
@@ -96,6 +108,12 @@ class RunFindings {
   }
 
  private:
+  /// Clients of a lost node go to another zone. That they were all served is the answer.
+  bool is_slight(const Episode& each) const {
+    return each.is(SymptomKind::latency) && !each.limit && !(each.symptom.outage > 0) &&
+           loses_nodes(run_) && each.symptom.value - each.symptom.usual < 0.005;
+  }
+
   bool hits_a_store() const {
     return std::ranges::any_of(run_.faults, [&](const summary::Fault& each) {
       const std::string owner = each.first_owner();
@@ -163,7 +181,7 @@ class RunFindings {
       none_failed &= !(each.all().availability < 1);
       // Subscribers fail nothing when nothing is sent to them.
       const auto is_starved = [&](const Requests& phase) {
-        return phase.goodput < each.baseline().goodput / 2;
+        return phase.goodput < each.baseline().goodput * 0.8;
       };
       if (each.all().served() == 1 && each.name != first.of &&
           std::ranges::none_of(each.phases, is_starved))
@@ -176,8 +194,9 @@ class RunFindings {
   }
 
   const Summary& run_;
-  Episodes episodes_;  ///< but for those of staleness
+  Episodes episodes_;  ///< but for the following
   Episodes stale_;
+  Episodes slight_;
   Findings found_;
 };
 

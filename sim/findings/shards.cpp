@@ -120,14 +120,17 @@ std::string blocked_shards_text(const Episode& episode, const std::string& affec
   const bool is_partial = affected.empty() && !shards.without_leader &&
                           episode.reasons.size() > 1 && episode.is(SymptomKind::errors) &&
                           shards.blocked == shards.of && episode.symptom.value < 0.85;
-  return fmt::format("{} {}, so {} of keys were unavailable{}{}. {}", some,
-                     shards.without_leader ? "had no leader" : "could not serve",
-                     whole_percent(shards.keys),
-                     affected.empty() || affected[0] == ' ' ? affected : " for " + affected,
-                     is_partial ? " for part of that time" : "",
-                     shards.requests.known()
-                         ? "Those keys get " + whole_percent(shards.requests) + " of its requests. "
-                         : "");
+  return fmt::format(
+      "{} {}, so {} of keys were unavailable{}{}. {}", some,
+      shards.without_leader ? "had no leader" : "could not serve", whole_percent(shards.keys),
+      affected.empty() || affected[0] == ' ' ? affected : " for " + affected,
+      is_partial ? " for part of that time"
+      : affected.empty() && !shards.without_leader && episode.trigger.kind == "partition"
+          ? " to some clients"
+          : "",
+      shards.requests.known()
+          ? "Those keys get " + whole_percent(shards.requests) + " of its requests. "
+          : "");
 }
 
 Findings findings_of_shards(const Summary& run) {

@@ -1,6 +1,7 @@
 #include "sim/summary/read.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 #include "sim/scenario/json/document.hpp"
@@ -117,6 +118,25 @@ std::optional<Episode::HotPartition> hot_partition_of(const Episode& lag, const 
   return hot.size() == 1 ? std::optional(hot.front()) : std::nullopt;
 }
 
+/// A symptom names only the group with the longest outage.
+void add_extent(Episode& episode, const Workload& workload) {
+  const Symptom& symptom = episode.symptom;
+  if (!(symptom.outage > 0)) return;
+  const Names& places = symptom.sides.empty() ? symptom.regions : symptom.sides;
+  for (const OutageGroup& each : workload.outages) {
+    const std::string& place = symptom.sides.empty() ? each.region : each.side;
+    if (!places.empty() && !place.empty() && std::ranges::count(places, place) == 0 &&
+        (each.kind.empty() || std::ranges::count(symptom.kinds, each.kind) > 0) &&
+        each.longest_from < episode.to && each.longest_from + each.longest > episode.from)
+      episode.outage_elsewhere = std::fmax(episode.outage_elsewhere, each.longest);
+  }
+  double failed = 0;
+  for (const std::string& kind : symptom.kinds)
+    failed += workload.all().kinds[kind].operations * (1 - workload.all().kinds[kind].served());
+  episode.hit_other_kinds = episode.is(SymptomKind::errors) && places.empty() && failed > 0 &&
+                            5 * failed < symptom.affected;
+}
+
 void complete_diagnosis(Summary& run) {
   Diagnosis& diagnosis = run.diagnosis;
   for (auto* limit : {&diagnosis.bottleneck, &diagnosis.busiest}) {
@@ -126,6 +146,7 @@ void complete_diagnosis(Summary& run) {
     if (episode.limit) complete_limit(*episode.limit, run);
     episode.guesses = run.guesses.among(episode.rests_on);
     episode.hot_partition = hot_partition_of(episode, run);
+    add_extent(episode, run.workloads[episode.of]);
     episode.run_has_faults = !run.faults.empty();
     for (const Event& event : episode.events) {  // older results have split brain only here
       if (!event.at.known()) diagnosis.split_brain.push_back(event.service);

@@ -217,6 +217,8 @@ Measured Summary::nodes() const {
 std::string Summary::risk(const std::string& anomaly) const {
   for (const Service& service : services) {
     if (!service.risk(anomaly).empty()) return service.risk(anomaly);
+    if (anomaly == "lost_writes" && !service.record_loss_risk.empty())
+      return service.record_loss_risk;
   }
   return "";
 }
@@ -232,7 +234,9 @@ Measured Summary::capacity() const {
                                   : each.baseline().served() < 0.9;
   }
   const Service& owner = services[busiest[0].of];
-  if (fails || owner.needs_no_cpu || services_without_cpu().size() == services.size()) return {};
+  if (fails || owner.needs_no_cpu || !owner.preset_assumes.empty() ||
+      services_without_cpu().size() == services.size())
+    return {};
   if (!busiest[0].saturated) return busiest[0].saturates_at;
   // Consumers and replicas fall behind without slowing their clients down.
   return owner.consumes.empty() && !owner.apply_backlog ? goodput : Measured::unknown;

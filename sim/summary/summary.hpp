@@ -205,7 +205,7 @@ struct Service {
     Keyed<Measured> at_end;
     FAULTLINE_FIELDS(name, at_end)
   };
-  std::string name, consumes, claims_caveat, guaranteed, not_guaranteed;
+  std::string name, consumes, claims_caveat, guaranteed, not_guaranteed, record_loss_risk;
   Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads;
   bool writes_untracked = false, embedded = false;
   Names upstream, notes, figures;
@@ -226,9 +226,9 @@ struct Service {
   Names untraced;
   std::string preset_assumes;  ///< a clause: "assuming that ..."
   bool needs_no_cpu = false;   ///< it took requests, but used neither CPU time nor a thread
-  FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, copies, stranded_writes,
-                   unacknowledged_writes_applied, dirty_reads, writes_untracked, embedded, upstream,
-                   notes, figures, waits_for, claims, risks, metrics, phases,
+  FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, record_loss_risk, copies,
+                   stranded_writes, unacknowledged_writes_applied, dirty_reads, writes_untracked,
+                   embedded, upstream, notes, figures, waits_for, claims, risks, metrics, phases,
                    understated_percentiles, slow_fsync, apply_backlog, full_copy, findings,
                    guarantees, parts)
 
@@ -348,7 +348,8 @@ struct Summary {
   /// Why the settings of some store allow the anomaly; empty if those of none do.
   std::string risk(const std::string& anomaly) const;
   /// The load at which the busiest resource saturates without faults, by the utilisation law, or
-  /// the goodput if it is saturated. Unknown where that service is given no CPU time.
+  /// the goodput if it is saturated. Unknown where that service is given no CPU time, or
+  /// has a quota that its preset only assumes.
   Measured capacity() const;
   /// The first fault that takes a whole zone or region; null if there is none.
   const Fault* site_loss() const;

@@ -33,7 +33,7 @@ let folder;
 
 /** @param {string} key */
 function pathOf(key) {
-  folder ??= openFolder();
+  if (folder === undefined) folder = openFolder();
   return folder && join(folder, digestOf(process.version + process.arch + key).toString('hex'));
 }
 

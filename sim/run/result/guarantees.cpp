@@ -82,7 +82,7 @@ void add_waits(Json& json, const Scenario& scenario, OwnerId service) {
                          {"LOCAL_ONE", "1 local replica"},
                          {"LOCAL_QUORUM", "a majority in their region"}};
     if (size.is_number()) return fmt::format("{} ({})", wording::counted(size, "replica"), key);
-    const auto level = size.get<std::string>();
+    const auto level = size.is_string() ? size.get<std::string>() : size.dump();
     return fmt::format("{} ({})", levels.value(level, level), key);
   };
   std::string reads;

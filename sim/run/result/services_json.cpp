@@ -97,6 +97,8 @@ class ServiceAnalyst {
       if (const auto caveat = service.claims().caveat; !caveat.empty())
         json["claims_caveat"] = caveat;
       add_guarantees(json, scenario_, static_cast<OwnerId>(index), service.claims());
+    } else if (!settings.lost_because.empty()) {
+      json["record_loss_risk"] = settings.lost_because;
     }
     const auto& tallies = run_.recorder().services()[index];
     json["figures"] = own_figures(*tallies.front().figures);

@@ -139,16 +139,16 @@ summary::ComparedRun run_with(const std::string& name, double p50) {
   return {name, summary::read_summary(result)};
 }
 
-TEST_CASE("comparison: runs are grouped where they are furthest apart") {
-  Json found = by_id(findings::findings_of_comparison(
-      {run_with("a", 0.1), run_with("b", 0.001), run_with("c", 0.13), run_with("d", 0.002)}));
-  CHECK(found.size() == 1);
-  CHECK(found["contrast"]["metric"] == "latency.p50");
-  CHECK(found["contrast"]["low"] ==
-        Json::parse(R"({"runs": ["b", "d"], "from": 0.001, "to": 0.002})"));
-  CHECK(found["contrast"]["high"] ==
-        Json::parse(R"({"runs": ["a", "c"], "from": 0.1, "to": 0.13})"));
-  CHECK(findings::findings_of_comparison({run_with("a", 0.1), run_with("b", 0.105)})[0].id ==
+TEST_CASE("comparison: runs that pay the same price are one side") {
+  const auto found = findings::compare_runs({run_with("a", 0.1), run_with("b", 0.001),
+                                             run_with("c", 0.13), run_with("d", 0.00102)})
+                         .findings;
+  REQUIRE(found.size() == 2);
+  CHECK(found[0].fields == Json::parse(R"({"runs": ["a", "c"],
+      "prices": [{"metric": "p50 latency", "from": 0.1, "to": 0.13}]})"));
+  CHECK(found[1].fields == Json::parse(R"({"runs": ["b", "d"],
+      "gains": [{"metric": "p50 latency", "from": 0.001, "to": 0.00102}]})"));
+  CHECK(findings::compare_runs({run_with("a", 0.1), run_with("b", 0.105)}).findings[0].id ==
         "no_difference");
 }
 

@@ -61,7 +61,8 @@ TEST_CASE(
                   {reported("c lost {lost}.", "bad"), reported("c cannot keep up.", "bad")})}});
   result["checks"]["none_lost of b"] = {{"verdict", "invalid"}, {"service", "b"}};
   CHECK(texts_of(findings::findings_of_run(read_summary(result))) ==
-        "c lost 1.\nb lost.\nb was slow.\nc cannot keep up.\na is fine.\n");
+        "c lost 1.\nb lost.\nb was slow.\nc cannot keep up.\na is fine.\n"
+        "Latency is 1.00 ms at the median and 100 ms at p99.\n");
 }
 
 TEST_CASE("monitors: only a finding of all trials has their means") {
@@ -87,16 +88,17 @@ TEST_CASE("comparison: who lost how much, and what avoiding that costs") {
   const Json loser = monitored(70, 0.002, {reported("lost {lost}.", "bad")});
   const auto conclusion = [&](double delay, double latency) {
     const Json safe = monitored(0, delay);
-    return texts_of(findings::findings_of_comparison(
-        {{"one", read_summary(result_with({{"a", loser}, {"b", loser}}))},
-         {"all", read_summary(result_with({{"a", safe}, {"b", safe}}, latency))}}));
+    return findings::compare_runs({{"one", read_summary(result_with({{"a", loser}}))},
+                                   {"all", read_summary(result_with({{"a", safe}}, latency))}})
+        .findings;
   };
-  const std::string lost = "Lost of a and b: 0 for all (better); 70 for one.\n";
-  CHECK(conclusion(0.004, 0.003) ==
-        lost +
-            "Median latency: 1.00 ms for one; 3.00 ms for all.\n"
-            "Delay of a and b: 2.00 ms for one (better); 4.00 ms for all.\n");
-  CHECK(conclusion(0.002, 0.001) == lost + "Latency is about the same.\n");
+  const auto found = conclusion(0.004, 0.003);
+  CHECK(found.at(0).fields["prices"] ==
+        Json::parse(R"([{"metric": "lost of a", "from": 70, "to": 70}])"));
+  CHECK(found.at(1).fields["prices"] == Json::parse(R"([
+      {"metric": "delay of a", "from": 0.004, "to": 0.004},
+      {"metric": "p50 latency", "from": 0.003, "to": 0.003}])"));
+  CHECK_FALSE(conclusion(0.002, 0.001).at(1).fields.contains("prices"));
 }
 
 TEST_CASE("comparison: claims that differ without a difference in what was measured") {
@@ -105,19 +107,20 @@ TEST_CASE("comparison: claims that differ without a difference in what was measu
     service["guarantees"]["delivery"] = {{"claimed", claim}, {"measured", "perfect"}};
     return result_with({{"s", service}});
   };
-  CHECK(texts_of(findings::findings_of_comparison(
-            {{"a", read_summary(claiming("little"))}, {"b", read_summary(claiming("much"))}})) ==
-        "Delivery at s was perfect in every scenario, though a claims little and b claims much.\n"
-        "Latency is about the same.\n");
+  const auto answer = findings::compare_runs(
+      {{"a", read_summary(claiming("little"))}, {"b", read_summary(claiming("much"))}});
+  CHECK(answer.findings.at(0).id == "no_difference");
+  CHECK(answer.table.back().cells == summary::Names{"little", "much"});
 }
 
 TEST_CASE("comparison: the higher rate is the better one") {
   Json fast = monitored(0, 1);
   fast["phases"]["all"]["rate"] = 2000;
-  CHECK(texts_of(findings::findings_of_comparison(
-            {{"slow", read_summary(result_with({{"s", monitored(0, 1)}}))},
-             {"fast", read_summary(result_with({{"s", fast}}))}})) ==
-        "Rate of s: 2,000/s for fast (better); 1,000/s for slow.\n");
+  const auto answer =
+      findings::compare_runs({{"slow", read_summary(result_with({{"s", monitored(0, 1)}}))},
+                              {"fast", read_summary(result_with({{"s", fast}}))}});
+  CHECK(answer.findings.at(0).fields.at("prices")[0]["to"] == 1000);
+  CHECK(answer.findings.at(1).fields.at("gains")[0]["to"] == 2000);
 }
 
 }  // namespace

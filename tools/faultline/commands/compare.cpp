@@ -214,7 +214,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
                       summary::differences_of_run(result, i)});
     }
     fmt::print("{}{}", partial_trials_line(sets.front().summary),
-               extrapolations_of(result["folders"], result["scenarios"]));
+               extrapolations_of(result["names"], result["scenarios"]));
     fmt::print("{}\n{}", findings_text(findings::compare_runs(runs).findings, options.verbose),
                trial_comparison(result));
     std::cout.flush();

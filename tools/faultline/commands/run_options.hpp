@@ -43,7 +43,7 @@ struct RunOptions {
 
   /// Without --out nobody will see more of a run than its figures.
   RunFiles files() const {
-    if (out.empty() && !verbose && !json && !stream) return RunFiles::screen;
+    if (out.empty() && has_short_screen()) return RunFiles::screen;
     return out.empty() ? RunFiles::figures : trace ? RunFiles::messages : RunFiles::all;
   }
   Mechanisms mechanisms() const {

@@ -125,7 +125,8 @@ std::string closing_facts(const summary::Summary& run) {
       run.total("lost_records") == 0 && std::ranges::any_of(run.services, counts_records))
     facts.emplace_back("No acknowledged record was lost.");
   // From 5 % on, the projection is a finding.
-  if (run.faults.empty() && run.capacity().known() && run.bottlenecks("all")[0].utilisation < 0.05)
+  if (run.faults.empty() && run.capacity().known() &&
+      run.bottlenecks(run.billed_phase())[0].utilisation < 0.05)
     facts.push_back(fmt::format("Projected capacity: about {} requests/s.",
                                 wording::rounded(run.capacity(), 2)));
   for (const summary::Sharding& each : run.diagnosis.sharding) {

@@ -47,7 +47,7 @@ std::string bars_of(const Shares& shares, std::size_t width) {
 std::string marks_of(const summary::Summary& run, std::size_t width) {
   std::string line(width, ' ');
   const auto mark = [&](double at, const std::string& word) {
-    if (!(at >= run.warmup && at < run.duration)) return;
+    if (!(at >= run.warmup && at < run.duration)) return false;
     const auto column = static_cast<std::size_t>(static_cast<double>(width) * (at - run.warmup) /
                                                  (run.duration - run.warmup));
     for (const std::string& text :
@@ -58,12 +58,19 @@ std::string marks_of(const summary::Summary& run, std::size_t width) {
       line.replace(column, text.size(), text);
       std::replace(line.begin() + static_cast<std::ptrdiff_t>(column),
                    line.begin() + static_cast<std::ptrdiff_t>(column + text.size()), ' ', '_');
-      return;
+      return true;
     }
+    return false;
   };
-  for (const summary::Fault& each : run.faults)
-    mark(each.from, each.kind == "link" ? "fault" : each.kind);
-  for (const summary::Fault& each : run.faults)
+  std::vector<summary::Fault> faults = run.faults;
+  const auto& episodes = run.diagnosis.episodes;
+  cold_sort(faults, {}, [&](const summary::Fault& each) {
+    return episodes.empty() || each.label != episodes[0].trigger.fault;
+  });
+  std::erase_if(faults, [&](const summary::Fault& each) {
+    return !mark(each.from, each.kind == "link" ? "fault" : each.kind);
+  });
+  for (const summary::Fault& each : faults)
     mark(each.to,
          each.kind == "crash" ? "restart" : (each.kind == "partition" ? "healed" : "over"));
   const std::string end = "  " + findings::instant_text(run.duration);
