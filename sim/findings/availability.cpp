@@ -9,14 +9,18 @@ namespace {
 struct LongestOutage {
   summary::Outage outage;
   std::string workload;
-  FAULTLINE_FINDING("outage", outage, workload)
+  std::vector<summary::Event> events;
+  FAULTLINE_FINDING("outage", outage, workload, events)
 
   Finding text() const {
     return {
-        fmt::format("There was an outage{}{}{}{} that lasted {}.",
+        fmt::format("There was an outage{}{}{}{} that lasted {}{}.",
                     outage.kind.empty() ? "" : " of " + wording::operations_of_kind(outage.kind),
                     joined_by("in", wording::listed(outage.places)), joined_by("for", workload),
-                    wording::in_phase(outage.phase), wording::duration(outage.length)),
+                    wording::in_phase(outage.phase), wording::duration(outage.length),
+                    events.empty() ? ""
+                                   : "; at " + instant_text(events.back().at) + ", " +
+                                         with_setting(events.back())),
         Tone::bad, "availability"};
   }
 };
@@ -187,8 +191,14 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
     return is_during_or_after_fault(outage.phase) ? outage.length.value : 0;
   };
   if (const Workload& out = *ranking(run.workloads, length_by_fault).front();
-      length_by_fault(out) > 0)
-    return finding(LongestOutage{out.longest_outage(), among_several(run, out)}, out.name);
+      length_by_fault(out) > 0) {
+    LongestOutage facts{out.longest_outage(), among_several(run, out), {}};
+    for (const Episode* each : run.episodes_in(facts.outage.phase)) {
+      if (each->of == out.name && each->is(SymptomKind::latency)) facts.events = each->events;
+    }
+    std::erase_if(facts.events, [](const summary::Event& each) { return !each.at.known(); });
+    return finding(facts, out.name);
+  }
   const Workload& worst = *failing.front();
   const Requests& phase = worst.worst_phase();
   const bool at_start = !episodes.empty() && (phase.name == "all" || phase.name == "before");

@@ -221,13 +221,19 @@ class TradeOffs {
   }
 
   Comparison::Row leading() const {
+    Comparison::Row found;
+    double largest = 0;
     for (const Standing& each : standings_) {
-      if (each.always_shown && !each.worse.empty() && each.topic != "availability" &&
-          (each.topic != "staleness" || each.values[*each.worse.begin()] > 0.01) &&
-          !each.topic.empty())
-        return each.row();
+      if (!each.always_shown || each.worse.empty() || each.topic.empty() ||
+          each.topic == "availability")
+        continue;
+      const double worse = each.values[*each.worse.begin()];
+      const double factor = std::abs(std::log(worse / each.values[each.best]));
+      if (factor <= largest || (each.topic == "staleness" && worse < 0.01)) continue;
+      largest = factor;
+      found = each.row();
     }
-    return {};
+    return found;
   }
 
  private:
@@ -297,7 +303,8 @@ class TradeOffs {
   /// The first run's, which is named unless all of the side have the same.
   std::string cause(const Standing& standing, const Side& side) const {
     const auto of = [&](std::size_t run) {
-      return cause_of_price(standing, runs_[run].summary, runs_[standing.best].summary);
+      return cause_of_price(standing, runs_[run].summary,
+                            runs_[standing.is_price(run) ? standing.best : run].summary);
     };
     std::string first = of(side[0]);
     if (first.empty() || std::ranges::count(side, first, of) == std::ssize(side)) return first;
@@ -408,6 +415,9 @@ Comparison compare_runs(const ComparedRuns& runs) {
     found.push_back({.harm = "No clear difference was found in what clients saw.",
                      .chart = "latency",
                      .id = "no_difference"});
+    // It is why more shards bring nothing.
+    if (const auto& hot = runs.back().summary.diagnosis.sharding.front().hot_shard)
+      found.back().caveats = hot_shard_text(*hot);
   }
   found[std::min(found.size(), max_findings) - 1].caveats += caveats_of_compared(runs);
   for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;

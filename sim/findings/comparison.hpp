@@ -17,7 +17,7 @@ struct Comparison {
   };
   Findings findings;
   std::vector<Row> table;
-  Row leading{};  ///< the weightiest quantity that differs; without a title if none does
+  Row leading{};  ///< the quantity that differs most; without a title if none does
 };
 
 Comparison compare_runs(const std::vector<summary::ComparedRun>& runs);

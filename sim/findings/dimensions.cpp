@@ -1,6 +1,7 @@
 #include "sim/findings/dimensions.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 #include "sim/findings/topics.hpp"
@@ -141,10 +142,12 @@ class DimensionList {
       const double failed = 1 - run.workloads[name].all().served();
       return outage(run) > failed * (run.duration - run.warmup) / 2;
     };
-    add("availability", "availability" + when(phase), "availability", overall,
-        {"stayed available" + whose_, "served more requests" + when(phase) + " ({})",
-         "served only {} of requests" + when(phase)})
-        .min_gap = 0.005;
+    Dimension& served =
+        add("availability", "availability" + when(phase), "availability", overall,
+            {"stayed available" + whose_, "served more requests" + when(phase) + " ({})",
+             "served only {} of requests" + when(phase)});
+    served.min_gap = 0.005;
+    served.min_ratio = 1.2;
     if (is_uneven)
       add("availability", has_sides ? "  on the worst side" : "  in the worst region", "", worst);
     add("outage.longest", "recovery time (RTO)" + whose_, "",
@@ -219,7 +222,11 @@ class DimensionList {
     Dimension& added = add("goodput", "capacity (projected)", "load", {&Summary::capacity},
                            {"", "has more capacity (about {})", "saturates at about {}"});
     added.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
-    added.min_ratio = 1.2;
+    // Few requests give only a rough utilisation.
+    double requests = 1;
+    for (const Workload& each : first_.workloads)
+      requests += each.baseline().operations.value_or(0);
+    added.min_ratio = std::max(1.2, 1 + 5 / std::sqrt(requests));
     added.always_shown = !any_run([](const Summary& run) { return !run.capacity().known(); });
   }
 
@@ -234,6 +241,7 @@ class DimensionList {
       added.describes = [=, name = workload_](const Summary& run) {
         return !(run.workloads[name].phases[phase].served() < 0.95);
       };
+      if (any_run(std::not_fn(added.describes))) added.title += " (successes only)";
       return added;
     };
     // A fault that fails nothing may still slow requests down.
@@ -268,6 +276,18 @@ class DimensionList {
         {"", "had a higher goodput ({})", "had a goodput of only {}"});
   }
 
+  /// Whether some model found that count worth a warning.
+  bool is_quoted(const std::string& metric) const {
+    return any_run([&](const Summary& run) {
+      for (const Service& service : run.services) {
+        for (const summary::MonitorFinding& each : service.findings) {
+          if (each.tone == Tone::bad && std::ranges::count(each.quotes, metric) > 0) return true;
+        }
+      }
+      return false;
+    });
+  }
+
   /// The headline metrics of models. `anomalies`: the counts of what should not happen.
   void add_service_metrics(bool anomalies) {
     std::set<std::string> titles;
@@ -290,9 +310,11 @@ class DimensionList {
               !titles.insert(title).second)
             continue;
           const std::string count = wording::in_words(style.name) + " at " + service.name;
-          const std::string has = anomalies ? "had {} " + count : "had {} as the " + title;
+          const std::string has = anomalies ? "had " + count + " ({})" : "had {} as the " + title;
           Dimension& added = add("counters", title,
-                                 style.better.empty() ? "" : (anomalies ? "anomalies" : "metrics"),
+                                 style.better.empty() || (anomalies && !is_quoted(style.name))
+                                     ? ""
+                                     : (anomalies ? "anomalies" : "metrics"),
                                  metric_of(style.name, "all"), {"had no " + count, has, has});
           added.format = [unit = style.unit](double value) {
             return wording::quantity(value, unit);

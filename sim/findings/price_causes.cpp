@@ -8,18 +8,30 @@
 namespace faultline::findings {
 namespace {
 
-/// Of the first episode of that kind that hit enough requests to explain the metric.
-std::string episode_cause(const Summary& run, const summary::ComparedMetric& metric,
-                          bool failures) {
+const std::vector<summary::Cause>& causes_in(const Episode& episode) {
+  return episode.causes.empty() ? episode.reasons : episode.causes;
+}
+
+/// Of the first episode of that kind that hit enough requests to explain the metric. A cause that
+/// `best` suffers as much explains no difference.
+std::string episode_cause(const Summary& run, const Summary& best,
+                          const summary::ComparedMetric& metric, bool failures) {
   const double min_share = failures ? 0.001 : (metric.path.ends_with("p99") ? 0.005 : 0.25);
+  summary::Keyed<double> shared;
+  for (const Episode* each : best.episodes_in(metric.phase)) {
+    if (&best == &run || each->of != metric.of) continue;
+    for (const summary::Cause& cause : causes_in(*each)) shared[cause.reason] += cause.affected;
+  }
+  const auto excess = [&](const summary::Cause& cause) {
+    return cause.affected - shared(cause.reason);
+  };
   for (const Episode* each : run.episodes_in(metric.phase)) {
     const bool fails = each->is(SymptomKind::errors) || each->symptom.outage > 0;
     if (each->of != metric.of || !(fails || (!failures && each->is(SymptomKind::latency))) ||
         each->symptom.affected <
             min_share * run.workloads[metric.of].phases[metric.phase].operations)
       continue;
-    const auto& causes = each->causes.empty() ? each->reasons : each->causes;
-    const auto main = std::ranges::max_element(causes, {}, &summary::Cause::share);
+    const auto main = std::ranges::max_element(causes_in(*each), {}, excess);
     if (!each->reasons.empty() && main->reason != "limit" && !main->text.empty())
       return (main->share < 0.5 ? "in part, " : "") + with_setting(*main);
     if (each->limit) return "the bottleneck is " + qualified_limit_text(*each->limit);
@@ -47,7 +59,7 @@ std::string slower_hop(const Workload::Path& slow, const Workload::Path& fast) {
 
 std::string latency_cause(const Summary& run, const Summary& best,
                           const summary::ComparedMetric& metric) {
-  if (std::string cause = episode_cause(run, metric, false); !cause.empty()) return cause;
+  if (std::string cause = episode_cause(run, best, metric, false); !cause.empty()) return cause;
   if (const auto limit = run.limit_in(metric.phase))
     return "the bottleneck is " + qualified_limit_text(*limit);
   const Workload& slow = run.workloads[metric.of];
@@ -84,7 +96,7 @@ std::string latency_cause(const Summary& run, const Summary& best,
 std::string cause_of_price(const Dimension& dimension, const Summary& run, const Summary& best) {
   const std::string& topic = dimension.topic;
   const summary::ComparedMetric& metric = dimension.metric;
-  if (topic == "outage" || topic == "availability") return episode_cause(run, metric, true);
+  if (topic == "outage" || topic == "availability") return episode_cause(run, best, metric, true);
   if (topic == "latency") return latency_cause(run, best, metric);
   if (topic == "load") {
     const auto& busiest = run.bottlenecks(run.billed_phase());

@@ -24,7 +24,7 @@ import {keyOf, slowMark} from './words.mjs';
  * @returns {Promise<string>} its standard output
  */
 function execute(program, command, cwd) {
-  const env = {...process.env, COLUMNS: '100', NO_COLOR: '1'};
+  const env = {...process.env, COLUMNS: '100', NO_COLOR: '1', LC_ALL: 'C.UTF-8'};
   return new Promise((done, fail) => {
     execFile(program, command, {cwd, env, maxBuffer: 2 ** 28}, (error, output, messages) => {
       const cause = messages.trim() || error?.message;

@@ -29,6 +29,13 @@ bool counts(const Run& run, const Episode& episode, const BlockedAttempt& attemp
          (attempt.silent != no_endpoint && fault && change_of(run, *fault) == nullptr);
 }
 
+/// A service went on without a dead cache. If the request then failed, what lay behind is the
+/// cause.
+bool was_bypassed(const ChargeLedger& ledger, const BlockedAttempt& attempt) {
+  return attempt.obstacle.kind->name == "unreachable" && attempt.parent != RequestSpan::root &&
+         !ledger.failed_its_caller(attempt);
+}
+
 /// An attempt with the obstacle that held an operation longest, if obstacles took half its time; or
 /// else the one whose failure its caller passed on. Null if there is neither.
 const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operation& operation,
@@ -49,7 +56,11 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
   const auto weight = [&](const BlockedAttempt* each) {
     return std::pair(by_kind.at(each->obstacle.kind), length(each));
   };
-  if (2 * blocked > end - operation.intended) return std::ranges::max(attempts, {}, weight);
+  const BlockedAttempt* const longest = std::ranges::max(attempts, {}, weight);
+  if (failed_by_last && was_bypassed(ledger, *longest) && longest->parent == last->parent &&
+      longest->to <= last->from)
+    return last;
+  if (2 * blocked > end - operation.intended) return longest;
   return failed_by_last ? last : nullptr;
 }
 
@@ -167,10 +178,13 @@ std::vector<BlockedAttempt> blocked_requests(const Run& run, const ChargeLedger&
     }
   }
   std::vector<BlockedAttempt> all;
+  std::map<OperationId, std::size_t> bypassed;  // positions in `all`
   for (auto& [id, attempts] : by_operation) {
     const Operation each = run.history().operations[id];
     const auto* found =
         decisive_attempt(ledger, each, attempts, std::min(each.completed, run.end()));
+    if (found != nullptr && !was_served(each) && was_bypassed(ledger, *found))
+      bypassed[id] = all.size();
     if (found != nullptr) all.push_back(*found);
     if (found == nullptr) attempts.clear();
   }
@@ -178,6 +192,13 @@ std::vector<BlockedAttempt> blocked_requests(const Run& run, const ChargeLedger&
   PoolHolders holders(run, episode);
   for (const TracedOperation& each : ledger.operations(workload, windows)) {
     const RequestSpan& first = run.request_spans()[each.attempts.front()];
+    if (const auto own = bypassed.find(first.operation); own != bypassed.end()) {
+      if (auto holder = holders.ahead_of(ledger.failure(each), first.sent)) {
+        std::tie(holder->operation, holder->from, holder->weight) =
+            std::tuple(first.operation, first.sent, all[own->second].weight);
+        all[own->second] = *holder;
+      }
+    }
     if (!is_hit(each.operation) || !by_operation[first.operation].empty()) continue;
     const ChargeLedger::Failure failure = ledger.failure(each);
     if (const auto holder = holders.ahead_of(failure, first.sent)) {

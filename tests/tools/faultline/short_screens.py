@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import Findings, output, unwrapped  # noqa: E402
+from program import ROOT, Findings, output, unwrapped  # noqa: E402
 
 # 60 s after a warm-up of 2 s: a step of the timeline is one second.
 PARTITION = "--regions 3 --partition minority@12s+20s --duration 62s --load 100/s".split()
@@ -64,6 +64,11 @@ class ShortScreens(unittest.TestCase):
                          r"\(RTO\): [23]\d\.\d s.*\(RPO\): [3-7]\d writes of the last (1\.9|2\.0)")
         self.assertIn("no full recovery", objectives("raft", "--crash", "region"))
         self.assertNotIn("RTO", objectives("raft", "--crash", "leader"))
+
+    def test_a_dead_cache_is_not_blamed_for_a_dead_primary(self):
+        found = Findings(json.loads(output("run", ROOT / "docs/examples/catalog.json", "--crash",
+                                           "zone", "--load", "200/s", "--json")))
+        self.assertEqual(found["episode"]["causes"][0]["service"], "db")
 
     def test_an_idle_hot_shard_is_a_detail(self):
         found = Findings(json.loads(output("run", "mongodb", "--shards", "4", "--keys", "hot",

@@ -33,7 +33,11 @@ class OutcomeTable {
   }
 
   std::string text() const {
-    return table_.text() + (hides_failures_ ? "  Latencies leave out failed requests.\n" : "");
+    return table_.text() + (hides_failures_ ? "  Latencies leave out failed requests.\n" : "") +
+           (has_late_answers_
+                ? fmt::format("  An answer after more than {:.3g} s counts as unavailable.\n",
+                              run_.workloads.front().deadline)
+                : "");
   }
 
  private:
@@ -72,21 +76,30 @@ class OutcomeTable {
       return std::isnan(value) ? "" : wording::quantity(value, unit);
     };
     double delivery = NAN;
-    for (const summary::Service& each : run_.services)
+    bool is_stalled = false;
+    std::string mark;
+    for (const summary::Service& each : run_.services) {
+      if (run_.workloads.size() > 1) break;
       delivery = std::fmax(delivery, each.phases[of.name].numbers("end_to_end_p99"));
+      if (std::ranges::count(each.understated_percentiles(of.name), "end_to_end_p99") > 0)
+        mark = "at least ";
+      is_stalled |= each.phases[of.name].numbers("processing_rate") == 0 &&
+                    each.phases[of.name].numbers("consumer_lag") > 0;
+    }
     table_.add({"  " + label, cell(of.served(), "fraction"), cell(of.goodput, "rate"),
                 cell(of.latency.p50, "duration"), cell(of.latency.p99, "duration"),
                 cell(of.stale_fraction, "fraction"),
                 cell(of.numbers("degraded_fraction"), "fraction"),
-                cell(run_.workloads.size() == 1 ? delivery : NAN, "duration")});
+                is_stalled ? "stalled" : mark + cell(delivery, "duration")});
     if (of.served() < 0.99) table_.tint(1, terminal::Tone::bad);
+    has_late_answers_ |= of.served() < of.availability - 0.001;
     hides_failures_ |= of.availability < 0.99 && of.ok > 0;
   }
 
   const summary::Summary& run_;
   terminal::Table table_{
       {"", "availability", "goodput", "p50", "p99", "stale reads", "degraded", "delivery p99"}};
-  bool hides_failures_ = false;
+  bool hides_failures_ = false, has_late_answers_ = false;
 };
 
 std::string recovery_objectives(const summary::Summary& run) {
