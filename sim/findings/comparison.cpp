@@ -48,13 +48,15 @@ struct NotSignificant {
   Names metrics;
   Measured trials;
   bool resampled;
-  FAULTLINE_FINDING("not_significant", metrics, trials, resampled)
+  std::string run{}, cause{};  ///< that only looks worse in availability, and why it may be
+  FAULTLINE_FINDING("not_significant", metrics, trials, resampled, run, cause)
 
   Finding text() const {
     return {fmt::format(
-                "No significant difference was found in {}: {} cannot tell it from chance ({}).",
+                "No significant difference was found in {}: {} cannot tell it from chance ({}).{}",
                 wording::listed(metrics), wording::counted(trials, "trial"),
-                resampled ? "use about 20 trials, and then more traces" : "raise --trials"),
+                resampled ? "use about 20 trials, and then more traces" : "raise --trials",
+                cause.empty() ? "" : fmt::format(" {} looked worse: {}.", run, cause)),
             Tone::plain, "latency"};
   }
 };
@@ -195,9 +197,12 @@ class TradeOffs {
     NotSignificant open{{}, runs_[0].summary.trials, false};
     for (const ComparedRun& run : runs_) open.resampled |= run.summary.resamples.values > 0;
     for (const Standing& each : standings_) {
-      if (!each.undecided.empty() && each.worse.empty() && !each.topic.empty())
-        (each.undecided.begin()->second == Significance::not_significant ? open.metrics : hidden)
-            .push_back(each.title);
+      if (each.undecided.empty() || !each.worse.empty() || each.topic.empty()) continue;
+      const auto [run, verdict] = *each.undecided.begin();
+      (verdict == Significance::not_significant ? open.metrics : hidden).push_back(each.title);
+      if (each.subject() != "availability" || !open.cause.empty()) continue;
+      open.run = runs_[run].name;
+      open.cause = cause(each, {run});
     }
     if (!open.metrics.empty()) found_.push_back(finding(open));
     if (found_.empty() && !hidden.empty())

@@ -1,4 +1,6 @@
 // Puts the findings of a run in order: the worst harm leads.
+#include <cmath>
+
 #include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
@@ -34,7 +36,8 @@ class RunFindings {
     const Rank beside_worst = harmed ? Rank::episode : Rank::harm;
     add(aborts, harmed ? Rank::further_harm : Rank::harm, Rank::harm);
     add(served, Rank::harm, served && served->id == "median_rise" ? Rank::detail : Rank::remark);
-    const Findings monitored = findings_of_monitors(run_, failures);
+    const Findings monitored =
+        findings_of_monitors(run_, is_outage && failures >= 10 ? INFINITY : failures);
     const bool has_anomaly = std::ranges::count(monitored, Tone::bad, &Finding::tone) > 0;
     if (const auto losses = finding_of_losses(run_);
         losses && (!has_anomaly || !losses->of.empty() || losses->tone == Tone::bad)) {

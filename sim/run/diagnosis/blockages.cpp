@@ -29,11 +29,10 @@ bool counts(const Run& run, const Episode& episode, const BlockedAttempt& attemp
          (attempt.silent != no_endpoint && fault && change_of(run, *fault) == nullptr);
 }
 
-/// A service went on without a dead cache. If the request then failed, what lay behind is the
+/// A service may go on without a dead cache. If the request then failed, what lay behind is the
 /// cause.
-bool was_bypassed(const ChargeLedger& ledger, const BlockedAttempt& attempt) {
-  return attempt.obstacle.kind->name == "unreachable" && attempt.parent != RequestSpan::root &&
-         !ledger.failed_its_caller(attempt);
+bool may_be_bypassed(const BlockedAttempt& attempt) {
+  return attempt.obstacle.kind->name == "unreachable" && attempt.parent != RequestSpan::root;
 }
 
 /// An attempt with the obstacle that held an operation longest, if obstacles took half its time; or
@@ -57,7 +56,7 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
     return std::pair(by_kind.at(each->obstacle.kind), length(each));
   };
   const BlockedAttempt* const longest = std::ranges::max(attempts, {}, weight);
-  if (failed_by_last && was_bypassed(ledger, *longest) && longest->parent == last->parent &&
+  if (failed_by_last && may_be_bypassed(*longest) && longest->parent == last->parent &&
       longest->to <= last->from)
     return last;
   if (2 * blocked > end - operation.intended) return longest;
@@ -183,8 +182,7 @@ std::vector<BlockedAttempt> blocked_requests(const Run& run, const ChargeLedger&
     const Operation each = run.history().operations[id];
     const auto* found =
         decisive_attempt(ledger, each, attempts, std::min(each.completed, run.end()));
-    if (found != nullptr && !was_served(each) && was_bypassed(ledger, *found))
-      bypassed[id] = all.size();
+    if (found != nullptr && !was_served(each) && may_be_bypassed(*found)) bypassed[id] = all.size();
     if (found != nullptr) all.push_back(*found);
     if (found == nullptr) attempts.clear();
   }

@@ -152,7 +152,8 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
   } else {
     std::vector<summary::ComparedRun> runs;
     std::vector<Json> as_run;
-    std::string caveats;
+    std::string caveats =
+        options.verbose ? fmt::format("seed {}, one trial each\n", *options.seed) : "";
     for (std::size_t i = 0; i < results.size(); ++i) {
       runs.push_back({summary["names"][i], summary::read_summary(results[i])});
       as_run.push_back(scenarios[i].as_run);
