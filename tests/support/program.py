@@ -57,7 +57,7 @@ def output(*words, status=0, **options):
 
 def simulate(file, *words, out="out"):
     """Runs a scenario file into a folder, without a report. Returns the summary and the result."""
-    summary = output("run", file, "--out", out, "--no-report", *words)
+    summary = output("run", file, "--verbose", "--out", out, "--no-report", *words)
     return summary, read_json(Path(out, "result.json"))
 
 
@@ -72,7 +72,7 @@ def result_of(scenario, *words, status=0):
 
 
 def summary_of(scenario, *words, status=0):
-    return unwrapped(faultline("run", scenario, *words, status=status).stdout)
+    return unwrapped(faultline("run", scenario, "--verbose", *words, status=status).stdout)
 
 
 class Findings:
