@@ -66,14 +66,14 @@ expect 0 hunt "$scenario" --plugin "$plugin" --claim convergence --seeds 1 --fau
 
 # Its workload, check and metric. An asynchronous replica misses writes that are read at once.
 back=("$source/project/read-back.json" --plugin "$plugin")
-expect 0 run "${back[@]}" --out back
+expect 0 run "${back[@]}" --out back --verbose
 says "check reads back: not violated (0 of 1000 violate it)"
 grep -q "Writes that wait for other copies" back/metric-pending-writes-store.svg ||
   complain "the plug-in's metric has no chart"
 lagging=(--set '/services/store={"preset": "postgres", "read_from": "followers"}'
          --set /services/store/ship_delay=200ms
          --set '/expect=[{"check": "reads_back"}]')
-expect 1 run "${back[@]}" "${lagging[@]}"
+expect 1 run "${back[@]}" "${lagging[@]}" --verbose
 says "missed the write before it"
 expect 0 run "${back[@]}" "${lagging[@]}" --set /workloads/probes/read_back/pause=1s
 expect 2 validate "${back[@]}" --set /workloads/probes/read_back/pause=soon

@@ -113,9 +113,10 @@ class Costs(Case):
                "--trials", "2", "--out", "c")
         for limit in (Run(free(400)).found["episode_limit"]["limit"],
                       answer("explain", 400, "--max-runs", "2")["episode"]["limit"],
-                      answer("capacity", 100, "--trials", "1")["first_to_saturate"],
-                      Findings(read_json("c/findings.json"))["why_worse"]["episode"]["limit"]):
+                      answer("capacity", 100, "--trials", "1")["first_to_saturate"]):
             self.assertEqual(pick(limit, "of", "noun", "basis.no_cpu"), ("db", "uplink", ["db"]))
+        self.assertRegex(Findings(read_json("c/findings.json")).text,
+                         "the bottleneck is db .*uplink.*CPU")
 
     def test_the_busiest_time_says_it_too(self):
         # 10 connections, each held for a commit of 40 ms, carry 250 writes a second.

@@ -14,7 +14,7 @@ from pathlib import Path
 import recount
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-from program import call, read_json, scratch, unwrapped, write  # noqa: E402
+from program import call, read_json, scratch, simulate, unwrapped, write  # noqa: E402
 
 # Each store, and whether it reads and writes by majorities or by all of its nodes.
 STORES = [
@@ -197,7 +197,9 @@ def check_statements(result, summary):
     users = result["workloads"]["users"]["phases"]["all"]
     if "No acknowledged write was lost" in summary:
         equal(lost + users["lost_updates"], 0, "losses beside 'No acknowledged write was lost'")
-    if lost > 0 and "no violation in" in summary:
+    levels = result["consistency"].get("db", {}).get("levels", [])
+    if lost > 0 and {each["verdict"] for each in levels
+                     if each["level"] != "bounded_staleness"} == {"valid"}:
         require("no read met a lost write" in summary, "'no violation' beside losses")
     equal("service db lost" in summary, lost > 0, "the summary tells of lost writes")
     equal("lost update" in summary, users["lost_updates"] > 0, "the summary tells of lost updates")
@@ -216,8 +218,7 @@ def client_counts(result):
 
 def check(scenario, safe, seed):
     """Returns the number of recounted losses."""
-    summary = call("run", write("s.json", scenario), "--out", "out", "--no-report").stdout
-    result = read_json("out/result.json")
+    summary, result = simulate(write("s.json", scenario))
     listed = read_json("out/lost_writes.json") if Path("out/lost_writes.json").exists() else {}
     lost = {each["value"]: each["how"] for each in listed.get("db", [])}
     check_sums(result)

@@ -32,7 +32,7 @@ for plugin in "$here"/plugin/*; do
   fi
   # The scenario expects the effects that have a metric.
   scenario=("$plugin/hooks.json" --plugin frozen/libfrozen.so)
-  expect 0 run "${scenario[@]}" --out result --no-report
+  expect 0 run "${scenario[@]}" --verbose --out result --no-report
   grep UNMET out
   # shellcheck source=/dev/null
   source "$plugin/checks.sh"

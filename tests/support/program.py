@@ -82,6 +82,7 @@ class Findings:
         self.all = result["findings"]
         self.ids = [each["id"] for each in self.all]
         self.text = " ".join(each["text"] for each in self.all)  # for a model's own words
+        self.table = {row["title"]: row for row in result.get("table", [])}  # of a comparison
 
     def __contains__(self, name):
         return name in self.ids

@@ -291,7 +291,7 @@ class Unfinished(Case):
     def test_summaries_show_the_mark(self):
         for words in [], ["--trials", "2"]:
             with self.subTest(words):
-                text = faultline("run", self.failing(0.1), "--no-report", *words).stdout
+                text = faultline("run", self.failing(0.1), "--verbose", *words).stdout
                 self.assertRegex(text, r"†10\d")
                 self.assertIn("† understated", text)
 

@@ -21,7 +21,7 @@ class Run:
         return self.result["services"][service]["phases"]["all"][name]
 
     def findings(self):
-        text = faultline("run", self.scenario, "--no-report").stdout
+        text = faultline("run", self.scenario, "--verbose").stdout
         return [" ".join(each.split()) for each in text.split("\n- ")[1:]]
 
 

@@ -53,13 +53,13 @@ class Harms(ProgramCase):
         """The lag takes 2 s of the 70 to reach 2 s, so its mean is a little less."""
         call("compare", design("late.json", (), apply_delay="2s"), design("safe.json", (), acks=1),
              "--out", "out")
-        worse = {(each["run"], harm["name"]): harm
-                 for each in Findings(read_json("out/findings.json")).every("other_harms")
-                 for harm in each["harms"]}
-        lag = worse["late", "mean replication lag of db"]
-        self.assertTrue(lag["was"]["value"] < 1 and 1.9 <= lag["is"]["value"] < 2, lag)
-        self.assertIn(("safe", "median write latency of users"), worse)
-        self.assertNotIn("median read latency of users", [name for _, name in worse])
+        found = Findings(read_json("out/findings.json"))
+        late, safe = found.table["mean replication lag of db"]["values"]
+        self.assertTrue(safe < 1 and 1.9 <= late < 2, (late, safe))
+        prices = [(*each["runs"], price["metric"])
+                  for each in found.every("trade_off") for price in each.get("prices", [])]
+        self.assertIn(("safe", "write p50"), prices)
+        self.assertNotIn("read p50", [metric for _, metric in prices])
 
     def test_a_slow_primary_is_not_harmless(self):
         modes = json.loads(call("resilience", design("a.json", ()), "--json").stdout)["modes"]

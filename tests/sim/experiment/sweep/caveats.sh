@@ -43,9 +43,8 @@ matches "steady [^†]*†[^†]*$"
 expect 0 compare twelve.json eight.json --trials 4
 matches "latency p50 .*\*"
 matches "latency p99 .*†$"
-expect 0 compare twelve.json eight.json
-matches "latency p99 [^†]* ms †$"
 expect 0 compare twelve.json eight.json --verbose
+matches "latency p99 [^†]* ms †$"
 says "eight: latency.p99 of users (steady) †"
 
 # ---- cut short -----------------------------------------------------------------------------------
@@ -84,9 +83,9 @@ matches "^  all .* (4\.9|5\.[01])[0-9]* s ±"
 expect 0 compare long.json short.json --trials 3
 matches "longest outage .* -(2\.9|3\.0)[0-9]* s ±"
 # A partition of 15 s stops the minority's clients only.
-expect 0 compare "$here"/../../../../scenarios/cap/quorum-{cp,ap}.json
+expect 0 compare "$here"/../../../../scenarios/cap/quorum-{cp,ap}.json --verbose
 matches "longest outage +(14\.[89]|15(\.[012])?) s +none$"
-expect 0 compare long.json short.json
+expect 0 compare long.json short.json --verbose
 matches "longest outage +(4\.9|5)[.0-9]* s +(1\.9|2)[.0-9]* s"
 
 (( problems == 0 )) || exit 1

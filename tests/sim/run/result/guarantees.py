@@ -33,8 +33,9 @@ class Guarantees(unittest.TestCase):
     def test_a_lucky_failover_warns_of_lost_writes(self):
         text, findings = compared("postgres postgres:synchronous --crash leader")
         self.assertRegex(text, "linearizable +not violated +guaranteed")
-        self.assertEqual(pick(findings["unmet_risk"], "risk", "runs"),
-                         ("lost_writes", ["postgres"]))
+        self.assertEqual(pick(findings["trade_off"], "runs", "prices.0.metric"),
+                         (["postgres"], "can lose acknowledged writes"))
+        self.assertEqual(findings.table["can lose acknowledged writes"]["cells"], ["yes", "no"])
         for trials in ("", " --trials 2"):
             self.assertEqual(at_risk("run postgres --crash leader" + trials), ["db"])
         self.assertEqual(at_risk("run etcd --crash leader"), [])
@@ -49,7 +50,7 @@ class Guarantees(unittest.TestCase):
     def test_no_guarantee_outside_its_conditions(self):
         for words in ("--set reads=timestamp --clock-skew 1ms", "--set durability=memory",
                       "--change reads=serializable"):
-            self.assertNotIn("guaranteed", said("compare raft raft:nodes=5 " + words))
+            self.assertNotIn("guaranteed", said("compare raft raft:nodes=5 --verbose " + words))
         self.assertEqual(at_risk("run multi_leader:nodes=1 --crash 1"), [])
 
     def test_a_cache_voids_the_guarantee_and_a_plain_proxy_does_not(self):
@@ -61,8 +62,8 @@ class Guarantees(unittest.TestCase):
 
     def test_sharding_keeps_the_guarantee_unless_the_router_weakens_it(self):
         for stores in ("etcd cockroachdb", "raft raft:shards=4"):
-            text = said("compare " + stores)
-            self.assertNotIn("loses the linearizability", text)
+            text, findings = compared(stores + " --verbose")
+            self.assertNotIn("linearizable", findings.table)
             self.assertRegex(text, "linearizable +guaranteed +guaranteed")
         for setting in ("hot_ttl=1s", "coalesce=true", "salts=2"):
             store = json.loads(said(f"run raft:shards=4,{setting} --json"))["services"]["db"]
@@ -70,7 +71,7 @@ class Guarantees(unittest.TestCase):
             self.assertIn("not_guaranteed", store)
 
     def test_an_unknown_guarantee_is_not_a_lost_one(self):
-        self.assertNotIn("loses the linearizability", said("compare raft epaxos s3"))
+        self.assertNotIn("not linearizable", said("compare raft epaxos s3"))
 
     def test_read_replicas_share_the_reads(self):
         """Six followers get a sixth of 20 reads/s each."""
@@ -80,13 +81,13 @@ class Guarantees(unittest.TestCase):
 
     def test_a_hot_shard_is_a_difference_before_it_saturates(self):
         uneven = compared("sharded:partitioner=range sharded:partitioner=modulo "
-                          "--keys sequential")[1]["uneven_load"]
-        self.assertRegex(uneven["run"], "range$")
-        self.assertRegex(uneven["even"][0], "modulo$")
+                          "--keys sequential")[1].table["hot shard of store"]["cells"]
+        self.assertRegex(uneven[0], "% of requests$")
+        self.assertEqual(uneven[1], "none")
 
     def test_sloppy_quorums_need_fallback_nodes(self):
         for nodes in (3, 5):
-            text = said(f"run quorum --nodes {nodes} --set N=3 --set sloppy=true")
+            text = said(f"run quorum --nodes {nodes} --set N=3 --set sloppy=true --verbose")
             self.assertEqual("a sloppy quorum read may miss" in text, nodes == 5)
 
 
