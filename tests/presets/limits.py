@@ -134,15 +134,15 @@ class Kafka(unittest.TestCase):
         self.assertEqual(Run(scenario).clients["ok"], 0)
         self.assertIn("Kafka's producer refuses to start", printed(scenario))
 
-    def test_the_producer_s_caveats_survive_the_limit_of_five_findings(self):
+    def test_the_producer_s_caveats_survive_among_many_findings(self):
         def text(**rest):
             consumers = {name: worker(poison_fraction=0.1) for name in "abc"}
             return printed(design({"s": {"preset": "kafka"}, **consumers},
                                   constant(20, produce={"keyed": False}), "20s", **rest))
         crashed = text(faults=[{"at": "2s", "crash": "s/1"}])
         self.assertIn("Caveat: records without a key went to the partitions of s round", crashed)
-        self.assertIn("Caveat: producers of s retried at a constant retry_backoff", crashed)
-        self.assertNotIn("Caveat:", text())
+        self.assertIn("Producers of s retried at a constant retry_backoff", crashed)
+        self.assertNotRegex(text(), "Caveat:|retry_backoff;")
 
 
 class Balancers(unittest.TestCase):

@@ -289,9 +289,9 @@ class Unfinished(Case):
         self.assertEqual([each["met"] for each in result["expectations"]], [False, True, True])
 
     def test_summaries_show_the_mark(self):
-        for words in [], ["--trials", "2"]:
+        for words in [], ["--verbose"], ["--trials", "2", "--verbose"]:
             with self.subTest(words):
-                text = faultline("run", self.failing(0.1), "--verbose", *words).stdout
+                text = faultline("run", self.failing(0.1), "--no-report", *words).stdout
                 self.assertRegex(text, r"†10\d")
                 self.assertIn("† understated", text)
 

@@ -43,6 +43,8 @@ matches "steady [^†]*†[^†]*$"
 expect 0 compare twelve.json eight.json --trials 4
 matches "latency p50 .*\*"
 matches "latency p99 .*†$"
+expect 0 compare twelve.json eight.json
+matches "p99 latency .*†|Latencies leave out failed requests"
 expect 0 compare twelve.json eight.json --verbose
 matches "latency p99 [^†]* ms †$"
 says "eight: latency.p99 of users (steady) †"
