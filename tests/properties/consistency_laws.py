@@ -8,6 +8,7 @@ A failure leaves its scenario as laws-SEED.json in the current folder.
 import copy
 import json
 import random
+import re
 import sys
 from pathlib import Path
 
@@ -202,7 +203,8 @@ def check_statements(result, summary):
                      if each["level"] != "bounded_staleness"} == {"valid"}:
         require("no read met a lost write" in summary, "'no violation' beside losses")
     equal("service db lost" in summary, lost > 0, "the summary tells of lost writes")
-    equal("lost update" in summary, users["lost_updates"] > 0, "the summary tells of lost updates")
+    equal(bool(re.search(r"\d lost update", summary)), users["lost_updates"] > 0,
+          "the summary tells of lost updates")
     if holds(result, "linearizable", "strict_serializable"):
         equal(users["stale_reads"], 0, "stale reads of a linearizable store")
     if "split brain" in summary:

@@ -47,7 +47,7 @@ expect 0 compare twelve.json eight.json
 matches "p99 latency .*†|Latencies leave out failed requests"
 expect 0 compare twelve.json eight.json --verbose
 matches "latency p99 [^†]* ms †$"
-says "eight: latency.p99 of users (steady) †"
+says "† of successful requests only"
 
 # ---- cut short -----------------------------------------------------------------------------------
 # 500 operations at 100 a second end at 5 s, before the outage.
