@@ -289,9 +289,10 @@ class Unfinished(Case):
         self.assertEqual([each["met"] for each in result["expectations"]], [False, True, True])
 
     def test_summaries_show_the_mark(self):
-        for words in [], ["--verbose"], ["--trials", "2", "--verbose"]:
+        self.assertRegex(faultline("run", self.failing(0.1)).stdout, r"at least 10\d ms")
+        for words in [], ["--trials", "2"]:
             with self.subTest(words):
-                text = faultline("run", self.failing(0.1), "--no-report", *words).stdout
+                text = faultline("run", self.failing(0.1), "--verbose", *words).stdout
                 self.assertRegex(text, r"†10\d")
                 self.assertIn("† understated", text)
 

@@ -44,7 +44,7 @@ expect 0 compare twelve.json eight.json --trials 4
 matches "latency p50 .*\*"
 matches "latency p99 .*†$"
 expect 0 compare twelve.json eight.json
-matches "p99 latency .*†|Latencies leave out failed requests"
+says "p99 latency (successes only)"
 expect 0 compare twelve.json eight.json --verbose
 matches "latency p99 [^†]* ms †$"
 says "† of successful requests only"
