@@ -116,7 +116,7 @@ class Costs(Case):
                       answer("capacity", 100, "--trials", "1")["first_to_saturate"]):
             self.assertEqual(pick(limit, "of", "noun", "basis.no_cpu"), ("db", "uplink", ["db"]))
         self.assertRegex(Findings(read_json("c/findings.json")).text,
-                         "the bottleneck is db .*uplink.*CPU")
+                         "the bottleneck is db: uplink .* db needs no CPU time")
 
     def test_the_busiest_time_says_it_too(self):
         # 10 connections, each held for a commit of 40 ms, carry 250 writes a second.
