@@ -63,6 +63,9 @@ expect 0 --version
 before=$(ls)
 expect 0 run small.json
 silent
+says "Expectations met: 1 of 1."
+expect 0 run small.json --verbose
+silent
 says "clients -> store"
 says "  reads p50 "
 says "linearizable"
@@ -83,7 +86,7 @@ says "confidence interval within this run"
 
 # The example that the documentation begins with.
 awk '/^```json$/ { inside = 1; next } inside && /^```$/ { exit } inside' "$documented" > mine.json
-expect 0 run mine.json
+expect 0 run mine.json --verbose
 says "met   latency.p99 of shoppers, before"
 node -e '
   const { workloads } = JSON.parse(require("fs").readFileSync("long/result.json"));
@@ -273,7 +276,7 @@ cat > queue.json <<'END'
                             "timeout": "1h", "arrivals": {"poisson": "700/s"}}}
 }
 END
-expect 0 run queue.json --out found --no-report
+expect 0 run queue.json --out found --no-report --verbose
 says "are left out, found by MSER-5 in 5 pilot runs (clients"
 grep -q '"warmup": "[0-9.]*m\?s"' found/scenario.json ||
   complain "no span: $(grep warmup found/scenario.json)"
@@ -402,7 +405,7 @@ warns "swept/sweep.json"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --out comparison
 says "PC/EC"
 says "PA/EL"
-says "during partition"
+says "during the partition"
 [[ -s comparison/report.html && -s comparison/quorum-cp/report.html ]] ||
   complain "compare draws no reports"
 rm comparison/report.html
@@ -550,7 +553,7 @@ cat > paused.json <<'END'
                            "transaction": {"keys": 4, "writes": 2}}},
  "faults": [{"at": "0.1s", "for": "2s", "pause": "bank/1"}]}
 END
-expect 0 run paused.json
+expect 0 run paused.json --verbose
 says "unknown: The reads leave the order of some versions open"
 
 # The transactions of a run, judged once more from its file.

@@ -27,14 +27,15 @@ says() {
   failed=1
 }
 
-says 0 'api +4 x m6i.large +280\.32' run shop.json --out stored --no-report
+says 0 'api +4 x m6i.large +280\.32' run shop.json --out stored --no-report --verbose
 says 0 . reproduce stored
-says 1 'api +4 x m6i.large +2,920\.00' run shop.json --set /prices=dear.json
+says 1 'api +4 x m6i.large +2,920\.00' run shop.json --set /prices=dear.json --verbose
 says 2 'mixed.json:1:23: .*two currencies' validate shop.json --set /prices=mixed.json
-says 0 '^cost +[0-9.]+ ± [0-9.]+ USD a month' run shop.json --trials 2
-says 0 'a month +[0-9,.]+ USD +[0-9,.]+ USD' compare shop.json larger.json --out compared
+says 0 '^cost +[0-9.]+ ± [0-9.]+ USD a month' run shop.json --trials 2 --verbose
+says 0 'monthly cost +[0-9,.]+ USD +[0-9,.]+ USD' compare shop.json larger.json --out compared
 node -e 'const {findings} = require("./compared/findings.json");
-  assert.equal(findings.find(({id}) => id === "cost_contrast").fields.cheapest, "shop")' || failed=1
+  const saves = ({fields}) => fields.gains?.some(({metric}) => metric === "monthly cost");
+  assert.deepEqual(findings.find(saves).fields.runs, ["shop"])' || failed=1
 # One more m6i.large, without the traffic that its zone adds.
 says 0 'a month .* \+70\.1 ' compare shop.json larger.json --trials 3 \
   --set '/prices={"between_zones_per_gb": 0}'

@@ -40,7 +40,8 @@ while read -r stream words; do
   noted "$stream" "1 of 3 rows not replayed (the trace spans 0s to 8.5s"
 done <<'END'
 out validate web.json
-out run utf16.json
+err run utf16.json
+out run utf16.json --verbose
 err run web.json --trials 2
 err compare web.json utf16.json
 err sweep web.json --vary /duration=2s,3s --trials 1 --no-report --out swept
@@ -77,7 +78,7 @@ expect 0 validate web.json \
 } > results.jtl
 jmeter=(web.json --set "$trace=results.jtl"
         --set '/expect=[{"metric": "operations", "above": 19, "below": 21}]')
-expect 0 run "${jmeter[@]}" --no-report
+expect 0 run "${jmeter[@]}" --no-report --verbose
 noted out "skipped 20 rows of JMeter's transaction controllers"
 noted out 'chooses the key of 3 rows with "null"'
 noted out "numbered 1 text key"

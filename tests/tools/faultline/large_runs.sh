@@ -27,9 +27,9 @@ cat > run.json <<'JSON'
 JSON
 large=(--set /exact_operations=300)
 
-expect 0 run run.json --out exact --no-report
+expect 0 run run.json --out exact --no-report --verbose
 ! grep -q "large run" out || complain "an exact run is called large"
-expect 0 run run.json --out large --no-report "${large[@]}"
+expect 0 run run.json --out large --no-report "${large[@]}" --verbose
 says "percentiles ± 0.4 %"
 cmp -s exact/history.jsonl large/history.jsonl || complain "the histories differ"
 node --input-type=module - <<'JS' || complain "the results differ"

@@ -81,7 +81,7 @@ kept() {
 }
 sed 's|200/s|2000/s|' small.json > busy.json
 cramped run busy.json
-says "met   availability of clients"
+says "Expectations met: 1 of 1."
 says "results cramped/result.json"
 kept result.json scenario.json timeseries.csv
 cramped run busy.json --trials 3 -j 2
@@ -89,7 +89,7 @@ says "(3 trials, "
 says "results cramped/trials.json"
 kept result.json scenario.json timeseries.csv trials.json trials_timeseries.csv
 cramped compare busy.json busy.json
-says "seed 4, one trial each"
+says "No clear difference"
 kept comparison.json busy/result.json busy-2/result.json
 cramped compare busy.json busy.json --trials 2
 says "Paired differences of 2 trials"
@@ -116,7 +116,7 @@ expect 0 run busy.json --trials 2 --out stopped --no-report
 expect 0 reproduce stopped
 
 # ---- options and folders -------------------------------------------------------------------------
-expect 0 run small.json --out own --no-report --seed 010
+expect 0 run small.json --out own --no-report --seed 010 --verbose
 says "(seed 10)"
 expect 0 run small.json busy.json --out several --no-report
 expect 0 reproduce several

@@ -59,10 +59,9 @@ class Statements(ProgramCase):
         self.assertAlmostEqual(limit["utilisation"], 1, delta=0.005)
 
     def test_the_wait_for_an_applications_pool_is_not_in_the_remainder(self):
-        for columns in [], ["--verbose"]:
-            text = output("run", ROOT / "docs/tutorial/04-pool.json", "--duration", "10s", *columns)
-            self.assertNotIn("connection pool, network", text)
-            self.assertEqual(text.count("network, clients"), 1)
+        text = output("run", ROOT / "docs/tutorial/04-pool.json", "--duration", "10s", "--verbose")
+        self.assertNotIn("connection pool, network", text)
+        self.assertEqual(text.count("network, clients"), 1)
 
     def test_lag_begins_with_the_crash(self):
         result = json.loads(printed("run kafka --load 1000/s --crash billing/0 --json"))
@@ -72,8 +71,8 @@ class Statements(ProgramCase):
     def test_a_class_without_a_letter_is_explained(self):
         text = printed("compare postgres postgres:synchronous --regions 3 --partition minority "
                        "--load 20")
-        self.assertRegex(text, "P-/EC .* P-: neither available")
-        self.assertNotIn("E-:", text)
+        self.assertIn("neither PA nor PC", text)
+        self.assertNotRegex(text, r"\b[PE][-?]")
 
     def test_an_alias_stands_apart_from_the_description(self):
         self.assertIn("after this time\n      (also as controller.quorum.fetch.timeout.ms)\n",
@@ -98,13 +97,14 @@ class Statements(ProgramCase):
             self.assertEqual([each for each in other["harms"] if "median" in each["name"]], [])
 
     def test_workloads_that_stop_make_no_surge_and_no_endless_outage(self):
-        text = output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json", "--out", "out")
+        text = output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json", "--out", "out",
+                      "--verbose")
         episodes = fields(read_json("out/findings.json"), "episode")
         self.assertEqual({each["trigger"]["load"] for each in episodes}, {None})
         self.assertIn("not over when the workload stopped sending", unwrapped(text))
 
     def test_a_guarantee_is_in_the_report_and_its_conditions_are_stated(self):
-        done = call(*"compare quorum:R=1,W=1 quorum:R=2,W=2 --duration 3s --out out".split())
+        done = call(*"compare quorum:R=1,W=1 quorum:R=2,W=2 --duration 3s --out out -v".split())
         self.assertRegex(done.stderr, r"W=2; reads write back .*\(write_versions\)")
         self.assertEqual(Path("out/report.html").read_text("utf-8").count(">guaranteed<"), 1)
 
@@ -113,7 +113,7 @@ class Statements(ProgramCase):
         result = json.loads(printed(command + " --trials 2 -j 1 --json"))
         for name in "no_lost_writes", "consistency":
             self.assertEqual([each["trials"] for each in fields(result, name)], [2])
-        self.assertIn("first leader in us-east-1, later leaders in", printed(command))
+        self.assertIn("first leader in us-east-1, later leaders in", printed(command + " -v"))
 
     def test_a_restarted_node_lags_by_the_time_that_it_missed(self):
         """It is down for 30 s, in which the leader compacts its log, and catches up within 2 s."""

@@ -30,9 +30,7 @@ expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json --out ca
 fits
 sed -i '$d' out
 (( $(wc -l < out) <= 28 )) || complain "the quickstart's comparison has $(wc -l < out) lines"
-says "store.on_partition"
-finding cap/findings.json first cp_against_ap \
-  'f.consistent.join() === "quorum-cp,leader-follower-cp"'
+finding cap/findings.json first trade_off 'f.runs.join() === "quorum-cp,leader-follower-cp"'
 finding cap/findings.json any contrast 'f.metric === "latency.p50" && f.phase === "before" &&
   f.low.from >= 0.0005 && f.low.from < 0.0006'
 # Only the terminal shortens the remaining harms to one line.
@@ -42,11 +40,12 @@ never_says "monotonic reads"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
 says "monotonic reads"
 says "after partition"
+says "store.on_partition"
 
 # The terminal and the report open with the same findings, which `report` derives again.
 expect 0 run "$scenarios/systems/postgres.json" --out postgres
 fits
-opening=$(sed -n '3s/^- //p' out)
+opening=$(grep -m1 -oP '^- \K.*' out)
 outage='f.trigger.kind === "crash" && f.trigger.what === "pg/primary" &&
   f.trigger.blame !== "untested" && f.symptom.outage >= 20 && f.symptom.outage < 30'
 finding postgres/findings.json first episode "$outage"
@@ -56,7 +55,7 @@ rm postgres/{findings.json,report.html}
 expect 0 report postgres
 finding postgres/findings.json first episode "$outage"
 grep -qF "${opening%% s. *}" postgres/report.html || complain "the report lacks: $opening"
-expect 0 run "$scenarios/systems/postgres.json" --trials 2
+expect 0 run "$scenarios/systems/postgres.json" --trials 2 --verbose
 says "lost writes: 10"
 
 # A table that is too wide continues in a second block.
@@ -80,7 +79,7 @@ cat > early.json <<'END'
 END
 sed 's/"early"/"late"/' early.json > late.json
 sed '/"faults"/d; s/}}},$/}}}/; s/"10ms"/"40ms"/' late.json > slow.json
-expect 0 run early.json --out early
+expect 0 run early.json --out early --verbose
 fits
 missed='f.service === "billing" && f.values.lost_records === 1'
 finding early/findings.json first monitor "$missed"
@@ -99,7 +98,7 @@ expect 0 run slow.json --json
 finding out first episode 'f.of === "billing" && f.symptom.metric === "consumer_lag_time"'
 says "The backlog of billing grows by 25 records/s"  # the model's own text
 finding out any episode_limit 'f.limit.of === "billing" && f.limit.saturated'
-expect 0 run early.json --trials 2
+expect 0 run early.json --trials 2 --verbose
 says "no lost records (in 2 of 2 trials)"
 expect 0 compare early.json late.json --out acks
 finding acks/findings.json any contrast 'f.title === "lost records of billing" &&
@@ -201,12 +200,12 @@ cat > regions.json <<'END'
  "services": {"etcd": {"preset": "etcd"}},
  "workloads": {"users": {"arrivals": {"constant": "10/s"}}}}
 END
-expect 0 run regions.json --no-report
+expect 0 run regions.json --no-report --verbose
 says "leader in westeurope;"
 says "median error 15 % on AWS and Google Cloud"
-expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]'
+expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]' --verbose
 says "first leader in westeurope, later leaders in northeurope;"
-expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}'
+expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}' --verbose
 never_says "leader in"
 
 expect 0 draw "$scenarios/request_path/all-the-way.json"

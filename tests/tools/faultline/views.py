@@ -42,10 +42,10 @@ class Views(ProgramCase):
         """The fields of the findings by ID. The terminal must show the same findings."""
         out = "-".join(scenarios) + "".join(arguments)
         text = self.output("compare", scenarios, *arguments, "--out", out)
-        said = " ".join(text[text.index("Conclusion"):].split())
+        said = " ".join(text.split())
         found: dict[str, list[Json]] = {}
         for each in read_json(f"{out}/findings.json")["findings"]:
-            self.assertIn(each["text"], said)
+            self.assertEqual(each["text"] in said, not each.get("detail"), each)
             found.setdefault(each["id"], []).append(each["fields"])
         return found
 
@@ -105,7 +105,8 @@ class Views(ProgramCase):
         times = [i / 20 for i in range(1200)] + [20 + i / 180 for i in range(900)]
         Path("t.csv").write_text("time\n" + "".join(f"{time}\n" for time in sorted(times)),
                                  encoding="utf-8")
-        text = self.output("run", {"s": pooled(5, {"trace": "t.csv"}, "60s")}, "--out", "out")
+        text = self.output("run", {"s": pooled(5, {"trace": "t.csv"}, "60s")}, "--out", "out",
+                           "--verbose")
         self.assertRegex(text, r"(?m)^load .*connection pool")
         self.assertRegex(text, r"(?m)^  app .* \*(9\d|100) %")
         self.assertRegex(text, r"\* from 2[01](\.\d+)? s to 2[56](\.\d+)? s; the other numbers")
@@ -139,17 +140,18 @@ class Views(ProgramCase):
                    "services": {"db": {"preset": "postgres", "nodes": 2}},
                    "workloads": {"users": {"target": "db", "arrivals": {"constant": "20/s"},
                                            "mix": {"put": 1}}}}
-        self.assertRegex(self.output("run", {"s": content}),
+        self.assertRegex(self.output("run", {"s": content}, "--verbose"),
                          r"replication lag 2\d\.\d ms on average")
 
     def test_compare_says_why(self) -> None:
         load = {"constant": "150/s"}
-        [why] = self.conclusion({"ten": pooled(10, load), "five": pooled(5, load)})["why_worse"]
-        limit = why["episode"]["limit"]
-        self.assertEqual((why["run"], limit["noun"], limit["to"], limit["settings"][0]["name"]),
-                         ("five", "connection pool", "db", "connection_limit"))
-        self.assertNotIn("why_worse", self.conclusion({"fast": single("1ms", "20/s"),
-                                                       "slow": single("5ms", "20/s")}))
+        found = self.conclusion({"ten": pooled(10, load), "five": pooled(5, load)})
+        [why] = [each for each in found["trade_off"] if each.get("cause")]
+        self.assertEqual(why["runs"], ["five"])
+        self.assertRegex(why["cause"], "bottleneck is .*connection pool.* db.*connection_limit")
+        found = self.conclusion({"fast": single("1ms", "20/s"), "slow": single("5ms", "20/s")})
+        for each in found["trade_off"]:
+            self.assertNotIn("bottleneck", each.get("cause", ""))
 
     def test_a_conclusion_respects_the_intervals(self) -> None:
         """Random streams are keyed by name, so these two differ only by chance."""
@@ -158,12 +160,13 @@ class Views(ProgramCase):
         noisy["b"]["workloads"]["users"]["target"] = "twin"
         found = self.conclusion(noisy, "--trials", "2")
         self.assertIn("not_significant", found)
-        self.assertNotIn("contrast", found)
+        self.assertNotIn("trade_off", found)
         clear = {"a": single("uniform(1ms, 2ms)", "50/s"),
                  "b": single("uniform(9ms, 10ms)", "50/s")}
-        median = self.conclusion(clear, "--trials", "5")["contrast"][0]
-        self.assertEqual((median["metric"], median["low"]["runs"], median["high"]["runs"]),
-                         ("latency.p50", ["a"], ["b"]))
+        fast, slow = self.conclusion(clear, "--trials", "5")["trade_off"]
+        self.assertEqual((fast["runs"], slow["runs"]), (["a"], ["b"]))
+        for items in fast["gains"], slow["prices"]:
+            self.assertIn("p50", " ".join(each["metric"] for each in items))
 
 
 if __name__ == "__main__":

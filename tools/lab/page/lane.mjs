@@ -12,7 +12,7 @@ import {applyEdit} from './editor/text.mjs';
  * @property {any} result  Null until the run has ended.
  * @property {any} [facts]  What the program has decided about the result.
  * @property {any[]} series
- * @property {{text: string, tone: string}[]} findings
+ * @property {{text: string, tone: string, detail?: boolean}[]} findings
  * @property {string} [omitted]  Why a part of the scenario was left out.
  *
  * @typedef {{line: number, column: number, pointer: string, message: string}} Problem

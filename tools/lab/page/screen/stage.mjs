@@ -52,9 +52,10 @@ function Cause({lane}) {
   const {findings: [first, ...others] = [], omitted = ''} = lane.finished.value ?? {};
   if (!first) return html`<div class="cause"><p class="dim">Simulating…</p></div>`;
   const more = [omitted, ...others.map(({text}) => unbroken(text))].filter(Boolean);
+  const second = omitted || (others[0]?.detail ? '' : more[0]);
   return html`<details class="cause ${first.tone}-tone">
     <summary title="All findings"><p aria-live="polite">
-      <strong>${unbroken(first.text)}</strong> <span class="dim">${more[0]}</span>
+      <strong>${unbroken(first.text)}</strong> <span class="dim">${second}</span>
     </p></summary>
     <ul>${[first.text, ...more].map((text) => html`<li>${text}</li>`)}</ul>
   </details>`;
