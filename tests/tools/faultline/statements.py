@@ -80,21 +80,23 @@ class Statements(ProgramCase):
 
     def test_more_shards_do_not_cure_a_hot_key(self):
         """Its shard takes 1/2 + 1/16 of the requests."""
-        [uneven] = found("compare mongodb:shards=4 mongodb:shards=8 --keys hot --duration 5s",
-                         "uneven_load")
-        hot = uneven["hot_shard"]
-        self.assertEqual((uneven["run"], uneven.get("even"), hot["shards"], hot["reason"]),
-                         ("mongodb-shards-8", None, 8, "hot_key"))
+        text = printed("compare mongodb:shards=4 mongodb:shards=8 --keys hot --duration 5s "
+                       "--out out --no-report")
+        self.assertRegex(text, r"hot shard of db 6\d % of requests 5\d % of requests")
+        self.assertNotIn("more capacity", text)
+        sharding = read_json("out/mongodb-shards-8/result.json")["diagnosis"]["sharding"]
+        hot = sharding["db"]["hot_shard"]
+        self.assertEqual((hot["shards"], hot["reason"]), (8, "hot_key"))
         self.assertAlmostEqual(hot["requests"], 0.565, delta=0.02)
 
     def test_failing_requests_is_not_being_faster(self):
         """The thread is offered 0.9 of its capacity. Without a queue, 0.9 / 1.9 are refused."""
-        contrasts = found("compare raft:max_connections=1 raft --nodes 1 --set threads=1 "
-                          "--set work=10ms --load 90/s", "contrast")
-        [median] = [each for each in contrasts if each["metric"] == "latency.p50"]
-        self.assertAlmostEqual(median["hidden_failures"], 0.445, delta=0.05)
-        for other in fields(read_json("out/findings.json"), "other_harms"):
-            self.assertEqual([each for each in other["harms"] if "median" in each["name"]], [])
+        refusing, queueing = found("compare raft:max_connections=1 raft --nodes 1 --set threads=1 "
+                                   "--set work=10ms --load 90/s", "trade_off")
+        [unserved] = refusing["prices"]
+        self.assertEqual(unserved["metric"], "availability")
+        self.assertAlmostEqual(unserved["from"], 0.445, delta=0.05)
+        self.assertEqual((refusing.get("gains"), queueing.get("prices")), (None, None))
 
     def test_workloads_that_stop_make_no_surge_and_no_endless_outage(self):
         text = output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json", "--out", "out",

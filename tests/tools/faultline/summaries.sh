@@ -24,6 +24,13 @@ finding() {
     process.exitCode = {first: at === 0, any: at >= 0, no: at < 0}['$2'] ? 0 : 1" > listed 2>&1 ||
     complain "expected $2 finding $3 ${4:-} in: $(< listed)"
 }
+# row FILE TITLE CONDITION: the values, v, of this row of a comparison's table meet the condition.
+row() {
+  node -e "const {table} = JSON.parse(fs.readFileSync('$1'));
+    for (const {title, values} of table) console.log(title, values);
+    process.exitCode = table.some(({title, values: v}) => title === '$2' && ($3)) ? 0 : 1" \
+    > listed 2>&1 || complain "expected a row $2 with $3 in: $(< listed)"
+}
 
 # The comparison of tools/quickstart, which adds a line before it and the report's path after it.
 expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json --out cap
@@ -31,11 +38,7 @@ fits
 sed -i '$d' out
 (( $(wc -l < out) <= 28 )) || complain "the quickstart's comparison has $(wc -l < out) lines"
 finding cap/findings.json first trade_off 'f.runs.join() === "quorum-cp,leader-follower-cp"'
-finding cap/findings.json any contrast 'f.metric === "latency.p50" && f.phase === "before" &&
-  f.low.from >= 0.0005 && f.low.from < 0.0006'
-# Only the terminal shortens the remaining harms to one line.
-[[ $(tail -2 out) == "- Median latency"*"also differ in"*" lag"* ]] ||
-  complain "ends: $(tail -2 out)"
+row cap/findings.json "read p50 without faults" 'v[1] >= 0.0005 && v[1] < 0.0006'
 never_says "monotonic reads"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
 says "monotonic reads"
@@ -101,10 +104,11 @@ finding out any episode_limit 'f.limit.of === "billing" && f.limit.saturated'
 expect 0 run early.json --trials 2 --verbose
 says "no lost records (in 2 of 2 trials)"
 expect 0 compare early.json late.json --out acks
-finding acks/findings.json any contrast 'f.title === "lost records of billing" &&
-  f.better === "less" && [f.low.runs, f.low.to, f.high.runs, f.high.to].join() === "late,0,early,1"'
+finding acks/findings.json any trade_off 'f.runs.join() === "early" &&
+  f.prices.some(({metric}) => metric === "lost records of billing")'
+row acks/findings.json "lost records of billing" 'v.join() === "1,0"'
 # The redelivered record is one of 150.
-finding acks/findings.json any contrast 'f.title === "end to end p99 of billing"'
+row acks/findings.json "end to end p99 of billing" 'v[0] < v[1]'
 expect 0 compare early.json late.json --trials 2
 grep -qE "lost records +1.0+ ± 0 +-1.0+ ± 0" out || complain "no difference: $(< out)"
 expect 0 sweep early.json --vary /services/billing/ack=early,late --trials 2 --out swept \
@@ -192,7 +196,7 @@ awk 'BEGIN { print "time,kind"
   for (i = 0; i < 10000; i++) print i / 1000 "," (i % 770 == 385 ? "bad" : "ok") }' > nines.csv
 expect 0 run nines.json --no-report
 says "was 99.87 %"
-grep -qE '^ +few +3 +100 % +0.3 ' out || complain "0.3 requests a second are rounded: $(< out)"
+grep -qE '^ +few +100 % +0.3/s ' out || complain "0.3 requests a second are rounded: $(< out)"
 
 # Node 0, in the first region, leads at first; only the other region can replace it.
 cat > regions.json <<'END'
