@@ -74,7 +74,7 @@ says "met   availability of clients"
 [[ $(ls) == "$before" ]] || complain "run without --out leaves files: $(ls)"
 if grep -q $'\033' out; then complain "colours in a pipe"; fi
 
-expect 1 run small.json --set /workloads/clients/most_operations=10
+expect 1 run small.json --set /workloads/clients/most_operations=10 --verbose
 says "ended early"
 says "UNMET availability of clients: above 0.5: clients reached max_operations"
 expect 1 run small.json --set /expect/0/above=1 --verbose
@@ -286,7 +286,7 @@ expect 0 run queue.json --trials 2 -j 2 --out found-twice --no-report
 says "by MSER-5 in 5 pilot runs"
 [[ $(grep '"warmup"' found-twice/result.json) == "$(grep '"warmup"' found/result.json)" ]] ||
   complain "trials find another warm-up than a run"
-expect 0 compare queue.json queue.json small.json --set /duration=20s
+expect 0 compare queue.json queue.json small.json --set /duration=20s --verbose
 says "seed 4"
 overload='/workloads/clients/arrivals={"poisson": "1500/s"}'
 expect 2 run queue.json --set "$overload" --out never --no-report

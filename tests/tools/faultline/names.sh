@@ -57,10 +57,10 @@ expect 0 run host.json --trials 2 --no-report --out host
 has host/trials_timeseries.csv ",workload,host,goodput,"
 
 # ---- names that JavaScript knows -----------------------------------------------------------------
-scenario constructor toString __proto__ constructor > one.json
-scenario __proto__ value toString valueOf > other.json
-scenario toString __proto__ toString constructor > third.json
-expect 0 compare one.json other.json third.json --trials 2 --out compared
+scenario constructor toString __proto__ constructor > constructor.json
+scenario __proto__ value toString valueOf > __proto__.json
+scenario toString __proto__ toString constructor > toString.json
+expect 0 compare constructor.json __proto__.json toString.json --trials 2 --out compared
 for name in constructor __proto__ toString; do
   grep -qF ">$name<" compared/[!a]*.svg || complain "no chart has the label $name"
 done

@@ -2,6 +2,7 @@
 """Summaries name the right cause, time and remedy, and explain signs: statements.py PROGRAM"""
 
 import json
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -108,7 +109,8 @@ class Statements(ProgramCase):
     def test_a_guarantee_is_in_the_report_and_its_conditions_are_stated(self):
         done = call(*"compare quorum:R=1,W=1 quorum:R=2,W=2 --duration 3s --out out -v".split())
         self.assertRegex(done.stderr, r"W=2; reads write back .*\(write_versions\)")
-        self.assertEqual(Path("out/report.html").read_text("utf-8").count(">guaranteed<"), 1)
+        cells = re.findall(r'([^"]*)">guaranteed<', Path("out/report.html").read_text("utf-8"))
+        self.assertEqual(set(cells), {"quorum:R=2,W=2"})
 
     def test_trials_are_not_one_run_and_later_leaders_are_not_followers(self):
         command = "run mysql --regions 3 --crash leader --load 50/s"
