@@ -1,6 +1,7 @@
 #include "sim/findings/dimensions.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 #include "sim/findings/topics.hpp"
@@ -135,21 +136,24 @@ class DimensionList {
             {outage, workload_, "all", is_uneven ? "" : "outage.longest"},
             {"", "had a shorter outage" + whose_ + " ({})", "had an outage of {}" + whose_});
     longest.min_gap = 0.5;
+    longest.always_shown = any_run([&](const Summary& run) { return outage(run) > 0.5; });
     longest.describes = [=, name = workload_](const Summary& run) {
       // Most failures may lie outside it.
       const double failed = 1 - run.workloads[name].all().served();
       return outage(run) > failed * (run.duration - run.warmup) / 2;
     };
-    add("availability", "availability" + when(phase), "availability", overall,
-        {"stayed available" + whose_, "served more requests" + when(phase) + " ({})",
-         "served only {} of requests" + when(phase)})
-        .min_gap = 0.005;
+    Dimension& served =
+        add("availability", "availability" + when(phase), "availability", overall,
+            {"stayed available" + whose_, "served more requests" + when(phase) + " ({})",
+             "served only {} of requests" + when(phase)});
+    served.min_gap = 0.005;
+    served.min_ratio = 1.2;
     if (is_uneven)
       add("availability", has_sides ? "  on the worst side" : "  in the worst region", "", worst);
     add("outage.longest", "recovery time (RTO)" + whose_, "",
         {[name = workload_](const Summary& run) { return run.site_recovery(run.workloads[name]); }})
         .format = [](double time) {
-      return std::isinf(time) ? "no recovery" : wording::quantity(time, "duration");
+      return std::isinf(time) ? "until restored" : wording::quantity(time, "duration");
     };
     add("degraded_fraction", "degraded responses" + whose_, "degraded",
         metric_in("all", "degraded_fraction"),
@@ -178,13 +182,14 @@ class DimensionList {
       const auto level = [name](const Summary& run) -> Measured {
         const summary::Check& check = run.checks[name];
         if (check.guaranteed) return 0;
-        return check.violated() ? 2 : (check.passed() ? 1 : Measured::unknown);
+        return check.violated() ? violated_level : (check.passed() ? 1 : Measured::unknown);
       };
       const std::string property = property_checked_by(name.substr(0, name.find(" of ")));
-      Dimension& added =
-          add("checks", wording::in_words(name),
-              any_run([&](const Summary& run) { return level(run) == 2; }) ? "guarantee" : "",
-              {level}, {"is " + property, "stayed " + property, "was not " + property});
+      Dimension& added = add(
+          "checks", wording::in_words(name),
+          any_run([&](const Summary& run) { return level(run) == violated_level; }) ? "guarantee"
+                                                                                    : "",
+          {level}, {"is " + property, "stayed " + property, "was not " + property});
       added.format = [](double value) {
         return value == 0 ? "guaranteed" : (value == 1 ? "not violated" : "violated");
       };
@@ -196,12 +201,15 @@ class DimensionList {
   /// Unless all runs with that risk met it.
   void add_risk(const std::string& risk, const char* topic, const char* title, const char* safe) {
     const auto met = [risk](const Summary& run) {
-      return run.total(risk) > 0 || std::ranges::any_of(run.workloads, [&](const Workload& each) {
-               return each.all().numbers(risk) > 0;
-             });
+      return run.total(risk) > 0 || (risk == "lost_writes" && run.total("lost_records") > 0) ||
+             std::ranges::any_of(
+                 run.workloads, [&](const Workload& each) { return each.all().numbers(risk) > 0; });
     };
+    const bool first_is_storeless = first_.measured.empty();
     const auto at_risk = [=](const Summary& run) -> Measured {
-      if (run.measured.empty()) return {};
+      if (run.measured.empty() != first_is_storeless ||
+          (!first_is_storeless && !run.services[run.measured.front().name].risks))
+        return {};
       return met(run) || !run.risk(risk).empty() ? 1 : 0;
     };
     if (!any_run([&](const Summary& run) { return at_risk(run) == 1 && !met(run); })) return;
@@ -214,8 +222,12 @@ class DimensionList {
     Dimension& added = add("goodput", "capacity (projected)", "load", {&Summary::capacity},
                            {"", "has more capacity (about {})", "saturates at about {}"});
     added.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
-    added.min_ratio = 1.2;
-    added.always_shown = true;
+    // Few requests give only a rough utilisation.
+    double requests = 1;
+    for (const Workload& each : first_.workloads)
+      requests += each.baseline().operations.value_or(0);
+    added.min_ratio = std::max(1.2, 1 + 5 / std::sqrt(requests));
+    added.always_shown = !any_run([](const Summary& run) { return !run.capacity().known(); });
   }
 
   void add_latencies() {
@@ -229,6 +241,7 @@ class DimensionList {
       added.describes = [=, name = workload_](const Summary& run) {
         return !(run.workloads[name].phases[phase].served() < 0.95);
       };
+      if (any_run(std::not_fn(added.describes))) added.title += " (successes only)";
       return added;
     };
     // A fault that fails nothing may still slow requests down.
@@ -263,6 +276,18 @@ class DimensionList {
         {"", "had a higher goodput ({})", "had a goodput of only {}"});
   }
 
+  /// Whether some model found that count worth a warning.
+  bool is_quoted(const std::string& metric) const {
+    return any_run([&](const Summary& run) {
+      for (const Service& service : run.services) {
+        for (const summary::MonitorFinding& each : service.findings) {
+          if (each.tone == Tone::bad && std::ranges::count(each.quotes, metric) > 0) return true;
+        }
+      }
+      return false;
+    });
+  }
+
   /// The headline metrics of models. `anomalies`: the counts of what should not happen.
   void add_service_metrics(bool anomalies) {
     std::set<std::string> titles;
@@ -276,7 +301,8 @@ class DimensionList {
         };
         const std::string lag = summary::harm_name("replication_lag_mean", service.name);
         if (!anomalies && titles.insert(lag).second)
-          add("replication_lag_mean", lag, "", metric_of("replication_lag_mean", usual_));
+          add("replication_lag_mean", lag, "",
+              metric_of("replication_lag_mean", first_.billed_phase()));
         for (const summary::MetricStyle& style : service.metrics) {
           const std::string title = wording::in_words(style.name) + " of " + service.name;
           if (!(style.headline || style.name.ends_with("hit_ratio")) ||
@@ -284,9 +310,11 @@ class DimensionList {
               !titles.insert(title).second)
             continue;
           const std::string count = wording::in_words(style.name) + " at " + service.name;
-          const std::string has = anomalies ? "had {} " + count : "had {} as the " + title;
+          const std::string has = anomalies ? "had " + count + " ({})" : "had {} as the " + title;
           Dimension& added = add("counters", title,
-                                 style.better.empty() ? "" : (anomalies ? "anomalies" : "metrics"),
+                                 style.better.empty() || (anomalies && !is_quoted(style.name))
+                                     ? ""
+                                     : (anomalies ? "anomalies" : "metrics"),
                                  metric_of(style.name, "all"), {"had no " + count, has, has});
           added.format = [unit = style.unit](double value) {
             return wording::quantity(value, unit);

@@ -152,7 +152,8 @@ int compare_single_runs(const RunOptions& options, const std::vector<Scenario>& 
   } else {
     std::vector<summary::ComparedRun> runs;
     std::vector<Json> as_run;
-    std::string caveats;
+    std::string caveats =
+        options.verbose ? fmt::format("seed {}, one trial each\n", *options.seed) : "";
     for (std::size_t i = 0; i < results.size(); ++i) {
       runs.push_back({summary["names"][i], summary::read_summary(results[i])});
       as_run.push_back(scenarios[i].as_run);
@@ -214,7 +215,7 @@ int compare_trials_of(const RunOptions& options, const std::vector<Scenario>& sc
                       summary::differences_of_run(result, i)});
     }
     fmt::print("{}{}", partial_trials_line(sets.front().summary),
-               extrapolations_of(result["folders"], result["scenarios"]));
+               extrapolations_of(result["names"], result["scenarios"]));
     fmt::print("{}\n{}", findings_text(findings::compare_runs(runs).findings, options.verbose),
                trial_comparison(result));
     std::cout.flush();
