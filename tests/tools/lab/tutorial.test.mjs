@@ -123,7 +123,7 @@ step(7, async (text) => {
   await click('CP beside AP');
   await page.getByText("Kept the scenario's partition").waitFor();
   await done();
-  const [, cp, ap] = /lost writes of db +(\d+) +(\d+)/.exec(text);
+  const [, cp, ap] = /lost writes \(rolled back\) +(\d+) +(\d+)/.exec(text);
   assert.equal(await tile('Lost writes'), `Lost writes CP ${cp} AP ${ap}`);
   await click('CP beside AP');
   await done();
