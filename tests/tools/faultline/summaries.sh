@@ -207,7 +207,7 @@ END
 expect 0 run regions.json --no-report --verbose
 says "leader in westeurope;"
 says "median error 15 % on AWS and Google Cloud"
-expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]' --verbose
+expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]' -v
 says "first leader in westeurope, later leaders in northeurope;"
 expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}' --verbose
 never_says "leader in"
