@@ -2,6 +2,7 @@
 """Summaries name the right cause, time and remedy, and explain signs: statements.py PROGRAM"""
 
 import json
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -59,10 +60,9 @@ class Statements(ProgramCase):
         self.assertAlmostEqual(limit["utilisation"], 1, delta=0.005)
 
     def test_the_wait_for_an_applications_pool_is_not_in_the_remainder(self):
-        for columns in [], ["--verbose"]:
-            text = output("run", ROOT / "docs/tutorial/04-pool.json", "--duration", "10s", *columns)
-            self.assertNotIn("connection pool, network", text)
-            self.assertEqual(text.count("network, clients"), 1)
+        text = output("run", ROOT / "docs/tutorial/04-pool.json", "--duration", "10s", "--verbose")
+        self.assertNotIn("connection pool, network", text)
+        self.assertEqual(text.count("network, clients"), 1)
 
     def test_lag_begins_with_the_crash(self):
         result = json.loads(printed("run kafka --load 1000/s --crash billing/0 --json"))
@@ -72,8 +72,8 @@ class Statements(ProgramCase):
     def test_a_class_without_a_letter_is_explained(self):
         text = printed("compare postgres postgres:synchronous --regions 3 --partition minority "
                        "--load 20")
-        self.assertRegex(text, "P-/EC .* P-: neither available")
-        self.assertNotIn("E-:", text)
+        self.assertIn("neither PA nor PC", text)
+        self.assertNotRegex(text, r"\b[PE][-?]")
 
     def test_an_alias_stands_apart_from_the_description(self):
         self.assertIn("after this time\n      (also as controller.quorum.fetch.timeout.ms)\n",
@@ -81,39 +81,43 @@ class Statements(ProgramCase):
 
     def test_more_shards_do_not_cure_a_hot_key(self):
         """Its shard takes 1/2 + 1/16 of the requests."""
-        [uneven] = found("compare mongodb:shards=4 mongodb:shards=8 --keys hot --duration 5s",
-                         "uneven_load")
-        hot = uneven["hot_shard"]
-        self.assertEqual((uneven["run"], uneven.get("even"), hot["shards"], hot["reason"]),
-                         ("mongodb-shards-8", None, 8, "hot_key"))
+        text = printed("compare mongodb:shards=4 mongodb:shards=8 --keys hot --duration 5s "
+                       "--out out --no-report")
+        self.assertRegex(text, r"hot shard of db 6\d % of requests 5\d % of requests")
+        self.assertNotIn("more capacity", text)
+        sharding = read_json("out/mongodb-shards-8/result.json")["diagnosis"]["sharding"]
+        hot = sharding["db"]["hot_shard"]
+        self.assertEqual((hot["shards"], hot["reason"]), (8, "hot_key"))
         self.assertAlmostEqual(hot["requests"], 0.565, delta=0.02)
 
     def test_failing_requests_is_not_being_faster(self):
         """The thread is offered 0.9 of its capacity. Without a queue, 0.9 / 1.9 are refused."""
-        contrasts = found("compare raft:max_connections=1 raft --nodes 1 --set threads=1 "
-                          "--set work=10ms --load 90/s", "contrast")
-        [median] = [each for each in contrasts if each["metric"] == "latency.p50"]
-        self.assertAlmostEqual(median["hidden_failures"], 0.445, delta=0.05)
-        for other in fields(read_json("out/findings.json"), "other_harms"):
-            self.assertEqual([each for each in other["harms"] if "median" in each["name"]], [])
+        refusing, queueing = found("compare raft:max_connections=1 raft --nodes 1 --set threads=1 "
+                                   "--set work=10ms --load 90/s", "trade_off")
+        [unserved] = refusing["prices"]
+        self.assertEqual(unserved["metric"], "availability")
+        self.assertAlmostEqual(unserved["from"], 0.445, delta=0.05)
+        self.assertEqual((refusing.get("gains"), queueing.get("prices")), (None, None))
 
     def test_workloads_that_stop_make_no_surge_and_no_endless_outage(self):
-        text = output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json", "--out", "out")
+        text = output("run", ROOT / "scenarios/atomic_commit/lost-coordinator.json", "--out", "out",
+                      "--verbose")
         episodes = fields(read_json("out/findings.json"), "episode")
         self.assertEqual({each["trigger"]["load"] for each in episodes}, {None})
         self.assertIn("not over when the workload stopped sending", unwrapped(text))
 
     def test_a_guarantee_is_in_the_report_and_its_conditions_are_stated(self):
-        done = call(*"compare quorum:R=1,W=1 quorum:R=2,W=2 --duration 3s --out out".split())
+        done = call(*"compare quorum:R=1,W=1 quorum:R=2,W=2 --duration 3s --out out -v".split())
         self.assertRegex(done.stderr, r"W=2; reads write back .*\(write_versions\)")
-        self.assertEqual(Path("out/report.html").read_text("utf-8").count(">guaranteed<"), 1)
+        cells = re.findall(r'([^"]*)">guaranteed<', Path("out/report.html").read_text("utf-8"))
+        self.assertEqual(set(cells), {"quorum:R=2,W=2"})
 
     def test_trials_are_not_one_run_and_later_leaders_are_not_followers(self):
         command = "run mysql --regions 3 --crash leader --load 50/s"
         result = json.loads(printed(command + " --trials 2 -j 1 --json"))
         for name in "no_lost_writes", "consistency":
             self.assertEqual([each["trials"] for each in fields(result, name)], [2])
-        self.assertIn("first leader in us-east-1, later leaders in", printed(command))
+        self.assertIn("first leader in us-east-1, later leaders in", printed(command + " -v"))
 
     def test_a_restarted_node_lags_by_the_time_that_it_missed(self):
         """It is down for 30 s, in which the leader compacts its log, and catches up within 2 s."""

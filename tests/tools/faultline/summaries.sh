@@ -24,29 +24,31 @@ finding() {
     process.exitCode = {first: at === 0, any: at >= 0, no: at < 0}['$2'] ? 0 : 1" > listed 2>&1 ||
     complain "expected $2 finding $3 ${4:-} in: $(< listed)"
 }
+# row FILE TITLE CONDITION: the values, v, of this row of a comparison's table meet the condition.
+row() {
+  node -e "const {table} = JSON.parse(fs.readFileSync('$1'));
+    for (const {title, values} of table) console.log(title, values);
+    process.exitCode = table.some(({title, values: v}) => title === '$2' && ($3)) ? 0 : 1" \
+    > listed 2>&1 || complain "expected a row $2 with $3 in: $(< listed)"
+}
 
 # The comparison of tools/quickstart, which adds a line before it and the report's path after it.
 expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json --out cap
 fits
 sed -i '$d' out
 (( $(wc -l < out) <= 28 )) || complain "the quickstart's comparison has $(wc -l < out) lines"
-says "store.on_partition"
-finding cap/findings.json first cp_against_ap \
-  'f.consistent.join() === "quorum-cp,leader-follower-cp"'
-finding cap/findings.json any contrast 'f.metric === "latency.p50" && f.phase === "before" &&
-  f.low.from >= 0.0005 && f.low.from < 0.0006'
-# Only the terminal shortens the remaining harms to one line.
-[[ $(tail -2 out) == "- Median latency"*"also differ in"*" lag"* ]] ||
-  complain "ends: $(tail -2 out)"
+finding cap/findings.json first trade_off 'f.runs.join() === "quorum-cp,leader-follower-cp"'
+row cap/findings.json "read p50 without faults" 'v[1] >= 0.0005 && v[1] < 0.0006'
 never_says "monotonic reads"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
 says "monotonic reads"
 says "after partition"
+says "store.on_partition"
 
 # The terminal and the report open with the same findings, which `report` derives again.
 expect 0 run "$scenarios/systems/postgres.json" --out postgres
 fits
-opening=$(sed -n '3s/^- //p' out)
+opening=$(grep -m1 -oP '^- \K.*' out)
 outage='f.trigger.kind === "crash" && f.trigger.what === "pg/primary" &&
   f.trigger.blame !== "untested" && f.symptom.outage >= 20 && f.symptom.outage < 30'
 finding postgres/findings.json first episode "$outage"
@@ -56,7 +58,7 @@ rm postgres/{findings.json,report.html}
 expect 0 report postgres
 finding postgres/findings.json first episode "$outage"
 grep -qF "${opening%% s. *}" postgres/report.html || complain "the report lacks: $opening"
-expect 0 run "$scenarios/systems/postgres.json" --trials 2
+expect 0 run "$scenarios/systems/postgres.json" --trials 2 --verbose
 says "lost writes: 10"
 
 # A table that is too wide continues in a second block.
@@ -80,7 +82,7 @@ cat > early.json <<'END'
 END
 sed 's/"early"/"late"/' early.json > late.json
 sed '/"faults"/d; s/}}},$/}}}/; s/"10ms"/"40ms"/' late.json > slow.json
-expect 0 run early.json --out early
+expect 0 run early.json --out early --verbose
 fits
 missed='f.service === "billing" && f.values.lost_records === 1'
 finding early/findings.json first monitor "$missed"
@@ -99,13 +101,14 @@ expect 0 run slow.json --json
 finding out first episode 'f.of === "billing" && f.symptom.metric === "consumer_lag_time"'
 says "The backlog of billing grows by 25 records/s"  # the model's own text
 finding out any episode_limit 'f.limit.of === "billing" && f.limit.saturated'
-expect 0 run early.json --trials 2
+expect 0 run early.json --trials 2 --verbose
 says "no lost records (in 2 of 2 trials)"
 expect 0 compare early.json late.json --out acks
-finding acks/findings.json any contrast 'f.title === "lost records of billing" &&
-  f.better === "less" && [f.low.runs, f.low.to, f.high.runs, f.high.to].join() === "late,0,early,1"'
+finding acks/findings.json any trade_off 'f.runs.join() === "early" &&
+  f.prices.some(({metric}) => metric === "lost records of billing")'
+row acks/findings.json "lost records of billing" 'v.join() === "1,0"'
 # The redelivered record is one of 150.
-finding acks/findings.json any contrast 'f.title === "end to end p99 of billing"'
+row acks/findings.json "end to end p99 of billing" 'v[0] < v[1]'
 expect 0 compare early.json late.json --trials 2
 grep -qE "lost records +1.0+ ± 0 +-1.0+ ± 0" out || complain "no difference: $(< out)"
 expect 0 sweep early.json --vary /services/billing/ack=early,late --trials 2 --out swept \
@@ -193,7 +196,7 @@ awk 'BEGIN { print "time,kind"
   for (i = 0; i < 10000; i++) print i / 1000 "," (i % 770 == 385 ? "bad" : "ok") }' > nines.csv
 expect 0 run nines.json --no-report
 says "was 99.87 %"
-grep -qE '^ +few +3 +100 % +0.3 ' out || complain "0.3 requests a second are rounded: $(< out)"
+grep -qE '^ +few +100 % +0.3/s ' out || complain "0.3 requests a second are rounded: $(< out)"
 
 # Node 0, in the first region, leads at first; only the other region can replace it.
 cat > regions.json <<'END'
@@ -201,12 +204,12 @@ cat > regions.json <<'END'
  "services": {"etcd": {"preset": "etcd"}},
  "workloads": {"users": {"arrivals": {"constant": "10/s"}}}}
 END
-expect 0 run regions.json --no-report
+expect 0 run regions.json --no-report --verbose
 says "leader in westeurope;"
 says "median error 15 % on AWS and Google Cloud"
-expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]'
+expect 0 run regions.json --no-report --set '/faults=[{"at": "2s", "crash": "etcd/leader"}]' -v
 says "first leader in westeurope, later leaders in northeurope;"
-expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}'
+expect 0 run regions.json --no-report --set '/topology/regions={"westeurope": 3}' --verbose
 never_says "leader in"
 
 expect 0 draw "$scenarios/request_path/all-the-way.json"
