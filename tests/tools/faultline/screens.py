@@ -22,7 +22,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 from program import PROGRAM, ROOT, output  # noqa: E402
 
 SCREENS = Path(__file__).resolve().with_suffix("")
-ENVIRONMENT = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "FAULTLINE_PROGRESS": "0s"}
+ENVIRONMENT = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "FAULTLINE_PROGRESS_INTERVAL": "0s"}
 
 
 def commands_of(text):
