@@ -51,7 +51,7 @@ UnitName rate_unit(std::string_view written) {
     return std::nullopt;
   }
   const UnitName time = time_unit(trimmed(text.substr(per + (text[per] == '/' ? 1 : 4))));
-  return time && is_among(*time, "s min h") ? UnitName("/" + *time) : std::nullopt;
+  return time && is_among(*time, "s min h d") ? UnitName("/" + *time) : std::nullopt;
 }
 
 /// The case of "b" tells bits from bytes, so "mb" and "Mb" are not sizes.

@@ -47,7 +47,8 @@ constexpr std::array bandwidths{Suffix{"bps", 1, 8},    Suffix{"Bps", 1, 1},
                                 Suffix{"kBps", 1e3, 1}, Suffix{"Mbps", 1.25e5, 1},
                                 Suffix{"MBps", 1e6, 1}, Suffix{"Gbps", 1.25e8, 1},
                                 Suffix{"GBps", 1e9, 1}, Suffix{"Tbps", 1.25e11, 1}};
-constexpr std::array rates{Suffix{"/h", 1, 3600}, Suffix{"/min", 1, 60}, Suffix{"/s", 1, 1}};
+constexpr std::array rates{Suffix{"/d", 1, 86400, false}, Suffix{"/h", 1, 3600},
+                           Suffix{"/min", 1, 60}, Suffix{"/s", 1, 1}};
 constexpr std::array fractions{Suffix{"%", 1, 100, false}, Suffix{"", 1, 1}};
 constexpr std::array plain{Suffix{"", 1, 1}};
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -11,7 +12,7 @@
 
 namespace faultline {
 
-/// Holds at most `most` numbers.
+/// Has room for `most` numbers, and grows beyond that.
 template <std::size_t most>
 class Words {
  public:
@@ -26,16 +27,17 @@ class Words {
   }
   [[gnu::always_inline]] ~Words() {
     if (spilled()) [[unlikely]]
-      Pool::release(spilt(), room);
+      release();
   }
 
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  /// Precondition: there are less than `most`.
   void add(std::uint64_t word) {
     if (size_ == 1) {
       const std::uint64_t first = word_;
       *spill() = first;
+    } else if (size_ >= most) {
+      grow();
     }
     ++size_;
     (*this)[size_ - 1U] = word;
@@ -53,7 +55,17 @@ class Words {
   }
 
  private:
-  static constexpr std::size_t room = most * sizeof(std::uint64_t);
+  static constexpr std::size_t room(std::size_t size) {
+    return (size <= most ? most : std::bit_ceil(size)) * sizeof(std::uint64_t);
+  }
+  [[gnu::noinline]] void release() { Pool::release(spilt(), room(size_)); }
+  /// Makes room for one more.
+  [[gnu::noinline]] void grow() {
+    if (room(size_ + 1) == room(size_)) return;
+    const std::uint64_t larger = copy_of(*this, 1);
+    release();
+    word_ = larger;
+  }
 
   void swap(Words& other) noexcept {
     std::swap(size_, other.size_);
@@ -64,19 +76,19 @@ class Words {
     return reinterpret_cast<std::uint64_t*>(static_cast<std::uintptr_t>(word_));
   }
   /// The address of a copy of several.
-  [[gnu::noinline]] static std::uint64_t copy_of(const Words& other) {
-    auto* memory = static_cast<std::uint64_t*>(Pool::allocate(room));
+  [[gnu::noinline]] static std::uint64_t copy_of(const Words& other, std::size_t spare = 0) {
+    auto* memory = static_cast<std::uint64_t*>(Pool::allocate(room(other.size_ + spare)));
     std::copy_n(other.spilt(), other.size_, memory);
     return reinterpret_cast<std::uintptr_t>(memory);
   }
   /// Makes room for several.
   std::uint64_t* spill() {
-    auto* memory = static_cast<std::uint64_t*>(Pool::allocate(room));
+    auto* memory = static_cast<std::uint64_t*>(Pool::allocate(room(2)));
     word_ = reinterpret_cast<std::uintptr_t>(memory);
     return memory;
   }
 
-  std::uint8_t size_ = 0;
+  std::uint32_t size_ = 0;
   std::uint64_t word_ = 0;  ///< the only one, or the address of them all
 };
 

@@ -108,6 +108,28 @@ struct StaleReads {
   }
 };
 
+struct OwnWrites {
+  std::string workload, phase;
+  Measured missed;
+  std::optional<summary::StaleSource> source{};
+  std::string risk{};  ///< why the settings allow a miss
+  FAULTLINE_FINDING("own_writes", workload, phase, missed, source, risk)
+
+  Finding text() const {
+    const std::string users = "users" + joined_by("of", workload);
+    if (missed > 0) {
+      return {.harm = fmt::format("{} of {} did not see their own write{}.",
+                                  wording::percent(missed), users, wording::in_phase(phase)),
+              .tone = Tone::bad,
+              .chart = "staleness",
+              .cause = source ? wording::sentence(stale_cause_text(*source)) : ""};
+    }
+    return {fmt::format("All {} saw their own write{}.", users,
+                        joined_by("in this run, but that is not guaranteed:", risk)),
+            risk.empty() ? Tone::good : Tone::plain, "staleness"};
+  }
+};
+
 Verdicts verdicts_of(const Summary& run) {
   Verdicts all{.trials = run.trials};
   for (const summary::Pacelc& each : run.measured) {
@@ -168,6 +190,26 @@ std::string pacelc_text(const summary::Pacelc& measured) {
   return fmt::format("{}{}{}",
                      fmt::join(parts, partition == "-" || measured.otherwise == "-" ? ", " : "/"),
                      by_abadi ? " (Abadi)" : "", measured.sampled ? " in a sample" : "");
+}
+
+std::string stale_cause_text(const summary::StaleSource& stale) {
+  return stale.because.empty() || stale.source == "cache" ? stale_source_text(stale)
+                                                          : stale.because;
+}
+
+std::optional<Finding> finding_of_own_writes(const Summary& run) {
+  const auto missed = [](const Requests& each) { return each.numbers("missed_own_writes"); };
+  const auto readers =
+      ranking(run.workloads, [&](const Workload& each) { return missed(each.all()); });
+  if (readers.empty()) return std::nullopt;
+  const Workload& workload = *readers.front();
+  const Requests& worst = *ranking(workload.phases, missed).front();
+  const Requests& phase = missed(worst) > 1.25 * missed(workload.all()) ? worst : workload.all();
+  OwnWrites facts{among_several(run, workload), phase.name, missed(phase)};
+  if (run.diagnosis.stale.contains(workload.name))
+    facts.source = run.diagnosis.stale(workload.name);
+  facts.risk = run.risk("missed_own_writes");
+  return finding(facts, workload.name);
 }
 
 std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes& stale) {

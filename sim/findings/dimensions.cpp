@@ -161,6 +161,13 @@ class DimensionList {
   }
 
   void add_staleness() {
+    Dimension& own =
+        add("stale_fraction", "missed own write" + whose_, "staleness",
+            metric_in("all", "missed_own_writes"),
+            {"showed all users their own write", "hid their own write from fewer users ({})",
+             "hid their own write from {} of users"});
+    own.min_gap = 0;
+    own.always_shown = own.metric.value_of(first_).known();
     const std::string phase = worst_phase(&Requests::stale_fraction);
     add("stale_fraction", "stale reads" + when(phase), "staleness",
         metric_in(phase, "stale_fraction"),

@@ -117,10 +117,8 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
   }
   if (topic == "staleness" || topic == "guarantee") {
     const auto found = run.diagnosis.stale.find(metric.of);
-    if (found == run.diagnosis.stale.end()) return run.risk("stale_reads");
-    const summary::StaleSource& stale = found->second;
-    return stale.because.empty() || stale.source == "cache" ? stale_source_text(stale)
-                                                            : stale.because;
+    return found == run.diagnosis.stale.end() ? run.risk("stale_reads")
+                                              : stale_cause_text(found->second);
   }
   const Service& service = run.services[metric.of];
   if (metric.path == "lost_records" && !service.record_loss_risk.empty())

@@ -51,8 +51,12 @@ class RunFindings {
         std::ranges::none_of(run_.workloads, [](const Workload& each) {
           return each.stalest_phase().stale_fraction > 0.001 || each.all().staleness.time_max > 0.1;
         });
+    const auto own_writes = finding_of_own_writes(run_);
+    const Rank answer = data_may_lead && !is_outage ? Rank::data : beside_worst;
+    add(own_writes, answer, answer);
     add(finding_of_consistency(run_, stale_),
-        is_trickle                                                         ? Rank::overview
+        own_writes && own_writes->tone == Tone::bad                        ? Rank::detail
+        : is_trickle                                                       ? Rank::overview
         : data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data
                                                                            : Rank::harm,
         Rank::overview);

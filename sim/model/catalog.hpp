@@ -92,6 +92,11 @@ struct Settlement {
   std::string lost_because{};   ///< why other replicas may lack an acknowledged write
   std::string split_because{};  ///< why a leader that is cut off goes on acknowledging writes
   std::string lag_because{};    ///< what replicas do that leaves them behind without a fault
+  // Noun phrases, such as "a majority (reads)". Results add the fsync of `durability`.
+  std::string reads_wait_for{};
+  std::string writes_wait_for{};
+  bool reads_own_writes = false;  ///< a session does, though other reads may be stale
+  bool keeps_siblings = false;    ///< a write replaces only the versions that its client has read
 };
 
 /// An endpoint of a service. Requests for it have the kind custom_kind(its name).

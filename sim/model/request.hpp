@@ -271,7 +271,7 @@ class PackedEndpoint {
 
 struct Response {
   static constexpr std::string_view name = "response";
-  /// Siblings beyond this many are dropped, the oldest first; a service says so in an event.
+  /// Of a transaction or a set. A key may have more siblings.
   static constexpr std::size_t most_values = 8;
 
   Response() = default;  // declared, as for Request

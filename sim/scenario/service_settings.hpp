@@ -44,6 +44,11 @@ struct ServiceSettings {
   std::string part_of{};  ///< of its routers and its map store: the name of that service
   /// Of such a part: clients route, so it is no process of its own in the real system.
   bool embedded = false;
+  bool shards_share_process = false;  ///< of a cluster: one process runs all that is on a host
+  std::string reads_wait_for{};       ///< see Settlement
+  std::string writes_wait_for{};
+  bool reads_own_writes = false;
+  bool keeps_siblings = false;
 
   bool is_cluster() const { return !cluster_hosts.empty(); }
   /// The name under which the scenario knows it.

@@ -28,7 +28,7 @@ const known = [
   [/^crash$/, 'crashed nodes'],
   [/^slow$/, 'slow nodes'],
   [/(^|\/)loss$/, 'packet loss', 'fraction'],
-  [/(^|\/)ship_delay$/, 'replication delay'],
+  [/(^|\/)(ship_delay|lag)$/, 'replication delay'],
   [/(^|\/)work$/, 'CPU time per request'],
   [/^writes$/, 'share of writes'],
 ];

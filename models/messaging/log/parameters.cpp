@@ -185,6 +185,8 @@ void Log::settle(Parameters& parameters, const ServiceView& service, Settlement&
            R"(a compacted log has no retention (use "delete", or remove the retention))");
   }
   settle_producer(parameters.producer, out);
+  out.writes_wait_for = parameters.producer.acks == 0 ? "no broker (acks)" : "the leader (acks)";
+  if (parameters.producer.waits_for_replicas()) out.writes_wait_for = "all in-sync replicas (acks)";
   if (parameters.unclean_election) {
     out.lost_because = "a replica that is out of sync may become the leader (unclean_election)";
   } else if (!parameters.producer.waits_for_replicas()) {

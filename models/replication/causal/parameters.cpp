@@ -50,6 +50,7 @@ const ParameterTable<Parameters>& Causal::parameters() {
 void Causal::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   out.stale_because = "regions replicate to each other asynchronously";
   out.lost_because = out.stale_because;
+  out.reads_own_writes = true;
   std::vector<std::uint32_t> regions = service.regions;
   regions.resize(service.nodes.size());
   parameters.layout = std::make_shared<const Layout>(regions);

@@ -76,7 +76,7 @@ Task<Installed> LeaderFollower::on(EndpointId from, Snapshot snapshot) {
     link_.verified = end;
     commit_ = end;
     replay_.set_leader_commit(end);
-    if (parameters_.apply_delay || replay_.queue().is_used()) replay_.apply_until(end);
+    if (parameters_.replay_delay() || replay_.queue().is_used()) replay_.apply_until(end);
     session_reads_.reached(committed_end());
     const Term term = this->term();
     const std::uint64_t truncations = writer_->truncations();

@@ -90,7 +90,8 @@ Obstacle LeaderFollower::as_leader(const Inquiry& inquiry) const {
   if (inquiry.request.reads() && !is_being_promoted() &&
       (!parameters_.fenced() || shows_own_term()))
     return {};
-  if (replay_.has_backlog()) return {&replication::applies_backlog, "apply_delay", "x0.1", self()};
+  if (replay_.has_backlog())
+    return {&replication::applies_backlog, parameters_.replay_setting(), "x0.1", self()};
   if (Obstacle stall = disk_stall(inquiry)) {
     if (stall.kind == &obstacles::disk_stall && nodes().size() > 1) stall.kind = &stalled_in_office;
     if (writer_->waits().applying || missing_acks(inquiry, failover_->acks() + 1)) return stall;

@@ -5,6 +5,7 @@
 #include "models/replication/leader_follower/leader_follower.hpp"
 #include "sim/components/replication/election_times.hpp"
 #include "sim/core/period.hpp"
+#include "sim/core/plain_text.hpp"
 
 namespace faultline::leader_follower {
 
@@ -50,6 +51,9 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
           .between(0, 1000),
       period("min_replicas_max_lag", &Parameters::min_replicas_max_lag,
              "how long a silent follower counts for min_replicas_to_write (Redis)"),
+      distribution("lag", &Parameters::lag, Unit::duration,
+                   "replication lag that no write waits for: it replaces ship_delay if replication "
+                   "is asynchronous, and otherwise apply_delay; none by default"),
       distribution("ship_delay", &Parameters::ship_delay, Unit::duration,
                    "delay between the leader writing a log entry and sending it; none by default"),
       distribution("apply_delay", &Parameters::apply_delay, Unit::duration,
@@ -438,6 +442,8 @@ void explain_anomalies(const Parameters& parameters, std::int64_t followers, Set
   if (parameters.read_from != ReadFrom::leader) {
     out.stale_because = "followers answer reads without asking the leader (read_from)";
     if (parameters.apply_delay) out.lag_because = "apply writes late (apply_delay)";
+    if (parameters.lags_in_replay())
+      out.lag_because = "acknowledge a write before they apply it (lag)";
     if (parameters.sessions == Sessions::wait || parameters.sessions == Sessions::forward) {
       out.stale_because = "users read their own writes (sessions), but " + out.stale_because;
     }
@@ -455,9 +461,9 @@ void explain_anomalies(const Parameters& parameters, std::int64_t followers, Set
   if (followers == 0) return;
   const std::string few_acks = "a write waits for " + std::to_string(acks) + " of " +
                                std::to_string(followers) + " followers (acks)";
-  if (parameters.discard_backlog == true && parameters.apply_delay) {
-    out.lost_because =
-        "a promoted replica drops what it has not applied (apply_delay, discard_backlog)";
+  if (parameters.discard_backlog == true && parameters.replay_delay()) {
+    out.lost_because = std::string("a promoted replica drops what it has not applied (") +
+                       parameters.replay_setting() + ", discard_backlog)";
   } else if (acks == 0) {
     out.lost_because = "replication is asynchronous: a write waits for no follower (acks)";
   } else if (parameters.ack_timeout) {
@@ -539,6 +545,13 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
             "ignore)");
   }
   explain_anomalies(parameters, followers, out);
+  out.reads_wait_for = parameters.read_from == ReadFrom::leader ? "the leader (read_from)"
+                                                                : "one replica (read_from)";
+  if (parameters.read_from != ReadFrom::leader && parameters.sessions == Sessions::wait)
+    out.reads_wait_for = "a replica to reach their session's last write (sessions)";
+  out.reads_own_writes = parameters.sessions != Sessions::ignore;
+  const auto acks = static_cast<std::size_t>(parameters.acks.value_or(0).number);
+  out.writes_wait_for = acks == 0 ? "the leader" : with_count(acks, "follower") + " (acks)";
   if (parameters.failover == Failover::none) return;
   check_election_times(election_times(parameters), parameters.lease, out);
   const bool external = parameters.failover == Failover::external;

@@ -55,6 +55,7 @@ struct Parameters : replication::ServerLimits {
   Duration min_replicas_max_lag = std::chrono::seconds(10);
   std::optional<Distribution> ship_delay;
   std::optional<Distribution> apply_delay;
+  std::optional<Distribution> lag;
   std::optional<ReadFrom> read_from;
   bool forward = true;
   bool serve_stale = true;
@@ -107,6 +108,15 @@ struct Parameters : replication::ServerLimits {
 
   Flaw flaw = Flaw::none;
 
+  /// An acknowledgement would wait for a late entry, but does not wait for its replay.
+  bool lags_in_replay() const { return lag && acks && acks->number > 0; }
+  const std::optional<Distribution>& shipping_delay() const {
+    return lag && !lags_in_replay() ? lag : ship_delay;
+  }
+  const std::optional<Distribution>& replay_delay() const {
+    return lags_in_replay() ? lag : apply_delay;
+  }
+  const char* replay_setting() const { return lags_in_replay() ? "lag" : "apply_delay"; }
   bool elects() const { return failover != Failover::none; }
   /// Whether the nodes themselves decide who leads, and no store or monitor does.
   bool self_governed() const { return failover <= Failover::election; }

@@ -9,14 +9,14 @@ namespace faultline::leader_follower {
 
 /// The follower's log equals the leader's up to `index`.
 void Replay::replay(Index index) {
-  if (!parameters_.apply_delay) {
+  if (!parameters_.replay_delay()) {
     replay_now(index);
     return;
   }
   if (index > std::max(replaying_, disk().table.applied())) {
     replaying_ = index;
     const Position position{log().term_at(index), index};
-    spawn(replay_later(position, delays_.draw(context_, *parameters_.apply_delay)));
+    spawn(replay_later(position, delays_.draw(context_, *parameters_.replay_delay())));
   }
   replay_now(disk().table.applied());  // more of what is applied may be committed by now
 }

@@ -33,8 +33,8 @@ void LeaderFollower::ship(Index index) {
   }
   // Followers that wait for the commit lag only from then on.
   if (!parameters_.keeps_sessions()) replay_.progress().advance(index, context_.elapsed());
-  if (parameters_.ship_delay) {
-    spawn(ship_later(index, ship_delays_.draw(context_, *parameters_.ship_delay)));
+  if (parameters_.shipping_delay()) {
+    spawn(ship_later(index, ship_delays_.draw(context_, *parameters_.shipping_delay())));
   } else {
     ship_now(index);
   }

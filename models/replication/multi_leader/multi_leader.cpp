@@ -115,6 +115,13 @@ Task<Response> MultiLeader::write(Request request) {
     Resource(context_.endpoint(), replication::full_outbox).refuse();
     co_return refused(Error::overloaded);
   }
+  const Record* const held =
+      parameters_.conflicts == Conflicts::siblings ? durable_.table.find(request.key) : nullptr;
+  if (!again && held != nullptr &&
+      !held->siblings()->has_room(VersionVector::from(request.token))) {
+    Resource(context_.endpoint(), replication::sibling_limit).refuse();
+    co_return refused(Error::overloaded);
+  }
   Update update;
   Places places;
   if (!again) {
@@ -180,8 +187,7 @@ Record MultiLeader::beside_siblings(const Request& request) {
   if (const Record* held = durable_.table.find(request.key)) siblings = *held->siblings();
   const VersionVector read =
       flawed(Flaw::drops_siblings) ? siblings.seen() : VersionVector::from(request.token);
-  const Value dropped = siblings.write(read, next_dot(), request.value, request.size);
-  if (dropped != nil) emit(EventKind::lost_write, dropped);
+  siblings.write(read, next_dot(), request.value, request.size);
   if (siblings.versions().size() > 1) emit(EventKind::conflict, request.key);
   return Record(siblings);
 }
@@ -216,8 +222,7 @@ Rules MultiLeader::rules() const {
   return rules;
 }
 
-/// Into the table. Of a conflict, the leader that took the loser says so; of siblings beyond the
-/// bound, whoever drops one.
+/// Into the table. Of a conflict, the leader that took the loser says so.
 Merged MultiLeader::enter(Key key, const Record& record) {
   Record merged;
   if (const Record* held = durable_.table.find(key)) merged = *held;
@@ -225,7 +230,6 @@ Merged MultiLeader::enter(Key key, const Record& record) {
   const bool siblings = merged.siblings() != nullptr;
   const bool mine = siblings || outcome.lost_writer == context_.number();
   if (outcome.conflict && mine) emit(EventKind::conflict, key);
-  if (outcome.lost != nil && siblings) emit(EventKind::lost_write, outcome.lost);
   if (outcome.changed) durable_.table.put(key, std::move(merged));
   return outcome;
 }

@@ -212,7 +212,6 @@ class MultiLeader : public ModelNode<MultiLeader> {
                     std::vector<std::size_t>& reserved) const;
   bool goes_to(const Link& link, const Update& update, NodeNumber source) const;
   Places put_into_outboxes(const Update& update, NodeNumber source);
-  Places tell_of_dropped(const Update& by);
   void on_disk(const Places& places);
   void stream(Link& link);
   std::size_t send_from(Link& link, Position first);

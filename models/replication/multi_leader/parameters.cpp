@@ -65,6 +65,7 @@ const ParameterTable<Parameters>& MultiLeader::parameters() {
 void MultiLeader::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   out.stale_because = "leaders replicate to each other asynchronously";
   out.lost_because = out.stale_because;
+  out.keeps_siblings = parameters.conflicts == Conflicts::siblings;
   const std::size_t nodes = service.nodes.size();
   const bool merges = parameters.conflicts == Conflicts::merge;
   if (parameters.type && !merges) {

@@ -42,16 +42,14 @@ void MultiLeader::Link::forget(Position last) {
 }
 
 /// Sets room aside for an update from `source` wherever it may be passed on; false if there is
-/// none. `reserved`: for each link, what was set aside so far. Where siblings are dropped, all
-/// others are told (tell_of_dropped).
+/// none. `reserved`: for each link, what was set aside so far.
 bool MultiLeader::reserve_room(const Update& update, NodeNumber source,
                                std::vector<std::size_t>& reserved) const {
   if (update.refill) return true;
   const std::size_t limit = 2 * static_cast<std::size_t>(parameters_.outbox_limit);
-  const bool to_all = parameters_.conflicts == Conflicts::siblings;
   std::vector<std::size_t> with_this = reserved;
   for (std::size_t i = 0; i < links_.size(); ++i) {
-    if (!to_all && !goes_to(links_[i], update, source)) continue;
+    if (!goes_to(links_[i], update, source)) continue;
     if (links_[i].counted() + ++with_this[i] > limit) return false;
   }
   reserved = std::move(with_this);
@@ -170,8 +168,7 @@ Task<> MultiLeader::on(EndpointId from, Replicate message) {
     hear_of(update.record);
     const Merged outcome = enter(update.key, update.record);
     if (update.again && !outcome.changed) continue;
-    const bool dropped = outcome.lost != nil && update.record.siblings() != nullptr;
-    const Places now_at = dropped ? tell_of_dropped(update) : put_into_outboxes(update, source);
+    const Places now_at = put_into_outboxes(update, source);
     for (std::size_t i = 0; i < places.size(); ++i) places[i] = std::max(places[i], now_at[i]);
   }
   Received answer;
@@ -182,17 +179,6 @@ Task<> MultiLeader::on(EndpointId from, Replicate message) {
   for (const Update& update : taken) show(update.key, update.record);
   on_disk(places);
   tell(from, answer);
-}
-
-/// A sibling was dropped here for want of room. Others may have had room; it has to go there, too,
-/// as if somebody had replaced it.
-MultiLeader::Places MultiLeader::tell_of_dropped(const Update& by) {
-  Update update;
-  update.key = by.key;
-  update.record = *durable_.table.find(by.key);
-  update.refill = by.refill;
-  update.origin = context_.number();
-  return put_into_outboxes(update, context_.number());
 }
 
 /// What follows in its place in the line, with what had come too early; what came before is here

@@ -118,6 +118,8 @@ void settle_quorums(Parameters& parameters, std::size_t nodes, Settlement& out) 
 }  // namespace
 
 void MultiPaxos::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
+  out.writes_wait_for = "a quorum (replication_quorum)";
+  out.reads_wait_for = parameters.reads == Reads::lease ? "the leader (reads)" : "a quorum (reads)";
   const std::size_t nodes = service.nodes.size();
   if (nodes > most_nodes) {
     out.problems.push_back({"election_quorum", "a cluster has at most " +

@@ -6,6 +6,7 @@
 
 #include "models/replication/quorum/quorum.hpp"
 #include "sim/core/period.hpp"
+#include "sim/core/plain_text.hpp"
 
 namespace faultline::quorum {
 
@@ -56,9 +57,7 @@ const ParameterTable<Parameters>& Quorum::parameters() {
           "versions", &Parameters::versions, "how versions of a key are ordered",
           {{"last_writer_wins", Versions::last_writer_wins, "the later timestamp wins (Cassandra)"},
            {"vector_clocks", Versions::vector_clocks,
-            fmt::format("by causality; concurrent versions are kept as siblings, at most {} per "
-                        "key, beyond which the oldest is lost (Dynamo, Riak)",
-                        Siblings::capacity)}}),
+            "by causality; concurrent versions are kept as siblings (Dynamo, Riak)"}}),
       choice("write_versions", &Parameters::write_versions,
              "last_writer_wins: source of a write's timestamp",
              {{"clock", WriteVersions::clock, "the coordinator's clock"},
@@ -288,6 +287,7 @@ void explain_anomalies(const Parameters& parameters, bool has_fallbacks, Settlem
     out.stale_because = "fallback nodes count for a quorum, so quorums need not overlap (sloppy)";
   } else {
     out.stale_because = why_reads_regress(parameters);
+    out.reads_own_writes = true;
   }
   out.lost_because = "a write waits for " + replicas(write) + " of " + std::to_string(n) +
                      " replicas (write_quorum)";
@@ -297,6 +297,17 @@ void explain_anomalies(const Parameters& parameters, bool has_fallbacks, Settlem
             ? "fallback nodes count for a quorum, so two write quorums need not overlap (sloppy)"
             : "";
   }
+}
+
+std::string quorum_in_words(const NodeCount& quorum) {
+  for (const auto& [level, words] : {std::pair{"QUORUM", "a majority"},
+                                     {"ALL", "all replicas"},
+                                     {"LOCAL_ONE", "1 local replica"},
+                                     {"LOCAL_QUORUM", "a majority in their region"},
+                                     {"EACH_QUORUM", "a majority in every region"}}) {
+    if (quorum.keyword == level) return words;
+  }
+  return with_count(static_cast<std::size_t>(quorum.number), "replica");
 }
 
 void note_contradictions(const Parameters& parameters, std::int64_t nodes, Settlement& out) {
@@ -381,6 +392,11 @@ void Quorum::settle(Parameters& parameters, const ServiceView& service, Settleme
   }
   const bool has_fallbacks = uses_fallbacks(parameters, service);
   explain_anomalies(parameters, has_fallbacks, out);
+  out.reads_wait_for = quorum_in_words(*parameters.read_quorum) + " (read_quorum)";
+  out.writes_wait_for =
+      quorum_in_words(*parameters.write_quorum) + " (write_quorum)" +
+      (parameters.write_versions == WriteVersions::quorum ? " in two rounds" : "");
+  out.keeps_siblings = parameters.versions == Versions::vector_clocks;
   const auto reasons = short_of_linearizable(parameters, has_fallbacks);
   if (reasons.empty()) {
     out.notes.push_back(std::string("linearizable, as long as no replica loses its disk") +

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "models/replication/limits.hpp"
 #include "sim/model/background_sleep.hpp"
+#include "sim/model/resource.hpp"
 
 namespace faultline::quorum {
 
@@ -268,8 +270,11 @@ Task<Response> Quorum::put_beside(Request request) {
   if (known.siblings() != nullptr) siblings = *known.siblings();
   const VersionVector replaced =
       flawed(Flaw::drops_siblings) ? siblings.seen() : read;  // the flaw: as if all had been read
-  const Value dropped = siblings.write(replaced, next_dot(), request.value, request.size);
-  if (dropped != nil) emit(EventKind::lost_write, dropped);
+  if (!siblings.has_room(replaced)) {
+    Resource(context_.endpoint(), replication::sibling_limit).refuse();
+    co_return refused(Error::overloaded);
+  }
+  siblings.write(replaced, next_dot(), request.value, request.size);
   if (siblings.versions().size() > 1) emit(EventKind::conflict, request.key);
   const Record record(siblings);
   apply(request.key, record, Why::put);
@@ -510,7 +515,6 @@ bool Quorum::apply(Key key, const Record& record, Why why) {
   Record merged = held != nullptr ? *held : Record();
   const std::uint64_t digest_before = trees_.empty() ? 0 : merged.digest();
   const Merged outcome = merged.merge(record);
-  if (outcome.lost != nil) emit(EventKind::lost_write, outcome.lost);  // a sibling too many
   if (!outcome.changed) {
     if (merged.value() != record.value()) context_.received(key, record.value());
     return false;

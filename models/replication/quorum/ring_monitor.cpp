@@ -14,12 +14,12 @@ const Parameters& parameters_of(const Service& service) {
 
 }  // namespace
 
-/// The replicas in the nearest region, then a few other nodes, then the remote replicas.
+/// The replicas in the nearest region, whatever their zone, then a few other nodes there, then the
+/// remote replicas.
 const NodeOrder* RingMonitor::coordinators(HostId client, Key key) {
   const ServiceView& view = service().view();
   const Parameters& ring = parameters_of(service());
-  if (!ring.of_cassandra || service().copies() > 1 || *ring.replicas == std::ssize(view.nodes))
-    return nullptr;
+  if (!ring.of_cassandra || service().copies() > 1) return nullptr;
   const auto [entry, is_new] = orders_.try_emplace({client, service().replica_nodes(key)});
   if (!is_new) return entry->second ? &*entry->second : nullptr;
   const World& world = service().world();
@@ -28,17 +28,17 @@ const NodeOrder* RingMonitor::coordinators(HostId client, Key key) {
   });
   constexpr std::size_t max_fallbacks = 3;
   std::vector<NodeOrder::Place> places;
-  std::vector<NodeOrder::Place> fallbacks;
-  std::optional<Duration> behind_local;
+  std::size_t fallbacks = 0;
+  bool has_local_replica = false;
   for (const NodeOrder::Place& place : all.places()) {
     const bool is_replica = std::ranges::count(entry->first.second, place.node) > 0;
-    if (is_replica) places.push_back(place);
-    if (view.regions[place.number] != view.regions[all.places().front().number]) continue;
-    if (is_replica) behind_local = place.distance + Duration{1};
-    if (!is_replica && fallbacks.size() < max_fallbacks) fallbacks.push_back(place);
+    const bool is_local = view.regions[place.number] == view.regions[all.places().front().number];
+    has_local_replica |= is_replica && is_local;
+    if (is_replica) places.push_back({is_local ? Duration{0} : place.distance, place.node});
+    if (!is_replica && is_local && fallbacks++ < max_fallbacks)
+      places.push_back({Duration{1}, place.node});
   }
-  if (!behind_local) return nullptr;
-  for (const NodeOrder::Place& place : fallbacks) places.push_back({*behind_local, place.node});
+  if (!has_local_replica) return nullptr;
   return &entry->second.emplace(Contact::nearest, std::move(places));
 }
 

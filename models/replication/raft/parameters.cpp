@@ -229,7 +229,12 @@ Members Parameters::initial_voters(const ServiceView& service) const {
 }
 
 void Raft::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
+  out.writes_wait_for = "a majority";
+  out.reads_wait_for =
+      parameters.reads == Reads::lease ? "the leader (reads)" : "a majority (reads)";
+  if (parameters.reads == Reads::timestamp) out.reads_wait_for = "one replica to catch up (reads)";
   if (parameters.reads == Reads::serializable) {
+    out.reads_wait_for = "one replica (reads)";
     out.stale_because = "members answer reads without asking the leader (reads)";
   }
   const std::size_t nodes = service.nodes.size();

@@ -1,6 +1,7 @@
 #include "sim/components/clocks/version.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/core/random.hpp"
 
@@ -63,38 +64,35 @@ Token VersionVector::join(const Token& one, const Token& other) {
   return both.token();
 }
 
-bool Siblings::has(Dot dot) const {
-  return std::any_of(versions().begin(), versions().end(),
-                     [dot](const Sibling& sibling) { return sibling.dot == dot; });
+namespace {
+
+bool is_older_dot(Dot a, Dot b) {
+  return std::pair(a.counter(), a.actor()) < std::pair(b.counter(), b.actor());
 }
 
-Value Siblings::insert(const Sibling& sibling) {
-  const auto before = [](Dot a, Dot b) {
-    return a.counter() != b.counter() ? a.counter() < b.counter() : a.actor() < b.actor();
-  };
-  std::size_t place = count_;
-  for (; place > 0 && before(sibling.dot, versions_[place - 1].dot); --place) {
-    versions_[place] = versions_[place - 1];
-  }
-  versions_[place] = sibling;
-  if (++count_ <= capacity) return nil;
-  const Value dropped = versions_[0].value;
-  for (std::size_t i = 0; i + 1 < count_; ++i) versions_[i] = versions_[i + 1];
-  --count_;
-  return dropped;
+}  // namespace
+
+bool Siblings::has(Dot dot) const {
+  return std::ranges::binary_search(versions_, dot, is_older_dot, &Sibling::dot);
+}
+
+void Siblings::insert(const Sibling& sibling) {
+  versions_.insert(std::ranges::upper_bound(versions_, sibling.dot, is_older_dot, &Sibling::dot),
+                   sibling);
+}
+
+bool Siblings::has_room(const VersionVector& read) const {
+  const auto stays = [&](const Sibling& each) { return !read.covers(each.dot); };
+  return std::cmp_less(std::ranges::count_if(versions_, stays), capacity);
 }
 
 Value Siblings::write(const VersionVector& read, Dot dot, Value value, Bytes size) {
-  Siblings kept;
-  kept.seen_ = seen_;
-  for (const Sibling& sibling : versions()) {
-    if (!read.covers(sibling.dot)) kept.insert(sibling);
-  }
-  kept.seen_.merge(read);
-  kept.seen_.add(dot);
-  const Value dropped = kept.insert({dot, value, size});
-  *this = kept;
-  return dropped;
+  if (!has_room(read)) return value;
+  std::erase_if(versions_, [&](const Sibling& each) { return read.covers(each.dot); });
+  seen_.merge(read);
+  seen_.add(dot);
+  insert({dot, value, size});
+  return nil;
 }
 
 VersionVector Siblings::seen_by_writer(const VersionVector& read, Value value) const {
@@ -113,19 +111,17 @@ VersionVector Siblings::seen_by_writer(const VersionVector& read, Value value) c
 
 Value Siblings::merge(const Siblings& other) {
   Siblings merged;
-  Value dropped = nil;
   for (const Sibling& sibling : versions()) {
     if (other.has(sibling.dot) || !other.seen_.covers(sibling.dot)) merged.insert(sibling);
   }
   for (const Sibling& sibling : other.versions()) {
     if (has(sibling.dot) || seen_.covers(sibling.dot)) continue;
-    const Value excess = merged.insert(sibling);
-    if (excess != nil) dropped = excess;
+    merged.insert(sibling);
   }
   merged.seen_ = seen_;
   merged.seen_.merge(other.seen_);
-  *this = merged;
-  return dropped;
+  *this = std::move(merged);
+  return nil;
 }
 
 Bytes Siblings::bytes() const {
@@ -154,7 +150,7 @@ Merged merge_into(SharedSiblings& held, const SharedSiblings& come) {
     return outcome;
   }
   Siblings merged = *held;
-  outcome.lost = merged.merge(*come);
+  merged.merge(*come);
   outcome.conflict = merged.versions().size() > held->versions().size() &&
                      merged.versions().size() > come->versions().size();
   if (merged.same_versions(*held) && merged.seen() == held->seen()) return outcome;

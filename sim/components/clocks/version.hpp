@@ -16,6 +16,7 @@
 #include <compare>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "sim/core/shared.hpp"
 #include "sim/core/time.hpp"
@@ -107,19 +108,22 @@ struct Sibling {
 /// All versions of a key that no other replaces, and what has been seen of it altogether.
 class Siblings {
  public:
-  static constexpr std::size_t capacity = Response::most_values;
+  /// A write adds no sibling beyond so many (Riak: object.siblings.maximum). A merge keeps all.
+  static constexpr std::size_t capacity = 100;
 
-  std::span<const Sibling> versions() const { return std::span(versions_).first(count_); }
+  std::span<const Sibling> versions() const { return versions_; }
   const VersionVector& seen() const { return seen_; }
 
+  /// Whether a client that has seen `read` may write.
+  bool has_room(const VersionVector& read) const;
   /// A client that has seen `read` writes: what it saw is replaced, all else stays beside. Returns
-  /// the value dropped because there were too many, or nil.
+  /// nil, or `value` if there is no room for it.
   Value write(const VersionVector& read, Dot dot, Value value, Bytes size);
   /// What the client that has seen `read` and wrote `value` has seen by now. Its own write is not
   /// in it where a vector could not say so without naming another one of that actor, which the
   /// client has not seen: the two would be replaced together.
   VersionVector seen_by_writer(const VersionVector& read, Value value) const;
-  /// Both together: of each, what the other has or has not seen. Returns what was dropped, or nil.
+  /// Both together: of each, what the other has or has not seen. Returns nil, for plug-ins.
   Value merge(const Siblings& other);
 
   Bytes bytes() const;
@@ -129,12 +133,11 @@ class Siblings {
   bool same_versions(const Siblings& other) const;
 
  private:
-  Value insert(const Sibling& sibling);
+  void insert(const Sibling& sibling);
   bool has(Dot dot) const;
 
   VersionVector seen_;
-  std::array<Sibling, capacity + 1> versions_{};  ///< ascending by counter, then actor
-  std::uint8_t count_ = 0;
+  std::vector<Sibling, PoolAllocator<Sibling>> versions_;  ///< ascending by counter, then actor
 };
 
 /// What came of putting two records of a key together.

@@ -117,6 +117,12 @@ void RpcCall::on_first_attempt(Waiter& call) {
 
 // ---- any attempt --------------------------------------------------------------------------------
 
+/// Precondition: the caller has one. A node of a service is a single process.
+ClientLibrary& RpcCall::library() const {
+  return caller_.context_ != nullptr ? *caller_.library_
+                                     : caller_.library_->process_of(request_.session);
+}
+
 /// None if the call is given up.
 [[gnu::always_inline]] inline std::optional<EndpointId> RpcCall::next_node() {
   if (now() >= deadline_) {
@@ -135,7 +141,7 @@ void RpcCall::on_first_attempt(Waiter& call) {
 }
 
 [[gnu::always_inline]] inline bool RpcCall::is_last_resort(EndpointId node) const {
-  if (caller_.library_) return caller_.library_->is_last_resort(node);
+  if (caller_.library_) return library().is_last_resort(node);
   return caller_.health_ && caller_.health_->is_last_resort(node);
 }
 
@@ -155,9 +161,9 @@ void RpcCall::send(EndpointId node, Duration timeout, EndpointId twin, bool canc
 /// request stands for the first packet of the handshake, which is refused.
 Transport* RpcCall::transport_to(EndpointId node) {
   if (caller_.health_) caller_.health_->sending(node, request_.reads());
-  if (caller_.library_) caller_.library_->sending(node);
+  if (caller_.library_) library().sending(node);
   if (auto* trace = Instrumentation::of(caller_.endpoint_.world())) trace->sending(request_);
-  if (by_ == nullptr && caller_.library_) return caller_.library_->transport_to(node);
+  if (by_ == nullptr && caller_.library_) return library().transport_to(node);
   if (by_ == nullptr || !request_.sees_resets) return by_;
   return caller_.endpoint_.world().endpoint(node).refuses_connections() ? nullptr : by_;
 }
@@ -176,7 +182,7 @@ Transport* RpcCall::transport_to(EndpointId node) {
     if (caller_.health_ && (response != nullptr || replies_->accepted() == 0)) {
       caller_.health_->ended(sent.node, request_.reads(), sent.at, response);
     }
-    if (caller_.library_) caller_.library_->ended(sent.node, request_.reads(), sent.at, response);
+    if (caller_.library_) library().ended(sent.node, request_.reads(), sent.at, response);
     if (response != nullptr && response->accepted()) {
       if (sent.chosen) candidates_->ended(sent.node, Ending::well, now() - sent.at);
       success = response;
@@ -205,8 +211,7 @@ void RpcCall::record_failure(const Sent& sent, const Response* response) {
   if (response == nullptr && replies_->accepted() == 0) {
     indefinite_ = Error::timeout;
     if (TcpLayer* const tcp = TcpLayer::of(caller_.endpoint_.world());
-        tcp != nullptr &&
-        !(caller_.library_ && caller_.library_->transport_to(sent.node) != nullptr)) {
+        tcp != nullptr && !(caller_.library_ && library().transport_to(sent.node) != nullptr)) {
       tcp->close_pooled(caller_.endpoint_.id(), sent.node);
     }
   } else if (response == nullptr || response->error == Error::cancelled) {
@@ -364,8 +369,8 @@ Task<const Response*> RpcCall::find_server(Time deadline) {
     if (!node && caller_.library_ && (!replies_ || was_turned_away())) {
       replies_.reset();
       definite_ = Error::unavailable;
-      begin_attempt(caller_.library_->stalled_node(), true);
-      node = co_await caller_.library_->node_for(request_.reads(), deadline - now());
+      begin_attempt(library().stalled_node(), true);
+      node = co_await library().node_for(request_.reads(), deadline - now());
       if (!node && now() >= deadline) indefinite_ = Error::timeout;
     }
     if (!node) break;

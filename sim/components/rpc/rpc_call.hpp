@@ -58,6 +58,7 @@ class RpcCall : private Waiter {
   std::coroutine_handle<> delegate_to(Task<Response> task);
   static void on_first_attempt(Waiter& call);
 
+  ClientLibrary& library() const;
   bool admit();
   Task<Response> reject();
   std::optional<EndpointId> next_node();

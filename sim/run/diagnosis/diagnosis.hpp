@@ -188,7 +188,6 @@ struct Conflicts {
 
 enum class LossCause : std::uint8_t {
   conflict,
-  sibling_limit,
   clock,
   deposed_leader,
   failover,

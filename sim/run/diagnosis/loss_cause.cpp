@@ -141,19 +141,14 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
         std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; })->first;
     if (!cause) continue;
     const ServiceSettings& store = run.scenario().services[service];
-    if (cause == LossCause::conflict && (is_set_to(store, "conflicts", "siblings") ||
-                                         is_set_to(store, "versions", "vector_clocks"))) {
-      diagnosis.losses.push_back(
-          {service, LossCause::sibling_limit,
-           "the simulator keeps at most " + std::to_string(Response::most_values) + " per key"});
-      continue;
-    }
     std::string because = cause >= LossCause::leader_restart ? forgets : store.lost_because;
     if (cause == LossCause::failover && 2 * discarded_entries(run, service) > writes.size()) {
-      const bool is_delayed =
-          !std::holds_alternative<std::monostate>(store.parameter("apply_delay"));
-      because = std::string("a promoted replica drops what it has not applied (") +
-                (is_delayed ? "apply_delay" : "apply_work") + ", discard_backlog)";
+      const char* delay = "apply_work";
+      for (const char* each : {"lag", "apply_delay"}) {
+        if (!std::holds_alternative<std::monostate>(store.parameter(each))) delay = each;
+      }
+      because = std::string("a promoted replica drops what it has not applied (") + delay +
+                ", discard_backlog)";
     }
     if (cause == LossCause::deposed_leader && !store.split_because.empty())
       because = store.split_because;

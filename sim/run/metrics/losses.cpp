@@ -416,29 +416,10 @@ class LossFinder {
     });
   }
 
-  /// One replica drops a sibling for lack of room, another may keep it: a later read shows that.
-  std::set<Value> siblings_that_came_back() const {
-    std::map<Value, Time> last_dropped;
-    for (const WriteLedger::Report& report : ledger_.reports()) {
-      const auto write = ledger_.find_write(report.value);
-      if (write && has_merged(write->key)) last_dropped[report.value] = report.at;
-    }
-    std::set<Value> back;
-    if (last_dropped.empty()) return back;
-    for (const Operation& read : history_.operations) {
-      if (!answered_read(read)) continue;
-      for_each_returned(history_, read, [&](Value value) {
-        const auto found = last_dropped.find(value);
-        if (found != last_dropped.end() && read.invoked > found->second) back.insert(value);
-      });
-    }
-    return back;
-  }
-
   void add_reports() {
     cold_sort(losses_.writes, {}, &LostWrite::value);
     std::vector<LostWrite> more;
-    std::set<Value> reported = siblings_that_came_back();
+    std::set<Value> reported;
     for (const WriteLedger::Report& report : ledger_.reports()) {
       LostWrite lost{.value = report.value, .at = report.at, .node = report.node};
       bool in_conflict = ledger_.has_conflicts();

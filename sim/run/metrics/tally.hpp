@@ -105,6 +105,8 @@ struct PhaseTally {
   std::uint64_t answered_gets = 0;         ///< those that are parts of others included
   StalenessTally staleness;
   QueryTally queries;
+  std::uint64_t read_backs = 0;  ///< see own_writes.hpp
+  std::uint64_t missed_own_writes = 0;
   std::uint64_t lost_updates = 0;
   std::uint64_t rolled_back_writes = 0;
   std::uint64_t discarded_writes = 0;

@@ -475,9 +475,8 @@ Json diagnosis_json(const Run& run, const Diagnosis& diagnosis, const Json& resu
   }
   for (const auto& [service, cause, because] : diagnosis.losses) {
     constexpr std::array causes{
-        "conflict",         "sibling_limit",  "clock",   "deposed_leader",
-        "failover",         "leader_restart", "restart", "replication_stopped",
-        "stopped_successor"};
+        "conflict",       "clock",   "deposed_leader",      "failover",
+        "leader_restart", "restart", "replication_stopped", "stopped_successor"};
     json["losses"][run.scenario().services[service].name] = {
         {"cause", causes.at(static_cast<std::size_t>(cause))}, {"because", because}};
   }

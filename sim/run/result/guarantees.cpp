@@ -3,10 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include <fmt/format.h>
-
 #include "sim/run/diagnosis/loss_cause.hpp"
-#include "sim/run/wording.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
@@ -19,6 +16,8 @@ Json risks_of(const ServiceSettings& store) {
         "data is only in memory, so it is gone if its replicas crash together (durability)";
   if (store.nodes_each() == 1) return risks;
   if (!store.stale_because.empty()) risks["stale_reads"] = store.stale_because;
+  if (!store.stale_because.empty() && !store.reads_own_writes)
+    risks["missed_own_writes"] = store.stale_because;
   if (!store.lost_because.empty()) risks["lost_writes"] = store.lost_because;
   if (!store.split_because.empty()) risks["split_brain"] = store.split_because;
   return risks;
@@ -70,43 +69,11 @@ bool changes_settings(const Scenario& scenario, OwnerId store) {
 
 }  // namespace
 
-void add_waits(Json& json, const Scenario& scenario, OwnerId service) {
-  const ServiceSettings& store = scenario.services[service];
-  const Json settings = scenario.as_run["services"].value(store.name, Json::object());
-  const auto value = [&](const char* key) { return settings.value(key, Json()); };
-  const auto quorum = [&](const char* key) {
-    const Json size = value(key);
-    const Json levels = {{"ONE", "1 replica"},
-                         {"QUORUM", "a majority"},
-                         {"ALL", "all replicas"},
-                         {"LOCAL_ONE", "1 local replica"},
-                         {"LOCAL_QUORUM", "a majority in their region"}};
-    if (size.is_number()) return fmt::format("{} ({})", wording::counted(size, "replica"), key);
-    const auto level = size.is_string() ? size.get<std::string>() : size.dump();
-    return fmt::format("{} ({})", levels.value(level, level), key);
-  };
-  std::string reads;
-  std::string writes;
-  if (!value("read_quorum").is_null() && !value("write_quorum").is_null()) {
-    reads = quorum("read_quorum");
-    writes = quorum("write_quorum") + (value("write_versions") == "quorum" ? " in two rounds" : "");
-  } else if (settings.contains("min_insync_replicas")) {
-    writes = value("acks") == 0   ? "no broker"
-             : value("acks") == 1 ? "the leader"
-                                  : "all in-sync replicas";
-    writes += " (acks)";
-  } else if (settings.contains("read_from") && value("acks").is_number()) {
-    reads = value("read_from") == "leader" ? "the leader (read_from)" : "one replica (read_from)";
-    writes =
-        value("acks") == 0 ? "the leader" : wording::counted(value("acks"), "follower") + " (acks)";
-  } else if (settings.contains("reads") && settings.contains("election_timeout_min")) {
-    reads = value("reads") == "lease" ? "the leader (reads)" : "a majority (reads)";
-    if (!store.stale_because.empty()) reads = "one replica (reads)";
-    writes = "a majority";
-  }
-  if (writes.empty()) return;
-  if (!reads.empty()) json["waits_for"]["get"] = reads;
-  json["waits_for"]["put"] = writes + (value("durability") == "fsync" ? " and an fsync" : "");
+void add_waits(Json& json, const ServiceSettings& store) {
+  if (store.writes_wait_for.empty()) return;
+  if (!store.reads_wait_for.empty()) json["waits_for"]["get"] = store.reads_wait_for;
+  json["waits_for"]["put"] =
+      store.writes_wait_for + (is_set_to(store, "durability", "fsync") ? " and an fsync" : "");
 }
 
 void add_guarantees(Json& json, const Scenario& scenario, OwnerId service, const Claims& claims) {

@@ -9,7 +9,7 @@ namespace faultline {
 /// result.
 void add_guarantees(Json& json, const Scenario& scenario, OwnerId service, const Claims& claims);
 
-/// Adds "waits_for": whom reads and writes wait for, as far as the usual settings say so.
-void add_waits(Json& json, const Scenario& scenario, OwnerId service);
+/// Adds "waits_for": whom reads and writes wait for, if the model says so.
+void add_waits(Json& json, const ServiceSettings& store);
 
 }  // namespace faultline

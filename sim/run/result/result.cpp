@@ -12,6 +12,7 @@
 #include "sim/model/scripted_model.hpp"
 #include "sim/run/cost/bill.hpp"
 #include "sim/run/diagnosis/diagnose.hpp"
+#include "sim/run/metrics/own_writes.hpp"
 #include "sim/run/metrics/run_intervals.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/bottleneck.hpp"
@@ -247,6 +248,14 @@ class Analyst {
     for_each_query_answer(run_, workload, [&](const QueryAnswer& answer) {
       for_each_tally_of(answer.query, [&](PhaseTally& tally) { tally.queries.add(answer); });
     });
+    if (scenario_.workloads[workload].read_after_write) {
+      for_each_read_back(history_, workload, [&](OperationId read, bool missed) {
+        for_each_tally_of(read, [missed](PhaseTally& tally) {
+          ++tally.read_backs;
+          tally.missed_own_writes += missed ? 1 : 0;
+        });
+      });
+    }
     std::vector<PhaseTally>& tallies = tallies_[workload];
     const Series series = series_[workload].rows();
     analysis_.series.insert(analysis_.series.end(), series.begin(), series.end());
@@ -438,6 +447,9 @@ class Analyst {
                          {"time_max", staleness.time_max},
                          {"versions_mean", static_cast<double>(staleness.versions_total) / stale},
                          {"versions_max", staleness.versions_max}};
+    Json& missed = json["missed_own_writes"];
+    if (tally.read_backs > 0)
+      missed = static_cast<double>(tally.missed_own_writes) / static_cast<double>(tally.read_backs);
     json["lost_updates"] = tally.lost_updates;
     json["rolled_back_writes"] = tally.rolled_back_writes;
     json["discarded_writes"] = tally.discarded_writes;

@@ -89,7 +89,7 @@ class ServiceAnalyst {
     json["notes"] = scenario_.services[index].notes;
     note_extended_drain(*run_.services()[index], json["notes"]);
     json["verbose_notes"] = verbose_notes(scenario_.services[index]);
-    add_waits(json, scenario_, static_cast<OwnerId>(index));
+    add_waits(json, settings);
     json["claims"] = nullptr;
     if (has_replicas(index)) {
       json["claims"] = {{"partition", letter(service.claims().on_partition)},

@@ -50,6 +50,7 @@ std::optional<ClusterReader> ClusterReader::open(Reading& reading, ObjectReader&
 ClusterReader::ClusterReader(Reading& reading, ObjectReader& object, ServiceSettings& store,
                              const PresetSharding& defaults)
     : reading_(reading), object_(object), store_(store), defaults_(defaults) {
+  store.shards_share_process = defaults.shards_per_host > 1;
   const std::size_t problems = reading.count();
   shards_ = count("shards", max_shards).value_or(std::max<std::size_t>(defaults.shards, 1));
   replicas_ = count("nodes", max_replicas).value_or(defaults.nodes);
@@ -86,7 +87,7 @@ std::optional<std::size_t> ClusterReader::count(const char* key, std::size_t max
 /// Whether it runs on instances of a managed service, each of which is one primary or one replica.
 /// ElastiCache has no tariff in the price list, so its types are known by their prefix.
 bool ClusterReader::is_rented_by_node() const {
-  if (defaults_.shards_per_host > 1 || !has_leader(*store_.model) || object_.has("cores"))
+  if (store_.shards_share_process || !has_leader(*store_.model) || object_.has("cores"))
     return false;
   const auto& types = reading_.pricing->list.instance_types;
   const auto is_rented = [&](const std::string& type) {
@@ -99,7 +100,7 @@ bool ClusterReader::is_rented_by_node() const {
 }
 
 std::size_t ClusterReader::hosts_for(std::size_t shards, std::size_t zones) const {
-  if (is_rented_by_node()) return hosts_.value_or(shards * replicas_);
+  if (!store_.shards_share_process) return hosts_.value_or(shards * replicas_);
   const std::size_t needed = std::max(divide_up(shards, defaults_.shards_per_host), replicas_);
   return hosts_.value_or(std::min(divide_up(needed, zones) * zones, shards * replicas_));
 }

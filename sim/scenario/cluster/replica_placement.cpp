@@ -20,15 +20,15 @@ class HostLoads {
   void grow_to(std::size_t hosts) {
     for (std::size_t i = by_leaders_.size(); i < hosts; ++i) {
       by_zone_[host(i).zone].insert(entry(i));
-      by_leaders_.emplace(0, i);
+      by_leaders_.emplace(0, hosts_.size() - hosts, i);
     }
   }
 
   /// Returns its host.
   std::size_t add_leader() {
-    const auto [leaders, position] = *by_leaders_.begin();
+    const auto [leaders, age, position] = *by_leaders_.begin();
     by_leaders_.erase(by_leaders_.begin());
-    by_leaders_.emplace(leaders + 1, position);
+    by_leaders_.emplace(leaders + 1, age, position);
     add_replica(position);
     return position;
   }
@@ -80,7 +80,8 @@ class HostLoads {
   std::span<const HostId> hosts_;
   std::vector<std::size_t> replicas_;
   std::map<std::uint32_t, std::set<Entry>> by_zone_;
-  std::set<std::pair<std::size_t, std::size_t>> by_leaders_;  ///< their number, and the host
+  /// Their number, how many hosts join later, and the host: a new shard prefers new hosts.
+  std::set<std::tuple<std::size_t, std::size_t, std::size_t>> by_leaders_;
 };
 
 }  // namespace

@@ -133,6 +133,19 @@ std::vector<HostId> RoleResolver::fixed_hosts(const FaultKind& fault) const {
   return hosts;
 }
 
+/// Of the last pick.
+void RoleResolver::add_rest_of_process(const RoleTarget& target, std::vector<Pick>& picks) const {
+  const Pick holder = picks.back();
+  for (const std::uint32_t service : target.same_process) {
+    const std::vector<HostId>& hosts = services_[service]->settings().hosts;
+    for (std::uint32_t number = 0; number < hosts.size(); ++number) {
+      if (hosts[number] == holder.host &&
+          (service != target.service || number != holder.node.number))
+        picks.push_back({{service, number}, holder.host, nullptr, holder.side});
+    }
+  }
+}
+
 /// No node is picked twice, so the most specific roles choose first.
 std::optional<std::vector<RoleResolver::Pick>> RoleResolver::pick(const FaultSettings& fault) {
   std::vector<RoleTarget> targets = fault.roles;
@@ -165,6 +178,7 @@ std::optional<std::vector<RoleResolver::Pick>> RoleResolver::pick(const FaultSet
       prefer(candidates, [&](const Pick& candidate) { return !lists(fixed, candidate.host); });
     }
     picks.push_back(candidates[streams_.at(fault.label).below(candidates.size())]);
+    add_rest_of_process(target, picks);
   }
   return picks;
 }

@@ -59,6 +59,7 @@ class RoleResolver {
   std::vector<Pick> holders(const RoleTarget& target) const;
   std::optional<std::vector<Pick>> pick(const FaultSettings& fault);
   std::vector<HostId> fixed_hosts(const FaultKind& fault) const;
+  void add_rest_of_process(const RoleTarget& target, std::vector<Pick>& picks) const;
   static void add_picks(FaultKind& fault, std::span<const Pick> picks);
 
   std::vector<Service*> services_;

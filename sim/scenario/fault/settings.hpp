@@ -31,6 +31,8 @@ struct RoleTarget {
   Role role = Role::any;
   bool all = false;      ///< every node with the role, rather than one at random
   std::size_t side = 0;  ///< the group of a partition, or the end of a link
+  /// The services whose nodes on the same host run in the process of the node with the role.
+  std::vector<std::uint32_t> same_process{};
 };
 
 /// Processes die; they restart when the fault ends. A host dies with all nodes on it.

@@ -143,6 +143,11 @@ void read_role(Reading& reading, const std::string& name, const std::string& poi
   if (target.role == Role::leader && std::any_of(roles.begin(), roles.end(), same_leader)) {
     return reading.problem(pointer, "the fault names the leader twice (remove one)");
   }
+  const auto& services = reading.scenario.services;
+  for (std::uint32_t i = 0; service.shards_share_process && !target.all && i < services.size();
+       ++i) {
+    if (services[i].written_name() == service.name) target.same_process.push_back(i);
+  }
   roles.push_back(target);
   if (too_few_nodes(service, target, roles)) {
     reading.problem(pointer, fmt::format("{} has no node left for \"{}\" (each role in a fault is "

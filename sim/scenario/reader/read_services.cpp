@@ -213,6 +213,10 @@ void settle(Reading& reading, ServiceSettings& service, const std::string& point
   service.lost_because = settlement.lost_because;
   service.split_because = settlement.split_because;
   service.lag_because = settlement.lag_because;
+  service.reads_wait_for = settlement.reads_wait_for;
+  service.writes_wait_for = settlement.writes_wait_for;
+  service.reads_own_writes = settlement.reads_own_writes;
+  service.keeps_siblings = settlement.keeps_siblings;
   std::erase_if(settlement.problems, [&](const Settlement::Problem& problem) {
     return is_doubtful(reading, service, pointer, problem);
   });

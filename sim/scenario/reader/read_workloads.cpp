@@ -38,6 +38,7 @@ class WorkloadReader {
     trace_pointer_ = read_arrivals(reading_, object, settings_, served_kinds());
     read_keys(reading_, object, settings_);
     read_mix(object);
+    settle_reads_of_writers(object);
     read_transaction(object);
     read_query(object);
     check_scans(object);
@@ -84,6 +85,26 @@ class WorkloadReader {
     if (!reading_.is_settled(settings_.target)) return nullptr;
     return &*std::ranges::find(reading_.scenario.services, settings_.target,
                                &ServiceSettings::name);
+  }
+
+  void settle_reads_of_writers(ObjectReader& object) {
+    const ServiceSettings* target = settled_target();
+    if (target == nullptr) return;
+    const auto& services = reading_.scenario.services;
+    const auto store = keeper_of(services, static_cast<std::uint32_t>(target - services.data()));
+    const bool has_registers =
+        store &&
+        services[*store].model->data_kind(services[*store].parameters.get()) == DataKind::registers;
+    for (const char* key : {"read_before_write", "read_after_write"}) {
+      if (!object.has(key) ||
+          (has_registers && (asks_for(OperationKind::put) || asks_for(OperationKind::insert))))
+        continue;
+      reading_.problem(object.at(key),
+                       "needs puts that reach a key-value store, with no application in between "
+                       "(add them, or remove it)");
+    }
+    if (!settings_.read_before_write)
+      settings_.read_before_write = store && services[*store].keeps_siblings;
   }
 
   /// Without a timeout of its own, a workload takes the longest that a service behind its target

@@ -120,6 +120,12 @@ const ParameterTable<WorkloadSettings>& workload() {
       distribution("scan_length", &WorkloadSettings::scan_length, Unit::none,
                    "keys per scan, rounded; at most 1000")
           .at_least(0.5),
+      boolean("read_before_write", &WorkloadSettings::read_before_write,
+              "a put first reads its key, and so merges its siblings; by default if the store "
+              "keeps siblings"),
+      duration("read_after_write", &WorkloadSettings::read_after_write,
+               "a session reads back each of its acknowledged writes after this delay, in addition "
+               "to the mix; never by default"),
       choice("criticality", &WorkloadSettings::criticality,
              "request priority for load shedding (see queue_discipline)",
              {{"critical_plus", Criticality::critical_plus, "shed last"},

@@ -155,7 +155,11 @@ Route Clients::begin_call(std::size_t session, const Request& request, std::uint
   if (!settings_.later.empty()) follow_changes();
   world_.cause = Cause::operation(request.operation);
   SessionPool::Session& asking = sessions_[session];
-  return {nodes_for(session, request), asking.turn++, draw, request.key};
+  const NodeOrder& nodes = nodes_for(session, request);
+  const std::uint64_t turn = asking.turn++;
+  // A token-aware driver shuffles the replicas for each request.
+  const bool shuffles = ring_ != nullptr && &nodes != &client_of(session).order;
+  return {nodes, shuffles ? draw >> 32U : turn, draw, request.key};
 }
 
 /// The nodes that can answer: those of the target, or of the copy that the map says.

@@ -178,6 +178,10 @@ Task<> Population::perform(std::size_t session, const Plan& plan) {
   if (plan.kind == OperationKind::read_modify_write) {
     Task<> both = modify(session, plan);  // a Plan does not survive in a co_await (task.hpp)
     co_await std::move(both);
+  } else if ((plan.kind == OperationKind::put || plan.kind == OperationKind::insert) &&
+             (settings_.read_before_write == true || settings_.read_after_write)) {
+    Task<> all = write_between_reads(session, plan);
+    co_await std::move(all);
   } else if (Request request = begin(session, plan); clients_.target_is_name()) {
     const Response response = co_await clients_.call(session, request, plan.draw);
     clients_.log().end(request.operation, response);
@@ -187,6 +191,28 @@ Task<> Population::perform(std::size_t session, const Plan& plan) {
     clients_.log().end(request.operation, response);
   }
   if (open_) release(session);
+}
+
+Task<> Population::read_key(std::size_t session, Key key, std::uint64_t draw, bool is_part) {
+  Request request = clients_.request(session, OperationKind::get, key);
+  clients_.log().begin(request, clients_.region_of(session), world_.queue.now(), is_part);
+  const Response response = co_await clients_.call(session, request, draw);
+  clients_.log().end(request.operation, response);
+}
+
+/// The read before counts in the write's latency, and its failure does not stop the write. The read
+/// after is an operation of its own.
+Task<> Population::write_between_reads(std::size_t session, Plan plan) {
+  if (settings_.read_before_write == true && plan.kind == OperationKind::put)
+    co_await read_key(session, plan.key, scatter(plan.draw), true);
+  Request request = begin(session, plan);
+  const Response response = co_await clients_.call(session, request, plan.draw);
+  if (!clients_.log().end(request.operation, response) || !settings_.read_after_write) co_return;
+  // A read that began in the instant of the acknowledgement would be concurrent with the write.
+  const Duration delay = std::max(*settings_.read_after_write, Duration{1});
+  co_await Sleep(clients_.endpoint_of(session), delay);
+  if (world_.queue.now() < settings_.stop)
+    co_await read_key(session, plan.key, scatter(~plan.draw), false);
 }
 
 /// A read_modify_write: reads, then writes with what the reading brought; without that it does not

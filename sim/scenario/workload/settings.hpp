@@ -185,6 +185,8 @@ struct WorkloadSettings {
     std::shared_ptr<const WorkloadSettings> settings;
   };
   std::vector<Later> later{};
+  std::optional<bool> read_before_write{};  ///< derived, if the scenario does not say
+  std::optional<Duration> read_after_write{};
 };
 
 }  // namespace faultline

@@ -121,7 +121,11 @@ std::string about_strikes(const Json& strikes) {
   std::string text;
   for (std::size_t i = 0; i < std::min(strikes.size(), max_lines); ++i) {
     const Json& strike = strikes[i];
-    const auto nodes = strike["nodes"].get<std::vector<std::string>>();
+    auto nodes = strike["nodes"].get<std::vector<std::string>>();
+    if (constexpr std::size_t max_nodes = 8; nodes.size() > max_nodes) {
+      nodes[max_nodes - 1] = fmt::format("and {} more", nodes.size() - max_nodes + 1);
+      nodes.resize(max_nodes);
+    }
     text += terminal::paragraph(
         fmt::format("{} {} at {:g} s: {}", strike["kind"].get<std::string>(),
                     strike["what"].get<std::string>(), strike["at"].get<double>(),

@@ -89,6 +89,7 @@ class OutcomeTable {
     table_.add({"  " + label, cell(of.served(), "fraction"), cell(of.goodput, "rate"),
                 cell(of.latency.p50, "duration"), cell(of.latency.p99, "duration"),
                 cell(of.stale_fraction, "fraction"),
+                cell(of.numbers("missed_own_writes"), "fraction"),
                 cell(of.numbers("degraded_fraction"), "fraction"),
                 is_stalled ? "stalled" : mark + cell(delivery, "duration")});
     if (of.served() < 0.99) table_.tint(1, terminal::Tone::bad);
@@ -97,8 +98,8 @@ class OutcomeTable {
   }
 
   const summary::Summary& run_;
-  terminal::Table table_{
-      {"", "availability", "goodput", "p50", "p99", "stale reads", "degraded", "delivery p99"}};
+  terminal::Table table_{{"", "availability", "goodput", "p50", "p99", "stale reads",
+                          "missed own write", "degraded", "delivery p99"}};
   bool hides_failures_ = false, has_late_answers_ = false;
 };
 

@@ -12,6 +12,7 @@
 #include "sim/scenario/fault/roles.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/workloads.hpp"
 
 namespace faultline::what_if {
 namespace {
@@ -24,7 +25,7 @@ class IncidentReader {
       : written_(written), scenario_(scenario) {}
 
   /// `others`: what else the option takes, for the message.
-  Targets targets(const std::string& list, const std::string& others = "") const {
+  Targets targets(const std::string& list, const std::string& others = "") {
     Targets found;
     std::istringstream words(list + ",");
     for (std::string word; std::getline(words, word, ',');) {
@@ -32,7 +33,10 @@ class IncidentReader {
           written_["services"].contains(word.substr(0, word.find('.'))) ||
           std::ranges::count(scenario_.topology.regions, word) > 0) {
         found.push_back(word);
-      } else if (const auto count = list_position(word)) {
+        continue;
+      }
+      word = in_lower_case(word);
+      if (const auto count = list_position(word)) {
         add_nodes(*count, found);
       } else if (word == "zone" || word == "region") {
         const Topology& topology = scenario_.topology;
@@ -47,7 +51,10 @@ class IncidentReader {
       } else if (is_one_of(word, {"leader", "leaders", "primary", "master", "follower", "followers",
                                   "replica", "secondary", "standby", "random", "all"})) {
         const std::string role = word == "all" ? "" : "/" + word;
-        found.push_back(main_service(written_, "{}" + role).append(role));
+        const ServiceSettings& store = service(main_service(written_, "{}" + role));
+        const bool lacks_role = store.model->keeps_data() && !has_leader(*store.model) &&
+                                !is_one_of(word, {"leaders", "followers", "random", "all"});
+        found.push_back(lacks_role ? store.node_name(stand_ins_++) : store.name + role);
       } else {
         throw BadValue(fmt::format(
             "unknown target \"{}\" (write {}leader, follower, random, all, zone, region, a number "
@@ -58,7 +65,7 @@ class IncidentReader {
     return found;
   }
 
-  Incident partition(const std::string& value) const {
+  Incident partition(const std::string& value) {
     const std::size_t slash = value.find('/');
     const std::string kind = value.substr(slash + 1);
     if (std::ranges::count(partition_kinds, kind) > 0) {
@@ -67,9 +74,13 @@ class IncidentReader {
                           kind);
     }
     const Targets side = targets(value, fmt::format("{}, ", fmt::join(partition_kinds, ", ")));
-    return side.empty() ? Incident()
-                        : described({{"partition", std::vector{side, Targets{"rest"}}}});
+    if (side.empty()) return {};
+    Incident incident = described({{"partition", std::vector{side, Targets{"rest"}}}});
+    incident.text += remark();
+    return incident;
   }
+
+  const char* remark() const { return stand_ins_ > 0 ? " (it has no leader)" : ""; }
 
  private:
   const ServiceSettings& service(const std::string& name) const {
@@ -142,20 +153,24 @@ class IncidentReader {
 
   const Json& written_;
   const Scenario& scenario_;
+  std::size_t stand_ins_ = 0;  ///< nodes of a store without a leader, which take the place of roles
 };
 
 }  // namespace
 
 Incident incident_of(const std::string& option, const std::string& value, const Json& written,
                      const Scenario& scenario) {
-  const IncidentReader reader(written, scenario);
+  IncidentReader reader(written, scenario);
   if (option == "partition") return reader.partition(value);
   if (option == "change") {
     const std::size_t equals = value.find('=');
     if (equals == std::string::npos) throw BadValue("has no value (for example shards=6@20s)");
+    if (value.starts_with("load="))
+      return {{{"set", load_change(value.substr(equals + 1), scenario)}}, "change to " + value};
     const std::string pointer = pointer_of(written, value.substr(0, equals));
     return {{{"set", {{pointer, json_or_text(value.substr(equals + 1))}}}}, "change to " + value};
   }
+  if (option == "flush") return {{{"flush", value}}, "flush of " + value};
   if (option == "loss") {
     const double loss = parse_quantity(value, Unit::fraction);
     const Json link = {{"between", std::vector(2, scenario.topology.regions)}, {"loss", loss}};
@@ -168,16 +183,17 @@ Incident incident_of(const std::string& option, const std::string& value, const 
       reader.targets(is_clock && colon == std::string::npos ? "1" : value.substr(0, colon));
   if (targets.empty()) return {};
   const std::string names = fmt::format("{}", fmt::join(targets, ", "));
-  if (option == "crash" || option == "pause") return {{{option, targets}}, option + " of " + names};
+  if (option == "crash" || option == "pause")
+    return {{{option, targets}}, option + " of " + names + reader.remark()};
   if (is_clock) {
     const std::string step = value.substr(colon + 1);
     return {{{"label", "clock skew " + names}, {"clock", {{"target", targets}, {"step", step}}}},
-            fmt::format("clock of {} off by {}", names, step)};
+            fmt::format("clock of {} off by {}", names + reader.remark(), step)};
   }
   const std::string delay = colon == std::string::npos ? "100ms" : value.substr(colon + 1);
   const Json link = {{"between", Json::array({targets, "rest"})}, {"extra_latency", delay}};
   return {{{"label", "slow " + names}, {"link", link}},
-          fmt::format("{} more latency to and from {}", delay, names)};
+          fmt::format("{} more latency to and from {}", delay, names + reader.remark())};
 }
 
 }  // namespace faultline::what_if

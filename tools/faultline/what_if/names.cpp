@@ -52,7 +52,6 @@ Keys service_keys(const Model& model, const Json& service = {}) {
   for (const char* key : {"replicas", "replication_factor", "nodes"}) {
     if (model.keeps_data() && keys.contains(key)) keys.insert({{"N", key}, {"RF", key}});
   }
-  if (keys.contains("ship_delay")) keys.emplace("lag", "ship_delay");
   // Its shards are behind a router that is a service with settings of its own.
   if (member_at(service, {"copies"}) > 1 && !service.contains("shards")) {
     keys.emplace("shards", "copies");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -18,14 +19,13 @@
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/reader/reader.hpp"
-#include "sim/scenario/scaling/multiply_load.hpp"
-#include "sim/scenario/workload/workload.hpp"
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/setup.hpp"
+#include "tools/faultline/what_if/workloads.hpp"
 
 namespace faultline::what_if {
 namespace {
@@ -125,7 +125,8 @@ void Question::parse(const std::vector<std::string>& overrides) {
   };
   for (const std::string& each : settings_in(word_)) add(each, true);
   for (const std::string& each : overrides) add(each, false);
-  // Sequential keys turn the puts of --writes into inserts.
+  // A pattern and sequential keys turn the puts of --writes into other kinds.
+  std::ranges::stable_partition(given_, [](const Given& each) { return each.name == "pattern"; });
   std::ranges::stable_partition(given_, [](const Given& each) { return each.name == "writes"; });
 }
 
@@ -269,76 +270,15 @@ void Question::set(const std::string& pointer, const Json& value) {
   options_[pointer] = applying_;
 }
 
-void Question::set_load(const std::string& text) {
-  const double load = parse_quantity(finite_number(text) ? text + "/s" : text, Unit::rate);
-  if (load <= 0) throw BadValue("must be above 0/s");
-  const Scenario scenario = read();
-  for (const WorkloadSettings& workload : scenario.workloads) {
-    if (is_passive(workload)) continue;
-    if (std::holds_alternative<ClosedLoop>(workload.arrivals) ||
-        std::holds_alternative<TraceArrivals>(workload.arrivals) || total_load(scenario) == 0) {
-      throw BadValue(
-          fmt::format("{0} has no rate to scale (set {0}.sessions of a closed loop, or "
-                      "{0}.arrivals)",
-                      workload.name));
-    }
-    const Json rates = multiplied_load(scenario, workload, load / total_load(scenario));
-    for (const auto& [pointer, rate] : rates.items())
-      set(pointer, fmt::format("{:.10g}/s", parse_quantity(rate.get<std::string>(), Unit::rate)));
-  }
-}
-
-void Question::set_keys(const Given& option, const std::string& at, const Json& workload) {
-  Json keys;
-  for (const char* key : {"count", "first"}) keys[key] = member_at(workload, {"keys", key});
-  if (option.name == "skew") {
-    const double exponent = parse_quantity(option.value, Unit::none);
-    keys.update(exponent == 0 ? Json{{"uniform", true}} : Json{{"zipfian", exponent}});
-  } else if (option.value.find_first_of("-0123456789") == 0) {
-    return set(at + "/keys/count", json_or_text(option.value));
-  } else if (const Given* skew = given("skew")) {
-    throw BadValue(fmt::format("contradicts {} (remove one)", skew->option));
-  } else if (option.value == "uniform") {
-    keys["uniform"] = true;
-  } else if (is_one_of(option.value, {"zipf", "zipfian"})) {
-    keys["zipfian"] = 0.99;
-  } else if (option.value == "hot") {
-    const double count = keys["count"].is_number() ? keys["count"].get<double>() : 1;
-    keys["hotspot"] = {{"keys", 1 / count}, {"operations", 0.5}};
-  } else if (is_one_of(option.value, {"sequential", "rising"})) {
-    Json mix = workload.value("mix", Json::object());
-    mix["insert"] = mix.value("insert", 0.0) + mix.value("put", 0.0);
-    if (mix["insert"] == 0) throw BadValue("a workload has no puts to add keys with (set its mix)");
-    mix.erase("put");
-    set(at + "/mix", mix);
-    keys["latest"] = 0.99;
-  } else {
-    throw BadValue("unknown kind of keys (write a number, uniform, zipf, hot or sequential)");
-  }
-  set(at + "/keys", keys);
-}
-
 void Question::set_workloads(const Given& option) {
-  if (option.name == "load") return set_load(option.value);
-  const Scenario scenario = read();
-  for (const WorkloadSettings& workload : scenario.workloads) {
-    const std::string at = pointer_to("/workloads", workload.name);
-    const Json& settings = scenario.as_run["workloads"][workload.name];
-    if (option.name != "writes") {
-      set_keys(option, at, settings);
-    } else if (!is_passive(workload)) {
-      const double share = parse_quantity(option.value, Unit::fraction);
-      if (share < 0 || share > 1) throw BadValue("must be from 0% to 100%");
-      bool is_plain = workload.type == nullptr;
-      for (const auto& [kind, weight] : member_at(settings, {"mix"}).items())
-        is_plain &= weight == 0 || kind == "get" || kind == "put";
-      if (!is_plain) {
-        throw BadValue(fmt::format("{0} sends other requests than get and put (use --set {0}.mix)",
-                                   workload.name));
-      }
-      set(at + "/mix", {{"get", 1 - share}, {"put", share}});
-    }
-  }
+  const Given* rival = nullptr;
+  if (option.name == "keys" && !is_key_count(option.value)) rival = given("skew");
+  if (option.name == "pattern" && in_lower_case(option.value).starts_with("ycsb"))
+    rival = given("writes");
+  if (rival != nullptr) throw BadValue(fmt::format("contradicts {} (remove one)", rival->option));
+  const Json edits = workload_edits(option.name, option.value, read());
+  for (const auto& [pointer, value] : edits.items()) set(pointer, value);
+  if (option.name == "pattern") assumptions_.push_back("pattern " + option.value);
 }
 
 void Question::set_cluster(const Given& option) {
@@ -379,7 +319,10 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   const double duration = seconds(calm.duration);
   const double warmup = seconds(calm.warmup);
   std::string value = option.value;
-  const auto given_length = is_change ? std::nullopt : take_time(value, '+');
+  const bool lasts = !is_change && option.name != "flush";
+  const bool may_end = lasts || (is_change && value.starts_with("load="));
+  const auto given_length = may_end ? take_time(value, '+') : std::nullopt;
+  const bool ends = lasts || given_length;
   const auto given_start = take_time(value, '@');
   const double at =
       given_start.value_or(warmup + (is_fixed ? std::min(8.0, (duration - warmup) / 4) : 8));
@@ -393,25 +336,29 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
     Json asked = stored;
     if (!incident.entry.is_null()) asked.update(incident.entry);
     if (given_start) asked["at"] = span_text(at);
-    if (given_length) asked["for"] = span_text(length);
+    if (given_length && lasts) asked["for"] = span_text(length);
     return asked == stored;
   };
   if (is_resumed_ && std::ranges::any_of(document_.root().value(list, Json()), is_same)) return;
   std::ranges::replace(pinned_, option.name + "=" + option.value,
                        fmt::format("{}={}@{}{}", option.name, value, span_text(at),
-                                   is_change ? "" : "+" + span_text(length)));
+                                   ends ? "+" + span_text(length) : ""));
   // After a silence, TCP may wait as long again before it retransmits.
-  end_ = std::max(
-      end_,
-      at + length + std::max(timer_ + 20, option.name == "crash" || is_change ? 0 : length + 10));
+  end_ =
+      std::max(end_, at + length +
+                         std::max(timer_ + 20, option.name == "crash" || !lasts ? 0 : length + 10));
   if (incident.entry.is_null()) return;
   Json entry = {{"at", span_text(at)}};
-  if (!is_change) entry["for"] = span_text(length);
+  if (lasts) entry["for"] = span_text(length);
   entry.update(incident.entry);
   if (!document_.root().contains(list)) document_.set("/" + list, "[]");
   set(pointer_to("/" + list, document_.root()[list].size()), entry);
+  if (is_change && ends) {
+    entry = {{"at", span_text(at + length)}, {"set", load_change("1x", calm)}};
+    set(pointer_to("/changes", document_.root()[list].size()), entry);
+  }
   assumptions_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
-                                     is_change ? "" : fmt::format(" for {:g} s", length)));
+                                     ends ? fmt::format(" for {:g} s", length) : ""));
 }
 
 /// A driver with a list of hosts stays with one replica, whereas a fleet of clients uses them all.
@@ -429,12 +376,34 @@ void Question::spread_replica_reads() {
   assumptions_.emplace_back("clients spread reads over replicas");
 }
 
+/// The clients of a region would all be in its first zone, and leave the nodes of the others idle.
+void Question::spread_clients() {
+  if (member_at(document_.root(), {"workloads", "clients"}).contains("from")) return;
+  const Scenario scenario = read();
+  const Topology& topology = scenario.topology;
+  std::vector<std::set<std::string>> zones(topology.regions.size());
+  for (const HostId id : scenario.services.front().hosts) {
+    const Host& host = topology.hosts[index_of(id)];
+    zones[host.region].insert(topology.zones[host.zone].name);
+  }
+  Json shares;
+  for (std::size_t region = 0; region < zones.size(); ++region) {
+    if (zones[region].size() < 2) zones[region] = {topology.regions[region]};
+    for (const std::string& place : zones[region])
+      shares[place] = 6.0 / static_cast<double>(zones[region].size());
+  }
+  if (shares.size() > zones.size()) document_.set("/workloads/clients/from", shares.dump());
+}
+
 void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   timer_ = timer;
   if (seed) document_.set("/seed", std::to_string(*seed));
   if (names_file(word_) && !has(Layer::workload) && !has(Layer::cluster) && !has(Layer::incident))
     return;
-  if (is_store_) spread_replica_reads();
+  if (is_store_) {
+    spread_clients();
+    spread_replica_reads();
+  }
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm);
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());

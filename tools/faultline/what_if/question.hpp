@@ -25,10 +25,16 @@ struct Shorthand {
   const char* help;
 };
 inline constexpr auto shorthands = std::to_array<Shorthand>({
-    {"load", Layer::workload, "RATE", "requests of all clients together, such as 2000/s"},
+    {"load", Layer::workload, "RATE",
+     "requests of all clients together, such as 2000/s, 2k or 1M/day; 3x triples them"},
     {"writes", Layer::workload, "SHARE", "the share of writes, such as 10%"},
+    {"pattern", Layer::workload, "NAME",
+     "what clients do: read-your-writes (each write is read back at once, or as in "
+     "read-your-writes:200ms), read-modify-write, scatter-gather (queries without the shard key), "
+     "or ycsb-a to ycsb-f"},
     {"keys", Layer::workload, "N|KIND",
-     "the number of keys, or uniform, zipf, hot (one key gets half of the requests) or sequential "
+     "the number of keys, such as 1M, or uniform, zipf, hot (one key gets half of the requests) or "
+     "sequential "
      "(writes add rising keys, like timestamps)"},
     {"skew", Layer::workload, "EXPONENT",
      "the Zipf exponent of keys: 0 is uniform, 0.99 has hot keys"},
@@ -48,8 +54,10 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
      "put the first node's clock ahead, or a TARGET's behind, as in leader:-2s"},
     {"slow", Layer::incident, "TARGET", "delay its messages by 100ms, or as in follower:20ms"},
     {"loss", Layer::incident, "SHARE", "lose this share of all packets, such as 2%"},
+    {"flush", Layer::incident, "CACHE", "empty the cache with this name, as in cache@20s"},
     {"change", Layer::incident, "NAME=VALUE",
-     "change a setting during the run, as in shards=6@20s, or nodes=4 for a ring"},
+     "change a setting during the run, as in shards=6@20s, nodes=4 for a ring, load=3x, or "
+     "load=10x@20s+5s for a spike"},
 });
 
 /// Null if there is none of that name.
@@ -103,10 +111,9 @@ class Question {
   void open();
   void open_store();
   void spread_replica_reads();
+  void spread_clients();
   void apply(Layer layer, const std::function<void(const Given&)>& step);
   void set(const std::string& pointer, const Json& value);
-  void set_load(const std::string& text);
-  void set_keys(const Given& option, const std::string& at, const Json& workload);
   void set_workloads(const Given& option);
   void set_cluster(const Given& option);
   void set_value(const Given& setting);

@@ -75,6 +75,8 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief) {
   if (all > 0 && reads + writes == all)
     phrases.push_back(fmt::format("{:.3g} % writes{}", 100 * writes / all,
                                   inserts > 0 && inserts == writes ? " of rising keys" : ""));
+  if (clients.read_before_write == true && writes > inserts)
+    phrases.emplace_back("writers read and merge first");
   const KeySettings& keys = clients.keys;
   phrases.push_back(wording::counted(static_cast<double>(keys.count), "key"));
   if (keys.kind == KeySettings::Kind::zipfian)

@@ -29,8 +29,24 @@ std::shared_ptr<ClientLibrary> ClientLibrary::make(const LibrarySettings& settin
                                                    const std::vector<EndpointId>& nodes) {
   const bool to_every_node = settings.discovery == LibrarySettings::Discovery::round_robin ||
                              settings.discovery == LibrarySettings::Discovery::monitor;
-  return to_every_node ? connect_to_every_node(settings, client, nodes)
-                       : connect_to_one_node(settings, client, nodes);
+  if (to_every_node) return connect_to_every_node(settings, client, nodes);
+  auto first = connect_to_one_node(settings, client, nodes);
+  const auto hosts = first->connections_.begin();
+  for (std::ptrdiff_t i = 1; settings.ordered && i < std::ssize(nodes); ++i) {
+    if (hosts[i].distance > hosts[0].distance) continue;
+    const auto& other =
+        first->other_processes_.emplace_back(connect_to_one_node(settings, client, nodes));
+    std::ranges::rotate(other->connections_, other->connections_.begin() + i);
+  }
+  return first;
+}
+
+ClientLibrary& ClientLibrary::process_of(std::uint32_t session) {
+  if (other_processes_.empty()) return *this;
+  const std::size_t next = process_numbers_.size() % (other_processes_.size() + 1);
+  if (!process_numbers_.contains(session)) process_numbers_[session] = next;
+  const std::size_t number = process_numbers_[session];
+  return number == 0 ? *this : *other_processes_[number - 1];
 }
 
 ClientLibrary::ClientLibrary(const LibrarySettings& settings, Endpoint& client,

@@ -13,6 +13,7 @@
 #include "sim/components/replication/waiting.hpp"
 #include "sim/components/rpc/library/hello.hpp"
 #include "sim/components/rpc/library/settings.hpp"
+#include "sim/core/flat_map.hpp"
 #include "sim/core/random.hpp"
 #include "sim/core/task.hpp"
 #include "sim/model/request.hpp"
@@ -30,6 +31,9 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   ClientLibrary& operator=(const ClientLibrary&) = delete;
   virtual ~ClientLibrary() = default;
 
+  /// The sessions of a workload stand for many processes. If a process has only one connection,
+  /// they are dealt to one process for each of the nearest nodes.
+  ClientLibrary& process_of(std::uint32_t session);
   /// The node for a request, as soon as a connection can carry it. None if none can in time.
   Task<std::optional<EndpointId>> node_for(bool reads, Duration timeout);
   void sending(EndpointId node);
@@ -99,6 +103,8 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
     Duration search_time{};
   };
   std::array<Failure, 2> failures_{};  ///< the latest of writes, and of reads
+  std::vector<std::shared_ptr<ClientLibrary>> other_processes_;
+  FlatMap<std::uint32_t, std::size_t> process_numbers_;  ///< by session; 0 is this one
 };
 
 /// For the discoveries round_robin and monitor (every_node.cpp).

@@ -145,7 +145,7 @@ TEST_CASE("replicas that exchange in any order hold what causal histories say") 
     Causes world;
     std::vector<Siblings> replicas(3);
     std::vector<std::set<Value>> known(3);  // all that ever reached the replica
-    for (Value value = 1; value <= Siblings::capacity; ++value) {  // so that none is dropped
+    for (Value value = 1; value <= 20; ++value) {
       const std::size_t at = random.below(3);
       // A client that has read some replica, or nothing, writes through `at`.
       VersionVector read;
@@ -180,13 +180,22 @@ TEST_CASE("replicas that exchange in any order hold what causal histories say") 
   }
 }
 
-TEST_CASE("siblings are bounded: the oldest is dropped and named") {
+TEST_CASE("a write adds no sibling beyond the limit, and a merge drops none") {
   Siblings siblings;
   for (std::uint64_t i = 1; i <= Siblings::capacity; ++i) {
     CHECK(siblings.write({}, {1, i}, 100 + i, 0) == nil);
   }
-  CHECK(siblings.write({}, {1, 50}, 200, 0) == 101);
+  CHECK(siblings.write({}, {1, 500}, 500, 0) == 500);
   CHECK(siblings.versions().size() == Siblings::capacity);
+  Siblings other;
+  other.write({}, {2, 600}, 600, 0);
+  siblings.merge(other);
+  Response read = response_of(siblings);
+  read = Response(read);
+  REQUIRE(read.values.size() == Siblings::capacity + 1);
+  for (std::size_t i = 0; i < Siblings::capacity; ++i) CHECK(read.values[i] == 101 + i);
+  CHECK(siblings.write(VersionVector::from(read.token), {1, 700}, 700, 0) == nil);
+  CHECK(siblings.versions().size() == 1);
 }
 
 }  // namespace

@@ -40,10 +40,9 @@ class Guarantees(unittest.TestCase):
             self.assertEqual(at_risk("run postgres --crash leader" + trials), ["db"])
         self.assertEqual(at_risk("run etcd --crash leader"), [])
 
-    def test_siblings_are_not_blamed_on_the_last_writer(self):
+    def test_only_the_last_writer_loses_writes_in_a_conflict(self):
         losses = found("run multi_leader:conflicts=siblings --regions 3 --keys 1 --writes 100%")
-        self.assertEqual(losses["lost_writes"]["cause"]["cause"], "sibling_limit")
-        self.assertIn("the simulator keeps at most", losses["lost_writes"]["cause"]["because"])
+        self.assertNotIn("lost_writes", losses)
         losses = found("run cassandra --partition minority --keys 5")
         self.assertEqual(losses["lost_writes"]["cause"]["cause"], "conflict")
 

@@ -1,0 +1,30 @@
+#include "sim/run/metrics/own_writes.hpp"
+
+#include <utility>
+
+#include "sim/check/history/real_time.hpp"
+#include "sim/core/flat_map.hpp"
+#include "sim/run/history_queries.hpp"
+
+namespace faultline {
+
+void for_each_read_back(const RunHistory& history, std::uint16_t workload,
+                        const std::function<void(OperationId read, bool missed)>& visit) {
+  FlatMap<std::uint32_t, Operation> latest;  // by session
+  for (OperationId id = 0; id < history.operations.size(); ++id) {
+    const Operation read = history.operations[id];
+    if (read.workload != workload || read.part) continue;
+    const Operation write = std::exchange(latest[read.session], read);
+    if (!answered_read(read) || !write.writes() || write.outcome != Outcome::ok ||
+        write.key != read.key)
+      continue;
+    bool missed = true;
+    for_each_returned(history, read, [&](Value value) {
+      const OperationId seen = writer_of(history, value);
+      missed &= seen == nobody || precedes(history.operations[seen], write);
+    });
+    visit(id, missed);
+  }
+}
+
+}  // namespace faultline
