@@ -79,8 +79,11 @@ struct StayedAvailable {
   std::optional<MedianRise> median;
   Measured p99_from{}, p99_to{};  ///< if it rose
   summary::Keyed<std::string> waits_for{};
+  std::string loaded{};  ///< the service whose load a flush or a change of the workload raised most
+  Measured usual_rate{}, peak_rate{};
+  std::optional<summary::Busiest> busiest{};
   FAULTLINE_FINDING("stayed_available", workload, phase, served, median, p99_from, p99_to,
-                    waits_for)
+                    waits_for, loaded, usual_rate, peak_rate, busiest)
 
   Finding text() const {
     Names rises;
@@ -96,6 +99,12 @@ struct StayedAvailable {
                   rises.empty() ? Tone::good : Tone::plain,
                   rises.empty() ? "availability" : "latency"};
     found.cause = waits_text(waits_for);
+    if (!loaded.empty())
+      found.cause = fmt::format("Requests to {} rose from {}/s to a peak of {}/s.", loaded,
+                                wording::rounded(usual_rate, 2), wording::rounded(peak_rate, 2));
+    if (busiest)
+      found.cause += fmt::format(" The busiest service was then {}: {}.", busiest->of,
+                                 resource_in_use(*busiest));
     return found;
   }
 };
@@ -137,13 +146,39 @@ std::pair<const Workload*, std::optional<MedianRise>> median_rise(const Summary&
   return found;
 }
 
+/// Whether all that happened were flushes, and changes that name no service.
+bool only_shifts_load(const Summary& run) {
+  return std::ranges::all_of(run.faults, [](const summary::Fault& each) {
+    return each.kind == "flush" || (each.kind == "change" && each.first_target().empty());
+  });
+}
+
+void add_load_shift(const Summary& run, StayedAvailable& facts) {
+  const auto usual = [](const Service& each) { return each.phases["before"].request_rate; };
+  const auto risen = ranking(
+      run.services, [&](const Service& each) { return each.peak_request_rate - usual(each); });
+  if (risen.empty() || !(risen[0]->peak_request_rate > 1.5 * usual(*risen[0]))) return;
+  facts.loaded = risen[0]->name;
+  facts.usual_rate = usual(*risen[0]);
+  facts.peak_rate = risen[0]->peak_request_rate;
+  // A mean over the phase would hide the peak of a flush.
+  if (const auto& busiest = run.bottlenecks(facts.phase);
+      !busiest.empty() && run.faults[0].kind != "flush")
+    facts.busiest = busiest[0];
+}
+
 std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
                                 const Workload& worst) {
   const auto [slowed, rise] = median_rise(run);
   const Workload& workload = rise ? *slowed : worst;
-  for (const Requests* phase :
-       ranking(workload.phases, [](const Requests& each) { return each.latency.p99; })) {
-    if (!(rise ? phase->name == rise->phase : is_during_fault(phase->name))) continue;
+  const bool is_shift = only_shifts_load(run);
+  const auto strain = [=](const Requests& each) {
+    return is_shift ? each.goodput : each.latency.p99;
+  };
+  for (const Requests* phase : ranking(workload.phases, strain)) {
+    const bool is_disturbed =
+        is_shift ? is_during_or_after_fault(phase->name) : is_during_fault(phase->name);
+    if (!(rise ? phase->name == rise->phase : is_disturbed)) continue;
     const auto is_idle = [&](const Summary::IdleFault& each) {
       return phase->name == during_prefix + each.label;
     };
@@ -154,6 +189,7 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
       facts.p99_from = workload.before().latency.p99;
       facts.p99_to = phase->latency.p99;
     }
+    if (is_shift) add_load_shift(run, facts);
     if (loses_nodes(run)) facts.waits_for = run.services[workload.target].waits_for;
     Finding found = finding(facts, workload.name);
     const std::string fault = label_in_phase(phase->name);

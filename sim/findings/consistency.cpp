@@ -197,7 +197,7 @@ std::string stale_cause_text(const summary::StaleSource& stale) {
                                                           : stale.because;
 }
 
-std::optional<Finding> finding_of_own_writes(const Summary& run) {
+std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes& stale) {
   const auto missed = [](const Requests& each) { return each.numbers("missed_own_writes"); };
   const auto readers =
       ranking(run.workloads, [&](const Workload& each) { return missed(each.all()); });
@@ -208,6 +208,8 @@ std::optional<Finding> finding_of_own_writes(const Summary& run) {
   OwnWrites facts{among_several(run, workload), phase.name, missed(phase)};
   if (run.diagnosis.stale.contains(workload.name))
     facts.source = run.diagnosis.stale(workload.name);
+  if (const auto own = std::ranges::find(stale, workload.name, &Episode::of); own != stale.end())
+    facts.source = (*own)->stale;
   facts.risk = run.risk("missed_own_writes");
   return finding(facts, workload.name);
 }

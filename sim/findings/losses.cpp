@@ -21,6 +21,17 @@ struct LostUpdates {
   }
 };
 
+struct NoLostUpdates {
+  Measured updates;
+  FAULTLINE_FINDING("no_lost_updates", updates)
+
+  Finding text() const {
+    return {"No update was lost among " + wording::counted(updates, "read-modify-write") +
+                ", but one would be if two clients modified the same row at once.",
+            Tone::plain, "consistency"};
+  }
+};
+
 struct LostWrites {
   struct Other {
     std::string service;
@@ -86,14 +97,17 @@ struct NoLostWrites {
   Measured trials;
   Measured unacknowledged_applied = 0;
   std::string at_risk{}, risk{};  ///< a service that can lose some, and why
-  FAULTLINE_FINDING("no_lost_writes", trials, unacknowledged_applied, at_risk, risk)
+  bool kept_siblings = false;
+  FAULTLINE_FINDING("no_lost_writes", trials, unacknowledged_applied, at_risk, risk, kept_siblings)
 
   Finding text() const {
     Finding found{"No acknowledged write was lost.", Tone::good, "consistency"};
     if (unacknowledged_applied > 0)
       found.aside = fmt::format(" {} took effect despite an error or a timeout.",
                                 wording::counted(unacknowledged_applied, "write"));
-    if (risk.empty()) return found;
+    if (kept_siblings)
+      found.cause = "Concurrent writes were kept as siblings, which clients have to merge.";
+    if (risk.empty() || kept_siblings) return found;
     found.harm = fmt::format("No acknowledged write was lost in {}, but {} can lose some.",
                              trials > 1 ? "these trials" : "this run", at_risk);
     found.cause = wording::sentence(risk);
@@ -184,7 +198,12 @@ std::optional<Finding> finding_of_losses(const Summary& run) {
     return finding(WritesNeverStored{among_several(run, *writers[0]),
                                      writers[0]->all().rolled_back_writes, updates});
   if (updates.lost > 0) return finding(updates);
-  if (stores.empty() || counted.lost > 0 || run.faults.empty() || stores[0]->writes_untracked)
+  const Requests& only = run.workloads.front().all().kinds["read_modify_write"];
+  if (run.faults.empty() && run.workloads.size() == 1 && only.ok > 0 && counted.lost == 0 &&
+      !stores.empty() && !stores[0]->keeps_siblings && !stores[0]->writes_untracked)
+    return finding(NoLostUpdates{only.ok});
+  if (stores.empty() || counted.lost > 0 || (run.faults.empty() && !stores[0]->keeps_siblings) ||
+      stores[0]->writes_untracked)
     return std::nullopt;
   // A store that nobody writes to has no verdicts.
   const summary::Check* check = run.strongest_check(stores[0]->name);
@@ -199,6 +218,7 @@ std::optional<Finding> finding_of_losses(const Summary& run) {
     if (each.stranded_writes > 0) return finding(StrandedWrites{each.name, each.stranded_writes});
     none.unacknowledged_applied =
         none.unacknowledged_applied + each.unacknowledged_writes_applied.value_or(0);
+    none.kept_siblings |= each.keeps_siblings && each.all().numbers("conflicts") > 0;
     if (!none.risk.empty() || each.risk("lost_writes").empty()) continue;
     none.at_risk = each.name;
     none.risk = each.risk("lost_writes");

@@ -67,6 +67,11 @@ std::string latency_cause(const Summary& run, const Summary& best,
   const bool is_tail = metric.path.ends_with("p99");
   Names waits;
   for (const Service& store : run.services) {
+    // A server sees the read before a write as one more request.
+    if (store.keeps_siblings && !best.services[store.name].keeps_siblings &&
+        metric.path.starts_with("kinds.put") &&
+        store.all().requests > slow.all().operations + slow.all().kinds["put"].operations / 2)
+      waits.emplace_back("clients read and merge siblings before they write");
     for (const auto& [kind, what] : store.waits_for) {
       const auto latency = [&, name = kind](const Workload& of) {
         const Requests& phase = of.phases[metric.phase];

@@ -39,23 +39,24 @@ class RunFindings {
     const Findings monitored =
         findings_of_monitors(run_, is_outage && failures >= 10 ? INFINITY : failures);
     const bool has_anomaly = std::ranges::count(monitored, Tone::bad, &Finding::tone) > 0;
+    const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
+    const double anomalies = run_.total("lost_writes") + (is_outage ? 0 : stale);
     if (const auto losses = finding_of_losses(run_);
         losses && (!has_anomaly || !losses->of.empty() || losses->tone == Tone::bad)) {
-      add(losses,
-          data_may_lead && run_.total("lost_writes") >= failures ? Rank::data : beside_worst,
-          loses_nodes(run_) && hits_a_store() ? Rank::overview : Rank::detail);
+      add(losses, data_may_lead && anomalies >= failures ? Rank::data : beside_worst,
+          run_.faults.empty() || (loses_nodes(run_) && hits_a_store()) ? Rank::overview
+                                                                       : Rank::detail);
     }
-    const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
     const bool is_trickle =
         !run_.faults.empty() && !run_.diagnosis.stale.empty() &&
         std::ranges::none_of(run_.workloads, [](const Workload& each) {
           return each.stalest_phase().stale_fraction > 0.001 || each.all().staleness.time_max > 0.1;
         });
-    const auto own_writes = finding_of_own_writes(run_);
+    const auto own_writes = finding_of_own_writes(run_, stale_);
     const Rank answer = data_may_lead && !is_outage ? Rank::data : beside_worst;
     add(own_writes, answer, answer);
     add(finding_of_consistency(run_, stale_),
-        own_writes && own_writes->tone == Tone::bad                        ? Rank::detail
+        own_writes && (own_writes->tone == Tone::bad || stale == 0)        ? Rank::detail
         : is_trickle                                                       ? Rank::overview
         : data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data
                                                                            : Rank::harm,

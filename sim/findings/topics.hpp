@@ -83,7 +83,7 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
 /// The setting that allows stale reads, or else where they came from.
 std::string stale_cause_text(const summary::StaleSource& stale);
 /// None unless some clients read their writes back.
-std::optional<Finding> finding_of_own_writes(const Summary& run);
+std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes& stale);
 std::optional<Finding> finding_of_rejections(const Summary& run);
 /// The first ratio that a model declares with a chart, such as a cache's hit ratio.
 std::optional<Finding> finding_of_ratio(const Summary& run);

@@ -206,8 +206,8 @@ struct Service {
     FAULTLINE_FIELDS(name, at_end)
   };
   std::string name, consumes, claims_caveat, guaranteed, not_guaranteed, record_loss_risk;
-  Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads;
-  bool writes_untracked = false, embedded = false;
+  Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads, peak_request_rate;
+  bool writes_untracked = false, embedded = false, keeps_siblings = false;
   Names upstream, notes, figures;
   Keyed<std::string> waits_for;  ///< by kind of operation
   Measured size;  ///< its nodes or hosts at the start; 0 if it is a part of another service
@@ -230,7 +230,7 @@ struct Service {
                    stranded_writes, unacknowledged_writes_applied, dirty_reads, writes_untracked,
                    embedded, upstream, notes, figures, waits_for, claims, risks, metrics, phases,
                    understated_percentiles, slow_fsync, apply_backlog, full_copy, findings,
-                   guarantees, parts)
+                   guarantees, parts, peak_request_rate, keeps_siblings)
 
   const ServicePhase& all() const { return phases["all"]; }
   std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }

@@ -79,6 +79,7 @@ void add_waits(Json& json, const ServiceSettings& store) {
 void add_guarantees(Json& json, const Scenario& scenario, OwnerId service, const Claims& claims) {
   const ServiceSettings& store = scenario.services[service];
   json["risks"] = risks_of(store);
+  if (store.keeps_siblings) json["keeps_siblings"] = true;
   if (store.model->data_kind(store.parameters.get()) != DataKind::registers) return;
   if (const std::string why = why_not_guaranteed(scenario, service, claims); !why.empty()) {
     json["not_guaranteed"] = why;

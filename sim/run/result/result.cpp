@@ -144,6 +144,7 @@ class Analyst {
     result["strikes"] = strikes();
     result["workloads"] = std::move(workloads_);
     result["services"] = services_json(run_, tallies_, *load_);
+    add_peak_rates(result["services"]);
     result["hosts"] = figures_of_hosts(run_);
     result["links"] = figures_of_links(run_);
     if (const std::string note = estimates_note(scenario_.as_run); !note.empty())
@@ -181,6 +182,18 @@ class Analyst {
     all.reserve(all.size() + recorded.size() + queues.size() + resources.size());
     for (const Series* rows : {&recorded, &queues, &resources}) {
       all.insert(all.end(), rows->begin(), rows->end());
+    }
+  }
+
+  /// Of the intervals that end after the first fault or change.
+  void add_peak_rates(Json& services) const {
+    if (run_.spans().empty()) return;
+    for (const SeriesRow& row : run_.recorder().series()) {
+      if (row.at + run_.interval() <= run_.spans().front().from || row.metric != "request_rate" ||
+          row.scope != "service" || !services.contains(row.name))
+        continue;
+      Json& peak = services[row.name]["peak_request_rate"];
+      if (peak.is_null() || peak < row.value) peak = row.value;
     }
   }
 

@@ -320,14 +320,16 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   const double warmup = seconds(calm.warmup);
   std::string value = option.value;
   const bool lasts = !is_change && option.name != "flush";
-  const bool may_end = lasts || (is_change && value.starts_with("load="));
-  const auto given_length = may_end ? take_time(value, '+') : std::nullopt;
+  const bool changes_load = is_change && value.starts_with("load=");
+  // These set off no failover, so they need not outlast its timers.
+  const bool only_adds_load = changes_load || option.name == "flush";
+  const auto given_length = lasts || changes_load ? take_time(value, '+') : std::nullopt;
   const bool ends = lasts || given_length;
   const auto given_start = take_time(value, '@');
-  const double at =
-      given_start.value_or(warmup + (is_fixed ? std::min(8.0, (duration - warmup) / 4) : 8));
+  const double at = given_start.value_or(
+      warmup + (is_fixed || only_adds_load ? std::min(8.0, (duration - warmup) / 4) : 8));
   if (is_fixed && at >= duration) throw BadValue("starts after the run ends (raise --duration)");
-  const double usual = 2 * timer_ + 10;
+  const double usual = only_adds_load ? 0 : 2 * timer_ + 10;
   const double length =
       given_length.value_or(is_fixed ? std::min(usual, (duration - at) / 2) : usual);
   const Incident incident = incident_of(option.name, value, document_.root(), calm);
@@ -344,17 +346,19 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
                        fmt::format("{}={}@{}{}", option.name, value, span_text(at),
                                    ends ? "+" + span_text(length) : ""));
   // After a silence, TCP may wait as long again before it retransmits.
-  end_ =
-      std::max(end_, at + length +
-                         std::max(timer_ + 20, option.name == "crash" || !lasts ? 0 : length + 10));
+  const double recovery = std::max(timer_ + 20, option.name == "crash" || !lasts ? 0 : length + 10);
+  end_ = std::max(end_, at + length + (only_adds_load ? std::min(duration, 20.0) : recovery));
   if (incident.entry.is_null()) return;
   Json entry = {{"at", span_text(at)}};
   if (lasts) entry["for"] = span_text(length);
   entry.update(incident.entry);
+  if (changes_load) entry["label"] = fmt::format("load {} at {:g} s", value.substr(5), at);
   if (!document_.root().contains(list)) document_.set("/" + list, "[]");
   set(pointer_to("/" + list, document_.root()[list].size()), entry);
   if (is_change && ends) {
-    entry = {{"at", span_text(at + length)}, {"set", load_change("1x", calm)}};
+    entry = {{"at", span_text(at + length)},
+             {"set", load_change("1x", calm)},
+             {"label", fmt::format("usual load at {:g} s", at + length)}};
     set(pointer_to("/changes", document_.root()[list].size()), entry);
   }
   assumptions_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
@@ -408,6 +412,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   const std::vector<std::string> setup = setup_of(calm);
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
   setup_phrases_ = setup.size();
+  brief_setup_ = setup_of(calm, true);
   for (const Given& each : given_) {
     const std::string text = each.name + "=" + each.value;
     if (each.layer == Layer::setting && !text.starts_with('/') &&
@@ -431,7 +436,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
 }
 
 std::vector<std::string> Question::outline(const Scenario& scenario) const {
-  std::vector<std::string> phrases = setup_of(scenario, true);
+  std::vector<std::string> phrases = brief_setup_.empty() ? setup_of(scenario, true) : brief_setup_;
   // The last is the length of the run, which a timeline shows.
   for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
     phrases.push_back(assumptions_[i]);

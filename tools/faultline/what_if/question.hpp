@@ -131,7 +131,8 @@ class Question {
   std::string applying_;
   std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
   std::vector<std::string> assumptions_;
-  std::size_t setup_phrases_ = 0;  ///< the first of the assumptions
+  std::vector<std::string> brief_setup_;  ///< before any change of the load
+  std::size_t setup_phrases_ = 0;         ///< the first of the assumptions
 };
 
 }  // namespace faultline::what_if

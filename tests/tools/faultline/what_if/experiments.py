@@ -77,13 +77,14 @@ class Siblings(ProgramCase):
             result = ran(f"{name} --set read_before_write=false --keys 1 --writes 100% {BRIEF}")
             self.assertEqual(store(result)["lost_writes"], 0)
             self.assertGreater(clients(result)["failed"], 0)
-            self.assertIn("100 siblings", Findings(result).all[0]["text"])
+            self.assertIn("100 siblings", Findings(result).text)
 
 
 class Patterns(ProgramCase):
     def missed(self, line):
         findings = Findings(ran(f"{line} {BRIEF}"))
         self.assertEqual(findings.ids[0], "own_writes")
+        self.assertEqual("source" in findings["own_writes"], "postgres" in line)
         return findings["own_writes"]["missed"], "risk" in findings["own_writes"]
 
     def test_users_miss_their_write_while_the_replica_lags(self):
@@ -140,8 +141,9 @@ class FaultsAndChanges(ProgramCase):
             self.assertAlmostEqual(store(result)["replication_lag_mean"], 2, delta=0.05)
 
     def test_a_sweep_of_lag_keeps_its_column(self):
-        output(*"sweep postgres --vary lag=1s,2s --load 5 --duration 3s --out s --no-report".split())
-        self.assertIn("ship_delay", output("query", "s", "SELECT * FROM points"))
+        output("sweep", *"postgres --vary lag=1s,2s --load 5 --duration 3s --trials 2".split(),
+               "--out", "s", "--no-report")
+        self.assertIn("ship_delay", output("query", "s", "SELECT name FROM parameters"))
 
     def test_load_and_flush_on_a_file(self):
         write("s.json", {"duration": "12s", "warmup": "0s", "services": {
@@ -156,6 +158,9 @@ class FaultsAndChanges(ProgramCase):
         calm, flushed = (store(ran(f"s.json --duration 12s {words}"))["requests"]
                          for words in ("", "--flush front@6s"))
         self.assertEqual(flushed - calm, 10)
+        shift = Findings(ran("s.json --change load=3x@4s --set interval=1s"))["stayed_available"]
+        self.assertEqual(shift["loaded"], "front")
+        self.assertAlmostEqual(shift["peak_rate"], 150, delta=1)
 
 
 if __name__ == "__main__":
