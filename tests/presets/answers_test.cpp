@@ -52,6 +52,12 @@ TEST_CASE("rabbitmq: a failover loses no confirmed message") { check_answer("rab
 TEST_CASE("redis: a split brain loses the old master's writes") { check_answer("redis"); }
 TEST_CASE("s3: first-byte latency and multipart reads") { check_answer("s3"); }
 TEST_CASE("sqs: a crash hides messages for the visibility timeout") { check_answer("sqs"); }
+TEST_CASE("aurora: a failover takes under 60 s") { check_answer("aurora"); }
+TEST_CASE("consul: stale reads need no quorum") { check_answer("consul"); }
+TEST_CASE("rds-multi-az: a failover takes 60 to 120 s") { check_answer("rds-multi-az"); }
+TEST_CASE("riak: fallback nodes complete a quorum") { check_answer("riak"); }
+TEST_CASE("scylladb: QUORUM outlives the smaller data centre") { check_answer("scylladb"); }
+TEST_CASE("tidb: a lost zone costs up to 20 s") { check_answer("tidb"); }
 TEST_CASE("zookeeper: writes stop for syncLimit") { check_answer("zookeeper"); }
 
 }  // namespace

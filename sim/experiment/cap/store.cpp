@@ -41,7 +41,7 @@ std::size_t usual_nodes(const Preset* preset, std::size_t regions) {
     const Json& value = preset->defaults[i].value;
     if (value.contains("per_region")) return regions * value["per_region"].get<std::size_t>();
   }
-  return std::max<std::size_t>(regions, 3);
+  return std::max<std::size_t>(regions, preset != nullptr && preset->nodes > 0 ? preset->nodes : 3);
 }
 
 /// The settings that "NAME:cp" or "NAME:ALL" stand for, by what follows the colon.
@@ -285,7 +285,9 @@ Document design_for(const std::string& name, const ClusterShape& shape, const Re
   // Without slow messages, all followers would be equally fresh.
   Json topology = {{"between_zones", {{"latency", "mixture(0.97: 1ms, 0.03: 10ms)"}}}};
   for (const std::string& region : shape.regions) topology["regions"][region] = {{"zones", 3}};
-  if (shape.nodes || !shape.regions.empty()) {
+  if (preset != nullptr && !preset->one_region.empty() && shape.regions.size() > 1)
+    refuse(name, preset->one_region);
+  if (shape.nodes || !shape.regions.empty() || (preset != nullptr && preset->nodes > 0)) {
     const bool is_cluster = preset != nullptr && preset->sharding.shards > 0;
     db[is_cluster ? "hosts" : "nodes"] =
         shape.nodes.value_or(usual_nodes(preset, shape.regions.size()));

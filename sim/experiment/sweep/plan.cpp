@@ -15,6 +15,7 @@
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/json/standardized.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
 namespace faultline {
@@ -306,8 +307,20 @@ bool SweepPlan::varies(std::size_t axis, const std::vector<Json>& values) const 
 Scenario SweepPlan::scenario(std::uint64_t point) const {
   const std::vector<Json> all = values(point);
   Document document = bare_;
+  std::set<std::string> varied;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (varies(i, all)) document.set(settings().axes[i].pointer(), all[i].dump());
+    if (!varies(i, all)) continue;
+    const std::string& axis = settings().axes[i].pointer();
+    try {
+      const Json assignments = assignments_for(document.root(), axis, all[i]);
+      for (const auto& [pointer, value] : assignments.items()) {
+        if (!varied.insert(pointer).second)
+          throw BadValue(fmt::format("{} is varied twice (remove one axis)", pointer));
+        document.set(pointer, value.dump());
+      }
+    } catch (const BadValue& error) {
+      throw BadInput({Problem{document.name(), 0, 0, axis, error.what()}});
+    }
   }
   Scenario scenario = read(std::move(document));
   if (scenario.detect_warmup && !wants_warmup()) {

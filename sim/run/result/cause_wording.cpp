@@ -11,6 +11,7 @@
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/result/architecture.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
@@ -66,6 +67,7 @@ Json CauseWording::services_hit(const FaultSettings& fault) const {
 std::string CauseWording::text_of(const Reason& reason, OwnerId owner,
                                   const std::string& services) const {
   std::string text(reason.text);
+  if (is_service(owner)) text = in_terms_of(scenario_.services[owner].preset, text);
   fill_in(text, "{service}", services);
   if (is_service(owner) && !scenario_.services[owner].upstreams.empty()) {
     fill_in(text, "{upstream}", name(scenario_.services[owner].upstreams.front()));

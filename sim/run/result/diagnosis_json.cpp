@@ -17,6 +17,7 @@
 #include "sim/run/result/sharding_json.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/scenario/changes/spare_hosts.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/named_targets.hpp"
 
 namespace faultline {
@@ -295,7 +296,9 @@ class DiagnosisWriter {
     const Obstacle& obstacle = of.example.obstacle;
     const Service& service = *run_.services()[of.service];
     const bool has_setting =
-        service.settings().model->parameters().find(obstacle.setting) != nullptr;
+        service.settings().model->parameters().find(obstacle.setting) != nullptr &&
+        !in_terms_of(scenario_.services[of.service].preset, fmt::format("({})", obstacle.setting))
+             .empty();
     return {{"service", service.name()},
             {"reason", obstacle.kind->name},
             {"text", words_.blockage(of)},

@@ -152,6 +152,7 @@ class ServiceAnalyst {
       for (const OwnerId each : owners) names.push_back(scenario_.services[each].name);
       const std::string sentence =
           CauseWording(run_).text_of({.text = text}, service, wording::listed(names));
+      if (sentence.empty()) continue;
       json.emplace("guarantees", Json::object());
       json["findings"].push_back(
           {{"text", sentence}, {"tone", "plain"}, {"metric", ""}, {"caveat", true}});

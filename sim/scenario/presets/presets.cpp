@@ -65,6 +65,9 @@ Preset parse_preset(std::string_view name, const Json& json) {
   preset.cap_variants = json.value("cap_variants", Json::object());
   for (Json& each : preset.cap_variants) each = preset.variants.at(each.get<std::string>());
   preset.real_names = json.value("real_names", Json::object());
+  preset.wording = json.value("wording", Json::object());
+  preset.nodes = json.value("nodes", preset.nodes);
+  preset.one_region = json.value("one_region", "");
   if (json.contains("driver")) {
     preset.driver = parse_driver(json.at("driver"));
     json.at("driver").at("basis").get_to(preset.driver_basis);

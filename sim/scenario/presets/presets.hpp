@@ -55,7 +55,10 @@ struct Preset {
   PresetSharding sharding;
   Json variants;      ///< common configurations by their real names, each an object of overrides
   Json cap_variants;  ///< those that `faultline cap` compares, by short names
-  Json real_names;    ///< the real system's settings, each with what to write for it
+  Json real_names;    ///< the real system's settings, each with what it stands for
+  Json wording;       ///< phrases of the model that are another vendor's, each with its replacement
+  std::size_t nodes = 0;   ///< on hosts of its own; 0: one in each zone
+  std::string one_region;  ///< if not empty, why --regions cannot spread it
   std::optional<LibrarySettings> driver;
   std::string driver_basis;
   TcpSettings tcp;

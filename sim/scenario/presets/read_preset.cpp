@@ -7,6 +7,7 @@
 
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 
 namespace faultline {
@@ -20,6 +21,7 @@ bool conditions_hold(const PresetDefault& entry, const ServiceSettings& service)
   const auto conditions = entry.when.items();
   return std::all_of(conditions.begin(), conditions.end(), [&](const auto& condition) {
     const std::string& key = condition.key();
+    if (key == "nodes") return condition.value() == service.nodes_each();
     return standard_value(key, current_value(service, key)) ==
            standard_value(key, condition.value());
   });
@@ -106,6 +108,15 @@ const Preset* read_preset(Reading& reading, const Located& at) {
   const auto name = reading.text({&at.value->at("preset"), pointer});
   if (!name) return nullptr;
   const Preset* preset = find_preset(*name);
+  if (const auto other = preset == nullptr ? find_other_store(*name) : std::nullopt) {
+    if (!other->alias_of.empty()) {
+      reading.respellings.push_back({pointer, other->alias_of, false});
+      if (find_preset(other->alias_of) == nullptr)
+        reading.respellings.push_back({pointer, "model", true});
+    }
+    reading.problem(pointer, other->message);
+    return nullptr;
+  }
   if (preset == nullptr) {
     reading.note_spelling(pointer, *name, preset_names());
     const bool is_model = std::any_of(reading.catalog.begin(), reading.catalog.end(),
@@ -202,14 +213,26 @@ void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& servi
 
 void answer_real_names(Reading& reading, const Preset& preset, ObjectReader& object) {
   for (const auto& [name, ours] : preset.real_names.items()) {
-    if (!object.take(name)) continue;
-    reading.problem_at_key(
-        object.pointer(), name,
-        fmt::format(R"("{}" has another name here (write {}))", name, ours.get<std::string>()));
+    const auto given = object.take(name);
+    if (!given) continue;
+    try {
+      const Json settings = translate_setting(name, ours, *given->value);
+      if (settings.contains(name)) continue;
+      reading.problem_at_key(object.pointer(), name,
+                             fmt::format(R"("{}" has another name in a file (write {}))", name,
+                                         written_settings(settings)));
+    } catch (const BadValue& error) {
+      reading.problem_at_key(object.pointer(), name, error.what());
+    }
   }
 }
 
 void note_clients(Scenario& scenario) {
+  for (ServiceSettings& service : scenario.services) {
+    std::erase_if(service.failover_assumptions, [&](const std::string& text) {
+      return in_terms_of(service.preset, text).empty();
+    });
+  }
   const auto note = [&](std::uint32_t called, bool is_driver) {
     ServiceSettings& service = scenario.services[called];
     const auto add_once = [](std::vector<std::string>& list, std::string text) {

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/cluster/read_cluster.hpp"
+#include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/prices/managed_services.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
@@ -57,6 +58,8 @@ class OwnHosts {
     std::size_t each = 0;
     for (const auto& zones : places) each += zones.size();
     if (!service.model->answers()) each = 1;  // a controller
+    const Preset* const preset = find_preset(service.preset);
+    if (preset != nullptr && preset->nodes > 0 && cluster == nullptr) each = preset->nodes;
     each = cluster != nullptr ? cluster->own_hosts(std::max<std::size_t>(each, 1))
                               : count("nodes", each);
     const std::size_t copies = cluster != nullptr ? 1 : count("copies", 1);

@@ -27,6 +27,7 @@
 #include "tools/faultline/screens/cap_summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
@@ -69,14 +70,16 @@ std::vector<TestedStore> read_stores(const CapOptions& options) {
     if (what_if::names_file(word) && (shape.nodes || !shape.regions.empty()))
       refuse(word, "a scenario has its own cluster (use --set instead of --regions and --nodes)");
     words.push_back(word);
-    if (options.variants) std::ranges::copy(variants_of(word, shape), std::back_inserter(words));
+    if (options.variants && !what_if::names_file(word))
+      std::ranges::copy(variants_of(what_if::store_meant(word), shape), std::back_inserter(words));
   }
   std::vector<TestedStore> stores;
   for (const std::string& word : words) {
     const bool is_file = what_if::names_file(word);
     try {
       Document design = is_file ? read_scenario_file(word)
-                                : design_for(what_if::without_settings(word), shape, registry());
+                                : design_for(what_if::store_meant(what_if::without_settings(word)),
+                                             shape, registry());
       design = what_if::Question::for_cap(word, options.run.overrides, std::move(design));
       if (options.run.seed) design.set("/seed", std::to_string(*options.run.seed));
       std::ranges::move(

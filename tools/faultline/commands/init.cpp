@@ -22,6 +22,7 @@
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/layout.hpp"
+#include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
@@ -154,7 +155,7 @@ int init_command(const InitOptions& options) {
     read_scenario(document, registry(), folder_of_scenario(path));  // its files must be found there
     scenario.update(document.root());
   } else {
-    scenario.update(starter_named(options.name));
+    scenario.update(starter_named(what_if::store_meant(options.name)));
   }
   if (!create_new_file(path, readable_json(scenario))) {
     refuse(path, "already exists (choose another file with --out)");

@@ -21,6 +21,7 @@
 #include "tools/faultline/commands/presets.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/layout.hpp"
+#include "tools/faultline/what_if/names.hpp"
 
 namespace faultline {
 namespace {
@@ -200,7 +201,9 @@ std::vector<std::string> documented_names() {
   return names;
 }
 
-int models_command(const std::string& name) {
+int models_command(const std::string& word) {
+  const std::string name =
+      std::ranges::count(documented_names(), word) > 0 ? word : what_if::store_meant(word);
   const auto model = std::ranges::find(catalog(), name, &Model::name);
   const auto type = std::ranges::find(registry().workloads(), name, &WorkloadType::name);
   if (name.empty()) {

@@ -10,6 +10,6 @@ namespace faultline {
 std::vector<std::string> documented_names();
 
 /// Describes `name`, or lists everything if it is empty. Throws BadInput if it is unknown.
-int models_command(const std::string& name);
+int models_command(const std::string& word);
 
 }  // namespace faultline

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/scenario/presets/real_names.hpp"
+
 #include "tools/faultline/terminal/layout.hpp"
 
 namespace faultline {
@@ -66,13 +68,18 @@ void print_preset(const Preset& preset, const ParameterList& parameters) {
   }
   std::vector<std::string> variants;
   for (const auto& [name, overrides] : preset.variants.items()) {
-    std::vector<std::string> keys;
-    for (const auto& [key, value] : overrides.items()) {
-      keys.push_back(fmt::format("\"{}\": {}", key, value.dump()));
-    }
-    variants.push_back(fmt::format("{}: {}", name, fmt::join(keys, ", ")));
+    variants.push_back(fmt::format("{}: {}", name, written_settings(overrides)));
   }
   print_section("Common overrides", variants);
+  std::vector<std::string> settings;
+  const Json real_names = real_names_of({{"preset", preset.name}});
+  for (const auto& [name, entry] : real_names.items()) {
+    for (const auto& [value, own] : entry.items()) {
+      if (own.is_object())
+        settings.push_back(fmt::format("{}={}: {}", name, value, written_settings(own)));
+    }
+  }
+  if (!settings.empty()) print_section("Settings that --set translates (* is any value)", settings);
   if (preset.driver) {
     print_section(R"(With "client": "driver")",
                   {fmt::format("{}. {}", preset.driver->name, preset.driver_basis)});

@@ -10,6 +10,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/scenario/fault/roles.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
 
@@ -154,7 +155,8 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     const std::size_t equals = value.find('=');
     if (equals == std::string::npos) throw BadValue("has no value (for example shards=6@20s)");
     const std::string pointer = pointer_of(written, value.substr(0, equals));
-    return {{{"set", {{pointer, json_or_text(value.substr(equals + 1))}}}}, "change to " + value};
+    return {{{"set", assignments_for(written, pointer, json_or_text(value.substr(equals + 1)))}},
+            "change to " + value};
   }
   if (option == "loss") {
     const double loss = parse_quantity(value, Unit::fraction);

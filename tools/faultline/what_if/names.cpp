@@ -11,10 +11,14 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/standard_names.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
-#include "sim/scenario/presets/presets.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/schema/tables.hpp"
 #include "sim/summary/look_up.hpp"
+
+#include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/terminal/console.hpp"
 
 namespace faultline::what_if {
 namespace {
@@ -24,8 +28,7 @@ using Keys = std::map<std::string, std::string>;
 
 const Model* model_in(const Json& scenario, const Json& service) {
   Json name = member_at(service, {"model"});
-  const Json& named = member_at(service, {"preset"});
-  if (const Preset* preset = named.is_string() ? find_preset(named.get<std::string>()) : nullptr) {
+  if (const Preset* preset = preset_of_service(service)) {
     const bool is_global = member_at(scenario, {"topology", "regions"}).size() > 1;
     name = is_global && preset->across_regions ? preset->across_regions->model : preset->model;
   }
@@ -92,7 +95,30 @@ double likeness(const std::string& word, const std::string& candidate) {
          (nearest(word, std::span(&candidate, 1)) ? 1 : 0);
 }
 
+/// Once, although a plot opens its store for every point.
+void announce_alias(const OtherStore& store) {
+  static std::set<std::string> announced;
+  if (!store.alias_of.empty() && announced.insert(store.message).second)
+    console().warn(store.message);
+}
+
 }  // namespace
+
+std::string store_meant(const std::string& word) {
+  const std::string name = word.substr(0, word.find(':'));
+  if (const auto own = word_meant(name, starter_names())) return *own + word.substr(name.size());
+  const auto other = find_other_store(name);
+  if (!other) return word;
+  if (other->alias_of.empty()) refuse(name, other->message);
+  announce_alias(*other);
+  return other->alias_of + word.substr(name.size());
+}
+
+void announce_aliases(const Json& scenario) {
+  for (const Json& service : member_at(scenario, {"services"})) {
+    if (const auto other = find_other_store(string_at(service, {"preset"}))) announce_alias(*other);
+  }
+}
 
 std::string nearest_three(const std::string& word, std::vector<std::string> candidates) {
   std::set<std::pair<double, std::string>> ranked;
@@ -108,8 +134,7 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
   if (name.starts_with('/')) return name;
   if (name == "nodes" || name == "shards") {
     const std::string store = main_service(scenario, "--set {}." + name + "=5");
-    const Preset* preset =
-        find_preset(shown_value(member_at(scenario, {"services", store, "preset"})));
+    const Preset* preset = preset_of_service(member_at(scenario, {"services", store}));
     const bool counts_hosts = name == "nodes" && preset != nullptr && preset->sharding.shards > 0;
     return pointer_of(scenario, store + "." + (counts_hosts ? "hosts" : name));
   }
@@ -132,6 +157,13 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
   for (const auto& workload : member_at(scenario, {"workloads"}).items())
     search(workload.key() + ".", pointer_to("/workloads", workload.key()), workload_keys());
   if (matches.empty()) search("", "", scenario_keys());
+  // A real system's name never makes one of faultline's own ambiguous.
+  const bool is_own = !matches.empty();
+  for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
+    const Json real_names = is_own ? Json::object() : real_names_of(service);
+    for (const auto& each : real_names.items())
+      search(owner + ".", pointer_to("/services", owner), {{each.key(), each.key()}});
+  }
   if (matches.size() == 1) return pointer;
   throw BadValue(fmt::format("{} setting \"{}\" ({})", matches.empty() ? "unknown" : "ambiguous",
                              name, nearest_three(name, matches.empty() ? known : matches)));

@@ -1,4 +1,4 @@
-// The short names of settings: "acks", "db.acks", "R".
+// The names of stores, and the short names of settings: "acks", "db.acks", "R".
 #pragma once
 
 #include <string>
@@ -7,6 +7,12 @@
 #include "sim/scenario/json/document.hpp"
 
 namespace faultline::what_if {
+
+/// "mysql:semisync" for "MariaDB:semisync", which it tells the user. An unknown name stays. Throws
+/// BadInput for a well-known store that cannot be simulated.
+std::string store_meant(const std::string& word);
+/// Tells the user what the aliases among the presets of a file stand for.
+void announce_aliases(const Json& scenario);
 
 /// "nearest: a, b, c".
 std::string nearest_three(const std::string& word, std::vector<std::string> candidates);

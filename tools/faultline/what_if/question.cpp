@@ -16,7 +16,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
-#include "sim/scenario/presets/presets.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/multiply_load.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -74,8 +74,10 @@ bool names_file(const std::string& word) {
   if (without_settings(word).find_first_of("./") != std::string::npos || word == "-") return true;
   std::error_code error;
   // The results of `run etcd --out etcd` must not hide the preset.
+  const std::string name = word.substr(0, word.find(':'));
   if (std::filesystem::is_directory(word, error))
-    return !word_meant(word.substr(0, word.find(':')), starter_names());
+    return !word_meant(name, starter_names()) &&
+           find_other_store(name).value_or(OtherStore()).alias_of.empty();
   return std::filesystem::exists(word, error);
 }
 
@@ -131,6 +133,7 @@ void Question::parse(const std::vector<std::string>& overrides) {
 
 Document Question::for_cap(std::string word, const std::vector<std::string>& overrides,
                            Document design) {
+  announce_aliases(design.root());
   Question question;
   question.is_store_ = !names_file(word) && !design.root()["services"]["db"].contains("nodes");
   if (!settings_in(word).empty()) design.set("/name", Json(word).dump());
@@ -200,11 +203,12 @@ void Question::open() {
         std::filesystem::is_regular_file(without_settings(word_), error))
       refuse(word_, "only a name takes settings after a colon (use --set for a file)");
     document_ = read_scenario_file(word_);
+    announce_aliases(document_.root());
     if (std::ranges::any_of(given_, [](const Given& each) { return !each.name.starts_with('/'); }))
       document_ = standardized(document_, registry(), folder_of_scenario(word_));
     return;
   }
-  const std::string base = without_settings(word_);
+  const std::string base = store_meant(without_settings(word_));
   is_store_ = word_meant(base.substr(0, base.find(':')), cap::store_names(registry())).has_value();
   if (is_store_) return open_store();
   const auto name = word_meant(base, starter_names());
@@ -231,7 +235,7 @@ void Question::open_store() {
     shape.regions = regions_named(regions->value);
     options_["/topology"] = regions->option;
   }
-  Json design = cap::design_for(without_settings(word_), shape, registry()).root();
+  Json design = cap::design_for(store_meant(without_settings(word_)), shape, registry()).root();
   design.update({{"duration", "30s"}, {"warmup", "2s"}});
   // cap's rare slow messages, which are there to provoke anomalies, would decide every p99.
   design["topology"]["between_zones"] = {{"latency", "lognormal(1ms, 0.1)"}};
@@ -358,8 +362,23 @@ void Question::set_cluster(const Given& option) {
   set(pointer_of(root, option.name), json_or_text(option.value));
 }
 
+/// False if the setting is one of faultline's own.
+bool Question::set_real_setting(const std::string& pointer, const Given& setting) {
+  if (setting.value.find_first_of("{[") == 0 && pointer == setting.name) return false;
+  const Json typed = json_or_text(setting.value);
+  const Json assignments = assignments_for(document_.root(), pointer, typed);
+  if (assignments == Json{{pointer, typed}}) return false;
+  for (const auto& [own, value] : assignments.items()) {
+    if (options_.contains(own) && document_.root().value(Json::json_pointer(own), Json()) != value)
+      throw BadValue(fmt::format("contradicts {} (remove one)", options_[own]));
+    set_value({own, value.dump(), setting.layer, setting.option});
+  }
+  return true;
+}
+
 void Question::set_value(const Given& setting) {
   const std::string pointer = pointer_of(document_.root(), setting.name);
+  if (set_real_setting(pointer, setting)) return;
   if (pointer != setting.name && options_.contains(pointer))
     throw BadValue(fmt::format("contradicts {} (remove one)", options_[pointer]));
   document_.set(pointer, setting.value);

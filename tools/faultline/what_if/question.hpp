@@ -109,6 +109,7 @@ class Question {
   void set_keys(const Given& option, const std::string& at, const Json& workload);
   void set_workloads(const Given& option);
   void set_cluster(const Given& option);
+  bool set_real_setting(const std::string& pointer, const Given& setting);
   void set_value(const Given& setting);
   void add_incident(const Given& option, const Scenario& calm);
   Scenario read() const;

@@ -210,7 +210,7 @@ class Rows(ProgramCase):
 class BadInput(ProgramCase):
     def test_one_message_with_a_remedy(self):
         write("web.json", {"services": {"web": {"model": "microservice"}}, "workloads": {"a": {}}})
-        for words, text in (("nginx", "choose from cassandra"), ("web.json", "one of cassandra"),
+        for words, text in (("nginx", "choose from aurora"), ("web.json", "one of aurora"),
                             ("mongodb:w2", "mongodb:w:1"), ("etcd --nodes 1", "from 2 to"),
                             ("web.json --regions 2", "use --set"), ("etcd --for 1s", "from 5s"),
                             ("etcd --set /duration=5s", "use --for")):

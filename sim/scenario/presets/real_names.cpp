@@ -1,0 +1,131 @@
+#include "sim/scenario/presets/real_names.hpp"
+
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/same_word.hpp"
+#include "sim/core/units.hpp"
+#include "sim/scenario/json/document.hpp"
+#include "sim/scenario/json/strict.hpp"
+#include "sim/scenario/settings/axis.hpp"
+
+namespace faultline {
+
+extern const std::string_view name_table;
+
+namespace {
+
+const Json& names_in(const char* section) {
+  static const Json all = parse_strict(name_table);
+  return all.at(section);
+}
+
+/// A key lists its spellings, as in "on|true".
+Json::const_iterator find_spelled(const Json& table, const std::string& word) {
+  for (auto entry = table.begin(); entry != table.end(); ++entry) {
+    std::istringstream spellings(entry.key());
+    for (std::string each; std::getline(spellings, each, '|');) {
+      if (same_word(word, each)) return entry;
+    }
+  }
+  return table.end();
+}
+
+std::string first_spelling(const std::string& key) { return key.substr(0, key.find('|')); }
+
+}  // namespace
+
+std::optional<OtherStore> find_other_store(const std::string& name) {
+  const auto store = find_spelled(names_in("stores"), name);
+  if (store == names_in("stores").end()) return std::nullopt;
+  const std::string title = first_spelling(store.key());
+  const std::string own = store->value("is", "");
+  const std::string note = store->value("note", "");
+  return OtherStore{own, own.empty() ? fmt::format("{} has no preset: {} (the nearest is {})",
+                                                   title, note, store->value("nearest", ""))
+                                     : fmt::format("{} runs as {}: {}.", title, own, note)};
+}
+
+const Preset* preset_of_service(const Json& service) {
+  if (!service.contains("preset")) return nullptr;
+  const std::string name = shown_value(service["preset"]);
+  if (const auto meant = word_meant(name, preset_names())) return find_preset(*meant);
+  return find_preset(find_other_store(name).value_or(OtherStore()).alias_of);
+}
+
+Json real_names_of(const Json& service) {
+  if (!service.is_object()) return Json::object();
+  const Preset* const preset = preset_of_service(service);
+  const Json& by_model = names_in("settings");
+  Json names = by_model.value(
+      preset != nullptr ? preset->model : shown_value(service.value("model", Json())),
+      Json::object());
+  if (service.contains("shards")) names.update(by_model.at("sharded"));
+  if (preset != nullptr) names.update(preset->real_names);
+  return names;
+}
+
+Json translate_setting(const std::string& name, const Json& entry, const Json& value) {
+  if (entry.is_string()) {
+    throw BadValue(
+        fmt::format(R"("{}" has no exact equivalent (write {}))", name, shown_value(entry)));
+  }
+  const std::string text = shown_value(value);
+  auto meaning = find_spelled(entry, text);
+  if (meaning == entry.end()) meaning = entry.find("*");
+  if (meaning == entry.end()) {
+    std::vector<std::string> known;
+    for (const auto& [key, each] : entry.items()) {
+      if (each.is_object()) known.push_back(first_spelling(key));
+    }
+    throw BadValue(fmt::format("{}={} has no equivalent (choose from {})", name, text,
+                               fmt::join(known, ", ")));
+  }
+  if (meaning->is_string())
+    throw BadValue(fmt::format("{}={} {}", name, text, shown_value(*meaning)));
+  Json settings = *meaning;
+  for (Json& each : settings) {
+    const std::string pattern = shown_value(each);
+    if (pattern.starts_with('*'))
+      each = pattern.size() > 1 && value.is_number() ? Json(text + pattern.substr(1)) : value;
+  }
+  return settings;
+}
+
+Json assignments_for(const Json& scenario, const std::string& pointer, const Json& value) {
+  const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
+  if (steps.size() != 3 || steps[0] != "services" || !scenario.contains("services") ||
+      !scenario["services"].contains(steps[1]))
+    return {{pointer, value}};
+  const Json names = real_names_of(scenario["services"][steps[1]]);
+  const auto entry = find_spelled(names, steps[2]);
+  if (entry == names.end()) return {{pointer, value}};
+  const Json settings = translate_setting(entry.key(), *entry, value);
+  Json assignments;
+  for (const auto& [key, each] : settings.items())
+    assignments[pointer_to(pointer_to("/services", steps[1]), key)] = each;
+  return assignments;
+}
+
+std::string written_settings(const Json& settings) {
+  std::vector<std::string> keys;
+  for (const auto& [key, value] : settings.items())
+    keys.push_back(fmt::format("\"{}\": {}", key, value.dump()));
+  return fmt::format("{}", fmt::join(keys, ", "));
+}
+
+std::string in_terms_of(const std::string& preset, std::string text) {
+  const Preset* const system = find_preset(preset);
+  if (system == nullptr) return text;
+  for (const auto& [phrase, own] : system->wording.items()) {
+    const std::size_t at = text.find(phrase);
+    if (at == std::string::npos) continue;
+    if (own.is_null()) return "";
+    text.replace(at, phrase.size(), own.get<std::string>());
+  }
+  return text;
+}
+
+}  // namespace faultline
