@@ -166,9 +166,13 @@ double longest_timer_of(const TestedStore& store) {
   double timer = 10;
   for (const ServiceSettings& service : store.scenario.services)
     timer = std::max(timer, resilience::longest_timer(service, max_usual_timer));
-  // A longer one counts if the user has set it.
+  // A longer one counts if the user has set it, or if a failover waits for it.
   const ServiceSettings& own = store.scenario.services[store.position()];
-  for (const auto& [key, value] : store.base.at("services").at(store.service).items()) {
+  Json timers = store.base.at("services").at(store.service);
+  constexpr const char* detection = "election_timeout_min";
+  timers[detection] =
+      store.scenario.as_run.at("services").at(store.service).value(detection, Json());
+  for (const auto& [key, value] : timers.items()) {
     const ParameterInfo* const info = own.model->parameters().find(key);
     if (info == nullptr || info->kind != ParameterKind::duration || !value.is_string()) continue;
     const double written = seconds(parse_duration(value.get<std::string>()));

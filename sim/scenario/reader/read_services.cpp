@@ -341,6 +341,11 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at,
   if (preset != nullptr) apply_preset(reading, *preset, service, at);
   if (cluster != nullptr) {
     cluster->add_parts(parts);
+  } else if (at.value->contains("partitioner") && can_be_sharded(*service.model) &&
+             service.model->parameters().find("partitioner") == nullptr) {
+    object.take("partitioner");
+    reading.problem(object.at("partitioner"),
+                    R"(has no effect without "shards" (set them, as with --shards 4))");
   } else {
     read_misspelt(reading, service, at);
   }

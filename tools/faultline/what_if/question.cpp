@@ -371,7 +371,9 @@ bool Question::set_real_setting(const std::string& pointer, const Given& setting
   for (const auto& [own, value] : assignments.items()) {
     if (options_.contains(own) && document_.root().value(Json::json_pointer(own), Json()) != value)
       throw BadValue(fmt::format("contradicts {} (remove one)", options_[own]));
-    set_value({own, value.dump(), setting.layer, setting.option});
+    set_value({own, value.dump(), setting.layer,
+               fmt::format("{}, which sets {}={}", setting.option, own.substr(own.rfind('/') + 1),
+                           shown_value(value))});
   }
   return true;
 }

@@ -785,7 +785,7 @@ class BadInput(Case):
             self.refused(cluster(preset, **{key: value}), f"/services/db/{key}", text)
 
     def test_real_names(self):
-        self.refused(cluster("mongodb", w=1), "/services/db/w", '"acks"')
+        self.refused(cluster("mongodb", w=1), "/services/db/w", '"acks": 0')
         self.refused(cluster("postgres", synchronous_mode=True), "/services/db/synchronous_mode",
                      '"acks": 1')
         self.play(cluster("mongodb", {"at": "10s", "crash": "db/secondary"}))

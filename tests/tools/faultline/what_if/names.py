@@ -36,7 +36,7 @@ class Stores(ProgramCase):
     def test_every_command_says_once_what_an_alias_stands_for(self) -> None:
         Path("VALKEY").mkdir()
         for line in (f"run VALKEY {LIGHT}", f"compare valkey Valkey:WAIT {LIGHT}", "init Valkey",
-                     f"plot valkey --x wait=0,1 {LIGHT} --out p.csv", "models valkey",
+                     f"plot valkey --x wait=0,1 --y p50 {LIGHT} --out p.csv", "models valkey",
                      "cap valkey --seeds 1 --for 5s", f"run {design(db={'preset': 'Valkey'})}"):
             self.assertEqual(said(line).count("Valkey runs as redis"), 1, line)
 
@@ -51,15 +51,15 @@ class Stores(ProgramCase):
                              r"\A.*five consistency levels.*nearest is dynamodb\)\n\Z")
 
     def test_the_stores_that_the_table_names_exist(self) -> None:
-        for line in {each.get("is") or each["nearest"] for each in STORES.values()}:
-            said("validate " + (line.split()[0] if " or " in line else line))
+        call("validate", *{(each.get("is") or each["nearest"]).split()[0]
+                           for each in STORES.values()})
 
     def test_aws_fails_over_without_patroni(self) -> None:
         for store in "rds", "aurora":
             for fault in "--crash leader", "--partition minority":
                 text = said(f"run {store} {fault} --load 20/s")
                 self.assertIn("was failing over", text)
-                self.assertNotRegex(text, r"\block\b|ttl|witness|elected|asynchronous")
+                self.assertNotRegex(text, r"\block\b|ttl|witness|elected|asynchronous|no failover")
             self.assertIn("one region", said(f"run {store} --regions 2", 2))
 
 
@@ -71,7 +71,7 @@ class Settings(ProgramCase):
             "postgres:synchronous_mode=on,synchronous_mode_strict=true": {"acks": 1, "min_acks": 1},
             "cassandra:CL=ALL,RF=2": {"read_quorum": "ALL", "write_quorum": "ALL", "replicas": 2},
             "etcd:election-timeout=5000": {"election_timeout_min": "5000ms"},
-            "kafka:acks=-1,min.insync.replicas=1": {"acks": "all", "min_insync_replicas": 1},
+            "kafka:acks=all,min.insync.replicas=1": {"acks": "all", "min_insync_replicas": 1},
             "mysql:partitioner=hash --shards 2": {"partitioner": "consistent"},
             "tidb:partitioner=hash": {"partitioner": "directory"},
         }.items():
@@ -82,6 +82,7 @@ class Settings(ProgramCase):
         for word, text in {"postgres:synchronous_commit=on": "two meanings",
                            "mongodb:w=0": "no equivalent", "riak:pw=2": "sloppy",
                            "mongodb:readConcern=snapshot": "local, majority, linearizable",
+                           "postgres:partitioner=hash": "--shards",
                            "mongodb:w=1,acks=1": "contradicts w=1",
                            "cassandra:R=1,CL=ALL": "contradicts R=1"}.items():
             self.assertRegex(output("run", word, status=2), rf"\A.*{text}.*\n\Z")
@@ -92,7 +93,7 @@ class Settings(ProgramCase):
 
     def test_a_sweep_varies_a_real_setting(self) -> None:
         said(f"sweep mongodb --vary w=1,3 --writes 100% {LIGHT} --out real --no-report")
-        said("plot real --y p50 --out p.csv")
+        said("plot real --x w --y p50 --out p.csv")
         one, three = csv.DictReader(Path("p.csv").read_text().splitlines())
         self.assertGreater(float(three["value"]), 1.5 * float(one["value"]))
         self.assertIn("twice", said("sweep mongodb --vary w=1,3 --vary acks=0,1 --out both", 2))
