@@ -151,6 +151,7 @@ class Extrapolator {
     multiply_named(service["phases"], factors.totals, times_);
     multiply_named(service["convergence"], factors.totals, times_);
     multiply_all(service["calls"], times_);
+    if (service.contains("peak_request_rate")) multiply_all(service["peak_request_rate"], times_);
     multiply_named(service["phases"], {"request_rate_max"}, factors.per_node);
     multiply_all(service["request_rate_by_node"], factors.per_node);
     if (service.contains("parts")) {

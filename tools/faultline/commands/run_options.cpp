@@ -41,10 +41,12 @@ void add_override_options(CLI::App& command, std::vector<std::string>& overrides
                           std::optional<std::uint64_t>& seed) {
   command
       .add_option("--set", overrides,
-                  "override a setting: N=5 (replication factor), R=2, W=4, sloppy=true, acks=1, "
-                  "read_from=followers, lag=1s (of replication), partitioner=range (or modulo or "
-                  "consistent, which hash), or a JSON pointer such "
-                  "as /duration=10s (repeatable; faultline models NAME lists settings)")
+                  "override a setting: N=5 or RF=5 (replication factor), R=2, W=4, sloppy=true, "
+                  "versions=vector_clocks, acks=1, read_from=followers, lag=1s (of replication), "
+                  "partitioner=range (or hash, modulo, consistent); a real system's own, such as "
+                  "w=1, readPreference=secondary, CL=QUORUM, synchronous_commit=off or "
+                  "min.insync.replicas=2; or a JSON pointer such as /duration=10s (repeatable; "
+                  "faultline models NAME lists settings)")
       ->type_name("NAME=VALUE")
       ->take_all()
       ->allow_extra_args(false);

@@ -10,6 +10,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/scenario/fault/roles.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
@@ -168,7 +169,8 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     if (value.starts_with("load="))
       return {{{"set", load_change(value.substr(equals + 1), scenario)}}, "change to " + value};
     const std::string pointer = pointer_of(written, value.substr(0, equals));
-    return {{{"set", {{pointer, json_or_text(value.substr(equals + 1))}}}}, "change to " + value};
+    return {{{"set", assignments_for(written, pointer, json_or_text(value.substr(equals + 1)))}},
+            "change to " + value};
   }
   if (option == "flush") return {{{"flush", value}}, "flush of " + value};
   if (option == "loss") {
