@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/core/period.hpp"
+#include "sim/core/random.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline {
@@ -121,6 +122,15 @@ const NodeOrder& Resolver::servers_to_ask(std::size_t step, std::optional<NodeOr
 void Resolver::keep(std::size_t step, const Addresses& answer) {
   Duration ttl = std::max(answer.ttl, settings_.least_ttl);
   if (settings_.most_ttl) ttl = std::min(ttl, *settings_.most_ttl);
+  if (way_.size() <= step && answer.count > 0 && endpoint_.since() == Time{}) {
+    // The first answer stands for one from before the run, which has a random part of its TTL left.
+    // Otherwise the entries of all clients would expire together for the whole run.
+    const World& world = endpoint_.world();
+    const std::string& name = world.endpoint(servers_.places().front().node).name();
+    RandomStream age(world.seed + scatter(turn_), endpoint_.name() + "/cached/" + name);
+    const Time expires = Time{} + from_seconds(age.uniform() * seconds(ttl));
+    if (expires > now()) ttl = expires - now();
+  }
   // What was known behind a referral stays good when that is renewed; behind an answer is nothing.
   if (way_.size() <= step || answer.of == Addresses::Of::servers) way_.resize(step + 1);
   way_[step] = {answer, now() + ttl, now() + ttl + settings_.serve_stale};

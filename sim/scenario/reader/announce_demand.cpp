@@ -2,8 +2,11 @@
 #include <algorithm>
 #include <memory>
 #include <numeric>
+#include <set>
 
+#include "sim/components/rpc/weights.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 #include "sim/scenario/workload/key_chooser.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
 
@@ -95,6 +98,73 @@ bool starts_first(const Scenario& scenario, const WorkloadSettings& workload,
   return true;
 }
 
+double latency_between(const Topology& topology, std::uint32_t one, std::uint32_t other) {
+  for (const RegionLink& link : topology.links) {
+    if (std::minmax(link.from, link.to) == std::minmax(one, other)) return link.path.latency.mean();
+  }
+  return 0;
+}
+
+/// The nodes of one service in one region.
+struct SiteDemand {
+  std::uint32_t service, region;
+  Demand demand;
+};
+
+/// How a name divides the demand while all its sites are healthy, which leaves a standby none.
+/// Empty if the service chooses no site.
+std::vector<SiteDemand> demand_by_site(const Scenario& scenario, const ServiceSettings& name,
+                                       const Demand& demand) {
+  const bool by_weight = is_set_to(name, "answers", "weighted");
+  const bool by_distance = is_set_to(name, "answers", "nearest");
+  if (!by_weight && !by_distance && !is_set_to(name, "answers", "failover")) return {};
+  std::vector<SiteDemand> sites;
+  for (const std::uint32_t service : name.upstreams) {
+    std::set<std::uint32_t> regions;
+    for (const HostId host : scenario.services[service].hosts) {
+      const std::uint32_t region = scenario.topology.hosts[index_of(host)].region;
+      if (regions.insert(region).second) sites.push_back({service, region, demand});
+    }
+  }
+  std::vector<double> weights(sites.size());
+  if (by_weight) {
+    weights = read_weights(std::get<std::string>(name.parameter("weights")), sites.size());
+  } else {
+    for (const auto& clients : demand.from) {
+      const auto first = std::ranges::min_element(sites, {}, [&](const SiteDemand& site) {
+        return by_distance ? latency_between(scenario.topology, clients.first, site.region) : 0;
+      });
+      weights[static_cast<std::size_t>(first - sites.begin())] += clients.second;
+    }
+  }
+  const double total = std::accumulate(weights.begin(), weights.end(), 0.0);
+  for (std::size_t i = 0; i < sites.size(); ++i) {
+    sites[i].demand.read_rate *= weights[i] / total;
+    sites[i].demand.write_rate *= weights[i] / total;
+    sites[i].demand.from = {{sites[i].region, 1}};
+  }
+  return sites;
+}
+
+/// Tells a service and all that it reaches, but for those that are `told` already.
+void announce_to_all(Scenario& scenario, const WorkloadSettings& workload, std::uint32_t position,
+                     const Demand& demand, std::set<std::uint32_t>& told) {
+  if (!told.insert(position).second) return;
+  const ServiceSettings& service = scenario.services[position];
+  if (starts_first(scenario, workload, position))
+    service.model->expect_demand(service.parameters.get(), demand);
+  const std::vector<SiteDemand> sites = demand_by_site(scenario, service, demand);
+  for (const SiteDemand& site : sites) {
+    std::set<std::uint32_t> told_of_site = told;
+    announce_to_all(scenario, workload, site.service, site.demand, told_of_site);
+  }
+  for (std::uint32_t next = 0; sites.empty() && next < scenario.services.size(); ++next) {
+    if (std::ranges::count(service.upstreams, next) > 0 ||
+        source_of(scenario.services[next]) == position)
+      announce_to_all(scenario, workload, next, demand, told);
+  }
+}
+
 /// Follows one kind of request, which endpoints turn into others.
 void announce(Scenario& scenario, const WorkloadSettings& workload, std::uint32_t position,
               OperationKind kind, const Demand& demand) {
@@ -105,7 +175,10 @@ void announce(Scenario& scenario, const WorkloadSettings& workload, std::uint32_
   };
   if (starts_first(scenario, workload, position)) service.model->expect_demand(parameters, demand);
   service.model->pass_demand(parameters, kind, demand, pass_on);
-  for (std::size_t i = 0; i < service.upstreams.size(); ++i) {
+  const std::vector<SiteDemand> sites = demand_by_site(scenario, service, demand);
+  for (const SiteDemand& site : sites)
+    announce(scenario, workload, site.service, kind, site.demand);
+  for (std::size_t i = 0; sites.empty() && i < service.upstreams.size(); ++i) {
     if (service.model->passes_on(parameters, i, kind)) pass_on(i, kind, demand);
   }
 }
@@ -155,12 +228,8 @@ void announce_demand(Scenario& scenario) {
     const std::uint32_t target = target_of(scenario, i);
     workload.row_size = static_cast<Bytes>(row_size_for(scenario, workload, target));
     if (workload.type != nullptr || announce_to_endpoints(scenario, workload, target)) continue;
-    for (std::uint32_t position = 0; position < scenario.services.size(); ++position) {
-      if (!reaches(scenario.services, target, position)) continue;
-      if (!starts_first(scenario, workload, position)) continue;
-      const ServiceSettings& service = scenario.services[position];
-      service.model->expect_demand(service.parameters.get(), demand_of(workload));
-    }
+    std::set<std::uint32_t> told;
+    announce_to_all(scenario, workload, target, demand_of(workload), told);
   }
 }
 

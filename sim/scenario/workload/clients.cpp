@@ -255,19 +255,24 @@ void Clients::Call::remember_token(const Response& response) {
 /// Has the operation ask the addresses that the target's name stands for now. False if it has none.
 Task<bool> Clients::look_up(std::size_t session, Route& route) {
   if (bearings_.size() <= session) bearings_.resize(session + 1);
-  std::unique_ptr<Bearings>& bearings = bearings_[session];
   Endpoint& endpoint = client_of(session).endpoint;
-  if (!bearings) {
-    bearings.reset(new Bearings{
-        {endpoint, *name_, sessions_[session].number, client_of(session).caller().health()},
-        {Contact::in_order, {}}});
-  }
-  Bearings& known = *bearings;
-  std::optional<Addresses> found = known.resolver.kept();
-  if (!found) found = co_await known.resolver.ask(calls_.timeout);
+  const auto bearings_of = [&](std::size_t one) -> Bearings& {
+    if (!bearings_[one]) {
+      bearings_[one].reset(
+          new Bearings{{endpoint, *name_, sessions_[one].number, client_of(one).caller().health()},
+                       {Contact::in_order, {}}});
+    }
+    return *bearings_[one];
+  };
+  Bearings& known = bearings_of(session);
+  // With a cache of its own, a session that steps in would take the load off every dead address.
+  Resolver& resolver =
+      bearings_of(sessions_[session].own ? session : sessions_[session].home).resolver;
+  std::optional<Addresses> found = resolver.kept();
+  if (!found) found = co_await resolver.ask(calls_.timeout);
   const auto nodes = found->nodes();
   if (nodes.empty()) co_return false;
-  known.order.assign(rule_of(settings_, known.resolver.contact()), nodes, [&](EndpointId node) {
+  known.order.assign(rule_of(settings_, resolver.contact()), nodes, [&](EndpointId node) {
     return world_.distance(endpoint.host(), world_.endpoint(node).host());
   });
   route = route.over(known.order);

@@ -92,6 +92,7 @@ std::optional<std::size_t> SessionPool::occupy(std::size_t home) {
     } else {
       return std::nullopt;
     }
+    sessions_[session].home = static_cast<std::uint32_t>(home);
   }
   sessions_[session].busy = true;
   return session;

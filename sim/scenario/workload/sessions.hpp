@@ -53,6 +53,7 @@ class SessionPool {
     /// doubts even that, since whoever it asked last was silent.
     std::uint32_t map = KeyMap::first_version;
     bool lost = false;
+    std::uint32_t home = 0;  ///< of one that stepped in: for which session, the last time
   };
   std::size_t size() const { return sessions_.size(); }
   Session& operator[](std::size_t session) { return sessions_[session]; }

@@ -115,9 +115,10 @@ TEST_CASE("who still asks a dead address falls linearly, to nobody after its tim
 }
 
 /// A client on the way from the root to a server, 10 ms from everybody; each step is kept longer.
+/// It starts at 100 s, when no address from before the run is left.
 std::string chain(const std::string& resolver, const std::string& rest) {
   return R"json({
-      "seed": 1, "duration": "100s", "settle": "0s",
+      "seed": 1, "duration": "200s", "settle": "0s",
       "topology": {"regions": {"here": {"hosts": 6}}, "within": {"latency": "10ms"}},
       "services": {
         "resolver": {"model": "dns", "recursive": true, "upstream": "root", "work": "0s",
@@ -132,13 +133,15 @@ std::string chain(const std::string& resolver, const std::string& rest) {
                         "check_rise": 1},
         "server": {"model": "microservice", "work": "0s", "on": "here/4"}},
       "workloads": {"client": {"target": "resolver", "mix": {"get": 1}, "sessions": 1,
-                               "timeout": "100ms", "arrivals": {"constant": "1/s"}}}
+                               "start": "100s", "timeout": "100ms",
+                               "arrivals": {"constant": "1/s"}}}
       )json" +
          rest + "}";
 }
 
+/// Times count from the start of the clients.
 double share_well(const WholeRun& world, double from, double to) {
-  return fared(world, from, to).share_well();
+  return fared(world, 100 + from, 100 + to).share_well();
 }
 
 TEST_CASE("a resolver follows referrals, and asks again only for what has expired") {
@@ -158,7 +161,7 @@ TEST_CASE("a resolver follows referrals, and asks again only for what has expire
 
 TEST_CASE("that there is no address is kept, too, for its own time") {
   const WholeRun world(
-      chain("", R"(, "faults": [{"at": "35s", "for": "10s", "crash": "server/0"}])"));
+      chain("", R"(, "faults": [{"at": "135s", "for": "10s", "crash": "server/0"}])"));
   CHECK(share_well(world, 0, 35) == 1);
   CHECK(share_well(world, 35, 46) == 0);
   // The old address was good for 44 s after the beginning; then "none" was heard, for 30 s.
@@ -170,7 +173,7 @@ TEST_CASE("that there is no address is kept, too, for its own time") {
 /// The name's own server is lost from 35 to 75 s; its last answer expires after 43 s.
 std::string without_name_server(const std::string& resolver) {
   return chain(R"(, "timeout": "30ms", "attempts": 1)" + resolver,
-               R"(, "faults": [{"at": "35s", "for": "40s", "crash": "example.com/0"}])");
+               R"(, "faults": [{"at": "135s", "for": "40s", "crash": "example.com/0"}])");
 }
 
 TEST_CASE("without name servers, an address serves until it expires") {
@@ -238,7 +241,7 @@ TEST_CASE("nobody waits longer for a name than for an answer") {
 
 TEST_CASE("a service that calls another by its name goes where that points") {
   const WholeRun world(R"json({
-      "seed": 1, "duration": "60s", "settle": "0s",
+      "seed": 1, "duration": "160s", "settle": "0s",
       "topology": {"regions": {"east": {"hosts": 2}, "west": {"hosts": 2}},
                    "within": {"latency": "1ms"},
                    "links": [{"between": ["east", "west"], "latency": "10ms"}]},
@@ -250,8 +253,8 @@ TEST_CASE("a service that calls another by its name goes where that points") {
                  "check_fall": 1, "check_rise": 1},
         "back": {"model": "microservice", "work": "0s", "on": ["east/1", "west/1"]}},
       "workloads": {"clients": {"target": "front", "mix": {"get": 1}, "from": "east",
-                                "arrivals": {"constant": "10/s"}}},
-      "faults": [{"at": "25s", "crash": "back/0"}]})json");
+                                "start": "100s", "arrivals": {"constant": "10/s"}}},
+      "faults": [{"at": "125s", "crash": "back/0"}]})json");
   CHECK(share_well(world, 0, 24.9) == 1);
   CHECK(share_well(world, 25.1, 29.9) == 0);
   CHECK(share_well(world, 30.5, 60) == 1);
