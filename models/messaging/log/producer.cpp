@@ -121,7 +121,13 @@ void LogProducer::reschedule_all() {
     sender.due = never;
   }
   for (PartitionId partition = 0; partition < queues_.size(); ++partition) {
-    queues_[partition].listed_at = no_broker;
+    Queue& queue = queues_[partition];
+    queue.listed_at = no_broker;
+    // Kafka sends nothing until it has reconnected, so these batches are free to go to a new
+    // leader.
+    if (queue.in_flight > 0 && queue.sent_to != client_.partition(partition).leader &&
+        senders_.at(queue.sent_to).reconnecting)
+      client_.connection(queue.sent_to).close();
     schedule(partition);
   }
 }
@@ -219,6 +225,7 @@ Task<> LogProducer::transmit(BrokerId broker, Sender& sender, Produce request,
   const Produced reply =
       co_await client_.connection(broker).call(request, settings_.request_timeout);
   if (!has_room(sender)) sender.wake.notify();
+  sender.reconnecting = reply.status == Status::disconnected;
   --sender.in_flight;
   sender.bytes_in_flight -= request.size;
   sender.fill = sender.in_flight == 0 ? 0 : sender.fill - fill;

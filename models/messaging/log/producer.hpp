@@ -71,7 +71,8 @@ class LogProducer : public messaging::Producer {
     messaging::Signal wake;
     /// A request counts by how full its fullest batch is: until then, batches grow with the load.
     Resource requests;
-    double fill = 0;  ///< of those in flight
+    double fill = 0;            ///< of those in flight
+    bool reconnecting = false;  ///< its last request had no reply
   };
   struct Sticky {
     std::uint32_t partition = 0;
