@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -51,6 +52,21 @@ std::vector<std::string> settings_in(std::string word) {
     word.resize(mark);
   }
   return settings;
+}
+
+/// Puts clients without a place into every zone of their target, and so on both sides of a
+/// partition. With several regions, they are in each already.
+void spread_over_zones(Document& document, const Scenario& scenario) {
+  const Topology& topology = scenario.topology;
+  for (std::size_t i = 0; topology.regions.size() == 1 && i < scenario.workloads.size(); ++i) {
+    const std::string from = pointer_to("/workloads", scenario.workloads[i].name) + "/from";
+    std::set<std::string> zones;
+    for (const HostId host : scenario.services[target_of(scenario, i)].hosts)
+      zones.insert(topology.zones[topology.hosts[index_of(host)].zone].name);
+    if (zones.size() > 1 && zones.size() <= scenario.workloads[i].sessions &&
+        !document.root().contains(Json::json_pointer(from)))
+      document.set(from, Json(zones).dump());
+  }
 }
 
 }  // namespace
@@ -221,6 +237,18 @@ void Question::open() {
   if (topology.size() == 1 && topology.contains("/regions/us-east-1") &&
       std::ranges::none_of(starter["services"], is_placed))
     starter.erase("topology");
+  document_ = Document::parse(starter.dump(), *name);
+  // A zone of their own would keep replicated brokers out of every other zone and region.
+  const Scenario placed = read();
+  const ServiceSettings& target = placed.services[target_of(placed, 0)];
+  if (!cap::is_broker(*target.model) || target.hosts.size() < 2 ||
+      placed.topology.regions.size() > 1 || !is_placed(starter["services"][target.name]))
+    return;
+  starter.erase("topology");
+  for (const ServiceSettings& service : placed.services) {
+    starter["services"][service.name].erase("on");
+    starter["services"][service.name]["nodes"] = service.nodes_each();
+  }
   document_ = Document::parse(starter.dump(), *name);
 }
 
@@ -435,6 +463,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (names_file(word_) && !has(Layer::workload) && !has(Layer::cluster) && !has(Layer::incident))
     return;
   if (is_store_) spread_replica_reads();
+  if (!is_store_ && !is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm);
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
