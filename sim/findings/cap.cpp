@@ -131,9 +131,9 @@ struct CapClass {
   std::optional<Refused> refused;
   std::size_t runs;
   Measured replicas;
-  bool with_direct_clients, guaranteed, transactions, needs_clocks;
+  bool with_direct_clients, guaranteed, transactions, needs_clocks, broker;
   FAULTLINE_FINDING("cap_class", store, cap, pacelc, doubt, anomaly, refused, runs, replicas,
-                    with_direct_clients, guaranteed, transactions, needs_clocks)
+                    with_direct_clients, guaranteed, transactions, needs_clocks, broker)
 
   Finding text() const {
     return {fmt::format("{}{} {}.",
@@ -154,12 +154,18 @@ struct CapClass {
     const std::string seen = anomaly ? anomaly->text() : "";
     if (!refused) return "is AP: clients on every side were served, but it " + seen;
     if (anomaly) {
-      return fmt::format("is neither CP nor AP: it {}, and yet {}. PACELC's {}", seen,
-                         refused->text(),
-                         pacelc.partition_by_abadi == "A"
-                             ? "PA means only that a partition costs it consistency"
-                             : "PC means only that it refuses requests rather than lose writes");
+      const std::string neither =
+          fmt::format("is neither CP nor AP: it {}, and yet {}", seen, refused->text());
+      return broker ? neither
+                    : fmt::format(
+                          "{}. PACELC's {}", neither,
+                          pacelc.partition_by_abadi == "A"
+                              ? "PA means only that a partition costs it consistency"
+                              : "PC means only that it refuses requests rather than lose writes");
     }
+    if (broker)
+      return fmt::format("is CP: it kept every acknowledged write in {} runs, but {}", runs,
+                         refused->text());
     if (replicas == 1)
       return "keeps one replica of each key here, and so is CP: " + refused->text();
     return fmt::format("is CP: {} was not violated in {} runs{}, but {}",
@@ -261,6 +267,20 @@ struct CapLostWrites {
   }
 };
 
+struct CapLossyVariant {
+  std::string store, partition;
+  Measured lost;
+  summary::LossCause cause;
+  FAULTLINE_FINDING("cap_lossy_variant", store, partition, lost, cause)
+
+  Finding text() const {
+    Finding found{fmt::format("{} is not CP: it lost {} ({}).", store,
+                              wording::counted(lost, "acknowledged write"), partition)};
+    found.cause = loss_cause_text(cause);
+    return found;
+  }
+};
+
 struct CapNotConverged {
   std::string partition;
   double after;
@@ -336,11 +356,17 @@ Finding finding_of_partitions(const cap::Survey& store) {
 
 Findings findings_of_store(const cap::StoreAnswer& store) {
   const cap::Survey& direct = store.direct();
-  Findings all{finding(CapClass{
-      direct.name, direct.cap_class(), direct.pacelc(), direct.doubt(), StoreAnomaly::of(direct),
-      Refused::of(direct), direct.runs, direct.calm.replicas, store.by_itself.has_value(),
-      !direct.guaranteed.empty(), has_transactions(direct), direct.needs_clocks})};
+  Findings all{finding(CapClass{direct.name, direct.cap_class(), direct.pacelc(), direct.doubt(),
+                                StoreAnomaly::of(direct), Refused::of(direct), direct.runs,
+                                direct.calm.replicas, store.by_itself.has_value(),
+                                !direct.guaranteed.empty(), has_transactions(direct),
+                                direct.needs_clocks, direct.setup.broker})};
   if (store.alternatives) all.push_back(finding(CapAlternatives{store.name, *store.alternatives}));
+  if (store.lossy) {
+    const cap::Row& row = *store.lossy->anomalous();
+    all.push_back(
+        finding(CapLossyVariant{store.lossy->name, row.name, row.lost_writes, row.loss_cause}));
+  }
   if (const auto stuck = CapNotRecovered::of(store)) all.push_back(finding(*stuck));
   if (store.by_itself)
     all.push_back(finding(CapUsers{StoreAnomaly::of(store), Refused::of(store)}));
@@ -380,6 +406,7 @@ std::string setup_text(const cap::Survey& store) {
           : store.clients_on_all_sides ? fmt::format("{} zones", setup.places.size())
                                        : "one zone, so that no client is on a minority's side";
   text += fmt::format("; partitions of {:g} s", setup.partition_length);
+  if (setup.broker) text += "; only producers are tested";
   if (!setup.library.empty()) text += "; clients behave as " + setup.library;
   if (setup.ordered)
     text += ", whose reads wait behind a stuck write while the server would still answer them";

@@ -57,7 +57,7 @@ summary::Pacelc Survey::pacelc() const {
   summary::Pacelc letters;
   if (calm.stale_reads > 0 || !calm.is_consistent()) {
     letters.otherwise = "L";
-  } else if (was_checked(*this)) {
+  } else if (was_checked(*this) && !setup.broker) {
     letters.otherwise = "C";
   }
   if (doubt() != Doubt::none) return letters;

@@ -105,6 +105,7 @@ struct Setup {
   std::string library{};  ///< whose behaviour the clients have
   bool ordered = false, round_robin = false;
   Names assumes{};
+  bool broker = false;
 };
 
 /// Why the runs show no class.
@@ -151,6 +152,8 @@ struct StoreAnswer : Survey {
   std::optional<Survey> by_itself{};  ///< with direct clients, if a design's own are not such
   /// Those that were tried, with at most one CP and one AP.
   std::optional<std::vector<Alternative>> alternatives{};
+  /// Of a broker that is CP: the first other named configuration that lost records.
+  std::optional<Survey> lossy{};
 
   /// The runs that decide its class.
   const Survey& direct() const {

@@ -284,6 +284,12 @@ class StoreObservation {
     // Some bound of staleness always holds.
     std::erase_if(seen.verdicts,
                   [](const auto& each) { return each.level == "bounded_staleness"; });
+    if (!is_broker(*run_.scenario().services[store_.position()].model)) return;
+    seen.lost_writes = seen.rolled_back_writes = service.all().numbers("lost_records");
+    seen.discarded_writes = 0;
+    seen.verdicts = {{"durability", summary_.checks["no_lost_records"].verdict}};
+    if (seen.has_lost() && service.all().numbers("leader_elections") > 0)
+      seen.loss_cause = {"failover", service.record_loss_risk};
   }
 
   const TestedStore& store_;
@@ -298,6 +304,11 @@ class StoreObservation {
 }  // namespace
 
 Measured observe_leader(const TestedStore& store, const Scenario& scenario) {
+  // Every broker of a log leads some of its partitions.
+  const ServiceSettings& own = scenario.services[store.position()];
+  if (is_broker(*own.model) && own.model->parameters().find("partitions") != nullptr &&
+      own.parameter("partitions") != ParameterValue(std::int64_t{1}))
+    return Measured::unknown;
   WatchedRun watched(scenario);
   const Service& service = *watched.simulate().services()[store.position()];
   std::vector<std::size_t> leaders;

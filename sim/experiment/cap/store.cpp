@@ -26,6 +26,19 @@ bool is_store(const Model& model) {
           model.serves(defaults.get(), OperationKind::transaction));
 }
 
+std::vector<std::string> names_where(bool (*wanted)(const Model&), const Registry& registry) {
+  std::vector<std::string> models;
+  for (const Model* model : registry.models()) {
+    if (wanted(*model)) models.emplace_back(model->name());
+  }
+  std::vector<std::string> names;
+  for (const Preset& preset : presets()) {
+    if (std::ranges::count(models, preset.model) > 0) names.push_back(preset.name);
+  }
+  names.insert(names.end(), models.begin(), models.end());
+  return names;
+}
+
 std::string spelled_as(const std::string& word, const std::vector<std::string>& names,
                        const char* problem) {
   const auto found =
@@ -202,6 +215,7 @@ std::set<std::size_t> home_sites(const Topology& topology, const WorkloadSetting
 
 Json direct_clients(const std::string& target, const Model& model, const void* parameters,
                     bool spans_regions) {
+  if (is_broker(model)) return {{"target", target}, {"produce", Json::object()}};
   Json clients = {{"target", target}, {"timeout", spans_regions ? "2s" : "1s"}};
   if (!model.serves(parameters, OperationKind::put)) {
     clients["mix"] = model.serves(parameters, OperationKind::add) ? Json{{"get", 1}, {"add", 1}}
@@ -245,16 +259,7 @@ std::uint32_t TestedStore::position() const {
 }
 
 std::vector<std::string> store_names(const Registry& registry) {
-  std::vector<std::string> models;
-  for (const Model* model : registry.models()) {
-    if (is_store(*model)) models.emplace_back(model->name());
-  }
-  std::vector<std::string> names;
-  for (const Preset& preset : presets()) {
-    if (std::ranges::count(models, preset.model) > 0) names.push_back(preset.name);
-  }
-  names.insert(names.end(), models.begin(), models.end());
-  return names;
+  return names_where(is_store, registry);
 }
 
 std::vector<std::string> variants_of(const std::string& name, const ClusterShape& shape) {
@@ -270,9 +275,9 @@ std::vector<std::string> variants_of(const std::string& name, const ClusterShape
 
 Document design_for(const std::string& name, const ClusterShape& shape, const Registry& registry) {
   const std::size_t colon = name.find(':');
-  std::string title =
-      spelled_as(name.substr(0, colon), store_names(registry),
-                 "is no scenario file, and no store that cap knows; it tests no brokers");
+  const auto is_tested = [](const Model& model) { return is_store(model) || is_broker(model); };
+  std::string title = spelled_as(name.substr(0, colon), names_where(is_tested, registry),
+                                 "is no scenario file, and no store or broker that cap knows");
   const Preset* const preset = find_preset(title);
   Json db = {{preset != nullptr ? "preset" : "model", title}};
   if (colon != std::string::npos) {
@@ -323,14 +328,16 @@ std::vector<TestedStore> stores_in(const Document& design, bool of_design, const
   std::vector<TestedStore> stores;
   for (std::uint32_t i = 0; i < calm.services.size(); ++i) {
     const ServiceSettings& service = calm.services[i];
-    if (!has_replicas(*service.model, service.parameters.get()) || !serves_clients(calm, i))
+    const bool broker = !of_design && is_broker(*service.model);
+    if (!(broker || has_replicas(*service.model, service.parameters.get())) ||
+        !serves_clients(calm, i))
       continue;
     TestedStore store{
         of_design ? service.name + " of " + std::filesystem::path(design.name()).stem().string()
                   : given.name,
         service.name, of_design};
     store.base = root;
-    store.min_keys = min_keys;
+    store.min_keys = broker ? 1000 : min_keys;  // to load all of its partitions alike
     find_sites(calm, service, store);
     TestedStore alone = place_clients(calm, i, store);
     if (alone.sites.size() < 2 || alone.site_of_workload.empty()) continue;

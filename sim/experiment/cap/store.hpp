@@ -40,7 +40,10 @@ struct ClusterShape {
   std::optional<std::size_t> nodes;
 };
 
-/// The presets, then the models.
+/// Only producers test a broker, which counts as consistent if it keeps what it has acknowledged.
+inline bool is_broker(const Model& model) { return implements(model, "broker"); }
+
+/// The presets, then the models, without brokers.
 std::vector<std::string> store_names(const Registry& registry);
 
 /// "mongodb:w:1" and the like, without the default. None for a model.

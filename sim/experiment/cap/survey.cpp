@@ -35,6 +35,7 @@ Setup setup_of(const TestedStore& store, const PartitionTiming& timing) {
     setup.ordered = service.library->ordered;
     setup.round_robin = service.library->discovery == LibrarySettings::Discovery::round_robin;
   }
+  setup.broker = is_broker(*service.model);
   setup.assumes = service.failover_assumptions;
   if (!store.of_design) std::erase(setup.assumes, service.client_assumption);
   return setup;
@@ -197,6 +198,13 @@ StoreAnswer survey(const TestedStore& store, const Registry& registry,
 
 void add_alternatives(StoreAnswer& answer, const TestedStore& store, const Registry& registry,
                       const PartitionOptions& options, Progress& progress) {
+  if (answer.setup.broker && answer.cap_class() == "CP") {
+    for (const TestedStore& each : reconfigured(store, registry)) {
+      answer.lossy = run_partitions(each, registry, options, progress);
+      if (answer.lossy->anomalous() != nullptr) return;
+    }
+    answer.lossy.reset();
+  }
   if (answer.direct().cap_class() != "neither") return;
   std::vector<Alternative>& tried = answer.alternatives.emplace();
   for (const TestedStore& each :
@@ -213,7 +221,7 @@ void add_alternatives(StoreAnswer& answer, const TestedStore& store, const Regis
     };
     Alternative other = run(1);  // one seed rules out most of them
     if (is_new(other) && options.trials > 1) other = run(options.trials);
-    if (store.of_design) other.edits = edits_between(store, each);
+    if (store.of_design || answer.setup.broker) other.edits = edits_between(store, each);
     if (is_new(other) || !other.has_class()) tried.push_back(other);
   }
 }

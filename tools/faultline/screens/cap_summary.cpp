@@ -34,10 +34,23 @@ std::string guarantee_text(const std::string& name) {
 
 std::string count_text(Measured count) { return wording::quantity(count, "none"); }
 
+std::string table_of_broker(const StoreAnswer& broker) {
+  Table table = left_aligned({"partition", "producers", "can write", "acknowledged, then lost"});
+  for (const Row& row : broker.partitions) {
+    for (const Side& side : row.sides) {
+      const bool first = &side == row.sides.data();
+      table.add(Cells{first ? row.name : "", side.name, findings::access_text(side.writes),
+                      first ? count_text(row.lost_writes) : ""});
+    }
+  }
+  return table.text();
+}
+
 std::string one_store(const StoreAnswer& store) {
   std::string text;
   for (const findings::Finding& each : findings::findings_of_store(store))
     text += layout::wrap("- ", each.text(), 2);
+  if (store.setup.broker) return text + "\n" + table_of_broker(store) + "\n";
   text += layout::wrap("",
                        fmt::format("PACELC {}: {}.", findings::pacelc_text(store.direct().pacelc()),
                                    findings::evidence_text(store)),
@@ -99,7 +112,9 @@ std::string side_by_side(const std::vector<StoreAnswer>& stores) {
   add("  read latency", [](const StoreAnswer& s) { return time_text(s.calm.read_latency); });
   add("  write latency", [](const StoreAnswer& s) { return time_text(s.calm.write_latency); });
   add("  stale reads", [](const StoreAnswer& s) {
-    return wording::percent(s.calm.stale_reads / std::max(1.0, s.calm.reads.value));
+    return s.setup.broker
+               ? "-"
+               : wording::percent(s.calm.stale_reads / std::max(1.0, s.calm.reads.value));
   });
   add("first partition", [](const StoreAnswer& s) { return s.partitions.front().name; });
   for (const bool cut_off : {true, false}) {
@@ -140,10 +155,12 @@ std::string cap_summary(const std::vector<cap::StoreAnswer>& stores, const std::
         (by_setup.size() > 1 ? wording::listed(names.get<cap::Cells>()) + ": " : "") + setup + ".",
         2);
   }
+  const bool has_guarantees = stores.size() > 1 || !stores.front().setup.broker;
   return text +
          layout::wrap("",
                       fmt::format("Counts are of all sides, at 10 requests/s per site and "
-                                  "workload. \"Not violated\" is no guarantee.{}",
+                                  "workload.{}{}",
+                                  has_guarantees ? " \"Not violated\" is no guarantee." : "",
                                   stores.size() > 1 && !verbose ? " --verbose has all rows." : ""),
                       2);
 }

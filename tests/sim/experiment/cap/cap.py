@@ -41,6 +41,30 @@ def fields(store, position, finding):
     return found["fields"]
 
 
+class Brokers(ProgramCase):
+    def test_kafka_refuses_the_minority_and_keeps_its_records(self) -> None:
+        kafka = cap("kafka", "--seeds", "1")["kafka"]
+        self.assertEqual((kafka["cap"], kafka["guarantee"]), ("CP", "durability"))
+        minority, majority = (side["writes"] for side in kafka["partitions"][0]["sides"])
+        self.assertEqual((minority["availability"], majority["steady"]), (0, 1))
+        # One request timeout of 30 s, less the 5 s that an answer may take.
+        self.assertAlmostEqual(majority["after"], 26, delta=1.5)
+        # The broker that is cut off takes a third of its zone's 10 records/s for 70 s.
+        self.assertAlmostEqual(fields(kafka, 1, "cap_lossy_variant")["lost"], 233, delta=50)
+
+    def test_run_has_producers_on_both_sides_and_agrees(self) -> None:
+        for name, *words in ["kafka"], ["kafka:acks=1"], ["rabbitmq"], ["rabbitmq", "--regions=3"]:
+            row = cap(name, "--seeds", "1")[name]["partitions"][0]
+            result = json.loads(output("run", name, "--partition", "minority@10s+70s", "--load",
+                                       "30", "--json", *words))
+            sides = result["workloads"]["shop"]["phases"]["during partition"]["sides"]
+            served = sorted(side["served_fraction"] for side in sides.values())
+            for share, side in zip(served, row["sides"], strict=True):
+                self.assertAlmostEqual(share, side["writes"]["availability"], delta=0.1, msg=name)
+            lost = result["services"][name.split(":")[0]]["phases"]["all"]["lost_records"]
+            self.assertEqual(lost > 0, row["lost_writes"] > 0, name)
+
+
 class Classes(ProgramCase):
     def test_each_quorum_stops_the_writes_of_every_side(self):
         store, = cap("cassandra:EACH_QUORUM", "--regions", "3", "--seeds", "1").values()
