@@ -57,9 +57,10 @@ class Brokers(ProgramCase):
             row = cap(name, "--seeds", "1")[name]["partitions"][0]
             result = json.loads(output("run", name, "--partition", "minority@10s+70s", "--load",
                                        "30", "--json", *words))
-            sides = result["workloads"]["shop"]["phases"]["during partition"]["sides"]
+            during = result["workloads"]["shop"]["phases"]["during partition"]
+            sides = during["regions" if words else "sides"]
             served = sorted(side["served_fraction"] for side in sides.values())
-            for share, side in zip(served, row["sides"], strict=True):
+            for share, side in zip((served[0], served[-1]), row["sides"], strict=True):
                 self.assertAlmostEqual(share, side["writes"]["availability"], delta=0.1, msg=name)
             lost = result["services"][name.split(":")[0]]["phases"]["all"]["lost_records"]
             self.assertEqual(lost > 0, row["lost_writes"] > 0, name)
