@@ -411,7 +411,7 @@ int parse_and_run(int argc, char** argv) {
   run->footer(
       "example: faultline run postgres --load 2000/s --crash leader\n"
       "example: faultline run mongodb:w:1 --partition minority@20s+1m\n"
-      "example: faultline run postgres:read_from=followers,lag=1s\n"
+      "example: faultline run postgres:read_from=followers,lag=1s --pattern read-your-writes\n"
       "example: faultline run cassandra:QUORUM --clock-skew 100ms --load 200/s\n"
       "example: faultline run mongodb --shards 4 --set partitioner=range --keys sequential\n"
       "example: faultline run scenarios/cap/quorum-cp.json --set /duration=30s --open\n"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
-#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -227,6 +226,18 @@ void Question::open() {
       std::ranges::none_of(starter["services"], is_placed))
     starter.erase("topology");
   document_ = Document::parse(starter.dump(), *name);
+  // A zone of their own would keep replicated brokers out of every other zone and region.
+  const Scenario placed = read();
+  const ServiceSettings& target = placed.services[target_of(placed, 0)];
+  if (!cap::is_broker(*target.model) || target.hosts.size() < 2 ||
+      placed.topology.regions.size() > 1 || !is_placed(starter["services"][target.name]))
+    return;
+  starter.erase("topology");
+  for (const ServiceSettings& service : placed.services) {
+    starter["services"][service.name].erase("on");
+    starter["services"][service.name]["nodes"] = service.nodes_each();
+  }
+  document_ = Document::parse(starter.dump(), *name);
 }
 
 /// cap's cluster, with clients on every side of a partition and an everyday load.
@@ -401,34 +412,13 @@ void Question::spread_replica_reads() {
   assumptions_.emplace_back("clients spread reads over replicas");
 }
 
-/// The clients of a region would all be in its first zone, and leave the nodes of the others idle.
-void Question::spread_clients() {
-  if (member_at(document_.root(), {"workloads", "clients"}).contains("from")) return;
-  const Scenario scenario = read();
-  const Topology& topology = scenario.topology;
-  std::vector<std::set<std::string>> zones(topology.regions.size());
-  for (const HostId id : scenario.services.front().hosts) {
-    const Host& host = topology.hosts[index_of(id)];
-    zones[host.region].insert(topology.zones[host.zone].name);
-  }
-  Json shares;
-  for (std::size_t region = 0; region < zones.size(); ++region) {
-    if (zones[region].size() < 2) zones[region] = {topology.regions[region]};
-    for (const std::string& place : zones[region])
-      shares[place] = 6.0 / static_cast<double>(zones[region].size());
-  }
-  if (shares.size() > zones.size()) document_.set("/workloads/clients/from", shares.dump());
-}
-
 void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   timer_ = timer;
   if (seed) document_.set("/seed", std::to_string(*seed));
   if (names_file(word_) && !has(Layer::workload) && !has(Layer::cluster) && !has(Layer::incident))
     return;
-  if (is_store_) {
-    spread_clients();
-    spread_replica_reads();
-  }
+  if (is_store_) spread_replica_reads();
+  if (!is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm);
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());

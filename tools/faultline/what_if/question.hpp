@@ -111,7 +111,6 @@ class Question {
   void open();
   void open_store();
   void spread_replica_reads();
-  void spread_clients();
   void apply(Layer layer, const std::function<void(const Given&)>& step);
   void set(const std::string& pointer, const Json& value);
   void set_workloads(const Given& option);
