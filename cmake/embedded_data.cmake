@@ -1,5 +1,5 @@
 # Data files that become part of the program: the tables of measured latencies, the price list, the
-# built-in metrics, the models' cures, and the names and presets (presets/NAME.json) of real systems.
+# built-in metrics, the models' cures, and the names and presets of real systems.
 file(GLOB latency_tables CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/sim/scenario/topology/latency/*.csv)
 set(tables "")
 foreach(path ${latency_tables})
