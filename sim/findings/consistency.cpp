@@ -210,7 +210,8 @@ std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes&
     facts.source = run.diagnosis.stale(workload.name);
   if (const auto own = std::ranges::find(stale, workload.name, &Episode::of); own != stale.end())
     facts.source = (*own)->stale;
-  facts.risk = run.risk("missed_own_writes");
+  const Service& target = run.services[workload.target];
+  facts.risk = target.risks ? target.risk("missed_own_writes") : run.risk("missed_own_writes");
   return finding(facts, workload.name);
 }
 

@@ -214,11 +214,15 @@ std::optional<Finding> finding_of_losses(const Summary& run) {
       (check == nullptr || check->verdict == summary::Verdict::unknown))
     return std::nullopt;
   NoLostWrites none{run.trials};
+  // Siblings are no protection against that.
+  const bool has_crash = std::ranges::any_of(run.faults, [](const summary::Fault& each) {
+    return each.kind.find("crash") != std::string::npos || each.kind == "region_outage";
+  });
   for (const Service& each : run.services) {
     if (each.stranded_writes > 0) return finding(StrandedWrites{each.name, each.stranded_writes});
     none.unacknowledged_applied =
         none.unacknowledged_applied + each.unacknowledged_writes_applied.value_or(0);
-    none.kept_siblings |= each.keeps_siblings && each.all().numbers("conflicts") > 0;
+    none.kept_siblings |= !has_crash && each.keeps_siblings && each.all().numbers("conflicts") > 0;
     if (!none.risk.empty() || each.risk("lost_writes").empty()) continue;
     none.at_risk = each.name;
     none.risk = each.risk("lost_writes");

@@ -441,6 +441,7 @@ bool check_members(const Parameters& parameters, const Members& members, Settlem
 void explain_anomalies(const Parameters& parameters, std::int64_t followers, Settlement& out) {
   if (parameters.read_from != ReadFrom::leader) {
     out.stale_because = "followers answer reads without asking the leader (read_from)";
+    if (parameters.lag) out.lag_because = "receive writes late (lag)";
     if (parameters.apply_delay) out.lag_because = "apply writes late (apply_delay)";
     if (parameters.lags_in_replay())
       out.lag_because = "acknowledge a write before they apply it (lag)";
@@ -549,7 +550,11 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
                                                                 : "one replica (read_from)";
   if (parameters.read_from != ReadFrom::leader && parameters.sessions == Sessions::wait)
     out.reads_wait_for = "a replica to reach their session's last write (sessions)";
-  out.reads_own_writes = parameters.sessions != Sessions::ignore;
+  out.reads_own_writes = parameters.keeps_sessions();
+  if (parameters.lag &&
+      (parameters.lags_in_replay() ? parameters.apply_delay : parameters.ship_delay))
+    out.notes.emplace_back(parameters.lags_in_replay() ? "lag replaces apply_delay"
+                                                       : "lag replaces ship_delay");
   const auto acks = static_cast<std::size_t>(parameters.acks.value_or(0).number);
   out.writes_wait_for = acks == 0 ? "the leader" : with_count(acks, "follower") + " (acks)";
   if (parameters.failover == Failover::none) return;

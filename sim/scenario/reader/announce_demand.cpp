@@ -115,6 +115,7 @@ struct SiteDemand {
 /// Empty if the service chooses no site.
 std::vector<SiteDemand> demand_by_site(const Scenario& scenario, const ServiceSettings& name,
                                        const Demand& demand) {
+  if (name.model->resolver(name.parameters.get()) == nullptr) return {};
   const bool by_weight = is_set_to(name, "answers", "weighted");
   const bool by_distance = is_set_to(name, "answers", "nearest");
   if (!by_weight && !by_distance && !is_set_to(name, "answers", "failover")) return {};

@@ -229,7 +229,16 @@ int placement_command(const PlacementOptions& options) {
   if (options.json) {
     print_json(all);
   } else {
-    fmt::print("{}", table.text());
+    std::string why = fmt::format(
+        "From {0} to {1} nodes, an even spread has to move the new node's share, 1/{1} of the "
+        "keys.",
+        options.nodes, options.nodes + 1);
+    if (std::ranges::count(partitioners, "modulo", &PartitionerName::name) > 0)
+      why += fmt::format(
+          " Modulo moves {0}/{1}, because a key stays only if its hash mod {0} equals its hash mod "
+          "{1}.",
+          options.nodes, options.nodes + 1);
+    fmt::print("{}\n{}", table.text(), layout::wrap("", why, 0));
   }
   return exit_ok;
 }

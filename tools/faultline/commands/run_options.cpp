@@ -42,7 +42,7 @@ void add_override_options(CLI::App& command, std::vector<std::string>& overrides
   command
       .add_option("--set", overrides,
                   "override a setting: N=5 or RF=5 (replication factor), R=2, W=4, sloppy=true, "
-                  "versions=vector_clocks, acks=1, read_from=followers, lag=1s (of replication), "
+                  "versions=vector_clocks, acks=1, read_from=followers, lag=1s (of followers), "
                   "partitioner=range (or hash, modulo, consistent); a real system's own, such as "
                   "w=1, readPreference=secondary, CL=QUORUM, synchronous_commit=off or "
                   "min.insync.replicas=2; or a JSON pointer such as /duration=10s (repeatable; "

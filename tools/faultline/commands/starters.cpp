@@ -54,6 +54,7 @@ constexpr StarterVariant starter_variants[] = {
          "services": {"stream_processor": {"window": "5s", "event_delay": "exponential(500ms)"}},
          "workloads": {"clients": {"target": "kafka", "mix": null, "produce": {"size": "1kB"}}}
         })json"},
+    {"cache", behind_store, R"({"services": {"cache": {"warm": true}}})"},
     {"causal", "{}", R"({"topology": {"regions": {"eu-west-1": 3}}})"},
     {"dns", behind_servers},
     {"inference", "{}",

@@ -136,8 +136,11 @@ std::string closing_facts(const summary::Summary& run) {
     return each.metrics.contains("lost_records");
   };
   if (run.site_loss() == nullptr && findings::loses_nodes(run) && !run.partial &&
-      run.total("lost_records") == 0 && std::ranges::any_of(run.services, counts_records))
-    facts.emplace_back("No acknowledged record was lost.");
+      run.total("lost_records") == 0 && std::ranges::any_of(run.services, counts_records)) {
+    const std::string& risk = std::ranges::find_if(run.services, counts_records)->record_loss_risk;
+    facts.push_back("No acknowledged record was lost" +
+                    findings::joined_by("in this run, but some can be:", risk) + ".");
+  }
   // From 5 % on, the projection is a finding.
   if (run.faults.empty() && run.capacity().known() &&
       run.bottlenecks(run.billed_phase())[0].utilisation < 0.05)

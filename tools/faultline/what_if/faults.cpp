@@ -28,6 +28,7 @@ class IncidentReader {
   /// `others`: what else the option takes, for the message.
   Targets targets(const std::string& list, const std::string& others = "") {
     Targets found;
+    std::size_t followers = 0;
     std::istringstream words(list + ",");
     for (std::string word; std::getline(words, word, ',');) {
       if (word.find('/') != std::string::npos ||
@@ -55,12 +56,16 @@ class IncidentReader {
         const ServiceSettings& store = service(main_service(written_, "{}" + role));
         const bool lacks_role = store.model->keeps_data() && !has_leader(*store.model) &&
                                 !is_one_of(word, {"leaders", "followers", "random", "all"});
-        found.push_back(lacks_role ? store.node_name(stand_ins_++) : store.name + role);
+        const std::size_t node = is_one_of(word, {"leader", "primary", "master"}) ? 0 : ++followers;
+        found.push_back(lacks_role ? store.node_name(node) : store.name + role);
+        has_replaced_role_ |= lacks_role;
       } else {
+        Targets names{scenario_.services.front().node_name(0)};
+        for (const auto& each : written_["services"].items()) names.push_back(each.key());
         throw BadValue(fmt::format(
             "unknown target \"{}\" (write {}leader, follower, random, all, zone, region, a number "
             "of nodes, or a name such as {})",
-            word, others, scenario_.services.front().node_name(0)));
+            word, others, fmt::join(names, ", ")));
       }
     }
     return found;
@@ -81,7 +86,7 @@ class IncidentReader {
     return incident;
   }
 
-  const char* remark() const { return stand_ins_ > 0 ? " (it has no leader)" : ""; }
+  const char* remark() const { return has_replaced_role_ ? " (it has no leader)" : ""; }
 
  private:
   const ServiceSettings& service(const std::string& name) const {
@@ -94,7 +99,7 @@ class IncidentReader {
   }
 
   void add_nodes(std::size_t count, Targets& found) const {
-    const ServiceSettings& store = service(main_service(written_, "{}/0"));
+    const ServiceSettings& store = service(counted_service(written_, "{}/0"));
     const std::size_t nodes = (store.is_cluster() ? store.cluster_hosts : store.hosts).size();
     if (count > nodes) {
       throw BadValue(fmt::format("{} has only {} (name fewer, or raise --nodes)", store.name,
@@ -154,7 +159,7 @@ class IncidentReader {
 
   const Json& written_;
   const Scenario& scenario_;
-  std::size_t stand_ins_ = 0;  ///< nodes of a store without a leader, which take the place of roles
+  bool has_replaced_role_ = false;  ///< by a node of a store without a leader
 };
 
 }  // namespace
@@ -166,8 +171,9 @@ Incident incident_of(const std::string& option, const std::string& value, const 
   if (option == "change") {
     const std::size_t equals = value.find('=');
     if (equals == std::string::npos) throw BadValue("has no value (for example shards=6@20s)");
-    if (value.starts_with("load="))
-      return {{{"set", load_change(value.substr(equals + 1), scenario)}}, "change to " + value};
+    if (const std::string load = value.substr(equals + 1); value.starts_with("load="))
+      return {{{"label", "change load to " + load}, {"set", load_change(load, scenario)}},
+              "change to " + value};
     const std::string pointer = pointer_of(written, value.substr(0, equals));
     return {{{"set", assignments_for(written, pointer, json_or_text(value.substr(equals + 1)))}},
             "change to " + value};

@@ -12,6 +12,7 @@
 #include "sim/core/same_word.hpp"
 #include "sim/core/standard_names.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/model/flushable.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/schema/tables.hpp"
@@ -38,6 +39,14 @@ const Model* model_in(const Json& scenario, const Json& service) {
   return nullptr;
 }
 
+/// The service that a model's example is named after; empty if there is none.
+std::string namesake(const Json& scenario) {
+  const std::string title = string_at(scenario, {"name"});
+  std::string name = title.substr(0, title.find(':'));
+  if (const auto alias = find_other_store(name)) name = alias->alias_of;
+  return string_at(scenario, {"services", name, "model"}) == name ? name : "";
+}
+
 Keys keys_of(const ParameterList& parameters, std::initializer_list<const char*> more) {
   Keys keys;
   for (const char* key : more) keys[key] = key;
@@ -55,6 +64,7 @@ Keys service_keys(const Model& model, const Json& service = {}) {
   for (const char* key : {"replicas", "replication_factor", "nodes"}) {
     if (model.keeps_data() && keys.contains(key)) keys.insert({{"N", key}, {"RF", key}});
   }
+  if (model.consumes()) keys.emplace("consumers", "nodes");
   // Its shards are behind a router that is a service with settings of its own.
   if (member_at(service, {"copies"}) > 1 && !service.contains("shards")) {
     keys.emplace("shards", "copies");
@@ -132,7 +142,8 @@ std::string nearest_three(const std::string& word, std::vector<std::string> cand
 std::string pointer_of(const Json& scenario, const std::string& name) {
   if (name.starts_with('/')) return name;
   if (name == "nodes" || name == "shards") {
-    const std::string store = main_service(scenario, "--set {}." + name + "=5");
+    const std::string store =
+        (name == "nodes" ? counted_service : main_service)(scenario, "--set {}." + name + "=5");
     const Preset* preset = preset_of_service(member_at(scenario, {"services", store}));
     const bool counts_hosts = name == "nodes" && preset != nullptr && preset->sharding.shards > 0;
     return pointer_of(scenario, store + "." + (counts_hosts ? "hosts" : name));
@@ -152,6 +163,11 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
   for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
     if (const Model* model = model_in(scenario, service))
       search(owner + ".", pointer_to("/services", owner), service_keys(*model, service));
+  }
+  if (const std::string own = namesake(scenario) + "." + name;
+      matches.size() > 1 && std::ranges::count(matches, own) > 0) {
+    pointer = pointer_of(scenario, own);
+    matches = {own};
   }
   for (const auto& workload : member_at(scenario, {"workloads"}).items())
     search(workload.key() + ".", pointer_to("/workloads", workload.key()), workload_keys());
@@ -181,6 +197,14 @@ std::string main_service(const Json& scenario, const std::string& example) {
   if (all.empty()) throw BadValue("the scenario has no services (add one)");
   throw BadValue(fmt::format("could mean any of {} (name one, as in {})", fmt::join(all, ", "),
                              std::string(example).replace(example.find("{}"), 2, all.front())));
+}
+
+std::string counted_service(const Json& scenario, const std::string& example) {
+  const std::string own = namesake(scenario);
+  const Model* const model = model_in(scenario, member_at(scenario, {"services", own}));
+  const bool is_cache =
+      model != nullptr && implements(*model, Flushable::interface_name) && !model->finds_copies();
+  return is_cache ? own : main_service(scenario, example);
 }
 
 std::vector<std::string> setting_names() {

@@ -319,8 +319,15 @@ bool Question::set_real_setting(const std::string& pointer, const Given& setting
   const Json typed = json_or_text(setting.value);
   const Json assignments = assignments_for(document_.root(), pointer, typed);
   if (assignments == Json{{pointer, typed}}) return false;
+  // A switch gives way to the setting that refines it, as appendonly does to appendfsync.
+  const bool is_switch = is_one_of(in_lower_case(setting.value), {"true", "on", "yes"}) ||
+                         (setting.name.ends_with("_enabled") && setting.value == "1");
   for (const auto& [own, value] : assignments.items()) {
-    if (options_.contains(own) && document_.root().value(Json::json_pointer(own), Json()) != value)
+    const bool is_refined = translated_.contains(own) && translated_[own] != is_switch;
+    if (is_refined && is_switch) continue;
+    translated_[own] = is_switch;
+    if (!is_refined && options_.contains(own) &&
+        document_.root().value(Json::json_pointer(own), Json()) != value)
       throw BadValue(fmt::format("contradicts {} (remove one)", options_[own]));
     set_value({own, value.dump(), setting.layer,
                fmt::format("{}, which sets {}={}", setting.option, own.substr(own.rfind('/') + 1),
@@ -345,6 +352,15 @@ void Question::set_value(const Given& setting) {
     document_.set(nodes, setting.value);
 }
 
+/// The reader numbers an entry without a label, but refuses the same label twice.
+void Question::append(const std::string& list, Json entry) {
+  if (!document_.root().contains(list)) document_.set("/" + list, "[]");
+  for (const Json& earlier : document_.root()[list]) {
+    if (member_at(earlier, {"label"}) == member_at(entry, {"label"})) entry.erase("label");
+  }
+  set(pointer_to("/" + list, document_.root()[list].size()), entry);
+}
+
 void Question::add_incident(const Given& option, const Scenario& calm) {
   const bool is_change = option.name == "change";
   const bool is_fixed = options_.contains("/duration");
@@ -357,6 +373,14 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   const bool only_adds_load = changes_load || option.name == "flush";
   const auto given_length = lasts || changes_load ? take_time(value, '+') : std::nullopt;
   const bool ends = lasts || given_length;
+  for (const Given& other : given_) {
+    if (changes_load && ends && other.name == "change" && other.value.starts_with("load=") &&
+        other.value.find('+') == std::string::npos)
+      throw BadValue(
+          fmt::format("a spike ends at the initial load, which would undo {} (end the spike with "
+                      "another --change)",
+                      other.option));
+  }
   const auto given_start = take_time(value, '@');
   const double at = given_start.value_or(
       warmup + (is_fixed || only_adds_load ? std::min(8.0, (duration - warmup) / 4) : 8));
@@ -384,14 +408,11 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   Json entry = {{"at", span_text(at)}};
   if (lasts) entry["for"] = span_text(length);
   entry.update(incident.entry);
-  if (changes_load) entry["label"] = fmt::format("load {} at {:g} s", value.substr(5), at);
-  if (!document_.root().contains(list)) document_.set("/" + list, "[]");
-  set(pointer_to("/" + list, document_.root()[list].size()), entry);
+  append(list, entry);
   if (is_change && ends) {
-    entry = {{"at", span_text(at + length)},
-             {"set", load_change("1x", calm)},
-             {"label", fmt::format("usual load at {:g} s", at + length)}};
-    set(pointer_to("/changes", document_.root()[list].size()), entry);
+    entry = incident_of("change", "load=1x", document_.root(), calm).entry;
+    entry["at"] = span_text(at + length);
+    append(list, entry);
   }
   assumptions_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
                                      ends ? fmt::format(" for {:g} s", length) : ""));

@@ -117,6 +117,7 @@ class Question {
   void set_cluster(const Given& option);
   bool set_real_setting(const std::string& pointer, const Given& setting);
   void set_value(const Given& setting);
+  void append(const std::string& list, Json entry);
   void add_incident(const Given& option, const Scenario& calm);
   Scenario read() const;
 
@@ -130,6 +131,7 @@ class Question {
   double end_ = 0;  ///< of the recovery from the last fault, in seconds
   std::string applying_;
   std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
+  std::map<std::string, bool> translated_;  ///< pointers that real settings have set: by a switch?
   std::vector<std::string> assumptions_;
   std::vector<std::string> brief_setup_;  ///< before any change of the load
   std::size_t setup_phrases_ = 0;         ///< the first of the assumptions

@@ -134,7 +134,8 @@ Json edits_within(const std::string& option, const std::string& value,
   if (is_passive(workload)) return Json::object();
   bool is_plain = workload.type == nullptr;
   for (const auto& [kind, weight] : member_at(written, {"mix"}).items())
-    is_plain &= weight == 0 || kind == "get" || kind == "put";
+    is_plain &= weight == 0 || kind == "get" || kind == "put" ||
+                (option == "pattern" && is_of_registers(custom_kind(kind)));
   if (!is_plain) {
     throw BadValue(fmt::format("{0} sends other requests than get and put (use --set {0}.mix)",
                                workload.name));

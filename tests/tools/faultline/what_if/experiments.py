@@ -91,7 +91,8 @@ class Patterns(ProgramCase):
         late = "postgres:read_from=followers,lag=200ms --keys uniform --pattern read-your-writes"
         self.assertEqual(self.missed(late), (1, True))
         self.assertEqual(self.missed(late + ":300ms"), (0, True))
-        self.assertEqual(self.missed(late + " --set db.sessions=sticky"), (0, False))
+        self.assertEqual(self.missed(late + " --set db.sessions=sticky"), (0, True))
+        self.assertEqual(self.missed(late + " --set db.sessions=wait"), (0, False))
         self.assertEqual(self.missed("cassandra:QUORUM --pattern read-your-writes"), (0, False))
 
     def test_a_shuffled_read_finds_the_replica_that_is_behind(self):
@@ -111,11 +112,16 @@ class Patterns(ProgramCase):
             found = written(f"mongodb --pattern {words}")["workloads"]["clients"]["mix"]
             self.assertEqual({kind: weight for kind, weight in found.items() if weight}, mix)
 
+    def test_a_real_setting_refines_its_switch(self):
+        for words in "appendonly=yes,appendfsync=always", "appendfsync=always,appendonly=yes":
+            self.assertEqual(written("redis:" + words)["services"]["db"]["durability"], "fsync")
+
     def test_bad_input(self):
         for line, text in (("etcd --pattern ycsb-g", "unknown pattern"),
                            ("etcd --pattern ycsb-a --writes 5%", "contradicts --writes"),
                            ("etcd --pattern read-your-writes --writes 0%", "needs puts"),
                            ("etcd --pattern read-your-writes:soon", "duration"),
+                           ("etcd --change load=2x --change load=5x@20s+1s", "would undo"),
                            ("etcd --load 0x", "above 0x"), ("etcd --flush db", "--flush db")):
             message = output("run", *line.split(), status=2)
             self.assertEqual(len(message.splitlines()), 1, message)
@@ -132,6 +138,13 @@ class FaultsAndChanges(ProgramCase):
     def test_a_store_without_a_leader_loses_a_node(self):
         screen = output("compare", "quorum:ap", "raft", "--crash", "leader", *BRIEF.split())
         self.assertIn("crash of db/0 (it has no leader)", unwrapped(screen))
+
+    def test_options_mean_the_system_that_was_named(self):
+        scenario = written("memcached:ttl=10s --nodes 5 --crash 1")
+        cache = scenario["services"]["cache"]
+        self.assertEqual((cache["ttl"], cache["nodes"]), ("10s", 5))
+        self.assertEqual(scenario["faults"][0]["crash"], ["cache/0"])
+        self.assertEqual(written("kafka --set consumers=6")["services"]["billing"]["nodes"], 6)
 
     def test_lag_delays_no_acknowledgement(self):
         for name in "postgres", "postgres:synchronous", "mongodb":
