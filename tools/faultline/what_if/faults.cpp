@@ -38,7 +38,12 @@ class IncidentReader {
         continue;
       }
       word = in_lower_case(word);
-      if (const auto count = list_position(word)) {
+      const auto consumers = std::ranges::find_if(
+          scenario_.services, [](const ServiceSettings& each) { return each.model->consumes(); });
+      if (word == "consumer" && consumers != scenario_.services.end()) {
+        found.push_back(consumers->node_name(0));
+      } else if (const auto count =
+                     list_position(is_one_of(word, {"node", "broker"}) ? "1" : word)) {
         add_nodes(*count, found);
       } else if (word == "zone" || word == "region") {
         const Topology& topology = scenario_.topology;

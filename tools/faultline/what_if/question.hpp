@@ -44,7 +44,8 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
     {"regions", Layer::cluster, "N", "1 to 5 regions, or their names with commas"},
     {"duration", Layer::cluster, "TIME", "how long clients send requests"},
     {"crash", Layer::incident, "TARGET",
-     "crash the leader, a follower, a zone, a region, a number of nodes, or a name such as db/1; "
+     "crash the leader, a follower, a consumer, a zone, a region, a number of nodes, or a name "
+     "such as db/1; "
      "every fault takes a start and a length, as in leader@20s+1m"},
     {"partition", Layer::incident, "KIND",
      "minority (the first leader's zone or region, with its clients), follower-minority, "

@@ -144,7 +144,12 @@ class FaultsAndChanges(ProgramCase):
         cache = scenario["services"]["cache"]
         self.assertEqual((cache["ttl"], cache["nodes"]), ("10s", 5))
         self.assertEqual(scenario["faults"][0]["crash"], ["cache/0"])
-        self.assertEqual(written("kafka --set consumers=6")["services"]["billing"]["nodes"], 6)
+        scenario = written("kafka:consumers=6,enable.auto.commit=true --crash consumer,broker")
+        self.assertEqual(scenario["services"]["billing"]["nodes"], 6)
+        self.assertEqual(scenario["faults"][0]["crash"], ["billing/0", "kafka/0"])
+        services = written("sqs:VisibilityTimeout=1,processing_time=2s")["services"]
+        self.assertEqual((services["sqs"]["visibility_timeout"], services["mailer"]["wait"]),
+                         ("1s", "2s"))
 
     def test_lag_delays_no_acknowledgement(self):
         for name in "postgres", "postgres:synchronous", "mongodb":
