@@ -26,6 +26,10 @@ corrected='^5dcfb85/|^(59d1e52|7cc195e3|46eafd3d|717e6c6c)/('
 corrected+='run|printed.json|trials|large|comparison|sweep'  # overwritten writes are not lost
 corrected+='|web|partial|design|cluster|driver|what-if|versus)$'  # replication lag is over time
 
+# What a correction has changed in the scenarios of questions, as JavaScript.
+declare -A corrected_question=([5.json]='db.lag = db.ship_delay; delete db.ship_delay'
+                               [9.json]='db.hosts = "dedicated"' [10.json]='db.hosts = "dedicated"')
+
 # kept WHAT OLD NEW...: all that each OLD has, its NEW has too.
 kept() { node "$here/compare.mjs" "$@" > missing 2>&1 || complain "$2: $(< missing)"; }
 # edit FILE STATEMENTS: changes a JSON file, j, in JavaScript.
@@ -173,6 +177,8 @@ check_questions() {
   for file in "$1"/questions/*.json; do
     file=${file##*/}
     read -ra words < <(sed -n "${file%.json}p" "$here/questions.txt")
+    [[ -z ${corrected_question[$file]:-} ]] ||
+      edit "$1/questions/$file" "const db = j.services.db; ${corrected_question[$file]}"
     expect 0 run "$1/questions/$file" --json --no-reruns
     mv out "$1/written/$file"
     expect 0 run "${words[@]}" --json --no-reruns

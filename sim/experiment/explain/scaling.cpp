@@ -44,7 +44,8 @@ class ServiceHosts {
     change.minor = wanted < 2 * now;
     change.assignments.push_back({pointer(service_, key), wanted});
     if (service_.is_cluster()) {
-      if (states(service_, "hosts"))
+      if (states(service_, "hosts") &&
+          member_at(file_, {"services", service_.name, "hosts"}) != "dedicated")
         change.assignments.push_back(
             {pointer(service_, "hosts"), service_.cluster_hosts.size() * wanted / now});
       return change;

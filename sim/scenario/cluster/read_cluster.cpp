@@ -25,6 +25,12 @@ bool is_set(const ServiceSettings& service, const char* parameter) {
   return !std::holds_alternative<std::monostate>(service.parameter(parameter));
 }
 
+bool take_dedicated(const Reading& reading, ObjectReader& object) {
+  const Json::json_pointer hosts(object.at("hosts"));
+  const Json& root = reading.document.root();
+  return root.contains(hosts) && root.at(hosts) == "dedicated" && object.take("hosts");
+}
+
 bool faults_name(const Reading& reading, const std::string& part) {
   const Json& root = reading.document.root();
   if (!root.contains("faults")) return false;
@@ -40,8 +46,10 @@ std::optional<ClusterReader> ClusterReader::open(Reading& reading, ObjectReader&
                                                  ServiceSettings& store, const Preset* preset) {
   static const PresetSharding plain;
   const PresetSharding& defaults = preset != nullptr ? preset->sharding : plain;
-  if (!can_be_sharded(*store.model) || shard_router(reading.catalog) == nullptr ||
-      (!object.has("shards") && defaults.shards == 0)) {
+  if (!can_be_sharded(*store.model) || shard_router(reading.catalog) == nullptr)
+    return std::nullopt;
+  if (!object.has("shards") && defaults.shards == 0) {
+    take_dedicated(reading, object);  // true without shards too, which a sweep may add
     return std::nullopt;
   }
   return ClusterReader(reading, object, store, defaults);
@@ -54,7 +62,8 @@ ClusterReader::ClusterReader(Reading& reading, ObjectReader& object, ServiceSett
   const std::size_t problems = reading.count();
   shards_ = count("shards", max_shards).value_or(std::max<std::size_t>(defaults.shards, 1));
   replicas_ = count("nodes", max_replicas).value_or(defaults.nodes);
-  hosts_ = count("hosts", max_shards * max_replicas);
+  is_dedicated_ = take_dedicated(reading, object);
+  if (!is_dedicated_) hosts_ = count("hosts", max_shards * max_replicas);
   reading.fill(object.at("shards"), shards_);
   sizes_ = sizes_set(reading, store.name, "shards");
   sizes_.erase(sizes_.upper_bound(max_shards), sizes_.end());  // refused when the change is read
@@ -100,19 +109,20 @@ bool ClusterReader::is_rented_by_node() const {
 }
 
 std::size_t ClusterReader::hosts_for(std::size_t shards, std::size_t zones) const {
-  if (!store_.shards_share_process) return hosts_.value_or(shards * replicas_);
+  if (is_dedicated_ || is_rented_by_node()) return hosts_.value_or(shards * replicas_);
   const std::size_t needed = std::max(divide_up(shards, defaults_.shards_per_host), replicas_);
   return hosts_.value_or(std::min(divide_up(needed, zones) * zones, shards * replicas_));
 }
 
 std::size_t ClusterReader::listed_hosts(std::size_t available) const {
-  if (hosts_.value_or(object_.has("nodes") ? replicas_ : 1) <= available) {
+  const auto wanted = is_dedicated_ ? shards_ * replicas_ : hosts_;
+  if (wanted.value_or(object_.has("nodes") ? replicas_ : 1) <= available) {
     return hosts_.value_or(std::min(available, shards_ * replicas_));
   }
-  const char* const key = hosts_ ? "hosts" : "nodes";
+  const char* const key = wanted ? "hosts" : "nodes";
   reading_.problem(object_.at(key),
                    fmt::format(R"(needs {} hosts, but there are {} (add hosts, or lower "{}"))",
-                               hosts_.value_or(replicas_), available, key));
+                               wanted.value_or(replicas_), available, key));
   return 0;
 }
 

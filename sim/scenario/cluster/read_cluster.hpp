@@ -48,6 +48,7 @@ class ClusterReader {
   std::size_t shards_ = 1;       ///< the largest
   std::size_t replicas_ = 1;
   std::optional<std::size_t> hosts_;
+  bool is_dedicated_ = false;  ///< each replica has a host, however many shards there are
 };
 
 /// Puts the parts of all clusters behind the written services, and links them.

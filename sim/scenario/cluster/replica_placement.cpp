@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "sim/core/random.hpp"
 
@@ -17,18 +18,20 @@ class HostLoads {
   HostLoads(const Topology& topology, std::span<const HostId> hosts)
       : topology_(topology), hosts_(hosts), replicas_(hosts.size()) {}
 
-  void grow_to(std::size_t hosts) {
-    for (std::size_t i = by_leaders_.size(); i < hosts; ++i) {
+  /// With `are_full`, the hosts so far get no further leader.
+  void grow_to(std::size_t hosts, bool are_full) {
+    if (are_full) by_leaders_.clear();
+    for (std::size_t i = std::exchange(usable_, hosts); i < hosts; ++i) {
       by_zone_[host(i).zone].insert(entry(i));
-      by_leaders_.emplace(0, hosts_.size() - hosts, i);
+      by_leaders_.emplace(0, i);
     }
   }
 
   /// Returns its host.
   std::size_t add_leader() {
-    const auto [leaders, age, position] = *by_leaders_.begin();
+    const auto [leaders, position] = *by_leaders_.begin();
     by_leaders_.erase(by_leaders_.begin());
-    by_leaders_.emplace(leaders + 1, age, position);
+    by_leaders_.emplace(leaders + 1, position);
     add_replica(position);
     return position;
   }
@@ -78,10 +81,10 @@ class HostLoads {
 
   const Topology& topology_;
   std::span<const HostId> hosts_;
+  std::size_t usable_ = 0;
   std::vector<std::size_t> replicas_;
   std::map<std::uint32_t, std::set<Entry>> by_zone_;
-  /// Their number, how many hosts join later, and the host: a new shard prefers new hosts.
-  std::set<std::tuple<std::size_t, std::size_t, std::size_t>> by_leaders_;
+  std::set<std::pair<std::size_t, std::size_t>> by_leaders_;  ///< their number, and the host
 };
 
 }  // namespace
@@ -92,7 +95,7 @@ std::vector<HostId> place_replicas(const Topology& topology, std::span<const Hos
   HostLoads loads(topology, hosts);
   std::vector<HostId> placed;
   for (const auto& [usable, shards] : sizes) {
-    loads.grow_to(usable);
+    loads.grow_to(usable, usable == shards * replicas);
     std::vector<std::vector<std::size_t>> groups(shards - placed.size() / replicas);
     for (auto& group : groups) {
       if (has_leaders) group.push_back(loads.add_leader());

@@ -44,8 +44,14 @@ Json properties_of_service(const Model& model) {
 
 /// The further keys of a cluster: its size, and the parameters of its routers.
 Json cluster_case(const Catalog& catalog, const Model& router) {
-  Json properties = {{"hosts", count_schema("number of hosts that the shards share")},
-                     {"routers", count_schema("number of those hosts that run a router")}};
+  const Json hosts = {
+      {"anyOf",
+       {count_schema("number of hosts that the shards share"), {{"enum", {"dedicated"}}}}}};
+  Json properties = {
+      {"hosts",
+       described(hosts,
+                 "number of hosts that the shards share, or dedicated: one for each replica")},
+      {"routers", count_schema("number of those hosts that run a router")}};
   const Json of_router = properties_of(router.parameters());
   for (const Model* store : catalog) {
     if (!can_be_sharded(*store)) continue;

@@ -225,11 +225,14 @@ Task<> Population::modify(std::size_t session, Plan plan) {
   const OperationId whole = log.begin(request, region, plan.intended);
   request.kind = OperationKind::get;
   const OperationId reading = log.begin(request, region, plan.intended, true);
-  bool good = log.end(reading, co_await clients_.call(session, request, plan.draw));
+  const Response found = co_await clients_.call(session, request, plan.draw);
+  bool good = log.end(reading, found);
   OperationId last = reading;
   if (good) {
     request = clients_.request(session, OperationKind::put, plan.key);
     request.size = plan.size;
+    // The session's older token would replace siblings that this read has not returned.
+    if (settings_.read_before_write == true && found.values.empty()) request.token = found.token;
     last = log.begin(request, region, world_.queue.now(), true);
     good = log.end(last, co_await clients_.call(session, request, scatter(plan.draw)));
   }

@@ -199,6 +199,18 @@ std::string main_service(const Json& scenario, const std::string& example) {
                              std::string(example).replace(example.find("{}"), 2, all.front())));
 }
 
+void dedicate_hosts(Document& store, bool will_have_shards) {
+  const Json& db = member_at(store.root(), {"services", "db"});
+  const Model* const model = model_in(store.root(), db);
+  const Preset* const preset = preset_of_service(db);
+  const PresetSharding usual = preset != nullptr ? preset->sharding : PresetSharding();
+  if (model == nullptr || !can_be_sharded(*model) || store.root()["services"].size() > 1 ||
+      db.contains("hosts") || usual.shards_per_host > 1)
+    return;
+  if (will_have_shards || db.contains("shards") || usual.shards > 0)
+    store.set("/services/db/hosts", "dedicated");
+}
+
 std::string counted_service(const Json& scenario, const std::string& example) {
   const std::string own = namesake(scenario);
   const Model* const model = model_in(scenario, member_at(scenario, {"services", own}));

@@ -25,6 +25,9 @@ std::string pointer_of(const Json& scenario, const std::string& name);
 /// data. Throws BadValue, whose remedy is `example` with a service's name for {}.
 std::string main_service(const Json& scenario, const std::string& example);
 
+/// Gives each replica of a named store a host, unless its shards share a process or it has "hosts".
+void dedicate_hosts(Document& store, bool will_have_shards = false);
+
 /// Whose nodes an option counts: in the example of a cache that is the cache, else main_service().
 std::string counted_service(const Json& scenario, const std::string& example);
 

@@ -176,6 +176,7 @@ Question::Question(std::string word, const std::vector<std::string>& overrides,
   apply(Layer::workload, [&](const Given& each) { set_workloads(each); });
   apply(Layer::cluster, [&](const Given& each) { set_cluster(each); });
   apply(Layer::setting, [&](const Given& each) { set_value(each); });
+  if (is_store_) dedicate_hosts(document_);
   if (std::ranges::all_of(given_, [](const Given& each) { return each.name.starts_with('/'); }))
     return;
   document_ = standardized(document_, registry(), folder_of_scenario(word_));

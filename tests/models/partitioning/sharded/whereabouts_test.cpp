@@ -84,7 +84,8 @@ TEST_CASE("versions that nobody could choose between move together, and take not
                                     R"("keys": 30, "joins_at": "4s", "leaves_at": "7s")", R"(
       "workloads": {
         "writers": {"target": "store", "arrivals": {"constant": "50/s"}, "start": "1s",
-                    "stop": "2s", "mix": {"put": 1}, "keys": {"count": 30, "uniform": true}},
+                    "stop": "2s", "mix": {"put": 1}, "keys": {"count": 30, "uniform": true},
+                    "read_before_write": false},
         "menders": {"target": "store", "arrivals": {"constant": "200/s"}, "start": "5.5s",
                     "stop": "6s", "mix": {"read_modify_write": 1},
                     "keys": {"count": 10, "uniform": true}},

@@ -103,7 +103,8 @@ class Classes(ProgramCase):
                           "--seeds", "1").values()
         self.assertEqual((wide["cap"], local["cap"]), ("CP", "AP"))
         self.assertAlmostEqual(wide["calm"]["write_latency"], 0.072, delta=0.006)
-        self.assertAlmostEqual(local["calm"]["write_latency"], 0.0027, delta=0.0003)
+        # Round trips of 2 ms to a coordinator in another zone, and from there to a replica.
+        self.assertAlmostEqual(local["calm"]["write_latency"], 0.0042, delta=0.0003)
         self.assertTrue(fields(wide, 0, "cap_class")["needs_clocks"])
 
     def test_the_class_does_not_depend_on_the_cluster(self):
@@ -176,7 +177,7 @@ class Verdicts(ProgramCase):
 
     def test_luck_is_no_guarantee(self):
         text = output("cap", "cassandra", "etcd", "--seeds", "1")
-        self.assertRegex(text, r"not violated +read your writes +linearizable \(guaranteed\)")
+        self.assertRegex(text, r"not violated +eventual +linearizable \(guaranteed\)")
 
 
 class RealClusters(ProgramCase):

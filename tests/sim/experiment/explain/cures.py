@@ -151,7 +151,8 @@ class NoHarm(ProgramCase):
 
     def test_writes_are_not_bought_with_reads(self):
         """Majorities lift writes from 0 to 2/3, but cut reads from 1 to 2/3."""
-        question = "cassandra:R=ONE,W=ALL --partition minority --writes 80% --load 50 --json"
+        question = ("cassandra:R=ONE,W=ALL,contact=nearest --partition minority --writes 80% "
+                    "--load 50 --json")
         found = json.loads(call("explain", *question.split()).stdout)
         self.assertEqual(found["symptom"]["by_kind"]["get"], 1)
         [both] = [each for each in found["no_help"] if "read_quorum ONE → QUORUM" in each["change"]]

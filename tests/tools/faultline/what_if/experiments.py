@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import Findings, ProgramCase, output, read_json, unwrapped, write  # noqa: E402
+from program import ROOT, Findings, ProgramCase, output, read_json, unwrapped, write  # noqa: E402
 
 BRIEF = "--load 300 --duration 8s"
 
@@ -53,6 +53,11 @@ class Spread(ProgramCase):
             result = ran(f"{line} --load 10 --duration 1s")
             self.assertEqual(result["services"]["db"]["hosts"], hosts, line)
 
+    def test_a_sweep_of_shards_has_those_hosts_too(self):
+        output("sweep", *"raft --vary shards=1,2 --load 5 --duration 1s --trials 2".split(),
+               "--out", "s", "--no-report")
+        self.assertIn('"dedicated"', Path("s/plan.json").read_text())
+
     def test_twice_the_shards_carry_twice_the_load(self):
         result = ran("mysql --shards 1 --change shards=2@4s --skew 0 --keys 2k "
                      "--load 1k --duration 30s")
@@ -71,6 +76,11 @@ class Siblings(ProgramCase):
             self.assertGreater(store(result)["conflicts"], 0)
             get, put = (clients(result)["kinds"][kind]["latency"]["p50"] for kind in ("get", "put"))
             self.assertAlmostEqual(put / get, 2, delta=0.2)
+
+    def test_fallback_nodes_lose_no_update(self):
+        result = ran(f"{ROOT}/scenarios/systems/riak.json --keys 200 --pattern read-modify-write")
+        app = result["workloads"]["app"]["phases"]["all"]
+        self.assertEqual((app["lost_updates"], store(result)["lost_writes"]), (0, 0))
 
     def test_blind_writes_are_refused_at_the_limit_and_not_lost(self):
         for name in self.STORES:

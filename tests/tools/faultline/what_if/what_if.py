@@ -139,7 +139,7 @@ class Questions(ProgramCase):
                            ("run postgres --set akcs=1", "nearest: acks,"),
                            ("run quorum --set timeout=1s", "db.timeout, clients.timeout"),
                            ("run quorum --set R=4", "--set R=4: "),
-                           ("run quorum --crash leader", "--crash leader: "),
+                           ("run quorum --crash leaders", "--crash leaders: "),
                            ("run quorum:R=1 --set R=2", "contradicts R=1"),
                            ("hunt raft:crash=1", "takes no fault"),
                            ("cap raft:warmup=1s", "cap derives"),

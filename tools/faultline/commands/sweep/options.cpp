@@ -164,9 +164,14 @@ SweepPlan plan_from(Document document, const std::string& folder, SweepOptions& 
 
 SweepPlan plan_of(SweepOptions& options, bool quiet) {
   if (options.scenario.empty()) refuse("SCENARIO", "is missing (name a scenario file)");
-  return plan_from(scenario_named(options.scenario, options.overrides, options.seed,
-                                  quiet ? nullptr : "assumes, where nothing is varied"),
-                   folder_of_scenario(options.scenario), options);
+  Document scenario = scenario_named(options.scenario, options.overrides, options.seed,
+                                     quiet ? nullptr : "assumes, where nothing is varied");
+  const auto is_shards = [](const std::string& axis) {
+    return axis.find("shards=") != std::string::npos;
+  };
+  if (!what_if::names_file(options.scenario) && std::ranges::any_of(options.vary, is_shards))
+    what_if::dedicate_hosts(scenario, true);
+  return plan_from(std::move(scenario), folder_of_scenario(options.scenario), options);
 }
 
 SweepPlan plan_as_begun(SweepOptions& options) {
