@@ -95,8 +95,9 @@ struct Settlement {
   // Noun phrases, such as "a majority (reads)". Results add the fsync of `durability`.
   std::string reads_wait_for{};
   std::string writes_wait_for{};
-  bool reads_own_writes = false;  ///< a session does, though other reads may be stale
-  bool keeps_siblings = false;    ///< a write replaces only the versions that its client has read
+  bool reads_own_writes = false;    ///< a session does, though other reads may be stale
+  bool keeps_siblings = false;      ///< a write replaces only the versions that its client has read
+  std::string discarded_because{};  ///< lost_because, for writes that a promoted replica had
 };
 
 /// An endpoint of a service. Requests for it have the kind custom_kind(its name).

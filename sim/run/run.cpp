@@ -210,7 +210,8 @@ void Run::finish() {
     const bool directly = std::ranges::all_of(workloads[i], [&](std::uint16_t workload) {
       return workload < scenario_.workloads.size() && target_of(scenario_, workload) == i;
     });
-    recorder_->count_losses(i, workloads[i], directly, spans_, *injector_);
+    recorder_->count_losses(i, workloads[i], directly, scenario_.services[i].keeps_siblings, spans_,
+                            *injector_);
   }
 }
 

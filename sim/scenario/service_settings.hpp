@@ -49,6 +49,7 @@ struct ServiceSettings {
   std::string writes_wait_for{};
   bool reads_own_writes = false;
   bool keeps_siblings = false;
+  std::string discarded_because{};
 
   bool is_cluster() const { return !cluster_hosts.empty(); }
   /// The name under which the scenario knows it.

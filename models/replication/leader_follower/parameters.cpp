@@ -462,9 +462,11 @@ void explain_anomalies(const Parameters& parameters, std::int64_t followers, Set
   if (followers == 0) return;
   const std::string few_acks = "a write waits for " + std::to_string(acks) + " of " +
                                std::to_string(followers) + " followers (acks)";
+  out.discarded_because = std::string("a promoted replica drops what it has not applied (") +
+                          (parameters.replay_delay() ? parameters.replay_setting() : "apply_work") +
+                          ", discard_backlog)";
   if (parameters.discard_backlog == true && parameters.replay_delay()) {
-    out.lost_because = std::string("a promoted replica drops what it has not applied (") +
-                       parameters.replay_setting() + ", discard_backlog)";
+    out.lost_because = out.discarded_because;
   } else if (acks == 0) {
     out.lost_because = "replication is asynchronous: a write waits for no follower (acks)";
   } else if (parameters.ack_timeout) {

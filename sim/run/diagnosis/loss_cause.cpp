@@ -142,14 +142,8 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
     if (!cause) continue;
     const ServiceSettings& store = run.scenario().services[service];
     std::string because = cause >= LossCause::leader_restart ? forgets : store.lost_because;
-    if (cause == LossCause::failover && 2 * discarded_entries(run, service) > writes.size()) {
-      const char* delay = "apply_work";
-      for (const char* each : {"lag", "apply_delay"}) {
-        if (!std::holds_alternative<std::monostate>(store.parameter(each))) delay = each;
-      }
-      because = std::string("a promoted replica drops what it has not applied (") + delay +
-                ", discard_backlog)";
-    }
+    if (cause == LossCause::failover && 2 * discarded_entries(run, service) > writes.size())
+      because = store.discarded_because;
     if (cause == LossCause::deposed_leader && !store.split_because.empty())
       because = store.split_because;
     if (cause == LossCause::deposed_leader && follows_a_change(run, writes[writes.size() / 2]))

@@ -433,8 +433,8 @@ void Recorder::watch_writes(const RunHistory& history, std::size_t max_in_memory
 }
 
 void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> workloads,
-                            bool directly, const std::vector<FaultSpan>& faults,
-                            const FaultInjector& injector) {
+                            bool directly, bool keeps_siblings,
+                            const std::vector<FaultSpan>& faults, const FaultInjector& injector) {
   const std::unique_ptr<WriteLedger> ledger = std::move(write_ledgers_[service]);
   if (ledger == nullptr) return;
   const Service& of = *services_[service];
@@ -474,10 +474,8 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
       stopped_ || kind == DataKind::transactional,
       std::ranges::all_of(faults, [&](const FaultSpan& fault) { return fault.to < now; })};
   // With version vectors, a write replaces only what its client knew of, so no partition hid that.
-  const bool tracks_causality = is_set_to(of.settings(), "versions", "vector_clocks") ||
-                                is_set_to(of.settings(), "conflicts", "siblings");
   end.was_cut = [&](EndpointId from, EndpointId to, Time since, Time until) {
-    if (tracks_causality) return false;
+    if (keeps_siblings) return false;
     const auto host_of = [&](EndpointId node) { return of.world().endpoint(node).host(); };
     return std::ranges::any_of(faults, [&](const FaultSpan& fault) {
       return fault.from <= until && since < fault.to &&

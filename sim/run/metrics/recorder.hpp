@@ -91,7 +91,8 @@ class Recorder : public Observer {
   /// a write that no node ever had is not laid to the service. One that a failure has lost counts
   /// in the phase of the latest fault before that, any other where it was dropped.
   void count_losses(std::size_t service, std::span<const std::uint16_t> workloads, bool directly,
-                    const std::vector<FaultSpan>& faults, const FaultInjector& injector);
+                    bool keeps_siblings, const std::vector<FaultSpan>& faults,
+                    const FaultInjector& injector);
 
   struct Healing {
     std::size_t service = 0;

@@ -193,19 +193,23 @@ Task<> Population::perform(std::size_t session, const Plan& plan) {
   if (open_) release(session);
 }
 
-Task<> Population::read_key(std::size_t session, Key key, std::uint64_t draw, bool is_part) {
+Task<Response> Population::read_key(std::size_t session, Key key, std::uint64_t draw,
+                                    bool is_part) {
   Request request = clients_.request(session, OperationKind::get, key);
   clients_.log().begin(request, clients_.region_of(session), world_.queue.now(), is_part);
   const Response response = co_await clients_.call(session, request, draw);
   clients_.log().end(request.operation, response);
+  co_return response;
 }
 
 /// The read before counts in the write's latency, and its failure does not stop the write. The read
 /// after is an operation of its own.
 Task<> Population::write_between_reads(std::size_t session, Plan plan) {
+  std::optional<Response> found;
   if (settings_.read_before_write == true && plan.kind == OperationKind::put)
-    co_await read_key(session, plan.key, scatter(plan.draw), true);
+    found = co_await read_key(session, plan.key, scatter(plan.draw), true);
   Request request = begin(session, plan);
+  if (found && found->accepted() && found->values.empty()) request.token = found->token;
   const Response response = co_await clients_.call(session, request, plan.draw);
   if (!clients_.log().end(request.operation, response) || !settings_.read_after_write) co_return;
   // A read that began in the instant of the acknowledgement would be concurrent with the write.

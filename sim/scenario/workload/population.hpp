@@ -65,7 +65,7 @@ class Population final : public Workload {
   Task<> perform(std::size_t session, const Plan& plan);
   Task<> modify(std::size_t session, Plan plan);
   Task<> write_between_reads(std::size_t session, Plan plan);
-  Task<> read_key(std::size_t session, Key key, std::uint64_t draw, bool is_part);
+  Task<Response> read_key(std::size_t session, Key key, std::uint64_t draw, bool is_part);
 
   World& world_;
   const WorkloadSettings& settings_;
