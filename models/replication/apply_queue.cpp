@@ -76,16 +76,27 @@ Task<> ApplyQueue::run_thread() {
   set_busy(busy_ - 1);
 }
 
+/// A slow write costs a follower the same share of the leader's time as a usual one, up to all of
+/// it.
+Duration ApplyQueue::work_for(const Write& write) const {
+  Duration work = costs_.apply_work.value_or(Duration::zero());
+  if (write.query_work > work && work > Duration::zero()) {
+    const double share = seconds(work) / std::max(executor_.mean_write_work(), seconds(work));
+    work = std::max(work, from_seconds(share * seconds(write.query_work)));
+  }
+  if (costs_.apply_work_per_kb) work += work_for_size(*costs_.apply_work_per_kb, write.size);
+  return work;
+}
+
 /// Returns its CPU time.
 [[gnu::flatten]] Duration ApplyQueue::take_batch() {
   Duration work{0};
   bool syncs = false;
   while (taken_ < offered_ && work < time_slice && !syncs) {
-    const std::optional<Bytes> size = replica_.size_to_apply(++taken_);
-    if (!size) continue;
+    const std::optional<Write> write = replica_.write_to_apply(++taken_);
+    if (!write) continue;
     syncs = costs_.apply_sync == true;
-    work += costs_.apply_work.value_or(Duration::zero());
-    if (costs_.apply_work_per_kb) work += work_for_size(*costs_.apply_work_per_kb, *size);
+    work += work_for(*write);
   }
   batches_.push_back({taken_, syncs});
   return work;

@@ -21,10 +21,14 @@ inline constexpr ObstacleKind applies_backlog{
 class ApplyQueue {
  public:
   using Index = std::uint64_t;
+  struct Write {
+    Bytes size = 0;
+    Duration query_work{0};  ///< its CPU time at the leader; 0 if that was the usual one
+  };
   struct Replica {
     virtual ~Replica() = default;
-    /// The size of the value that this entry writes; none if it costs nothing to apply.
-    virtual std::optional<Bytes> size_to_apply(Index index) const = 0;
+    /// None if the entry costs nothing to apply.
+    virtual std::optional<Write> write_to_apply(Index index) const = 0;
     /// The work of all entries up to here is done.
     virtual void worked_off(Index index) = 0;
   };
@@ -50,6 +54,7 @@ class ApplyQueue {
   };
   Task<> run_thread();
   Duration take_batch();
+  Duration work_for(const Write& write) const;
   void set_busy(std::int64_t busy);
 
   Context& context_;

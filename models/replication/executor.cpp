@@ -37,7 +37,7 @@ bool is_free(const ServerLimits& limits) {
   return limits.work.mean() == 0 && !limits.work_per_kb && !limits.write_work &&
          !limits.write_work_per_kb && !limits.max_connections && !limits.max_value_size &&
          !limits.row_size && limits.row_locks != true && !limits.key_read_limit &&
-         !limits.key_write_limit;
+         !limits.key_write_limit && !limits.work_per_follower;
 }
 
 /// A live parameter that a change can also remove: setting `work` replaces a preset's other costs.
@@ -96,6 +96,13 @@ ParameterTable<ServerLimits> server_parameters(std::string_view work) {
               "`key_write_limit`; by default each key has its own")
           .between(1, 1'000'000'000),
   };
+}
+
+ParameterTable<ServerLimits> leader_parameters() {
+  constexpr auto member = &ServerLimits::work_per_follower;
+  return {removable(
+      member, duration("work_per_follower", member,
+                       "further CPU time of the leader per write and follower; none by default"))};
 }
 
 /// A token bucket for each partition, kept as the time at which it is full again (GCRA).
@@ -278,7 +285,10 @@ Duration Executor::work_for_bytes(bool writes, Bytes size) const {
 Task<> Executor::compute(const Request& request) {
   const bool writes = !request.reads();
   const Particulars& query = request.particulars();
-  const Duration base = query.query_work ? *query.query_work : work_per_request(writes);
+  Duration base = query.query_work ? *query.query_work : work_per_request(writes);
+  if (writes && limits_.work_per_follower)
+    base +=
+        *limits_.work_per_follower * (static_cast<std::int64_t>(context_.service().running) - 1);
   return threads_.compute(base + work_for_bytes(writes, expected_size(request)));
 }
 

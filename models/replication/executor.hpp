@@ -36,10 +36,13 @@ struct ServerLimits {
   std::optional<double> key_read_limit;
   std::optional<double> key_write_limit;
   std::optional<std::int64_t> partitions;
+  std::optional<Duration> work_per_follower;
 };
 
 /// `work`: the description of that parameter, which says where the model spends it.
 ParameterTable<ServerLimits> server_parameters(std::string_view work);
+/// For models whose leader sends each write to all other nodes.
+ParameterTable<ServerLimits> leader_parameters();
 
 class Executor {
  public:
@@ -59,6 +62,8 @@ class Executor {
   }
 
   bool costs() const { return !free_ || limits_.work.mean() != 0; }
+  /// In seconds, of a write that brings no `work` of its own.
+  double mean_write_work() const { return limits_.write_work.value_or(limits_.work).mean(); }
   CommandThreads& threads() { return threads_; }
   /// The CPU time of a request, and its query's delay. `request` must outlive the task.
   Task<> work(const Request& request);

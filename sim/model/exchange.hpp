@@ -335,6 +335,24 @@ struct AskPacket final : MessagePacket, Completion<ReplyOf<Message>> {
 
 }  // namespace detail
 
+/// Where to send the reply to a question that has come through a third node.
+template <class Reply>
+class ReturnAddress {
+ public:
+  ReturnAddress(Endpoint& asker, detail::ExchangeRef<Reply> exchange)
+      : asker_(&asker), exchange_(std::move(exchange)) {}
+  void reply(Endpoint& from, Reply reply, Key key) const {
+    auto* packet =
+        new detail::ReplyPacket<Reply>(std::move(reply), detail::ExchangeRef<Reply>(exchange_));
+    packet->asker = asker_;
+    from.send(*packet, asker_->id(), detail::bytes_of(packet->reply), Reply::name, key);
+  }
+
+ private:
+  Endpoint* asker_;
+  detail::ExchangeRef<Reply> exchange_;
+};
+
 /// The replies to one question, as they come in. Movable: a task can pass it on to a spawned one
 /// that goes on listening.
 template <class Reply>
@@ -375,6 +393,12 @@ class [[nodiscard]] Replies {
     ++exchange_->asked;
     auto* packet = new detail::AskPacket<Receiver, Message>(message, exchange_, asker_->world());
     packet->send(*asker_, receiver, by);
+  }
+
+  /// Expects so many more replies, from nodes that get the question in another way.
+  ReturnAddress<Reply> also_expect(std::size_t count) {
+    exchange_->asked += static_cast<std::uint32_t>(count);
+    return {*asker_, exchange_};
   }
 
   std::size_t accepted() const { return exchange_->accepted; }

@@ -159,6 +159,8 @@ struct Particulars {
   bool at_primary = false;
   /// Of a read: the client can use no node that the read preference puts before this one.
   bool last_resort = false;
+  /// Of a write: its client's clock when it was first sent, if the client's library adds that.
+  std::optional<Time> timestamp{};
 
   friend bool operator==(const Particulars&, const Particulars&) = default;
 };

@@ -7,9 +7,15 @@
 namespace faultline {
 
 struct TokenAware {
+  /// In place of their distances in coordinators(). Replicas in other regions have real ones.
+  static constexpr Duration local_replica{0};
+  static constexpr Duration local_node{1};
+
   virtual ~TokenAware() = default;
   /// The nodes to ask, valid until the run ends. Null if the store's usual rule applies.
   virtual const NodeOrder* coordinators(HostId client, Key key) = 0;
+  /// When the cluster last told its drivers that the node is up.
+  virtual Time announced_up(EndpointId /*node*/) const { return Time::min(); }
 };
 
 }  // namespace faultline

@@ -303,6 +303,7 @@ Task<Response> LeaderFollower::process(Request request) {
   entry.value = request.value;
   entry.size = request.size;
   entry.stamp = replay_.next_stamp();
+  entry.query_work = request.particulars().query_work.value_or(Duration::zero());
   entry.session = request.session;
   const auto held = [&] {
     const Stored* stored = disk().table.find(request.key);

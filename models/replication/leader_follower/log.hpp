@@ -49,6 +49,7 @@ struct Entry {
   /// Of an entry without a value: so many rows have come from another store that nobody has written
   /// yet. They weigh something, and change nothing.
   std::uint32_t unwritten = 0;
+  Duration query_work{0};  ///< see ApplyQueue::Write
 
   /// In place of the session of an entry without a value: it deletes the row of its key.
   static constexpr std::uint32_t deletion = ~std::uint32_t{0};

@@ -220,6 +220,7 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
           "a node waits beyond `timeout` as long as its caller does, except for a silent leader"),
       inherited<Parameters>(
           replication::server_parameters("CPU time per request on the node that serves it")),
+      inherited<Parameters>(replication::leader_parameters()),
       durability_choice(&Parameters::durability,
                         "what a log entry must survive before it counts as written"),
       choice("log_sync", &Parameters::log_sync, "what waits for a node's own disk",

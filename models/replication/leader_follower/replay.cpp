@@ -41,10 +41,12 @@ void Replay::replay_now(Index index) {
   listener_.replayed(std::min(leader_commit_, disk().table.applied()));
 }
 
-[[gnu::flatten]] std::optional<Bytes> Replay::size_to_apply(Index index) const {
+[[gnu::flatten]] std::optional<replication::ApplyQueue::Write> Replay::write_to_apply(
+    Index index) const {
   if (!log().has(index)) return std::nullopt;
   const Entry& entry = log().at(index);
-  return entry.value != nil || entry.deletes() ? std::optional(entry.size) : std::nullopt;
+  if (entry.value == nil && !entry.deletes()) return std::nullopt;
+  return {{entry.size, entry.query_work}};
 }
 
 void Replay::worked_off(Index index) {

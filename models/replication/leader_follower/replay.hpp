@@ -66,7 +66,7 @@ class Replay : Part, replication::ApplyQueue::Replica {
  private:
   Task<> replay_later(Position position, Duration delay);
   void replay_now(Index index);
-  std::optional<Bytes> size_to_apply(Index index) const override;
+  std::optional<replication::ApplyQueue::Write> write_to_apply(Index index) const override;
   void worked_off(Index index) override;
 
   Listener& listener_;

@@ -26,32 +26,43 @@ void Quorum::log_hint(Key key, const Record& record, Places missing) {
   }
 }
 
+/// A hint passes two timers: one flushes it to the open file, and the other, once the target is up,
+/// first closes that file and sends it the next time.
 Task<> Quorum::replay_hints(NodeNumber target) {
   replaying_.insert(target);
   HintLog& log = durable_.hint_log;
   HintLog::Backlog& backlog = log.backlogs.at(target);
-  for (bool answers = false; backlog.size() > 0;) {
-    if (!answers) co_await background_sleep(context_, parameters_.hint_retry);
+  const auto until_tick = [this](std::uint64_t timer) {
+    const Duration period = parameters_.hint_retry;
+    const Duration phase(static_cast<std::int64_t>(scatter(2 * actor_ + timer) >> 2U));
+    return period - (context_.elapsed().time_since_epoch() + phase) % period;
+  };
+  for (std::uint64_t closed = 0; backlog.size() > 0;) {
+    co_await background_sleep(context_, until_tick(0));
+    const std::uint64_t flushed = backlog.positions.last();
+    co_await background_sleep(context_, until_tick(1));
     while (ring_ != nullptr && ring_->has_left(target) && backlog.size() > 0) {
       const KeyedRecord hint = log.writes.at(backlog.positions.at(backlog.positions.first()));
       log.pop(backlog);
       log_hint(hint.key, hint.record, std::numeric_limits<Places>::max());
     }
-    answers = !suspects(target);
-    if (answers) answers = co_await replay_page(nodes()[target], backlog);
+    if (suspects(target)) continue;
+    const std::uint64_t last = std::exchange(closed, flushed);
+    for (bool answers = true; answers && backlog.positions.has(last);)
+      answers = co_await replay_page(nodes()[target], backlog, last);
   }
   replaying_.erase(target);
 }
 
 /// False unless the target has acknowledged the whole page.
-Task<bool> Quorum::replay_page(EndpointId target, HintLog::Backlog& backlog) {
+Task<bool> Quorum::replay_page(EndpointId target, HintLog::Backlog& backlog, std::uint64_t last) {
   constexpr Bytes page_size = Bytes{512} * 1024;
   // Each of the other nodes has an equal share of the rate, whether it has hints or not.
   const double seconds_per_byte =
       parameters_.hint_rate ? std::max(placement().size() - 1, 1U) / *parameters_.hint_rate : 0;
   std::vector<std::pair<Store, Replies<Stored>>> page;
   Bytes size = 0;
-  for (auto i = backlog.positions.first(); backlog.positions.has(i) && size < page_size; ++i) {
+  for (auto i = backlog.positions.first(); i <= last && size < page_size; ++i) {
     const KeyedRecord& hint = durable_.hint_log.writes.at(backlog.positions.at(i));
     const Store store(hint.key, hint.record, Why::handoff, 0,
                       context_.elapsed() + parameters_.timeout);

@@ -40,6 +40,29 @@ struct Store {
   Time deadline;
 };
 
+/// A write for the replicas of another region. Its receiver passes it on to the others, and each
+/// replies to the coordinator.
+struct ForwardStore {
+  static constexpr std::string_view name = Store::name;
+  using Reply = void;
+  ForwardStore(Store write, std::vector<EndpointId> further, ReturnAddress<Stored> address)
+      : key(write.key),
+        store(std::move(write)),
+        others(std::move(further)),
+        coordinator(std::move(address)) {}
+  Bytes bytes() const { return store.bytes() + 8 * others.size(); }
+
+  Key key;
+  Store store;
+  std::vector<EndpointId> others;
+  ReturnAddress<Stored> coordinator;
+};
+
+struct Shutdown {
+  static constexpr std::string_view name = "shutdown";
+  using Reply = void;
+};
+
 /// W replicas have this version, so that no read has to write it back.
 struct Confirm {
   static constexpr std::string_view name = "confirm";

@@ -20,9 +20,17 @@ constexpr ObstacleKind still_suspected{
 constexpr ObstacleKind before_handoff{
     "silent_replica", "{service} waited for silent replicas before it turned to other nodes"};
 
+constexpr ObstacleKind silent_forwarder{"silent_replica",
+                                        "{service} sent writes for another region through {node}, "
+                                        "which was {state} but not yet marked down"};
+constexpr ObstacleKind port_closed{
+    "starting",
+    "{node} had restarted, and was waiting for gossip to settle before it served clients"};
+
 }  // namespace
 
 Obstacle Quorum::obstacle(const Inquiry& inquiry) const {
+  if (stage_ == Stage::starting) return {.kind = &port_closed, .node = self()};
   const Request& request = inquiry.request;
   const auto is_reached = [&](EndpointId node) { return inquiry.reaches(self(), node); };
   const std::uint32_t home = placement().region_of(context_.number());
@@ -59,6 +67,16 @@ Obstacle Quorum::obstacle(const Inquiry& inquiry) const {
     return found;
   }
   const Obstacle found = short_of(write_level_, "write_quorum");
+  for (const EndpointId node : targets.nodes()) {
+    if (found || !forwards_writes() || region_of(node) == home || is_reached(node) ||
+        suspects(context_.number_of(node)))
+      continue;
+    const auto is_elsewhere = [&](EndpointId each) {
+      return region_of(each) != region_of(node) && is_reached(each);
+    };
+    if (missing_among(write_level_, targets, is_elsewhere) > 0)
+      return {&silent_forwarder, "suspect_after", "x0.5", node};
+  }
   const bool reads_first =
       parameters_.write_versions == WriteVersions::quorum && !parameters_.reads_first_from_w();
   return found || !reads_first ? found : short_of(read_level_, "read_quorum");

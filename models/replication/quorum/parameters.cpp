@@ -62,7 +62,10 @@ const ParameterTable<Parameters>& Quorum::parameters() {
              "last_writer_wins: source of a write's timestamp",
              {{"clock", WriteVersions::clock, "the coordinator's clock"},
               {"quorum", WriteVersions::quorum,
-               "the coordinator first reads a quorum and picks a later timestamp (ABD)"}}),
+               "the coordinator first reads a quorum and picks a later timestamp (ABD)"},
+              {"client", WriteVersions::client,
+               "the clock of the client, if the preset's driver sends it (Cassandra); else the "
+               "coordinator's"}}),
       period_or_zero("anti_entropy", &Parameters::anti_entropy,
                      "how often a node compares Merkle trees with another replica (Cassandra: "
                      "nodetool repair); 0s: never"),
@@ -74,6 +77,10 @@ const ParameterTable<Parameters>& Quorum::parameters() {
       period("queue_timeout", &Parameters::queue_timeout,
              "a coordinator drops a request that has waited this long for the CPU, and a replica "
              "drops work that has timed out (Cassandra: native_transport_timeout); off by default"),
+      period("suspect_after", &Parameters::suspect_after,
+             "a strict quorum marks a node down when gossip has brought no news of it for this "
+             "long, even through other nodes (Cassandra: phi_convict_threshold); by default after "
+             "one timeout"),
       number("hedge_quantile", &Parameters::hedge_quantile, Unit::fraction,
              "a read asks only the nearest R replicas, and one more when it is slower than this "
              "latency quantile (Cassandra: speculative_retry); it asks all by default, with "
@@ -90,9 +97,10 @@ const ParameterTable<Parameters>& Quorum::parameters() {
                "how long a sloppy quorum waits for replicas before it uses fallback nodes; 3/5 of "
                "`timeout` by default")
           .above(0ms),
-      period("hint_retry", &Parameters::hint_retry,
-             "how often a node probes the nodes that it suspects or holds hints for; with "
-             "`hint_rate` or `hint_window`, how often it tries to begin a replay"),
+      period(
+          "hint_retry", &Parameters::hint_retry,
+          "how often a node probes the nodes that it suspects or holds hints for; with "
+          "`hint_rate` or `hint_window`, the period of flushing, closing and sending hint files"),
       integer("most_hints", &Parameters::most_hints,
               "maximum keys that a node stores hints for; with `hint_rate` or `hint_window`, "
               "maximum writes")
@@ -256,7 +264,7 @@ std::vector<std::string_view> short_of_linearizable(const Parameters& parameters
   if (const auto why = why_reads_regress(parameters); !why.empty()) reasons.push_back(why);
   if (parameters.versions == Versions::vector_clocks) {
     reasons.emplace_back("a read may return siblings (versions)");
-  } else if (*parameters.write_versions == WriteVersions::clock) {
+  } else if (*parameters.write_versions != WriteVersions::quorum) {
     reasons.emplace_back(
         "clock skew can give a write an older timestamp than the one it should replace "
         "(write_versions)");

@@ -22,6 +22,8 @@ std::uint64_t draw_actor(NodeNumber node, RandomStream& random) {
   return (std::uint64_t{node} << boot_bits) | (random.next() >> (64U - boot_bits));
 }
 
+Task<Response> refuse_connection() { co_return refused(Error::connection_refused); }
+
 RingMembership* shared_ring(const ServiceView& service, const Parameters& parameters) {
   if (parameters.resizes && !service.external_state) {
     service.external_state = std::make_shared<RingMembership>(*parameters.placement,
@@ -97,10 +99,12 @@ void Quorum::start() {
     if (!first_boot) spawn(catch_up());
     spawn(compare_now_and_then());
   }
+  if (!first_boot && parameters_.of_cassandra && parameters_.gossips()) spawn(open_client_port());
   reconfigure();
 }
 
 Task<Response> Quorum::serve(Request request) {
+  if (stage_ != Stage::serving) return refuse_connection();
   if (!cpu_queue_) return executor_.run(*this, &Quorum::coordinate, std::move(request));
   return executor_.run(*this, &Quorum::queue_and_coordinate, std::move(request),
                        replication::Executor::Work::elsewhere);
@@ -127,9 +131,9 @@ Task<Response> Quorum::queue_and_coordinate(Request request) {
 Task<Response> Quorum::get(Request request) {
   const Bytes unwritten = first_rows().size_for(request, request.key);
   std::optional<Read> read = co_await read_quorum(read_level_, request.key, true, unwritten);
-  if (!read) co_return refused(Error::unavailable);
+  if (!read) co_return failed_read(request.key);
   if (*parameters_.read_repair == ReadRepair::blocking) {
-    if (!co_await write_back(request.key, *read)) co_return refused(Error::unavailable);
+    if (!co_await write_back(request.key, *read)) co_return failed_read(request.key);
   }
   Response response = read->newest.response();
   if (read->newest.empty()) response.size = unwritten;
@@ -137,6 +141,13 @@ Task<Response> Quorum::get(Request request) {
     spawn(repair_when_all_answered(request.key, std::move(*read)));
   }
   co_return response;
+}
+
+/// A driver tries another node after "unavailable", but not after a timeout.
+Response Quorum::failed_read(Key key) const {
+  const bool timed_out =
+      parameters_.gossips() && within_reach(read_level_, targets_to_read(read_level_, key));
+  return refused(timed_out ? Error::timeout : Error::unavailable);
 }
 
 /// Asks replicas and waits for the level. A strict quorum tries once; a sloppy one once more, with
@@ -246,7 +257,12 @@ Task<Response> Quorum::put(Request request) {
   } else if (is_replica(key)) {
     basis = here(key).stamp().time;
   }
-  const Record record(next_stamp(newest_known), basis, request.value, request.size);
+  Timestamp stamp = next_stamp(newest_known);
+  // Between equal timestamps the value decides.
+  if (const auto& sent = request.particulars().timestamp;
+      sent && parameters_.write_versions == WriteVersions::client)
+    stamp = {std::max<std::int64_t>(sent->time_since_epoch().count(), 1), request.value};
+  const Record record(stamp, basis, request.value, request.size);
   co_return co_await write(key, record);
 }
 
@@ -260,7 +276,7 @@ Task<Response> Quorum::put_beside(Request request) {
     if (replica) {
       const auto response = co_await forward(*replica, request, 2 * parameters_.timeout);
       if (response) co_return *response;
-      suspect(context_.number_of(*replica));
+      note_silence(context_.number_of(*replica), 2 * parameters_.timeout);
       co_return undecided(Error::timeout);
     }
   }
@@ -291,7 +307,7 @@ Task<Response> Quorum::write(Key key, Record record) {
     if (!within_reach(write_level_, targets)) break;
     const Store store(key, record, Why::put, targets.missing,
                       context_.elapsed() + parameters_.timeout);
-    Replies<Stored> acks = ask(targets.nodes(), store);
+    Replies<Stored> acks = send_write(targets, store);
     bool enough = false;
     if (write_level_.regional()) {
       enough = co_await reach(write_level_, targets, acks, patience_[attempt], Targets());
@@ -358,7 +374,7 @@ Task<Response> Quorum::scan(Request request) {
     const Duration left = std::max(deadline - now(), Duration::zero());
     const bool enough = co_await reach(read_level_, read.targets, read.replies, left, Targets());
     if (!enough && speculation_) suspect_silent(read.fetch.key, read.asked.nodes(), read.replies);
-    if (!enough) co_return refused(Error::unavailable);
+    if (!enough) co_return failed_read(read.fetch.key);
     for (const auto& [from, fetched] : read.replies) read.newest.merge(fetched.record);
     response.size += read.newest.empty() ? first_rows().size_for(request, read.fetch.key)
                                          : read.newest.response().size;

@@ -54,7 +54,8 @@
 // Where to find it: placement.hpp the ring, version.hpp and record.hpp versions, hints.hpp,
 // merkle_tree.hpp; quorum.cpp coordinators and replicas, repair.cpp handoff and anti-entropy,
 // parameters.cpp and regions.cpp what follows from what. Cassandra's reads are in speculation.cpp,
-// and its hints in hint_replay.cpp.
+// its hints in hint_replay.cpp, its failure detector in failure_detector.cpp, and its writes to
+// other regions in forwarding.cpp.
 #pragma once
 
 #include <algorithm>
@@ -80,6 +81,7 @@
 #include "models/replication/quorum/ring_monitor.hpp"
 #include "sim/components/overload/hedging_delay.hpp"
 #include "sim/components/replication/write_back.hpp"
+#include "sim/components/rpc/library/hello.hpp"
 #include "sim/components/storage/host/storage.hpp"
 #include "sim/model/catalog.hpp"
 
@@ -89,7 +91,7 @@ enum class OnPartition : std::uint8_t { consistency, availability };
 enum class Else : std::uint8_t { latency, consistency };
 enum class ReadRepair : std::uint8_t { none, async, blocking };
 enum class Versions : std::uint8_t { last_writer_wins, vector_clocks };
-enum class WriteVersions : std::uint8_t { clock, quorum };
+enum class WriteVersions : std::uint8_t { clock, quorum, client };
 
 /// Ways to be wrong, for tests (tests/sim/model/flaws.hpp); each is one line.
 enum class Flaw : std::uint8_t {
@@ -117,6 +119,7 @@ struct Parameters : replication::ServerLimits {
   Duration timeout = std::chrono::milliseconds(500);
   std::optional<Duration> read_timeout;
   std::optional<Duration> queue_timeout;
+  std::optional<Duration> suspect_after;
   std::optional<double> hedge_quantile;
   std::optional<Duration> hint_window;
   std::optional<double> hint_rate;
@@ -156,6 +159,7 @@ struct Parameters : replication::ServerLimits {
             overlap(write_level, write_level, static_cast<std::size_t>(*replicas)));
   }
   bool logs_hints() const { return (hint_window || hint_rate) && sloppy == false; }
+  bool gossips() const { return suspect_after && sloppy == false; }
   bool of_cassandra = false;  ///< where a number stands for a named level
 };
 
@@ -212,7 +216,7 @@ inline constexpr EventKind data_streamed{
     .adds = true,
     .style = MetricStyle{.unit = Unit::size, .chart = "Rebalancing traffic"}};
 
-class Quorum : public ModelNode<Quorum>, public ResizableRing {
+class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverable {
  public:
   using Implements = Interfaces<ResizableRing>;
   using Parameters = quorum::Parameters;
@@ -237,7 +241,9 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing {
     return parameters.resizes ? usual + Figures({&data_streamed}) : usual;
   }
   static std::unique_ptr<Monitor> monitor(const Parameters& parameters, const Service& service) {
-    return parameters.logs_hints() ? std::make_unique<RingMonitor>(service) : nullptr;
+    return parameters.logs_hints() || parameters.of_cassandra
+               ? std::make_unique<RingMonitor>(service)
+               : nullptr;
   }
   static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
                                                const ServiceView& service, Key key);
@@ -247,6 +253,7 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing {
 
   void start() override;
   void reconfigure() override;
+  void begin_shutdown() override;
   void expects(Key key) const override { durable_.records.expect(key); }
   Task<Response> serve(Request request) override;
   Obstacle obstacle(const Inquiry& inquiry) const override;
@@ -266,6 +273,9 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing {
   Task<Stored> on(EndpointId from, Store store);
   Task<Fetched> on(EndpointId from, Fetch fetch);
   void on(EndpointId from, Confirm confirm);
+  Task<> on(EndpointId from, ForwardStore forward);
+  void on(EndpointId from, Shutdown shutdown);
+  ServerRole on(EndpointId from, Hello hello) override;
   Pong on(EndpointId from, Ping ping);
   Task<Delivered> on(EndpointId from, Deliver deliver);
   Task<FetchedMany> on(EndpointId from, FetchMany fetch);
@@ -296,6 +306,7 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing {
   Task<Response> coordinate(Request request);
   Task<Response> queue_and_coordinate(Request request);
   Task<Response> get(Request request);
+  Response failed_read(Key key) const;
   Task<Response> put(Request request);
   Task<Response> scan(Request request);
   Task<Response> put_beside(Request request);
@@ -325,10 +336,24 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing {
   Task<> speculate(Level level, Read& read);
   Task<bool> await_speculating(Level level, Read& read);
 
+  // forwarding.cpp.
+  Replies<Stored> send_write(const Targets& targets, const Store& store);
+  bool forwards_writes() const { return parameters_.of_cassandra && parameters_.gossips(); }
+  std::uint32_t region_of(EndpointId node) const {
+    return placement().region_of(context_.number_of(node));
+  }
+
+  // failure_detector.cpp.
+  void note_silence(NodeNumber node, Duration so_far);
+  Task<> watch(NodeNumber node, Time silent_since);
+  bool is_gossiping(EndpointId node) const;
+  bool hears_of(EndpointId node) const;
+  Task<> open_client_port();
+
   // hint_replay.cpp.
   void log_hint(Key key, const Record& record, Places missing);
   Task<> replay_hints(NodeNumber target);
-  Task<bool> replay_page(EndpointId target, HintLog::Backlog& backlog);
+  Task<bool> replay_page(EndpointId target, HintLog::Backlog& backlog, std::uint64_t last);
 
   // Many rows at once: bundles.cpp.
   struct Newest {
@@ -419,6 +444,9 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing {
   std::uint64_t last_counter_ = 0;
   std::vector<NodeNumber> suspects_;    ///< ascending
   FlatMap<NodeNumber, Time> returned_;  ///< when a suspected node was last heard from again
+  std::set<NodeNumber> watched_;        ///< silent, and not suspected yet
+  enum class Stage : std::uint8_t { starting, serving, stopping };
+  Stage stage_ = Stage::serving;
   bool looking_after_ = false;
   bool streams_ = false;
   std::vector<Key> being_synced_;
@@ -474,7 +502,7 @@ Places Quorum::suspect_silent(Key key, std::span<const EndpointId> asked,
     if (place < replicas_) silent = static_cast<Places>(silent | (1U << place));
     // It has given up the range meanwhile, and any replica may be its successor.
     if (place >= replicas_ && !sloppy_) silent = std::numeric_limits<Places>::max();
-    suspect(number);
+    note_silence(number, std::is_same_v<Reply, Fetched> ? read_timeout_ : parameters_.timeout);
   }
   return silent;
 }

@@ -28,10 +28,11 @@ void Quorum::suspect(NodeNumber node) {
 
 /// Any message shows that its sender is alive.
 void Quorum::trust(EndpointId node) {
-  if (suspects_.empty()) return;
+  if (suspects_.empty() || (parameters_.gossips() && !is_gossiping(node))) return;
   const NodeNumber number = context_.number_of(node);
   if (std::erase(suspects_, number) == 0) return;
   returned_[number] = context_.elapsed();
+  if (monitor_ != nullptr) monitor_->announce_up(node);
   emit(EventKind::member_returned, number);
 }
 

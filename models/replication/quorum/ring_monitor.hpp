@@ -14,6 +14,10 @@ class RingMonitor final : public Monitor, public TokenAware {
  public:
   using Monitor::Monitor;
   const NodeOrder* coordinators(HostId client, Key key) override;
+  Time announced_up(EndpointId node) const override {
+    return announced_.contains(node) ? announced_.at(node) : Time::min();
+  }
+  void announce_up(EndpointId node) { announced_[node] = now(); }
   MonitorReport finish() override;
 
   void replayed(EndpointId target, Time sent, Bytes size);
@@ -29,6 +33,7 @@ class RingMonitor final : public Monitor, public TokenAware {
   };
   std::map<EndpointId, Replay> latest_;
   Replay longest_;
+  std::map<EndpointId, Time> announced_;
   std::map<std::pair<HostId, std::vector<EndpointId>>, std::optional<NodeOrder>> orders_;
 };
 

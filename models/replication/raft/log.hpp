@@ -52,6 +52,7 @@ struct Entry {
   Command command;
   Configuration configuration;
   RecordRef record;
+  Duration query_work{0};  ///< see ApplyQueue::Write
 
   Bytes bytes() const { return 32 + command.size + (record ? record->bytes() : 0); }
 };

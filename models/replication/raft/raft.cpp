@@ -175,6 +175,7 @@ Task<Response> Raft::propose(Request request) {
   Entry entry;
   entry.kind = writes ? Entry::Kind::write : Entry::Kind::read;
   if (writes) entry.command = {request.key, request.value, request.size, request.session};
+  entry.query_work = request.particulars().query_work.value_or(Duration::zero());
   if (writes) entrusted_.take(request.value);
   const Index index = append(entry);
   const Time stamp = log().last_stamp();

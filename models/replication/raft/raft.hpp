@@ -208,7 +208,7 @@ class Raft : public LedNode<Raft>,
     if (last_applied_ < commit_index_) commit_until(commit_index_);
   }
   void apply_until(Index index);
-  std::optional<Bytes> size_to_apply(Index index) const final;
+  std::optional<replication::ApplyQueue::Write> write_to_apply(Index index) const final;
   void worked_off(Index index) final;
   /// What is committed is applied at once, unless it waits for the apply threads.
   Index visible() const { return apply_queue_.has_backlog() ? last_applied_ : commit_index_; }

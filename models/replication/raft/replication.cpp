@@ -300,11 +300,12 @@ void Raft::commit_until(Index index) {
 }
 
 /// What was applied before a restart is still on the disk.
-std::optional<Bytes> Raft::size_to_apply(Index index) const {
+std::optional<replication::ApplyQueue::Write> Raft::write_to_apply(Index index) const {
   const bool is_kept = parameters_.state_on_disk == true && index <= disk().applied.index;
   if (is_kept || !log().has(index) || log().at(index).kind != Entry::Kind::write)
     return std::nullopt;
-  return log().at(index).command.size;
+  const Entry& entry = log().at(index);
+  return {{entry.command.size, entry.query_work}};
 }
 
 void Raft::worked_off(Index index) {

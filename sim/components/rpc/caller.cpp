@@ -66,8 +66,11 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
   }
   if (breaker_) breaker_meter_ = std::make_unique<Resource>(client, resources::breaker, 0, peer_);
   if (upstream.model != nullptr) driver_ = upstream.model->make_driver(client, upstream);
-  if (settings.client == ClientMode::driver && upstream.library != nullptr) {
-    library_ = ClientLibrary::make(*upstream.library, client, upstream.nodes);
+  is_token_aware_ = upstream.library != nullptr && upstream.library->is_token_aware();
+  if (settings.client == ClientMode::driver && upstream.library != nullptr &&
+      !(is_token_aware_ && may_hedge({}))) {
+    library_ = is_token_aware_ ? connect_to_replicas(client, upstream)
+                               : ClientLibrary::make(*upstream.library, client, upstream.nodes);
   } else if (settings.client != ClientMode::naive && !alone_) {
     health_ = std::make_shared<NodeHealth>(client, settings.timeout, replicas_);
   }

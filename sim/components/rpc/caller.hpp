@@ -133,6 +133,7 @@ class Caller {
   std::optional<HedgingDelay> hedging_;
   std::unique_ptr<Driver> driver_;          ///< of an upstream that has one; it takes all calls
   std::shared_ptr<ClientLibrary> library_;  ///< of a preset; it chooses the nodes
+  bool is_token_aware_ = false;  ///< that library, which also stamps writes for any kind of client
 };
 
 /// What a request has another service do besides: a small read, for the same client.

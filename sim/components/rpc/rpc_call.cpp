@@ -104,6 +104,8 @@ void RpcCall::on_first_attempt(Waiter& call) {
   }
   caller_.count_in_flight(1);
   request_.sees_resets = settings.client != ClientMode::naive;
+  if (caller_.is_token_aware_ && !request_.reads())
+    request_.set(&Particulars::timestamp, caller_.endpoint_.machine().clock(now()));
   if (settings.deadlines) deadline_ = request_.deadline;
   if (caller_.budget_) caller_.budget_->deposit(now());
   return true;
@@ -366,7 +368,15 @@ Task<> RpcCall::attempt(EndpointId node) {
 Task<const Response*> RpcCall::find_server(Time deadline) {
   for (int hops = 0; hops < max_hops && now() < deadline; ++hops) {
     std::optional<EndpointId> node = redirect();
-    if (!node && caller_.library_ && (!replies_ || was_turned_away())) {
+    if (caller_.library_ && caller_.is_token_aware_) {
+      // It tries one more node after "unavailable".
+      const bool is_unavailable =
+          replies_ && replies_->size() > 0 && replies_->begin()->reply.error == Error::unavailable;
+      if (replies_ && !was_turned_away() && (hops > 1 || !is_unavailable)) break;
+      definite_ = Error::unavailable;
+      node = library().coordinator_for(request_.key, replies_ ? sent_[0].node : no_endpoint);
+      if (!node && !replies_) inquire(no_endpoint, true);
+    } else if (!node && caller_.library_ && (!replies_ || was_turned_away())) {
       replies_.reset();
       definite_ = Error::unavailable;
       begin_attempt(library().stalled_node(), true);

@@ -19,7 +19,8 @@ struct PlannedRun {
 };
 
 bool orders_by_clock(const ServiceSettings& service) {
-  return is_set_to(service, "write_versions", "clock") &&
+  return (is_set_to(service, "write_versions", "clock") ||
+          is_set_to(service, "write_versions", "client")) &&
          is_set_to(service, "versions", "last_writer_wins");
 }
 

@@ -105,10 +105,17 @@ bool has_wrong_clock(const Scenario& scenario, OwnerId service) {
     const auto& clock = scenario.topology.hosts[index_of(host)].settings.clock;
     return clock.skew != Duration::zero() || clock.drift != 0;
   };
-  return std::ranges::any_of(scenario.services[service].hosts, is_wrong) ||
+  const bool by_clients = is_set_to(scenario.services[service], "write_versions", "client");
+  for (const ServiceSettings& caller : scenario.services) {
+    if (by_clients && std::ranges::count(caller.upstreams, service) > 0 &&
+        std::ranges::any_of(caller.hosts, is_wrong))
+      return true;
+  }
+  return (!by_clients && std::ranges::any_of(scenario.services[service].hosts, is_wrong)) ||
          std::ranges::any_of(scenario.faults, [&](const FaultSettings& fault) {
            const auto* clock = std::get_if<ClockFault>(&fault.fault);
-           return clock != nullptr && strikes(scenario, service, fault, clock->hosts);
+           return clock != nullptr &&
+                  (by_clients || strikes(scenario, service, fault, clock->hosts));
          });
 }
 

@@ -14,7 +14,8 @@ LibrarySettings parse_driver(const Json& json) {
   const std::map<std::string, Discovery> discoveries{{"round_robin", Discovery::round_robin},
                                                      {"monitor", Discovery::monitor},
                                                      {"host_list", Discovery::host_list},
-                                                     {"sentinel", Discovery::sentinel}};
+                                                     {"sentinel", Discovery::sentinel},
+                                                     {"token_aware", Discovery::token_aware}};
   using Leases = LibrarySettings::Leases;
   const std::map<std::string, Leases> leases{
       {"none", Leases::none}, {"keep_alive", Leases::keep_alive}, {"session", Leases::session}};

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/engine/platform_file.hpp"
 #include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/reader/read_roles.hpp"
 #include "sim/scenario/reader/read_service_faults.hpp"
@@ -243,7 +244,8 @@ class FaultReader {
     }
     for (const auto& [name, pointer] : reading_.texts(*target, "a place")) {
       describe_as(name);
-      if (!take_role(name, pointer)) append(fault.hosts, reading_.hosts(name, pointer, false));
+      const bool of_clients = std::is_same_v<F, ClockFault> && name.starts_with(clients_prefix);
+      if (!take_role(name, pointer)) append(fault.hosts, reading_.hosts(name, pointer, of_clients));
     }
     keep_first(fault.hosts);
     return fault;

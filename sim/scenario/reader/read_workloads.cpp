@@ -8,6 +8,7 @@
 
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/reader/check_kinds.hpp"
 #include "sim/scenario/reader/read_load.hpp"
 #include "sim/scenario/reader/read_stages.hpp"
 #include "sim/scenario/reader/read_trace.hpp"
@@ -96,8 +97,8 @@ class WorkloadReader {
         store &&
         services[*store].model->data_kind(services[*store].parameters.get()) == DataKind::registers;
     for (const char* key : {"read_before_write", "read_after_write"}) {
-      if (!object.has(key) ||
-          (has_registers && (asks_for(OperationKind::put) || asks_for(OperationKind::insert))))
+      if (!object.has(key) || (has_registers && (asks_for(settings_, OperationKind::put) ||
+                                                 asks_for(settings_, OperationKind::insert))))
         continue;
       reading_.problem(object.at(key),
                        "needs puts that reach a key-value store, with no application in between "
@@ -162,6 +163,11 @@ class WorkloadReader {
          {std::pair{"hedge_after", settings_.hedge_after != plain.hedge_after},
           {"contact", settings_.contact != plain.contact}}) {
       if (!changed) continue;
+      // Its choice of nodes is a policy that applications can replace.
+      if (library.is_token_aware()) {
+        settings_.client = ClientMode::failover;
+        continue;
+      }
       reading_.problem(object.at(key),
                        fmt::format(R"(has no effect with "client": "driver", since {} chooses the )"
                                    "nodes (remove one of them)",
@@ -201,40 +207,14 @@ class WorkloadReader {
     }
   }
 
-  /// What a service serves may depend on that choice.
-  bool has_bad_choice(const ServiceSettings& service) const {
-    const ParameterList& list = service.model->parameters();
-    return std::ranges::any_of(list.names(), [&](const std::string& name) {
-      return list.find(name)->kind == ParameterKind::choice &&
-             reading_.is_at_fault(
-                 pointer_to(pointer_to("/services", service.written_name()), name));
-    });
-  }
-
-  /// What the rules of families have against requests of this kind.
-  void apply_rules(const ServiceSettings& target, OperationKind kind, const std::string& pointer) {
-    const ServiceSettings& answering = who_answers(reading_.scenario.services, target, kind);
-    for (const ScenarioRules* rules : reading_.registry.rules()) {
-      if (const auto why = rules->refuse_requests(answering, kind)) reading_.problem(pointer, *why);
-    }
-  }
-
   void settle_typed(ObjectReader& object, const WorkloadType& type) {
     const auto& services = reading_.scenario.services;
     const auto target = std::ranges::find(services, settings_.target, &ServiceSettings::name);
     const Model* model = target == services.end() ? nullptr : target->model;
     const std::string at_target = object.has("target") ? object.at("target") : object.pointer();
     if (model != nullptr) reading_.require_interfaces(type.needs, *target, at_target);
-    for (const OperationKind kind : type.traits.kinds) {
-      if (!reading_.is_settled(settings_.target) || target->model->consumes()) break;
-      if (const auto& asked = who_answers(services, *target, kind); !serves(asked, kind)) {
-        reading_.problem(at_target,
-                         fmt::format("\"{}\" does not support {} (choose another target{})",
-                                     asked.name, name_of(kind), who_serves(kind)));
-      }
-      refuse_to_pass_on(*target, kind, name_of(kind), at_target);
-      apply_rules(*target, kind, at_target);
-    }
+    if (const ServiceSettings* settled = settled_target())
+      check_typed_kinds(reading_, settings_, *settled, at_target);
     Settlement settlement;
     WorkloadDraft draft{settings_, model, reading_.catalog};
     if (settled_target() != nullptr && !type.traits.kinds.empty()) {
@@ -474,7 +454,7 @@ class WorkloadReader {
 
   /// "transaction": {"keys": 2, "writes": 1}; said of workloads that have some.
   void read_transaction(ObjectReader& object) {
-    const bool any = asks_for(OperationKind::transaction);
+    const bool any = asks_for(settings_, OperationKind::transaction);
     const std::string pointer = object.at("transaction");
     TransactionSettings& transaction = settings_.transaction;
     if (!any && !object.has("transaction")) return;
@@ -499,7 +479,7 @@ class WorkloadReader {
 
   /// "query": {"values": 200}; said of workloads that have some.
   void read_query(ObjectReader& object) {
-    const bool any = asks_for(OperationKind::query);
+    const bool any = asks_for(settings_, OperationKind::query);
     if (!any && !object.has("query")) return;
     object.child("query", tables::query(), &settings_.query);
     if (any || is_mix_in_doubt(object)) return;
@@ -510,7 +490,7 @@ class WorkloadReader {
   /// Services read no more at once, whatever they are asked for.
   void check_scans(const ObjectReader& object) {
     const double length = settings_.scan_length.quantile(0.99);
-    if (!asks_for(OperationKind::scan) || length < longest_scan + 0.5) return;
+    if (!asks_for(settings_, OperationKind::scan) || length < longest_scan + 0.5) return;
     reading_.problem(object.at("scan_length"),
                      fmt::format("a scan of {} keys is too long (at most {}; use several pages)",
                                  std::round(length), longest_scan));
@@ -522,7 +502,7 @@ class WorkloadReader {
     const std::string pointer = object.at("page");
     PageSettings& page = settings_.page;
     object.child("page", tables::page(), &page);
-    if (!asks_for(OperationKind::scan) && !is_mix_in_doubt(object)) {
+    if (!asks_for(settings_, OperationKind::scan) && !is_mix_in_doubt(object)) {
       reading_.problem(pointer,
                        "the workload has no scans (add them, as in \"mix\": {\"scan\": 1})");
     }
@@ -544,113 +524,9 @@ class WorkloadReader {
            std::ranges::any_of(reading_.scenario.services, has_endpoints);
   }
 
-  /// Whether there are any of this kind: by the mix, or by a trace.
-  bool asks_for(OperationKind kind) const {
-    if (settings_.type != nullptr)
-      return std::ranges::count(settings_.type->traits.kinds, kind) > 0;
-    return in_mix(kind) || in_trace(kind);
-  }
-  bool in_mix(OperationKind kind) const {
-    return settings_.mix[static_cast<std::size_t>(kind)] > 0;
-  }
-  bool in_trace(OperationKind kind) const {
-    const auto* trace = std::get_if<TraceArrivals>(&settings_.arrivals);
-    return trace != nullptr &&
-           std::any_of(trace->entries.begin(), trace->entries.end(),
-                       [kind](const auto& entry) { return entry.has_kind && entry.kind == kind; });
-  }
-
-  static bool serves(const ServiceSettings& service, OperationKind kind) {
-    return service.model->serves(service.parameters.get(), kind);
-  }
-  /// What the service does not do must not be asked of it.
   void refuse_kinds(const std::string& pointer) {
-    const auto& services = reading_.scenario.services;
-    const auto target = std::find_if(services.begin(), services.end(), [this](const auto& service) {
-      return service.name == settings_.target;
-    });
-    if (!reading_.is_settled(settings_.target) || target->model->consumes()) return;
-    const auto does = [&](OperationKind kind) {
-      return serves(who_answers(services, *target, kind), kind);
-    };
-    std::string served;
-    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
-      const auto each = static_cast<OperationKind>(kind);
-      if (does(each)) served += (served.empty() ? "" : ", ") + std::string(name_of(each));
-    }
-    for (const NamedEndpoint& endpoint : endpoints_of_target()) {
-      if (!is_custom(endpoint.kind)) continue;
-      served += (served.empty() ? "" : ", ") + std::string(name_of(endpoint.kind));
-    }
-    for (const auto& endpoint : settings_.endpoints) {
-      for (const ServiceSettings* front : in_front_of_data(*target, endpoint.kind)) {
-        if (serves(*front, endpoint.kind)) continue;
-        reading_.problem(pointer, fmt::format(R"("{}" cannot forward the endpoint {} (name the )"
-                                              R"(endpoint "get" or "put", or target its service))",
-                                              front->name, name_of(endpoint.kind)));
-      }
-    }
-    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
-      const auto each = static_cast<OperationKind>(kind);
-      if (does(each) || !asks_for(each) || has_bad_choice(who_answers(services, *target, each)))
-        continue;
-      reading_.problem(in_mix(each) ? pointer : trace_pointer_,
-                       fmt::format("\"{}\" does not support {} ({}{})", target->name, name_of(each),
-                                   served, who_serves(each)));
-    }
-    refuse_to_pass_on(*target, OperationKind::scan, "scans", pointer);
-    refuse_to_pass_on(*target, OperationKind::transaction, "transactions", pointer);
-    refuse_to_pass_on(*target, OperationKind::query, "queries", pointer);
-    for (std::size_t kind = 0; kind < operation_kinds; ++kind) {
-      const auto each = static_cast<OperationKind>(kind);
-      if (asks_for(each)) apply_rules(*target, each, in_mix(each) ? pointer : trace_pointer_);
-    }
-  }
-
-  /// The models that keep data and do such a thing as they are by default.
-  std::string who_serves(OperationKind kind) const {
-    std::vector<std::string_view> models;
-    for (const Model* model : reading_.catalog) {
-      const bool does = model->serves(model->make_parameters().get(), kind);
-      if (does && model->keeps_data()) models.push_back(model->name());
-    }
-    if (models.empty()) return "";
-    const bool needs_all = kind == OperationKind::transaction;
-    return fmt::format("; {} {}{}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do",
-                       needs_all ? ", and shard keys internally: target one directly" : "");
-  }
-
-  /// Who stands in between and does not know them sees one request, with one key.
-  void refuse_to_pass_on(const ServiceSettings& target, OperationKind kind, std::string_view many,
-                         const std::string& pointer) {
-    const ServiceSettings& asked = who_answers(reading_.scenario.services, target, kind);
-    if (!asks_for(kind) || !asked.model->keeps_data() || !serves(asked, kind)) return;
-    for (const ServiceSettings* front : in_front_of_data(target, kind)) {
-      if (serves(*front, kind)) continue;
-      const std::string instead = asked.copies == 1
-                                      ? fmt::format("target \"{}\" directly", asked.name)
-                                      : reading_.way_to_copies(asked);
-      reading_.problem(pointer,
-                       fmt::format("\"{}\" cannot forward {} ({})", front->name, many, instead));
-    }
-  }
-
-  /// Whom a request of this kind may meet on its way to the data, `target` first.
-  std::vector<const ServiceSettings*> in_front_of_data(const ServiceSettings& target,
-                                                       OperationKind kind) const {
-    std::vector<const ServiceSettings*> met;
-    if (!target.model->keeps_data()) met.push_back(&target);
-    for (std::size_t i = 0; i < met.size(); ++i) {
-      const ServiceSettings& at = *met[i];
-      for (std::size_t way = 0; way < at.upstreams.size(); ++way) {
-        const ServiceSettings& next = reading_.scenario.services[at.upstreams[way]];
-        if (next.model->keeps_data() || !at.model->passes_on(at.parameters.get(), way, kind)) {
-          continue;
-        }
-        if (std::find(met.begin(), met.end(), &next) == met.end()) met.push_back(&next);
-      }
-    }
-    return met;
+    if (const ServiceSettings* target = settled_target())
+      check_kinds(reading_, settings_, *target, endpoints_of_target(), pointer, trace_pointer_);
   }
 
   void read_start(ObjectReader& object) {

@@ -43,7 +43,8 @@ const ParameterTable<DiskSettings>& disk() {
   static const ParameterTable<DiskSettings> table{
       distribution("write", &DiskSettings::write, Unit::duration,
                    "latency of a write to the disk cache, excluding transfer time"),
-      distribution("fsync", &DiskSettings::fsync, Unit::duration, "latency of an fsync"),
+      distribution("fsync", &DiskSettings::fsync, Unit::duration,
+                   "latency of an fsync; with a preset, the default has a tail"),
       number("bandwidth", &DiskSettings::bandwidth, Unit::bandwidth, "read and write throughput")
           .between(1.0, 1e12),
       distribution("access", &DiskSettings::access, Unit::duration,
@@ -66,7 +67,7 @@ const ParameterTable<ClockSettings>& clock() {
 const ParameterTable<PathSettings>& path() {
   static const ParameterTable<PathSettings> table{
       distribution("latency", &PathSettings::latency, Unit::duration,
-                   "one-way latency from host to host"),
+                   "one-way latency from host to host; with a preset, the default has a tail"),
       number("bandwidth", &PathSettings::bandwidth, Unit::bandwidth,
              "bandwidth shared by bulk transfers")
           .between(1.0, 1e13),

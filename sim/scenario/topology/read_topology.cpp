@@ -11,6 +11,7 @@
 #include "sim/scenario/schema/tables.hpp"
 #include "sim/scenario/topology/read_cores.hpp"
 #include "sim/scenario/topology/region_latency.hpp"
+#include "sim/scenario/topology/tails.hpp"
 
 namespace faultline {
 namespace {
@@ -57,10 +58,21 @@ struct HostDraft : HostSettings {
   }
 };
 
+bool has_preset(const Json& root) {
+  const auto services = root.find("services");
+  return services != root.end() &&
+         std::any_of(services->begin(), services->end(),
+                     [](const Json& each) { return each.contains("preset"); });
+}
+
 class TopologyReader {
  public:
   explicit TopologyReader(Reading& reading)
-      : reading_(reading), topology_(reading.scenario.topology) {}
+      : reading_(reading), topology_(reading.scenario.topology) {
+    if (!has_preset(reading.document.root())) return;
+    topology_.within_zone.latency = Distribution::parse(tails::within_zone, Unit::duration);
+    defaults_.disk.fsync = Distribution::parse(tails::fsync, Unit::duration);
+  }
 
   void read(ObjectReader& object) {
     if (object.has("platform")) {

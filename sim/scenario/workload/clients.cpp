@@ -167,7 +167,7 @@ const NodeOrder& Clients::nodes_for(std::size_t session, const Request& request)
   Client& client = client_of(session);
   const auto copy = map_ && !sessions_[session].lost ? map_->copy_for(request) : std::nullopt;
   if (copy) return nodes_of_copy(client, *copy);
-  if (ring_ != nullptr) {
+  if (ring_ != nullptr && settings_.client != ClientMode::driver) {
     if (const auto* order = ring_->coordinators(client.endpoint.host(), request.key)) return *order;
   }
   client.registered.refresh(client.order);

@@ -11,6 +11,7 @@
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/presets/real_names.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
@@ -31,7 +32,7 @@ class IncidentReader {
     std::size_t followers = 0;
     std::istringstream words(list + ",");
     for (std::string word; std::getline(words, word, ',');) {
-      if (word.find('/') != std::string::npos ||
+      if (word.find_first_of("/@") != std::string::npos ||
           written_["services"].contains(word.substr(0, word.find('.'))) ||
           std::ranges::count(scenario_.topology.regions, word) > 0) {
         found.push_back(word);
@@ -89,6 +90,22 @@ class IncidentReader {
     Incident incident = described({{"partition", std::vector{side, Targets{"rest"}}}});
     incident.text += remark();
     return incident;
+  }
+
+  /// A host whose clock matters: a node of the store, unless its clients stamp their writes.
+  std::string clock_target() const {
+    const auto& services = scenario_.services;
+    const auto store = std::ranges::find_if(services, [](const ServiceSettings& each) {
+      return each.library != nullptr && is_set_to(each, "write_versions", "client");
+    });
+    if (store == services.end()) return "1";
+    for (const ServiceSettings& caller : services) {
+      if (std::ranges::count(caller.upstreams, store - services.begin()) > 0)
+        return caller.node_name(0);
+    }
+    return scenario_.topology
+        .hosts[index_of(scenario_.client_hosts[scenario_.workloads.front().from.front().first])]
+        .name;
   }
 
   const char* remark() const { return has_replaced_role_ ? " (it has no leader)" : ""; }
@@ -192,8 +209,8 @@ Incident incident_of(const std::string& option, const std::string& value, const 
   }
   const bool is_clock = option == "clock-skew";
   const std::size_t colon = option == "slow" || is_clock ? value.find(':') : std::string::npos;
-  const Targets targets =
-      reader.targets(is_clock && colon == std::string::npos ? "1" : value.substr(0, colon));
+  const Targets targets = reader.targets(
+      is_clock && colon == std::string::npos ? reader.clock_target() : value.substr(0, colon));
   if (targets.empty()) return {};
   const std::string names = fmt::format("{}", fmt::join(targets, ", "));
   if (option == "crash" || option == "pause")

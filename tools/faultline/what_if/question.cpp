@@ -18,6 +18,7 @@
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/topology/tails.hpp"
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
@@ -251,7 +252,11 @@ void Question::open_store() {
   Json design = cap::design_for(store_meant(without_settings(word_)), shape, registry()).root();
   design.update({{"duration", "30s"}, {"warmup", "2s"}});
   // cap's rare slow messages, which are there to provoke anomalies, would decide every p99.
-  design["topology"]["between_zones"] = {{"latency", "lognormal(1ms, 0.1)"}};
+  design["topology"]["between_zones"]["latency"] = tails::between_zones;
+  if (!design["services"]["db"].contains("preset")) {
+    design["topology"]["within"]["latency"] = tails::within_zone;
+    design["topology"]["host"]["disk"]["fsync"] = tails::fsync;
+  }
   Json& clients = design["workloads"]["clients"];
   if (shape.regions.size() < 2) {
     const std::string region = shape.regions.empty() ? "us-east-1" : shape.regions.front();

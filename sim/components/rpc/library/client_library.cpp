@@ -100,6 +100,7 @@ void ClientLibrary::ended(EndpointId node, bool reads, Time sent, const Response
   if (has_lost_role || response->error == Error::connection_refused ||
       response->error == Error::connection_reset) {
     connection->role.reset();
+    closed(*connection);
   }
 }
 

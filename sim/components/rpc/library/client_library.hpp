@@ -20,6 +20,8 @@
 
 namespace faultline {
 
+struct Upstream;
+
 class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
  public:
   /// `settings` and `client` must outlive it.
@@ -41,6 +43,11 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   Transport* transport_to(EndpointId node) const;
   /// A request that was sent at `sent` has ended: with `response`, or null for a timeout.
   void ended(EndpointId node, bool reads, Time sent, const Response* response);
+  /// Of a token-aware library, in place of node_for(): another node than `tried`, if any is
+  /// connected.
+  virtual std::optional<EndpointId> coordinator_for(Key /*key*/, EndpointId /*tried*/) {
+    return std::nullopt;
+  }
   /// One whose connection holds requests up; none if there is none.
   EndpointId stalled_node() const;
   /// Whether `node` has said that it takes reads only if no other node does.
@@ -61,6 +68,8 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   /// Stands for a stream of role changes, and for the traffic that would show a dead connection.
   static constexpr Duration poll_interval = std::chrono::milliseconds(500);
 
+  /// The answer to a request has closed it.
+  virtual void closed(Connection& /*connection*/) {}
   /// Null while there is no connection for such a request.
   virtual Connection* choose(bool reads, Duration timeout) = 0;
   /// A request has timed out, and the connection has answered nothing since it was sent.
@@ -111,6 +120,8 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
 std::shared_ptr<ClientLibrary> connect_to_every_node(const LibrarySettings& settings,
                                                      Endpoint& client,
                                                      const std::vector<EndpointId>& nodes);
+/// For token_aware (token_aware.cpp). The monitor of `store` must be TokenAware.
+std::shared_ptr<ClientLibrary> connect_to_replicas(Endpoint& client, const Upstream& store);
 /// For host_list and sentinel (one_node.cpp).
 std::shared_ptr<ClientLibrary> connect_to_one_node(const LibrarySettings& settings,
                                                    Endpoint& client,

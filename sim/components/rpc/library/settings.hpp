@@ -15,7 +15,8 @@ struct LibrarySettings {
     round_robin,  ///< one connection to each node, used in round robin
     monitor,      ///< it watches all nodes, and asks the one whose role fits
     host_list,    ///< it connects to one host after the other, until the role fits
-    sentinel      ///< likewise, but a host may name the leader
+    sentinel,     ///< likewise, but a host may name the leader
+    token_aware   ///< it knows the ring, and asks a replica of the key in its own region
   };
   /// How it keeps an ephemeral key, such as a leader lock.
   enum class Leases : std::uint8_t {
@@ -42,7 +43,10 @@ struct LibrarySettings {
   double reconnect_jitter = 0;  ///< each pause varies by up to this fraction, either way
 
   /// Whether all requests to a node share one connection. Otherwise each takes one from a pool.
-  bool multiplexes() const { return ordered || discovery == Discovery::round_robin; }
+  bool multiplexes() const {
+    return ordered || discovery == Discovery::round_robin || is_token_aware();
+  }
+  bool is_token_aware() const { return discovery == Discovery::token_aware; }
 };
 
 }  // namespace faultline

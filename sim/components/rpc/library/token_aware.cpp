@@ -1,0 +1,113 @@
+// Cassandra's Java driver. It asks the less busy of two random replicas in its own region, and a
+// request that has timed out keeps its node busy. So it avoids one silent replica at once, but
+// goes on asking two.
+#include "sim/model/token_aware.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <span>
+
+#include "sim/components/rpc/library/client_library.hpp"
+#include "sim/components/transport/tcp_layer.hpp"
+#include "sim/model/monitor.hpp"
+#include "sim/model/node.hpp"
+
+namespace faultline {
+namespace {
+
+class ToReplicas final : public ClientLibrary {
+ public:
+  ToReplicas(Endpoint& client, const Upstream& store)
+      : ClientLibrary(*store.library, client, store.nodes),
+        ring_(dynamic_cast<TokenAware&>(*store.monitor)) {
+    for (Connection& each : connections_) each.role = {.takes_reads = true, .takes_writes = true};
+  }
+
+ private:
+  /// A connection is replaced when so many of its requests have timed out (max-orphan-requests).
+  static constexpr std::size_t max_orphans = 256;
+
+  std::optional<EndpointId> coordinator_for(Key key, EndpointId tried) override {
+    const NodeOrder* const order = ring_.coordinators(client_.host(), key);
+    plan_.clear();
+    const auto add = [&](Connection& each) {
+      if (each.role && each.node != tried) plan_.push_back(&each);
+    };
+    if (order == nullptr) std::ranges::for_each(connections_, add);
+    for (const Duration tier : {TokenAware::local_replica, TokenAware::local_node}) {
+      if (order == nullptr || !plan_.empty()) break;
+      for (const NodeOrder::Place& place : order->places()) {
+        if (place.distance == tier) add(*connection_to(place.node));
+      }
+    }
+    const Connection* const chosen = choose(false, {});
+    return chosen != nullptr ? std::optional(chosen->node) : std::nullopt;
+  }
+
+  /// Among those in `plan_`.
+  Connection* choose(bool /*reads*/, Duration /*timeout*/) override {
+    choices_.shuffle(plan_);
+    if (plan_.size() < 3) return plan_.empty() ? nullptr : plan_.front();
+    const auto load = [this](const Connection* each) {
+      const auto orphans = orphans_.find(each->node);
+      return each->in_flight + (orphans != orphans_.end() ? orphans->second : 0);
+    };
+    const auto is_unhealthy = [&](const Connection* each) {
+      constexpr std::size_t busy = 10;
+      return load(each) >= busy && each->last_answer < now() - std::chrono::milliseconds(200);
+    };
+    if (2 * std::ranges::count_if(plan_, is_unhealthy) < std::ssize(plan_))
+      std::erase_if(plan_, is_unhealthy);
+    return std::ranges::min(plan_[0], plan_[1], {}, load);
+  }
+
+  void timed_out(Connection& connection, Time sent) override {
+    const std::size_t orphans = ++orphans_[connection.node];
+    if (orphans > max_orphans) connection.role.reset();
+    if (orphans == 1) run_in_background(recover(connection, sent));
+  }
+  void closed(Connection& connection) override { timed_out(connection, now()); }
+
+  /// Waits until the connection answers again, or else replaces it.
+  Task<> recover(Connection& connection, Time silent_since) {
+    if (connection.role) {
+      auto heartbeat = ask<Discoverable>(client_, std::span(&connection.node, 1), Hello{},
+                                         transport_to(connection.node));
+      while (connection.role && heartbeat.size() == 0 && connection.last_answer < silent_since) {
+        co_await heartbeat.until(1, poll_interval);
+        if (now() - silent_since >= settings_.silence_timeout) connection.role.reset();
+      }
+    }
+    if (TcpLayer* const tcp = TcpLayer::of(client_.world()); tcp != nullptr && !connection.role)
+      tcp->disconnect(client_.id(), connection.node);
+    Time attempted = now();
+    for (int failures = 1; !connection.role; ++failures) {
+      const Time next = now() + reconnect_delay(failures);
+      while (now() < next && !is_announced(connection, attempted))
+        co_await Sleep(client_, poll_interval);
+      attempted = now();
+      co_await connect(connection, settings_.connect_timeout.value_or(poll_interval));
+    }
+    orphans_.erase(connection.node);
+  }
+
+  /// Whether another node has reported it up, which ends the pause between attempts to connect.
+  bool is_announced(const Connection& connection, Time since) const {
+    return ring_.announced_up(connection.node) > since &&
+           std::ranges::any_of(connections_,
+                               [](const Connection& each) { return each.takes(true); });
+  }
+
+  TokenAware& ring_;
+  std::vector<Connection*> plan_;
+  std::map<EndpointId, std::size_t> orphans_;  ///< while recover() runs
+};
+
+}  // namespace
+
+std::shared_ptr<ClientLibrary> connect_to_replicas(Endpoint& client, const Upstream& store) {
+  return std::make_shared<ToReplicas>(client, store);
+}
+
+}  // namespace faultline
