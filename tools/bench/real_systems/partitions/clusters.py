@@ -3,16 +3,20 @@
 import json
 import shutil
 import subprocess
+import time
+from itertools import product
 from pathlib import Path
 
 from ..lab import INSTALLED, BenchError, find_program, version_of
 from ..postgres import PROGRAM_PATH
 from . import drivers
+from .cases import DEADLINE, System
 from .network import SUBNET, Command, Network, execute
 
 MONGOD, CONDA_PYTHON = INSTALLED / "conda/bin/mongod", INSTALLED / "conda/bin/python"
 DEBIAN_PYTHON = Path("/usr/bin/python3")
 JARS = Path("/usr/share/java")
+CONNECT_SECONDS = 4  # for the clients to start
 
 
 def client_program(python: Path, system: str) -> Command:
@@ -42,6 +46,19 @@ class Cluster:
 
     def load_program(self, system: str) -> Command:
         return [*client_program(self.python, system), "load"]
+
+    def start_clients(self, systems: list[System], nodes: dict[str, int]
+                      ) -> tuple[float, list[subprocess.Popen[str]]]:
+        """The client at each site of `nodes` replays SYSTEM-SITE.csv, and writes the outcomes to
+        SYSTEM-SITE. Returns the Unix time at which the traces begin, and the processes."""
+        origin, processes = time.time() + CONNECT_SECONDS, []
+        for (site, node), each in product(nodes.items(), systems):
+            path = self.network.folder / f"{each.name}-{site}.csv"
+            addresses = ",".join(self.addresses[node:] + self.addresses[:node])
+            timeout = [str(each.timeout)] if each.timeout != DEADLINE else []
+            load = [*self.load_program(each.name), addresses, str(origin), path, *timeout]
+            processes.append(self.network.start(f"client{node}", load, path.with_suffix("")))
+        return origin, processes
 
     def start_server(self, node: int) -> None:
         self.servers[node] = self.network.start(f"node{node}", self.server(node))

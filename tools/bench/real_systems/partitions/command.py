@@ -13,7 +13,8 @@ from pathlib import Path
 
 from ..lab import BenchError
 from . import comparison, experiment, recorded
-from .cases import FAULTS, GROUPS, HELD_OUT, SYSTEMS, Fault, System, fault_time, packet_loss
+from .cases import (BLIND, FAULTS, GROUPS, HELD_OUT, JAVA, ON_REQUEST, SYSTEMS, Fault, System,
+                    fault_time, packet_loss)
 from .clusters import MONGOD
 from .network import Interrupted
 from .recorded import Run
@@ -44,11 +45,13 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("network partitions")
     group.add_argument("--partitions", nargs="*", choices=list(SYSTEMS), metavar="SYSTEM",
                        help=f"compare these systems (default: all): {', '.join(SYSTEMS)}")
-    usual, held_out = (", ".join(name for name, fault in FAULTS.items()
-                                 if (fault.group == HELD_OUT) == held) for held in (False, True))
+    usual, held_out, blind = (
+        ", ".join(name for name, fault in FAULTS.items() if fault.group in groups)
+        for groups in (set(GROUPS) - set(ON_REQUEST), {HELD_OUT}, {BLIND}))
     group.add_argument("--faults", nargs="+", type=fault_named, metavar="FAULT",
                        help=f"default: {usual}. Also, for etcd and sentinel unless systems are "
-                            f"named: {held_out}. A loss may have any percentage")
+                            f"named: {held_out}. For Cassandra or Kafka: {blind}. "
+                            "A loss may have any percentage")
     source = group.add_mutually_exclusive_group()
     source.add_argument("--recorded", action="store_true",
                         help="compare with the recorded values; needs no servers and no root")
@@ -58,18 +61,19 @@ def add_options(parser: argparse.ArgumentParser) -> None:
                        help='the "client" of the simulated workloads (default: driver)')
     group.add_argument("--runs", type=positive, metavar="N",
                        help="real runs of each fault (default: 3 to 7 of a failover, else 1)")
-    group.add_argument("--jobs", type=positive, metavar="N", help="clusters at once (default: 3)")
+    group.add_argument("--jobs", type=positive, metavar="N",
+                       help="clusters at once (default: 3); Cassandra and Kafka always run alone")
     group.add_argument("--out", type=Path, metavar="FOLDER",
                        help="keep logs, timelines, histories and scenarios")
 
 
 def chosen_cases(options: argparse.Namespace) -> list[Case]:
     systems = [each for each in SYSTEMS.values() if each.name in (options.partitions or SYSTEMS)]
-    if not options.recorded and not MONGOD.exists():
+    if not (options.recorded or MONGOD.exists()) and "mongo" in {each.cluster for each in systems}:
         print("real: skipping MongoDB, which tools/setup real installs only with micromamba",
               file=sys.stderr)
         systems = [each for each in systems if each.cluster != "mongo"]
-    faults = options.faults or [each for each in FAULTS.values() if each.group != HELD_OUT]
+    faults = options.faults or [each for each in FAULTS.values() if each.group not in ON_REQUEST]
     cases = [(fault.adapt(system), fault) for system in systems for fault in dict.fromkeys(faults)
              if fault.possible_on(system) and (options.partitions or fault.applies_to(system))]
     if not cases:
@@ -108,14 +112,17 @@ def measure(cases: list[Case], options: argparse.Namespace, out: Path) -> tuple[
         plan += [(run, systems, fault, fault_time(run, count), f"{cluster}-{fault.name}-{run + 1}")
                  for run in range(count)]
     plan.sort(key=lambda step: (step[0], step[2].name))  # mixes the clusters
+    alone = [step for step in plan if step[1][0].is_java]  # a busy machine delays their timers
+    batches = [[step for step in plan if step not in alone], *([step] for step in alone)]
     runs, complete = [], True
     with ThreadPoolExecutor(options.jobs or 3) as pool:
         try:
-            for done in as_completed([pool.submit(attempt, *step[1:]) for step in plan]):
-                runs += done.result()
-                complete &= bool(done.result())
-                if options.record and done.result():
-                    recorded.replace(runs)
+            for batch in batches:
+                for done in as_completed([pool.submit(attempt, *step[1:]) for step in batch]):
+                    runs += done.result()
+                    complete &= bool(done.result())
+                    if options.record and done.result():
+                        recorded.replace(runs)
         except BaseException:
             interrupted.set()
             raise
@@ -130,6 +137,8 @@ def compare(cases: list[Case], runs: list[Run], options: argparse.Namespace, out
     rows, used = [], []
     for system, fault in cases:
         real = [run for run in runs if (run.system, run.fault) == (system.name, fault.name)]
+        if fault.group == JAVA and not real and not options.faults:
+            continue  # not every fault has values for every consistency level
         simulated = simulate(system, fault, options.client, options.faultline, out)
         rows += comparison.affected_rows(system.name, fault, real, simulated)
         used += real
@@ -138,7 +147,7 @@ def compare(cases: list[Case], runs: list[Run], options: argparse.Namespace, out
     if used:
         comparison.print_runs(used)
     return all([comparison.print_totals(group, [row for row in rows if row.fault.group == group])
-                or group == HELD_OUT for group in GROUPS])
+                or group in ON_REQUEST for group in GROUPS])
 
 
 def run(options: argparse.Namespace) -> int:

@@ -4,9 +4,9 @@ from collections import Counter
 from dataclasses import dataclass
 from statistics import median
 
-from .cases import DEGRADED, PREDICTED, Fault
+from .cases import BLIND, DEGRADED, PREDICTED, Fault
 from .metrics import Values
-from .recorded import Run
+from .recorded import UNCHECKED, Run
 
 POINTS, FRACTION, SECONDS = 10, 0.15, 2  # within which two medians agree
 MIN_AGREEMENT, MAX_MISS = 85, 30  # to pass: per cent of the values, and points of availability
@@ -63,8 +63,10 @@ class Row:
 
 def affected_rows(system: str, fault: Fault, real: list[Run], simulated: list[Values]) -> list[Row]:
     rows = [Row(system, fault, name, [run.values[name] for run in real],
-                [values[name] for values in simulated]) for name in simulated[0]]
-    return [row for row in rows if row.affected]
+                [values[name] for values in simulated]) for name in simulated[0]
+            if all(name in run.values for run in real)]
+    # A prediction also says what the fault leaves alone.
+    return [row for row in rows if row.affected or (fault.group == BLIND and not real)]
 
 
 def print_runs(runs: list[Run]) -> None:
@@ -75,8 +77,10 @@ def print_runs(runs: list[Run]) -> None:
         verdicts = Counter(run.fault + ("" if run.linearizable == "invalid" else ", undecided")
                            for run in own if run.linearizable != "valid")
         faults = "; ".join(f"{fault}: {count}" for fault, count in verdicts.items())
-        print(f"| {' | '.join(setup)} | {summary([run.load_average for run in own])} | "
-              f"{verdicts.total()} of {len(own)}{f' ({faults})' if faults else ''} |")
+        violations = f"{verdicts.total()} of {len(own)}{f' ({faults})' if faults else ''}"
+        loads = [run.load_average for run in own if run.load_average is not None]
+        print(f"| {' | '.join(setup)} | {summary(loads)} | "
+              f"{UNCHECKED if own[0].linearizable == UNCHECKED else violations} |")
 
 
 def print_totals(title: str, rows: list[Row]) -> bool:

@@ -11,13 +11,13 @@ from pathlib import Path
 from ..lab import BenchError
 from ..load import Request
 from . import check, timeline
-from .cases import CLIENTS, SITES, Fault, System, trace, write_trace
+from .cases import SITES, Fault, System, trace, write_trace
 from .clusters import CLUSTERS
+from .java_clusters import JAVA_CLUSTERS
 from .metrics import History, Operation, measure
 from .network import Network
-from .recorded import Run
+from .recorded import UNCHECKED, Run
 
-CONNECT_SECONDS = 4  # for the clients to start
 SIGNALS = {"pause": signal.SIGSTOP, "stop": signal.SIGTERM, "kill": signal.SIGKILL}
 
 
@@ -28,14 +28,15 @@ def read_operations(path: Path, requests: list[Request], fault_at: float) -> lis
     for row, request in enumerate(requests):
         outcome = outcomes.get(row, unfinished)
         operations.append(Operation(request.kind, request.key, request.time - fault_at,
-                                    outcome["end"] - fault_at, outcome["error"], outcome["found"]))
+                                    outcome["end"] - fault_at, outcome["error"], outcome["found"],
+                                    outcome.get("value", 0)))
     return operations
 
 
 class Experiment:
     def __init__(self, network: Network, systems: list[System], fault: Fault) -> None:
         self.network, self.systems, self.fault = network, systems, fault
-        self.cluster = CLUSTERS[systems[0].cluster](network, fault.nodes)
+        self.cluster = (CLUSTERS | JAVA_CLUSTERS)[systems[0].cluster](network, fault.nodes)
         self.node_at: dict[str, int] = {}  # by site
         self.began = self.healed = time.time()
 
@@ -53,34 +54,31 @@ class Experiment:
             back = [(second, first)] if self.fault.action != "cut one way" else []
             self.network.cut((first, second), *back, percent=self.fault.loss)
         elif self.fault.action in SIGNALS:
-            self.cluster.servers[self.node_at["L"]].send_signal(SIGNALS[self.fault.action])
+            for site in self.fault.victims:
+                self.cluster.servers[self.node_at[site]].send_signal(SIGNALS[self.fault.action])
         self.began = time.time()
         if self.fault.action == "add shard":
             self.cluster.add_shard()
 
     def repair(self) -> None:
-        leader = self.node_at["L"]
         if self.fault.sides:
             self.network.heal()
-        elif self.fault.action == "pause":
-            self.cluster.servers[leader].send_signal(signal.SIGCONT)
-        elif self.fault.action in SIGNALS:
-            self.network.wait(self.cluster.servers[leader], 10)
-            self.cluster.start_server(leader)
+        for node in (self.node_at[site] for site in self.fault.victims):
+            if self.fault.action == "pause":
+                self.cluster.servers[node].send_signal(signal.SIGCONT)
+            elif self.fault.action in SIGNALS:
+                self.network.wait(self.cluster.servers[node], 10)
+                self.cluster.start_server(node)
         self.healed = time.time()
 
     def apply_load(self, fault_at: float) -> dict[str, dict[str, list[Operation]]]:
         """Returns the operations of each system's clients."""
         network, timing = self.network, self.systems[0]
         seconds = fault_at + timing.fault_seconds + timing.recovery_seconds
-        origin, processes = time.time() + CONNECT_SECONDS, []
-        timeout = [str(timing.timeout)] if self.fault.patient else []
-        for client, each in product(CLIENTS, self.systems):
-            path, node = network.folder / f"{each.name}-{client}.csv", self.node_at[client]
-            write_trace(path, trace(each, client, seconds))
-            addresses = ",".join(self.cluster.addresses[node:] + self.cluster.addresses[:node])
-            load = [*self.cluster.load_program(each.name), addresses, str(origin), path, *timeout]
-            processes.append(network.start(self.host(f"{client}/app"), load, path.with_suffix("")))
+        for client, each in product(timing.clients, self.systems):
+            write_trace(network.folder / f"{each.name}-{client}.csv", trace(each, client, seconds))
+        origin, processes = self.cluster.start_clients(
+            self.systems, {site: self.node_at[site] for site in timing.clients})
         network.sleep(origin + fault_at - time.time())
         self.inject()
         network.sleep(self.began + timing.fault_seconds - time.time())
@@ -90,7 +88,7 @@ class Experiment:
         return {each.name: {client: read_operations(network.folder / f"{each.name}-{client}",
                                                     trace(each, client, seconds),
                                                     self.began - origin)
-                            for client in CLIENTS} for each in self.systems}
+                            for client in each.clients} for each in self.systems}
 
     def log(self) -> list[tuple[float, str, str]]:
         """Times count from the fault, and nodes have the names of their sites."""
@@ -101,16 +99,22 @@ class Experiment:
     def evaluate(self, operations: dict[str, dict[str, list[Operation]]], faultline: Path,
                  folder: Path) -> list[Run]:
         cluster, load_average = self.cluster, round(os.getloadavg()[0], 1)
-        leader = cluster.addresses.index(cluster.ask(self.systems[0].name, "leader"))
-        site, = (site for site, node in self.node_at.items() if node == leader)
-        lines = [f"healed at {self.healed - self.began:.1f}; last leader at {site}"]
+        lines, site = [f"healed at {self.healed - self.began:.1f}"], ""
+        if not self.systems[0].is_java:
+            leader = cluster.addresses.index(cluster.ask(self.systems[0].name, "leader"))
+            site, = (site for site, node in self.node_at.items() if node == leader)
+            lines[0] += f"; last leader at {site}"
         runs = []
         for measured, (system, clients) in zip(self.systems, operations.items()):
-            kept = set(map(int, cluster.ask(system, "keys").split()))
-            lost = sum(each.kind == "put" and not each.error and each.key not in kept
-                       for client in clients.values() for each in client)
+            (folder / f"{system}-operations.json").write_text(json.dumps(clients))
+            kept, lost = set(), 0
+            if measured.cluster != "cassandra":  # whose keys are overwritten
+                kept = set(map(int, cluster.ask(system, "keys").split()))
+                lost = sum(each.kind == "put" and not each.error and each.key not in kept
+                           for client in clients.values() for each in client)
             history = History(clients, self.healed - self.began, lost, site)
-            verdict = check.linearizable(faultline, history, kept, folder / f"{system}.json")
+            verdict = UNCHECKED if measured.is_java else check.linearizable(
+                faultline, history, kept, folder / f"{system}.json")
             runs.append(Run(system, self.fault.name, cluster.server_version(),
                             cluster.client_version(system), load_average, verdict,
                             measure(history, self.fault, measured)))

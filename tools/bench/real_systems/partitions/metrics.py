@@ -1,13 +1,15 @@
 """What a run shows, computed in the same way from real histories and simulated ones."""
 
+import math
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import NamedTuple
 
-from .cases import DEADLINE, Fault, System
+from .cases import DEADLINE, MINORITY, Fault, System
 
 Values = dict[str, float]  # a name ends with its unit, "%" or "s", unless it is a count
 SETTLED = 3  # seconds without a failure that end the recovery
+SPREAD = 0.05  # seconds after its acknowledgement from which a read must see a write
 
 
 class Operation(NamedTuple):
@@ -17,6 +19,7 @@ class Operation(NamedTuple):
     end: float
     error: str  # empty if it succeeded, however late
     found: bool = False
+    value: int = 0  # written or read; every write of a shared key has its own
 
     @property
     def available(self) -> bool:
@@ -82,7 +85,60 @@ def delays(operations: list[Operation], healed: float, system: System) -> Values
     return values
 
 
-def measure(history: History, fault: Fault, system: System) -> Values:
+def percent(outcomes: list[bool]) -> float:
+    return 100 * sum(outcomes) / len(outcomes)
+
+
+def stale_reads(operations: list[Operation]) -> set[Operation]:
+    """Reads that missed an acknowledged write which began after the one that they returned."""
+    began = {each.value: each.start for each in operations if each.kind == "put"} | {0: -math.inf}
+    newest: dict[int, float] = {}  # by key, when its latest acknowledged write began
+    stale = set()
+    for each in sorted((each for each in operations if not each.error),
+                       key=lambda each: each.start if each.kind == "get" else each.end + SPREAD):
+        if each.kind == "put":
+            newest[each.key] = max(each.start, newest.get(each.key, -math.inf))
+        elif began[each.value] < newest.get(each.key, -math.inf):
+            stale.add(each)
+    return stale
+
+
+def cassandra_values(history: History, fault: Fault, system: System) -> Values:
+    operations = [each for client in history.clients.values() for each in client]
+    stale, written = stale_reads(operations), []
+    values: Values = {}
+    for side in ("L", "FO") if fault.has_minority else ("LFO",):
+        during = [each for client in side for each in history.clients[client]
+                  if 0 <= each.start < history.healed - DEADLINE]
+        writes, reads = ([each for each in during if each.kind == kind] for kind in ("put", "get"))
+        values[f"writes {side} %"] = percent([each.available for each in writes])
+        values[f"reads {side} %"] = percent([each.available for each in reads])
+        if system.name == "cassandra-one":
+            values[f"fresh reads {side} %"] = percent([each.available and each not in stale
+                                                       for each in reads])
+        values[f"last timeout {side} s"] = max(
+            (each.start for each in during if each.end - each.start > DEADLINE), default=0)
+        written.append({each.key for each in writes if not each.error})
+    if fault.sides == MINORITY:  # of each key that both sides wrote, one side's last write loses
+        values["discarded writes"] = len(written[0] & written[1])
+    values["stale after repair s"] = max([0, *(each.start - history.healed for each in stale)])
+    values["recovery s"] = max([0, *(each.start - history.healed for each in operations
+                                     if not each.available)])
+    return values
+
+
+def kafka_values(history: History, fault: Fault) -> Values:
+    values: Values = {"lost writes": history.lost_writes}
+    for side in ("L", "F") if fault.has_minority else ("LF",):
+        sent = [each for client in side for each in history.clients[client]]
+        values[f"writes {side} %"] = percent([each.available for each in sent
+                                              if 0 <= each.start < history.healed - DEADLINE])
+        end = max(each.start for each in sent)  # a record without an answer has waited until then
+        values[f"longest wait {side} s"] = max(min(each.end, end) - each.start for each in sent)
+    return values
+
+
+def leader_values(history: History, fault: Fault, system: System) -> Values:
     values: Values = {}
     clients = history.clients
     if fault.tests_tcp:  # one client has too few requests
@@ -104,4 +160,14 @@ def measure(history: History, fault: Fault, system: System) -> Values:
     values["lost writes"] = history.lost_writes
     values["leader changed"] = int(history.last_leader != "L")
     values["recovery s"] = recovery(history)
+    return values
+
+
+def measure(history: History, fault: Fault, system: System) -> Values:
+    if system.cluster == "kafka":
+        values = kafka_values(history, fault)
+    elif system.cluster == "cassandra":
+        values = cassandra_values(history, fault, system)
+    else:
+        values = leader_values(history, fault, system)
     return {name: round(value, 1) for name, value in values.items()}

@@ -8,6 +8,7 @@ from .cases import FAULTS, SYSTEMS
 from .metrics import Values
 
 PATH = Path(__file__).with_name("recorded.json")
+UNCHECKED = "not checked"
 
 
 @dataclass(frozen=True)
@@ -16,9 +17,10 @@ class Run:
     fault: str
     server: str  # with its version
     client: str
-    load_average: float
+    load_average: float | None
     linearizable: str  # the verdict of faultline check
     values: Values
+    source: str = ""  # of values that this program did not measure
 
 
 def read() -> list[Run]:
@@ -31,4 +33,5 @@ def replace(runs: list[Run]) -> None:
     runs = [run for run in read() if (run.system, run.fault) not in measured] + runs
     faults = [*FAULTS, *(run.fault for run in runs)]
     runs.sort(key=lambda run: (list(SYSTEMS).index(run.system), faults.index(run.fault)))
-    PATH.write_text("[\n" + ",\n".join(json.dumps(asdict(run)) for run in runs) + "\n]\n")
+    fields = [{name: value for name, value in asdict(run).items() if value != ""} for run in runs]
+    PATH.write_text("[\n" + ",\n".join(map(json.dumps, fields)) + "\n]\n")

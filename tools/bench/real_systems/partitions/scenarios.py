@@ -1,5 +1,7 @@
 """The faultline scenario of each system and fault."""
 
+from dataclasses import replace
+
 from ..lab import Json, regions
 from .cases import CLIENTS, KEYS_PER_CLIENT, SITES, Fault, System
 
@@ -21,6 +23,11 @@ SERVICES: dict[str, Json] = {
     "patroni-zookeeper": {"db": {"preset": "postgres", "upstream": "locks"},
                           "locks": {"preset": "zookeeper", "on": ["F/db", "O/db", "L/db"]}},
     "zookeeper": {"db": {"preset": "zookeeper"}},
+    **{f"cassandra-{level.lower()}":
+       {"db": {"preset": "cassandra", "read_quorum": level, "write_quorum": level}}
+       for level in ("ONE", "QUORUM", "ALL")},
+    "kafka": {"db": {"preset": "kafka"}},
+    "kafka-acks1": {"db": {"preset": "kafka", "acks": 1}},
 }
 
 
@@ -56,10 +63,38 @@ def schedule(system: System, fault: Fault, fault_at: float) -> Json:
                         **action(fault, "db.0/0" if system.sharded else "db/leader")}]}
 
 
+def zone(place: str) -> str:
+    return f"dc/{place.replace('/', '-')}"
+
+
+def data_centre(system: System, fault: Fault, fault_at: float, client: str | None) -> Json:
+    """All sites are in one region, since Cassandra takes a region for a data centre."""
+    hosts = {f"{site}/db": 1 for site in CLIENTS} | {f"{site}/app": 0 for site in system.clients}
+    workloads = {site: workload(site, client, system.timeout) | {"from": zone(f"{site}/app")}
+                 for site in system.clients}
+    if system.cluster == "kafka":  # its producer is part of the model
+        for each in workloads.values():
+            del each["value_size"], each["client"]
+            times = {"file": each["arrivals"]["trace"], "kind": False, "key": False}
+            each["arrivals"] = {"trace": times}
+            each["produce"] = {"size": "100B"}
+    fault = replace(fault, sides=tuple(tuple(zone(place) for place in side if place in hosts)
+                                       for side in fault.sides))
+    zones = {place.replace("/", "-"): count for place, count in hosts.items()}
+    seconds = system.fault_seconds + system.start_seconds * (fault.action in ("kill", "stop"))
+    nodes = {"nodes": len(CLIENTS), "on": [zone(f"{site}/db") for site in CLIENTS]}
+    return {"topology": {"regions": {"dc": {"zones": zones}}}, "workloads": workloads,
+            "services": {"db": SERVICES[system.name]["db"] | nodes},
+            "faults": [{"at": f"{fault_at}s", "for": f"{seconds}s",
+                        **action(fault, f"db/{SITES.index(site)}")} for site in fault.victims]}
+
+
 def scenario(system: System, fault: Fault, fault_at: float, seed: int, client: str | None) -> Json:
-    return {
-        "duration": f"{fault_at + system.fault_seconds + system.recovery_seconds:.2f}s",
-        "seed": seed,
+    common = {"duration": f"{fault_at + system.fault_seconds + system.recovery_seconds:.2f}s",
+              "seed": seed}
+    if system.is_java:
+        return common | data_centre(system, fault, fault_at, client)
+    return common | {
         "topology": topology(fault.nodes),
         "services": SERVICES[system.name],
         "workloads": {site: workload(site, client, system.timeout) for site in CLIENTS},

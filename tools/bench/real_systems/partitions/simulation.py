@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 from ..lab import BenchError
-from .cases import CLIENTS, SITES, Fault, System, fault_time, trace, write_trace
+from .cases import BUSY, SITES, Fault, System, fault_time, trace, write_trace
 from .metrics import History, Operation, Values, measure
 from .scenarios import scenario
 
@@ -14,31 +14,36 @@ FAILOVER_SEEDS, OTHER_SEEDS = 5, 1
 
 
 def read_history(out: Path, fault_at: float, system: System) -> History:
-    clients: dict[str, list[Operation]] = {client: [] for client in CLIENTS}
+    clients: dict[str, list[Operation]] = {client: [] for client in system.clients}
     for each in json.loads(f"[{','.join((out / 'history.jsonl').read_text().splitlines())}]"):
         end = math.inf if each["completed"] is None else each["completed"] / 1e9
         clients[each["workload"]].append(
             Operation(each["kind"], each["key"], each["intended"] / 1e9 - fault_at, end - fault_at,
-                      "" if each["outcome"] == "ok" else each["outcome"], any(each["observed"])))
+                      "" if each["outcome"] == "ok" else each["outcome"], any(each["observed"]),
+                      each["written"] or next(iter(each["observed"]), 0) or 0))
     result = json.loads((out / "result.json").read_text())
+    totals = result["services"]["db"]["phases"]["all"]
+    if system.is_java:
+        lost = totals["lost_records"] if system.cluster == "kafka" else 0
+        return History(clients, system.fault_seconds, lost, "")
     prefix, leaders = ("db.0/", [(0, "L")]) if system.sharded else ("db/", [])
     leaders += [(event["at"], SITES[int(event["node"].removeprefix(prefix))])
                 for event in result["events"]
                 if event["event"] == "leader elected" and event["node"].startswith(prefix)]
     if [site for time, site in leaders if time < fault_at][-1:] != ["L"]:
         raise BenchError("the simulated leader is not at site L when the fault begins")
-    lost = result["services"]["db"]["phases"]["all"]["lost_writes"]
-    return History(clients, system.fault_seconds, lost, leaders[-1][1])
+    return History(clients, system.fault_seconds, totals["lost_writes"], leaders[-1][1])
 
 
 def simulate(system: System, fault: Fault, client: str | None, faultline: Path, out: Path
              ) -> list[Values]:
     """The values of each seed. A folder in `out` gets its scenario and its result."""
-    seeds, values = FAILOVER_SEEDS if fault.survivors or fault.tests_tcp else OTHER_SEEDS, []
+    varies = fault.survivors or fault.tests_tcp or (system.is_java and fault.group != BUSY)
+    seeds, values = FAILOVER_SEEDS if varies else OTHER_SEEDS, []
     for seed in range(1, seeds + 1):
         folder, fault_at = out / f"{system.name}-{fault.name}-{seed}", fault_time(seed - 1, seeds)
         folder.mkdir(parents=True, exist_ok=True)
-        for site in CLIENTS:
+        for site in system.clients:
             write_trace(folder / f"{site}.csv",
                         trace(system, site,
                               fault_at + system.fault_seconds + system.recovery_seconds))
