@@ -2,6 +2,7 @@
 
 A site has a node ("L/db") and may have a client ("L/app"). L is the site of the first leader, F
 that of one follower and O that of another. With shards, "the leader" is that of the first shard.
+In Kafka, L leads the first partition and O is the controller. Cassandra's sites are all alike.
 """
 
 from dataclasses import dataclass, replace
@@ -37,7 +38,7 @@ class System:
     rate: int = 10  # writes a second of each client, and as many reads
     timeout: int = DEADLINE  # of the client library
     clients: str = CLIENTS  # their sites
-    start_seconds: int = 0  # of a server's JVM, by which a simulated crash is longer
+    start_seconds: int = 0  # until a restarted JVM is a replica; added to a simulated crash
 
     @property
     def is_java(self) -> bool:
@@ -119,7 +120,7 @@ SYSTEMS = {system.name: system for system in (
     System("patroni", "patroni", 60, 35, failover_runs=5),
     System("patroni-zookeeper", "patroni-zookeeper", 60, 35, failover_runs=5),
     System("zookeeper", "zookeeper", 40, 25, failover_runs=5),
-    *(System(f"cassandra-{level}", "cassandra", 45, 40, rate=2, timeout=2, start_seconds=18)
+    *(System(f"cassandra-{level}", "cassandra", 45, 40, rate=2, timeout=2, start_seconds=10)
       for level in ("one", "quorum", "all")),
     *(System(name, "kafka", 30, 35, rate=12, timeout=120, clients="LF", start_seconds=5)
       for name in ("kafka", "kafka-acks1")),

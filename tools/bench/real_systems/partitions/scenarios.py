@@ -70,10 +70,10 @@ def zone(place: str) -> str:
 def data_centre(system: System, fault: Fault, fault_at: float, client: str | None) -> Json:
     """All sites are in one region, since Cassandra takes a region for a data centre."""
     hosts = {f"{site}/db": 1 for site in CLIENTS} | {f"{site}/app": 0 for site in system.clients}
-    workloads = {site: workload(site, client, system.timeout) | {"from": zone(f"{site}/app")}
-                 for site in system.clients}
-    if system.cluster == "kafka":  # its producer is part of the model
-        for each in workloads.values():
+    workloads = {site: workload(site, client, system.timeout) for site in system.clients}
+    for each in workloads.values():
+        each["from"] = zone(each["from"])
+        if system.cluster == "kafka":  # its producer is part of the model
             del each["value_size"], each["client"]
             times = {"file": each["arrivals"]["trace"], "kind": False, "key": False}
             each["arrivals"] = {"trace": times}
