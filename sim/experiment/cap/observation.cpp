@@ -41,6 +41,7 @@ struct ClientRequest {
   std::size_t site;
   bool writes;
   bool served;
+  double missed_deadline = 0;  ///< if it was answered, but too late
 };
 
 double share_served(const std::vector<ClientRequest>& requests, double from) {
@@ -59,10 +60,14 @@ Access access_of(const std::vector<ClientRequest>& requests, double began) {
   if (access.steady > 0 && access.steady < 1) return access;
   const bool serves = access.steady == 1;
   double changed = 0;
+  double held = 0;
   for (const ClientRequest& each : requests) {
-    if (each.served != serves) changed = each.at - began;
+    if (each.served == serves) continue;
+    changed = each.at - began;
+    held = each.missed_deadline;
   }
-  (serves ? access.after : access.until) = changed;
+  // A store that holds requests was still down when the last late one passed its deadline.
+  (serves ? access.after : access.until) = changed + held;
   if (changed < min_interruption) return access;
   const auto earlier = std::ranges::upper_bound(requests, began + changed, {}, &ClientRequest::at);
   access.until_then = share_served({requests.begin(), earlier}, began);
@@ -103,10 +108,12 @@ class StoreObservation {
       if (endpoint == endpoints.end() && is_custom(each.kind) && !endpoints.empty()) continue;
       const summary::Workload& workload =
           summary_.workloads[scenario.workloads[each.workload].name];
-      requests_.push_back(
-          {seconds(each.intended), seconds(each.latency()), store.site_of_workload[each.workload],
-           endpoint != endpoints.end() ? endpoint->second : changes_data(each.kind),
-           is_served(each, from_seconds(workload.deadline.value_or(seconds(default_deadline))))});
+      const double deadline = workload.deadline.value_or(seconds(default_deadline));
+      const bool served = is_served(each, from_seconds(deadline));
+      requests_.push_back({seconds(each.intended), seconds(each.latency()),
+                           store.site_of_workload[each.workload],
+                           endpoint != endpoints.end() ? endpoint->second : changes_data(each.kind),
+                           served, was_served(each) && !served ? deadline : 0});
     }
     std::ranges::stable_sort(requests_, {}, &ClientRequest::at);
     for (OperationId id = 0; id < analysis_.stale.size(); ++id) {

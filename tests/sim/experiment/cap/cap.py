@@ -47,8 +47,8 @@ class Brokers(ProgramCase):
         self.assertEqual((kafka["cap"], kafka["guarantee"]), ("CP", "durability"))
         minority, majority = (side["writes"] for side in kafka["partitions"][0]["sides"])
         self.assertEqual((minority["availability"], majority["steady"]), (0, 1))
-        # One request timeout of 30 s, less the 5 s that an answer may take.
-        self.assertAlmostEqual(majority["after"], 26, delta=1.5)
+        # One request timeout of 30 s.
+        self.assertAlmostEqual(majority["after"], 30, delta=1.5)
         # The broker that is cut off takes a third of its zone's 10 records/s for 70 s.
         self.assertAlmostEqual(fields(kafka, 1, "cap_lossy_variant")["lost"], 233, delta=50)
 
