@@ -19,26 +19,39 @@ void Client::refresh() {
   if (!refreshing_) endpoint_.tasks().spawn(fetch_metadata());
 }
 
+BrokerId Client::least_loaded_broker() {
+  const auto load = [this](BrokerId broker) {
+    const bool listed = !metadata_ || metadata_->brokers[broker].alive;
+    return listed && connection(broker).is_ready() ? connection(broker).in_flight() : SIZE_MAX;
+  };
+  auto best = static_cast<BrokerId>(turn_ % brokers_.size());
+  for (std::size_t i = 1; i < brokers_.size() && load(best) > 0; ++i) {
+    const auto other = static_cast<BrokerId>((turn_ + i) % brokers_.size());
+    if (load(other) < load(best)) best = other;
+  }
+  turn_ = best + std::size_t{1};
+  return best;
+}
+
 Task<> Client::fetch_metadata() {
   constexpr Duration max_backoff = std::chrono::seconds(1);  // retry.backoff.max.ms
   refreshing_ = true;
   Duration backoff = parameters_.producer.retry_backoff;
   while (std::exchange(wanted_, false)) {
-    const std::size_t broker = turn_++ % brokers_.size();
-    if (metadata_ && !metadata_->brokers[broker].alive && turn_ / brokers_.size() % 2 == 0) {
-      wanted_ = true;  // it is asked only every other round
-      continue;
-    }
-    const std::optional<MetadataReply> reply =
-        co_await call<Log>(endpoint_, brokers_[broker], GetMetadata{}, max_backoff);
-    if (!reply || !reply->accepted()) {
+    Connection& broker = connection(least_loaded_broker());
+    const Duration timeout = parameters_.producer.request_timeout;
+    const bool connected = co_await broker.connect(timeout, max_backoff);
+    const GetMetadata request;
+    MetadataReply reply;
+    if (connected) reply = co_await broker.call(request, timeout);
+    if (!reply.accepted()) {
       wanted_ = true;
       co_await Sleep(endpoint_, parameters_.producer.retry_backoff);
       continue;
     }
     refreshed_ = now();
-    if (!metadata_ || reply->metadata->version > metadata_->version) {
-      metadata_ = reply->metadata;
+    if (!metadata_ || reply.metadata->version > metadata_->version) {
+      metadata_ = reply.metadata;
       if (changed_) changed_();
     }
     const bool leaderless =

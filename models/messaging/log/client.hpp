@@ -21,6 +21,7 @@ class Client {
   Connection& connection(BrokerId broker) {
     return connections_.try_emplace(broker, endpoint_, brokers_[broker]).first->second;
   }
+  const Connection& connection(BrokerId broker) const { return connections_.at(broker); }
 
   /// As far as it knows; without a leader while it knows nothing.
   PartitionState partition(PartitionId id) const {
@@ -51,6 +52,8 @@ class Client {
   }
 
  private:
+  /// The connected broker with the fewest requests in flight, or else the next by round robin.
+  BrokerId least_loaded_broker();
   Task<> fetch_metadata();
 
   Endpoint& endpoint_;

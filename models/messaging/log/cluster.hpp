@@ -53,6 +53,7 @@ struct ReplicatedState {
     return *static_cast<ReplicatedState*>(service.external_state.get());
   }
 
+  BrokerId controller = 0;
   std::uint64_t term = 1;  ///< of the controller
   Shared<Metadata> metadata;
   std::map<GroupId, Group> groups;
@@ -66,6 +67,11 @@ struct BrokerContext {
   /// Whether the controller knows of this process. Until it does, the broker serves nothing.
   bool registered() const {
     return metadata && metadata->brokers[id()].incarnation == incarnation();
+  }
+  /// A random part of a timer's period. Brokers did not all start at the beginning of the run.
+  Duration phase(const std::string& timer, Duration period) const {
+    RandomStream random(node.endpoint().world().seed, "log/" + timer + "/" + std::to_string(id()));
+    return from_seconds(random.uniform() * seconds(period));
   }
 
   Context& node;

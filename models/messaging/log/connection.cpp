@@ -1,5 +1,6 @@
 #include "models/messaging/log/connection.hpp"
 
+#include <algorithm>
 #include <array>
 #include <map>
 
@@ -14,7 +15,13 @@ class Connection::Stream final : public Transport {
     const bool is_request = message.sender == client_.id();
     message.by = TransportRef(this);
     auto* segment = new Segment(*this, message, directions_[is_request ? 0 : 1]);
+    if (owner_ != nullptr && !owner_->ready_) segment->timeout = std::chrono::seconds(1);  // a SYN
     segment->transmit();
+  }
+
+  bool is_accepted() const { return accepted_by_.has_value(); }
+  bool is_backed_off() const {
+    return std::ranges::any_of(lost_, [](Segment* each) { return seconds(each->timeout) > 1; });
   }
 
   void close() {
@@ -122,7 +129,41 @@ TransportRef Connection::open() {
   return stream_;
 }
 
+bool Connection::is_backed_off() const {
+  return stream_.get() != nullptr && static_cast<Stream*>(stream_.get())->is_backed_off();
+}
+
+Task<bool> Connection::connect(Duration request_timeout, std::optional<Duration> max_wait) {
+  if (!ready_ && !connecting_) client_.tasks().spawn(shake_hands(request_timeout));
+  if (connecting_) co_await handshake_ended_.wait(max_wait);
+  co_return ready_;
+}
+
+Task<> Connection::shake_hands(Duration request_timeout) {
+  connecting_ = true;
+  const detail::ExchangeRef<Ack> exchange(new detail::Exchange<Ack>);
+  Replies<Ack> replies(client_, exchange);
+  const InFlight pending(*this, exchange->waiter);
+  const TransportRef stream = open();
+  const auto is_open = [&] { return stream.get() == stream_.get(); };
+  replies.also_ask<Log>(broker_, Handshake{}, stream.get());
+  const Duration shorter = std::min(setup_timeout_, request_timeout);
+  co_await replies.until(1, shorter);
+  if (replies.size() == 0 && is_open()) {
+    // The kernel of a paused broker accepts the connection, so it is ApiVersions that times out.
+    const bool accepted = static_cast<Stream*>(stream.get())->is_accepted();
+    const Duration left = (accepted ? request_timeout : setup_timeout_) - shorter;
+    if (left > Duration::zero()) co_await replies.until(1, left);
+  }
+  ready_ = is_open() && replies.size() > 0 && exchange->answers.front().reply.accepted();
+  if (!ready_) close();
+  setup_timeout_ = ready_ ? min_setup_timeout : std::min(2 * setup_timeout_, max_setup_timeout);
+  connecting_ = false;
+  handshake_ended_.notify();
+}
+
 void Connection::close() {
+  ready_ = false;
   if (stream_.get() == nullptr) return;
   static_cast<Stream*>(stream_.get())->close();
   stream_ = {};

@@ -1,25 +1,41 @@
 // A client's TCP connection to a broker, without its packets: each message arrives once and in
 // order, and one that the network loses is sent again after a retransmission timeout that doubles.
-// A timeout of a request closes the connection, as in Kafka's clients; the next request opens one.
+// A timeout of a request closes the connection, as in Kafka's clients. No request is sent on the
+// next connection until the broker has answered its handshake.
 #pragma once
 
 #include <vector>
 
 #include "models/messaging/log/log.hpp"
+#include "models/messaging/records/signal.hpp"
 
 namespace faultline::commit_log {
 
 class Connection {
  public:
-  Connection(Endpoint& client, EndpointId broker) : client_(client), broker_(broker) {}
+  /// A process that is as old as the run begins connected.
+  Connection(Endpoint& client, EndpointId broker)
+      : client_(client),
+        broker_(broker),
+        handshake_ended_(client),
+        ready_(client.since() == Time{}) {}
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
   ~Connection() { close(); }
+
+  bool is_ready() const { return ready_; }
+  std::size_t in_flight() const { return waiters_.size(); }
+  /// Whether a message waits for a retransmission timeout that has grown beyond a second.
+  bool is_backed_off() const;
+  /// Whether it is ready after one attempt, which goes on in the background after `max_wait`.
+  Task<bool> connect(Duration request_timeout, std::optional<Duration> max_wait = std::nullopt);
 
   /// The status of the reply is `disconnected` if there was none. `message` must outlive the call.
   template <class Message>
   Task<typename Message::Reply> call(const Message& message, Duration timeout) {
     using Reply = typename Message::Reply;
+    if (!ready_) co_await connect(timeout);
+    if (!ready_) co_return Reply();
     const detail::ExchangeRef<Reply> exchange(new detail::Exchange<Reply>);
     Replies<Reply> replies(client_, exchange);
     const InFlight in_flight(*this, exchange->waiter);
@@ -50,12 +66,21 @@ class Connection {
     Waiter** own_;
   };
 
+  /// socket.connection.setup.timeout.ms, which doubles after each failure, and its maximum.
+  static constexpr Duration min_setup_timeout = std::chrono::seconds(10);
+  static constexpr Duration max_setup_timeout = std::chrono::seconds(30);
+
   TransportRef open();
+  Task<> shake_hands(Duration request_timeout);
 
   Endpoint& client_;
   EndpointId broker_;
   TransportRef stream_;
   std::vector<Waiter**> waiters_;  ///< of the calls in flight; null once a call has its reply
+  messaging::Signal handshake_ended_;
+  Duration setup_timeout_ = min_setup_timeout;
+  bool ready_;
+  bool connecting_ = false;
 };
 
 }  // namespace faultline::commit_log

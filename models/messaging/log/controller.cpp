@@ -7,11 +7,13 @@ namespace faultline::commit_log {
 
 /// A new controller starts every session anew.
 std::vector<BrokerId> Controller::expired() const {
+  const Time since = quorum_.controller_since();
+  const Duration in_office = broker_.now() - since + (since == Time{} ? check_phase_ : Duration(0));
+  const Time checked = broker_.now() - in_office % check_period_;
   std::vector<BrokerId> brokers;
   for (BrokerId id = 0; id < heartbeats_.size(); ++id) {
-    const Time last = std::max(heartbeats_[id], quorum_.controller_since());
-    if (metadata().brokers[id].alive &&
-        broker_.now() - last >= broker_.parameters.session_timeout) {
+    const Time last = std::max(heartbeats_[id], since);
+    if (metadata().brokers[id].alive && checked - last >= broker_.parameters.session_timeout) {
       brokers.push_back(id);
     }
   }
@@ -36,7 +38,10 @@ Task<> Controller::run_timers() {
   MetadataChange change(broker_.parameters, metadata());
   const std::vector<BrokerId> dead = expired();
   for (const BrokerId id : dead) change.next.brokers[id].alive = false;  // none of them is elected
-  for (const BrokerId id : dead) change.fence(id);
+  for (const BrokerId id : dead) {
+    change.fence(id);
+    broker_.monitor.session_expired(id);
+  }
   if (!dead.empty()) broker_.node.emit(broker_fenced, dead.size());
   if (rebalance_is_due()) {
     rebalanced_ = broker_.now();
@@ -47,6 +52,12 @@ Task<> Controller::run_timers() {
 
 Task<Ack> Controller::on(BrokerId from, BrokerHeartbeat heartbeat) {
   if (!quorum_.is_controller()) co_return Ack{Status::not_leader};
+  // DUPLICATE_BROKER_REGISTRATION: for all the controller knows, the old process still runs. The
+  // versions without leader epochs are older than this protocol.
+  const BrokerState registered = metadata().brokers[from];
+  if (registered.alive && registered.incarnation != heartbeat.incarnation &&
+      broker_.parameters.leader_epochs)
+    co_return Ack{Status::fenced};
   heartbeats_[from] = broker_.now();
   const auto is_news = [&] {
     const BrokerState& known = metadata().brokers[from];

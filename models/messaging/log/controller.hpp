@@ -9,7 +9,11 @@ namespace faultline::commit_log {
 class Controller {
  public:
   Controller(BrokerContext& broker, Quorum& quorum)
-      : broker_(broker), quorum_(quorum), heartbeats_(broker.node.nodes().size()) {}
+      : broker_(broker),
+        quorum_(quorum),
+        heartbeats_(broker.node.nodes().size()),
+        check_period_(std::max(broker.parameters.session_timeout / 8, Duration(1))),
+        check_phase_(broker.phase("session check", check_period_)) {}
 
   /// Looks at its timers.
   void tick();
@@ -26,6 +30,8 @@ class Controller {
   BrokerContext& broker_;
   Quorum& quorum_;
   std::vector<Time> heartbeats_;  ///< the last of each broker
+  Duration check_period_;         ///< between its searches for expired sessions
+  Duration check_phase_;  ///< of the run's first controller; later ones count from their election
   Time rebalanced_{};
   bool busy_ = false;
 };

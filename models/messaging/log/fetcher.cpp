@@ -45,7 +45,7 @@ Task<> Fetcher::poll(BrokerId leader, Source& source) {
       receive(leader, source, *reply.data);
       co_await sink_.digest(reply.data->size);
     } else if (reply.status == Status::disconnected && source.partitions > 0) {
-      sink_.leader_is_stale();
+      sink_.disconnected(leader);
       co_await Sleep(endpoint_, timers_.retry_backoff);
     }
   }

@@ -20,6 +20,7 @@ class Fetcher {
     virtual Task<> digest(Bytes size) = 0;
     /// A broker has not answered, or does not lead.
     virtual void leader_is_stale() {}
+    virtual void disconnected(BrokerId /*leader*/) {}
 
    protected:
     ~Sink() = default;

@@ -72,6 +72,8 @@ Gauges Log::gauges() const {
 
 Task<> Log::send_heartbeats() {
   const Parameters& parameters = parts_->broker.parameters;
+  if (context_.elapsed() == Time{})
+    co_await parts_->stop_notice.wait(parts_->broker.phase("heartbeat", parameters.heartbeat));
   for (;;) {
     BrokerHeartbeat heartbeat;
     heartbeat.incarnation = parts_->broker.incarnation();
@@ -83,7 +85,8 @@ Task<> Log::send_heartbeats() {
       const Duration timeout = std::min(parameters.heartbeat, parameters.controller_timeout / 2);
       ack = co_await call(nodes()[controller], heartbeat, timeout);
     }
-    const bool done = ack && ack->accepted() && heartbeat.stopping == parts_->stopping;
+    const bool done = ack && (ack->accepted() || ack->status == Status::fenced) &&
+                      heartbeat.stopping == parts_->stopping;
     co_await parts_->stop_notice.wait(done ? parameters.heartbeat : timer_resolution);
   }
 }
@@ -117,9 +120,13 @@ Task<Ack> Log::on(EndpointId, const AlterPartitions& request) {
   return parts_->controller.on(request);
 }
 
-MetadataReply Log::on(EndpointId, GetMetadata) {
+/// A broker opens its port once it has registered.
+Ack Log::on(EndpointId, Handshake) {
+  return {parts_->broker.registered() ? Status::ok : Status::disconnected};
+}
+MetadataReply Log::on(EndpointId from, GetMetadata) {
   MetadataReply reply;
-  reply.status = parts_->broker.metadata ? Status::ok : Status::not_leader;
+  reply.status = on(from, Handshake{}).status;
   reply.metadata = parts_->broker.metadata;
   return reply;
 }

@@ -55,6 +55,7 @@ class Log final : public ModelNode<Log>, public messaging::Broker {
   Ack on(EndpointId from, Vote vote);
   Ack on(EndpointId from, Replicate replicate);
   Task<Ack> on(EndpointId from, BrokerHeartbeat heartbeat);
+  Ack on(EndpointId from, Handshake handshake);
   MetadataReply on(EndpointId from, GetMetadata request);
   OffsetsReply on(EndpointId from, const ListOffsets& request);
   Ack on(EndpointId from, Heartbeat heartbeat);

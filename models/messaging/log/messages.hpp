@@ -84,6 +84,11 @@ struct AlterPartitions : RequestFor<Ack> {
 
 // Between clients and brokers.
 
+/// Stands for TCP's handshake and the ApiVersions request that follows it.
+struct Handshake : RequestFor<Ack> {
+  static constexpr std::string_view name = "handshake";
+};
+
 struct MetadataReply : Ack {
   static constexpr std::string_view name = "metadata";
   MetadataReply() = default;

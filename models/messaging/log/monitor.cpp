@@ -112,6 +112,16 @@ void LogMonitor::produce_request_timed_out() {
   emit(produce_timed_out);
 }
 
+void LogMonitor::session_expired(BrokerId broker) {
+  paused_at_expiry_.erase(broker);
+  if (service().endpoint(broker).paused()) paused_at_expiry_.insert(broker);
+}
+
+void LogMonitor::acknowledged_alone(BrokerId broker, PartitionId partition) {
+  has_acknowledged_after_pause_ |=
+      paused_at_expiry_.contains(broker) && state(partition).last_leader != broker;
+}
+
 void LogMonitor::end_transaction(ProducerId producer, bool committed) {
   const auto ended = transactions_.extract(producer);
   if (ended.empty()) return;
@@ -374,9 +384,12 @@ std::string LogMonitor::cause_of_wait(Duration longest) const {
   }
   const Duration timeout = parameters_.producer.request_timeout;
   const bool had_leaders = 2 * std::ranges::max(offline_) < follower_wait_;
-  if (had_leaders && 10 * follower_wait_ > 9 * std::min(longest, timeout))
+  // A follower leaves the in-sync replicas after at most 1.5 times its lag time.
+  if (had_leaders && longest < 2 * parameters_.replica_lag_time &&
+      10 * follower_wait_ > 9 * std::min(longest, timeout))
     return ": a leader waits for all of its in-sync followers (acks)";
-  if (!has_timed_out_ || longest < timeout || longest > 2 * timeout) return {};
+  if (!has_timed_out_ || longest < timeout || longest > timeout + std::chrono::seconds(2))
+    return {};
   return fmt::format(": a producer waits {:g} s (request_timeout) for a silent broker",
                      seconds(timeout));
 }
@@ -385,6 +398,9 @@ std::string LogMonitor::cause_of_loss() const {
   if (has_elected_uncleanly_ && parameters_.unclean_election) {
     return " A replica that was out of sync became the leader (unclean_election).";
   }
+  if (has_acknowledged_after_pause_)
+    return " A leader was replaced during a pause, and took its producers' backlog before it "
+           "learned of that. Producers wait for no follower (acks).";
   if (!parameters_.producer.waits_for_replicas())
     return " A leader failed or was cut off before its followers had them, and producers do not "
            "wait for those (acks).";

@@ -54,6 +54,9 @@ class LogMonitor final : public messaging::BrokerMonitor, public SampledParts {
   /// Any wait of a produce request for them, whatever ended it.
   void waited_for_followers(Duration wait) { follower_wait_ = std::max(follower_wait_, wait); }
   void produce_request_timed_out();
+  void session_expired(BrokerId broker);
+  /// A producer has the acknowledgement of a broker that did not wait for followers.
+  void acknowledged_alone(BrokerId broker, PartitionId partition);
   void elected_uncleanly() { has_elected_uncleanly_ = true; }
   void batch_retried_again() { has_repeated_retries_ = true; }
   /// A producer has chosen a partition by round robin.
@@ -133,7 +136,9 @@ class LogMonitor final : public messaging::BrokerMonitor, public SampledParts {
   std::set<PartitionId> written_;
   mutable ClusterHealth health_;
   Time sampled_{};
-  Duration follower_wait_{0};  ///< the longest
+  Duration follower_wait_{0};                  ///< the longest
+  std::set<BrokerId> paused_at_expiry_;        ///< of their last session
+  bool has_acknowledged_after_pause_ = false;  ///< a leader that had been replaced
   bool has_elected_uncleanly_ = false;
   bool has_timed_out_ = false;  ///< a produce request
   bool has_repeated_retries_ = false;

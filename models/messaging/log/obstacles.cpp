@@ -19,6 +19,14 @@ constexpr ObstacleKind silent_broker{"detection",
                                      "{service} had not yet given up on the silent broker {node}"};
 constexpr ObstacleKind stalled_producer{
     "stalled_connection", "producers still waited for an answer from {node}, which was {state}"};
+constexpr ObstacleKind old_session{
+    "detection", "{node} had restarted, but could not register until its old session had expired"};
+constexpr ObstacleKind deposed_leader{
+    "stalled_connection",
+    "producers still waited for {node}, which did not know that it had been replaced"};
+constexpr ObstacleKind retransmission{"stalled_connection",
+                                      "producers waited for TCP to retransmit to {node}"};
+constexpr ObstacleKind silent_controller{"election", "{service} had to replace its controller"};
 constexpr ObstacleKind slow_replica{
     "replica_behind",
     "commits of {service} waited for every in-sync replica, and a slow one stayed in sync"};
@@ -43,7 +51,14 @@ Obstacle until_fenced(const BrokerContext& own, const Inquiry& inquiry, Endpoint
   };
   if (inquiry.runs(broker) && !lacks_majority(broker)) return {};
   Obstacle found = lacks_majority(own.node.self());
-  if (!found) return {&silent_broker, "session_timeout", "x0.5", broker};
+  const auto is_in_majority = [&](EndpointId node) {
+    return inquiry.reaches(inquiry.client, node) && !lacks_majority(node);
+  };
+  if (!found || std::ranges::any_of(nodes, is_in_majority)) {
+    if (broker == nodes[own.replicated.controller])
+      return {&silent_controller, "controller_timeout", "x0.5", broker};
+    return {&silent_broker, "session_timeout", "x0.5", broker};
+  }
   if (own.parameters.producer.waits_for_replicas() && found.have < own.layout.min_in_sync()) {
     return {&no_controller_or_replicas,
             "min_insync_replicas",
@@ -62,6 +77,18 @@ Obstacle obstacle_at(const BrokerContext& own, const Inquiry& inquiry, Partition
   const PartitionState& state = own.replicated.metadata->partitions[partition];
   const auto nodes = own.node.nodes();
   const auto replicas = own.layout.replicas(partition);
+  const bool needs_followers = own.parameters.producer.waits_for_replicas();
+  const bool needs_more = state.leader == no_broker ||
+                          (needs_followers && size_of(state.in_sync) < own.layout.min_in_sync());
+  for (std::size_t i = 0; i < replicas.size(); ++i) {
+    const EndpointId node = nodes[replicas[i]];
+    const bool needed = needs_more || replicas[i] == state.leader ||
+                        (needs_followers && (state.in_sync & only(i)) != 0);
+    const Incarnation registered = own.replicated.metadata->brokers[replicas[i]].incarnation;
+    if (needed && inquiry.world.endpoint(node).since() != registered &&
+        !until_fenced(own, inquiry, node))
+      return {&old_session, "session_timeout", "x0.5", node};
+  }
   if (state.leader == no_broker) {
     const auto runs = [&](BrokerId each) { return inquiry.runs(nodes[each]); };
     if (std::ranges::any_of(replicas, runs))
@@ -73,7 +100,7 @@ Obstacle obstacle_at(const BrokerContext& own, const Inquiry& inquiry, Partition
     const Obstacle found = until_fenced(own, inquiry, leader);
     return found ? found : Obstacle{.kind = &obstacles::leader_unreachable, .node = leader};
   }
-  if (!own.parameters.producer.waits_for_replicas()) return {};
+  if (!needs_followers) return {};
   if (size_of(state.in_sync) < own.layout.min_in_sync()) {
     return {&below_min_in_sync,
             "min_insync_replicas",
@@ -115,9 +142,15 @@ Obstacle obstacle_in_cluster(const BrokerContext& broker, const Inquiry& inquiry
 
 Obstacle obstacle_to_publishing(const BrokerContext& broker, const Inquiry& inquiry) {
   const Obstacle found = obstacle_in_cluster(broker, inquiry);
-  if (found || inquiry.asked == no_endpoint || inquiry.reaches(inquiry.client, inquiry.asked))
-    return found;
-  return {&stalled_producer, "request_timeout", "x0.1", inquiry.asked};
+  if (found || inquiry.asked == no_endpoint) return found;
+  if (!inquiry.reaches(inquiry.client, inquiry.asked))
+    return {&stalled_producer, "request_timeout", "x0.1", inquiry.asked};
+  // The other reasons of LogProducer::stalled_node().
+  const auto nodes = broker.node.nodes();
+  if (!unless_majority(inquiry.count_reached(inquiry.asked, nodes), nodes.size()))
+    return {&retransmission, "request_timeout", "x0.1", inquiry.asked};
+  if (!broker.parameters.producer.waits_for_replicas()) return {};
+  return {&deposed_leader, "request_timeout", "x0.1", inquiry.asked};
 }
 
 }  // namespace faultline::commit_log

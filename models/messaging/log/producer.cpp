@@ -29,9 +29,14 @@ LogProducer::LogProducer(Endpoint& endpoint, const Upstream& log)
       emptied_(endpoint) {}
 
 EndpointId LogProducer::stalled_node(const Inquiry& inquiry) const {
+  const Metadata& metadata = *static_cast<const LogMonitor&>(broker()).replicated().metadata;
   for (const auto& [broker, sender] : senders_) {
-    if (sender.in_flight > 0 && !inquiry.reaches(inquiry.client, brokers_[broker]))
-      return brokers_[broker];
+    if (sender.in_flight == 0 && sender.waiting.empty()) continue;
+    const EndpointId node = brokers_[broker];
+    if (!inquiry.reaches(inquiry.client, node) || client_.connection(broker).is_backed_off())
+      return node;
+    const bool is_fenced = !metadata.brokers[broker].alive;
+    if (is_fenced && 2 * inquiry.count_reached(node, brokers_) <= brokers_.size()) return node;
   }
   return no_endpoint;
 }
@@ -121,13 +126,7 @@ void LogProducer::reschedule_all() {
     sender.due = never;
   }
   for (PartitionId partition = 0; partition < queues_.size(); ++partition) {
-    Queue& queue = queues_[partition];
-    queue.listed_at = no_broker;
-    // Kafka sends nothing until it has reconnected, so these batches are free to go to a new
-    // leader.
-    if (queue.in_flight > 0 && queue.sent_to != client_.partition(partition).leader &&
-        senders_.at(queue.sent_to).reconnecting)
-      client_.connection(queue.sent_to).close();
+    queues_[partition].listed_at = no_broker;
     schedule(partition);
   }
 }
@@ -139,13 +138,21 @@ bool LogProducer::has_room(const Sender& sender) const {
 }
 
 Task<> LogProducer::run_sender(BrokerId broker, Sender& sender) {
+  Connection& connection = client_.connection(broker);
   for (;;) {
     if (sender.due == never || !has_room(sender)) {
       co_await sender.wake.wait();
     } else if (sender.due > client_.now()) {
       co_await sender.wake.wait(sender.due - client_.now());
-    } else {
+    } else if (connection.is_ready()) {
       drain(broker, sender);
+    } else {
+      // The batches stay in their queues, from where they can go to a new leader.
+      const bool connected = co_await connection.connect(settings_.request_timeout);
+      if (connected || sender.waiting.empty()) continue;
+      client_.refresh();
+      static_cast<LogMonitor&>(this->broker()).batch_retried_again();
+      co_await Sleep(endpoint(), settings_.retry_backoff);
     }
   }
 }
@@ -225,7 +232,6 @@ Task<> LogProducer::transmit(BrokerId broker, Sender& sender, Produce request,
   const Produced reply =
       co_await client_.connection(broker).call(request, settings_.request_timeout);
   if (!has_room(sender)) sender.wake.notify();
-  sender.reconnecting = reply.status == Status::disconnected;
   --sender.in_flight;
   sender.bytes_in_flight -= request.size;
   sender.fill = sender.in_flight == 0 ? 0 : sender.fill - fill;
@@ -236,6 +242,8 @@ Task<> LogProducer::transmit(BrokerId broker, Sender& sender, Produce request,
   for (std::size_t i = 0; i < items.size(); ++i) {
     const Status status = reply.result(i);
     if (Client::has_failed(status) || status == Status::unconfirmed) client_.refresh();
+    if (status == Status::ok && !request.waits_for_replicas)
+      static_cast<LogMonitor&>(this->broker()).acknowledged_alone(broker, items[i].partition);
     if (waits) settle(items[i].partition, batches[i], status);
   }
 }

@@ -71,8 +71,7 @@ class LogProducer : public messaging::Producer {
     messaging::Signal wake;
     /// A request counts by how full its fullest batch is: until then, batches grow with the load.
     Resource requests;
-    double fill = 0;            ///< of those in flight
-    bool reconnecting = false;  ///< its last request had no reply
+    double fill = 0;  ///< of those in flight
   };
   struct Sticky {
     std::uint32_t partition = 0;

@@ -6,7 +6,8 @@ namespace faultline::commit_log {
 
 Quorum::Quorum(BrokerContext& broker, std::function<void(const Shared<Metadata>&)> learn)
     : broker_(broker), learn_(std::move(learn)), peers_(broker.node.peers()), heard_(broker.now()) {
-  if (broker.now() == Time{}) controller_ = static_cast<BrokerId>(peers_.size());
+  if (broker.now() == Time{})
+    broker.replicated.controller = controller_ = static_cast<BrokerId>(peers_.size());
 }
 
 /// Asks again those who have not answered, since messages get lost.
@@ -42,7 +43,7 @@ Task<> Quorum::run() {
       const bool elected = co_await ask_majority(Vote{});
       if (elected && heard_ == last_heard) {
         term_ = ++broker_.replicated.term;
-        controller_ = broker_.id();
+        broker_.replicated.controller = controller_ = broker_.id();
         since_ = heard_ = broker_.now();
       } else {
         co_await broker_.node.sleep(timeout / 4);
@@ -80,9 +81,23 @@ Ack Quorum::on(BrokerId from, const Announce& announce) {
   if (announce.term < term_) return {Status::fenced};
   term_ = announce.term;
   controller_ = from;
-  heard_ = broker_.now();
-  learn_(announce.metadata);
+  const Duration silence = broker_.now() - std::exchange(heard_, broker_.now());
+  if (unapplied_) {
+    if (announce.metadata->version > unapplied_->version) unapplied_ = announce.metadata;
+  } else if (silence > broker_.parameters.controller_timeout) {
+    unapplied_ = announce.metadata;
+    broker_.node.spawn(catch_up());
+  } else {
+    learn_(announce.metadata);
+  }
   return {Status::ok};
+}
+
+/// Real brokers pull the metadata. One that has lost touch must find the controller, fetch and
+/// apply the changes, and leads its old partitions meanwhile. Kafka 4.1 took 0.1 to 0.3 s for that.
+Task<> Quorum::catch_up() {
+  co_await broker_.node.sleep(std::chrono::milliseconds(200));
+  learn_(std::exchange(unapplied_, {}));
 }
 
 Ack Quorum::on(Vote) const {

@@ -36,6 +36,7 @@ class Quorum {
  private:
   template <class Message>
   Task<bool> ask_majority(Message message);
+  Task<> catch_up();
 
   BrokerContext& broker_;
   std::function<void(const Shared<Metadata>&)> learn_;
@@ -44,6 +45,7 @@ class Quorum {
   std::uint64_t term_ = 1;
   Time heard_;  ///< from the controller; the controller: from a majority
   Time since_{};
+  Shared<Metadata> unapplied_;  ///< the latest announced, while it catches up
 };
 
 }  // namespace faultline::commit_log

@@ -76,6 +76,11 @@ class PartitionReader::State final : public Fetcher::Sink {
   }
 
   void leader_is_stale() override { client.refresh(); }
+  /// A real consumer has one connection for its fetches and for metadata.
+  void disconnected(BrokerId leader) override {
+    client.connection(leader).close();
+    client.refresh();
+  }
 
   Client client;
   bool read_committed;

@@ -189,8 +189,9 @@ OffsetsReply Replicas::on(const ListOffsets& request) const {
 }
 
 Task<> Replicas::review_followers() {
-  for (;;) {
-    co_await broker_.node.sleep(broker_.parameters.replica_lag_time / 2);
+  const Duration period = broker_.parameters.replica_lag_time / 2;
+  for (Duration wait = broker_.phase("in-sync review", period);; wait = period) {
+    co_await broker_.node.sleep(wait);
     for (const PartitionId partition : own_) all_[partition]->review_in_sync(true);
   }
 }

@@ -1,4 +1,7 @@
 // Kafka's failure stories, each with its cure off and on, and logs that are broken on purpose.
+#include <algorithm>
+#include <numeric>
+
 #include <fmt/format.h>
 
 #include "tests/models/messaging/log/cluster.hpp"
@@ -117,15 +120,79 @@ TEST_CASE("a power loss of all brokers loses what was not synced") {
   CHECK(synced.holds("exactly_once"));
 }
 
+/// The producer's longest wait with each of several seeds, in ascending order.
+std::vector<double> longest_waits(const std::string& fault, const std::string& settings = "{}",
+                                  int seeds = 6) {
+  Json scenario = cluster(
+      R"({"duration": "45s", "interval": "5s", "workloads": {"p": {"start": "4s", "stop": "7s"}}})");
+  scenario["services"]["k"].merge_patch(Json::parse(settings));
+  scenario["faults"].push_back(patched({{"at", "5s"}}, fault));
+  std::vector<double> waits;
+  for (int seed = 1; seed <= seeds; ++seed) {
+    scenario["seed"] = seed;
+    waits.push_back(Seen(scenario)("p", "latency/max"));
+  }
+  std::ranges::sort(waits);
+  return waits;
+}
+
+void check_all(const std::vector<double>& values, Within bounds) {
+  for (const double value : values) CHECK(value == bounds);
+}
+
 TEST_CASE("failover takes the session timeout, after the controller's own if that died too") {
-  const auto stall = [](const char* crash) {
-    return Seen(cluster(fmt::format(R"({{"services": {{"k": {{"partitions": 3}}}},
-        "faults": [{{"at": "5s", "crash": {}}}]}})",
-                                    crash)))("p", "latency/max");
-  };
-  CHECK(stall(R"("k/0")") == Within{7.9, 8.4});    // its last heartbeat was at 4 s
-  CHECK(stall(R"("k/2")") == Within{10.4, 11.5});  // 1.5 to 2 s more for the election, then 9 s
-  CHECK(stall(R"({"target": "k/0", "notice": "1s"})") < 0.25);
+  // 9 s from a heartbeat that is 0 to 2 s old, and 0 to 9/8 s until the controller looks: 8.56 s
+  // on average, whenever the crash comes. Ticks and the producer's retries add up to 0.3 s.
+  for (const char* crash : {R"({"crash": "k/0"})", R"({"crash": "k/0", "at": "6.1s"})"}) {
+    const std::vector<double> waits = longest_waits(crash, "{}", 40);
+    check_all(waits, {7, 10.43});
+    CHECK(std::accumulate(waits.begin(), waits.end(), 0.0) / 40 == Within{8.45, 8.95});
+  }
+  const std::string three = R"({"partitions": 3})";
+  // 1.5 to 2 s for the election, then 9 s.
+  check_all(longest_waits(R"({"crash": "k/2"})", three), {10.4, 11.5});
+  check_all(longest_waits(R"({"crash": {"target": "k/0", "notice": "1s"}})", three), {0, 0.25});
+}
+
+TEST_CASE("a quick restart does not shorten a failover, since the old session must expire") {
+  check_all(longest_waits(R"({"crash": "k/0", "for": "1s"})"), {7, 10.43});
+  // 10 s down, up to 0.5 s for an election, new sessions of 9 s, up to 2 s until a broker registers
+  // again, and up to 1 s until it is in sync.
+  check_all(longest_waits(R"({"crash": ["k/0", "k/1"], "for": "10s"})"), {19, 22.5});
+}
+
+TEST_CASE("every client leaves a silent or deposed leader after one request timeout") {
+  for (const std::string fault : {R"("pause": "k/0")", R"("partition": [["k/0"], ["rest"]])",
+                                  R"("partition": [["k/0"], ["k/1", "k/2"]])"}) {
+    for (int workers = 1; workers <= 3; ++workers) {  // which shifts the producer's number
+      INFO(fault, workers);
+      const Seen seen(cluster(fmt::format(R"({{"duration": "45s", "interval": "5s",
+          "services": {{"w": {{"nodes": {}}}}}, "faults": [{{"at": "5s", {}}}]}})",
+                                          workers, fault)));
+      CHECK(seen("p", "latency/max") == Within{30, 30.3});
+      // A consumer that still reaches the old leader gets empty answers, and stays with it.
+      if (fault.find("k/1") != std::string::npos) continue;
+      CHECK(seen("w", "processed") == 1000);
+      CHECK(seen("w", "end_to_end_max") == Within{30, 30.8});
+    }
+  }
+}
+
+TEST_CASE("a connection to a dead host takes 10 s to fail, and uses up no batch or retry") {
+  check_all(longest_waits(R"({"crash": {"target": "k/0", "host": true}})",
+                          R"({"request_timeout": "2s"})"),
+            {12, 12.3});
+  const Json killed = cluster(R"({"faults": [{"at": "5s", "crash": "k/0"}]})");
+  CHECK(Seen(patched(killed, R"({"services": {"k": {"acks": 0}}})"))("k", "lost_records") <= 2);
+  CHECK(Seen(patched(killed, R"({"services": {"k": {"retries": 1}}})"))("k", "published") == 1000);
+}
+
+TEST_CASE("a leader that was replaced during a pause acknowledges its backlog, and loses it") {
+  const Json paused = cluster(R"({"faults": [{"at": "5s", "for": "12s", "pause": "k/0"}]})");
+  const Seen alone(patched(paused, R"({"services": {"k": {"acks": 1}}})"));
+  CHECK(alone("k", "lost_records") == Within{599, 601});
+  CHECK(alone.finds("k", "replaced during a pause"));
+  CHECK(Seen(paused).holds("exactly_once"));
 }
 
 TEST_CASE("without a majority no leader is elected") {
@@ -138,7 +205,10 @@ TEST_CASE("without a majority no leader is elected") {
 TEST_CASE("a follower that cannot reach its leader leaves the in-sync replicas, and returns") {
   const Seen seen(cluster(R"({"services": {"k": {"replica_lag_time": "2s"}},
       "faults": [{"at": "3.5s", "for": "5s", "partition": [["k/0"], ["k/1"]]}]})"));
-  CHECK(seen("p", "latency/max") == Within{2.4, 2.7});  // it is reviewed every second: at 6 s
+  // It has lagged for 2 s at 5.5 s, and is reviewed every second.
+  const double review = RandomStream(1, "log/in-sync review/0").uniform();
+  const double wait = std::ceil(5.5 - review) + review - 3.5;
+  CHECK(seen("p", "latency/max") == Within{wait - 0.1, wait + 0.2});
   CHECK(seen("k", "leader_elections") == 0);
   CHECK(seen.parts("k", "in_sync_replicas").front() == 3);
 }

@@ -90,6 +90,12 @@ class Causes(ProgramCase):
         causes = self.causes(episodes(design(services, "api", crash))[0])
         self.assertEqual(next(iter(causes)), ("stalled_connection", "kafka", "request_timeout"))
 
+    def test_the_stages_of_a_broker_s_failover_are_named(self) -> None:
+        for fault, stage in (("--crash=leader@5s+2s", "until its old session had expired"),
+                             ("--crash=kafka/2@5s+15s", "controller (controller_timeout)"),
+                             ("--partition=leader@5s+15s", "for TCP to retransmit to kafka/0")):
+            self.assertIn(stage, " ".join(output("run", "kafka", "--load=24", fault).split()))
+
 
 class Stores(ProgramCase):
     def test_the_stages_of_an_outage_add_up_to_it(self):
