@@ -211,7 +211,7 @@ void RpcCall::record_failure(const Sent& sent, const Response* response) {
   if (response == nullptr && replies_->accepted() == 0) {
     indefinite_ = Error::timeout;
     if (TcpLayer* const tcp = TcpLayer::of(caller_.endpoint_.world());
-        tcp != nullptr && !(caller_.library_ && library().transport_to(sent.node) != nullptr)) {
+        tcp != nullptr && !caller_.library_) {
       tcp->close_pooled(caller_.endpoint_.id(), sent.node);
     }
   } else if (response == nullptr || response->error == Error::cancelled) {
@@ -374,6 +374,16 @@ Task<const Response*> RpcCall::find_server(Time deadline) {
       if (!node && now() >= deadline) indefinite_ = Error::timeout;
     }
     if (!node) break;
+    if (caller_.library_ && by_ == nullptr && library().must_open(*node)) {
+      replies_.reset();
+      begin_attempt(*node);
+      const bool is_open = co_await library().open(*node, deadline - now());
+      if (!is_open) {
+        if (blocked_ == 0) inquire(*node, false);
+        if (now() >= deadline) indefinite_ = Error::timeout;
+        continue;
+      }
+    }
     bool has_room = caller_.windows_.enter(*node);
     if (!has_room) has_room = co_await wait_for_window(*node);
     if (!has_room) break;

@@ -39,6 +39,12 @@ class CongestionWindow {
   }
   /// Nothing was sent for a while: who knows what the network is like now (RFC 5681, section 4.1).
   void rested() { window_ = std::min(window_, initial_); }
+  /// For a connection whose past is unknown, but has had no loss.
+  void open_fully() { window_ = receiver_takes; }
+  /// Slow start ends at twice the most packets that were ever in flight.
+  void limit_to_use(std::size_t max_in_flight) {
+    window_ = std::min(window_, std::max(initial_, 2 * static_cast<double>(max_in_flight)));
+  }
 
  private:
   /// What a receiver has room for, 3 MB: Linux' default.

@@ -29,6 +29,7 @@ void Connection::open() {
   ConnectionCounts& counts = client_.connections();
   ++counts.opened;
   counts.full_handshakes += handshake_.signs() ? 1 : 0;
+  requests_.begin_with_syn();
   send_flight();
   if (handshake_.round_trips == 0) begin_requests();
 }

@@ -12,6 +12,7 @@ using namespace std::chrono_literals;
 
 constexpr std::int64_t usual_window = 10;  // RFC 6928
 constexpr Duration least_wait_of_tcp = 200ms;
+constexpr Duration max_wait_of_tcp = 120s;
 constexpr Duration least_wait_of_quic = 25ms;
 /// Linux rounds the timeout up to its ticks, of which Debian has 250 a second.
 constexpr Duration kernel_tick = 4ms;
@@ -65,16 +66,18 @@ Flow::Flow(Transport& connection, Ends& ends, Endpoint& from, Endpoint& to,
       to_(to),
       tcp_(settings.protocol != Protocol::http_3),
       window_(settings.initial_window.value_or(usual_window)),
-      timeout_(tcp_ ? least_wait_of_tcp : least_wait_of_quic),
-      received_(tcp_) {}
+      timeout_(tcp_ ? RetransmissionTimeout(least_wait_of_tcp, max_wait_of_tcp)
+                    : RetransmissionTimeout(least_wait_of_quic)),
+      received_(tcp_) {
+  sent_.use_rack(tcp_);
+}
 
 // ---- the sender ---------------------------------------------------------------------------------
 
-void Flow::resume_as_linux(Duration round_trip) {
-  as_linux_ = true;
-  sent_.use_rack();
-  timeout_ =
-      RetransmissionTimeout(least_wait_of_tcp + kernel_tick - round_trip % kernel_tick, 120s);
+void Flow::resume_as_linux(Duration round_trip, bool is_warm) {
+  if (is_warm) window_.open_fully();
+  timeout_ = RetransmissionTimeout(least_wait_of_tcp + kernel_tick - round_trip % kernel_tick,
+                                   max_wait_of_tcp);
   // The first sample counts as very uncertain.
   for (int i = 0; i < 8; ++i) timeout_.measured(round_trip);
 }
@@ -100,9 +103,12 @@ std::vector<Written> Flow::close() {
 
 void Flow::send_on() {
   if (!lives()) return;
-  if (sent_.under_way() == 0 && now() - last_sent_ > timeout_.value()) window_.rested();
+  if (!is_stream_ && sent_.under_way() == 0 && now() - last_sent_ > timeout_.value())
+    window_.rested();
   while (sent_.under_way() < window_.packets() && transmit_next()) {
   }
+  max_in_flight_ = std::max(max_in_flight_, sent_.under_way());
+  if (sent_.under_way() >= window_.packets()) filled_until_ = sent_.next();
   watch();
 }
 
@@ -130,7 +136,7 @@ std::uint64_t Flow::cut() {
     ++piece.parts;
     piece.size += size;
     message->unsent -= size;
-    if (message->unsent > 0 && as_linux_) break;
+    if (message->unsent > 0 && is_stream_) break;
     writing_.pop();
     if (message->unsent > 0) writing_.push(message);
   }
@@ -154,12 +160,13 @@ void Flow::transmit(std::uint64_t piece) {
 void Flow::on_acknowledgement(std::uint64_t number, std::uint64_t pieces) {
   if (!ends_.goes_on(false) || !lives()) return;
   heard_ = now();
-  const bool used_window = sent_.under_way() >= window_.packets();
+  const bool used_window = number < filled_until_;
   const std::uint64_t after_last_loss = after_loss_;
   const auto news =
       sent_.acknowledged(number, pieces, [this](std::uint64_t packet, std::uint64_t piece) {
         lost_.push(piece);
         if (packet < after_loss_) return;
+        window_.limit_to_use(max_in_flight_);
         window_.lost();
         begin_recovery();
         after_loss_ = sent_.next();
@@ -227,7 +234,8 @@ void Flow::on_time(void* flow, std::uint64_t) {
 
 /// QUIC takes silence for less of a reason to begin anew than TCP (RFC 9002, section 7.6).
 void Flow::time_out() {
-  timeout_.expired();
+  if (knows_round_trip() || linear_timeouts_-- <= 0) timeout_.expired();
+  window_.limit_to_use(max_in_flight_);
   begin_recovery();
   if (tcp_) {
     window_.timed_out();
@@ -245,6 +253,7 @@ void Flow::on_data(std::uint64_t number, std::uint64_t piece) {
   if (!to_.up()) return;
   if (!accepted_) accepted_ = to_.since();
   const bool known = accepted_ == to_.since();
+  if (number < last_received_) sent_.use_rack(false);  // the path reorders
   last_received_ = number;
   Packets whole;
   if (known) received_.arrived(piece, [&](std::uint64_t each) { take(each, whole); });

@@ -5,7 +5,8 @@
 // congestion window allows. Messages that wait at the same time take turns, as streams of HTTP/2
 // do; small ones share a packet. The receiver acknowledges each packet at once; what is not
 // acknowledged is sent again. Each packet and each acknowledgement is a packet of the network, so
-// latency, bandwidth, loss and cuts are those of the path at that moment.
+// latency, bandwidth, loss and cuts are those of the path at that moment. TCP detects loss as Linux
+// does (RACK-TLP, RFC 8985).
 //
 // A receiver that is down says nothing, one that has restarted knows of no such connection and says
 // so.
@@ -59,9 +60,15 @@ class Flow {
   Flow(const Flow&) = delete;
   Flow& operator=(const Flow&) = delete;
 
-  /// Before the first write: it continues a connection that knows its round trip, sends messages
-  /// one after the other, and detects loss as Linux does (RACK-TLP, RFC 8985).
-  void resume_as_linux(Duration round_trip);
+  // Before the first write:
+  /// Its first packet is a SYN, which Linux repeats after 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s
+  /// (tcp_syn_linear_timeouts, since 6.5).
+  void begin_with_syn() { linear_timeouts_ = tcp_ ? 4 : 0; }
+  /// It sends messages one after the other, and keeps its window while it is idle.
+  void use_as_stream() { is_stream_ = true; }
+  /// It continues a connection that knows its round trip. A warm one is past slow start.
+  void resume_as_linux(Duration round_trip, bool is_warm = false);
+
   void write(Written message, Bytes size);
   /// Nothing happens any more. The messages that have not arrived, in the order in which they were
   /// written.
@@ -99,7 +106,10 @@ class Flow {
   void watch();
   static void on_time(void* flow, std::uint64_t);
   void time_out();
-  bool may_probe() const { return as_linux_ && !pieces_.empty() && first_piece_ >= recovered_at_; }
+  bool knows_round_trip() const { return timeout_.round_trip() > Duration::zero(); }
+  bool may_probe() const {
+    return tcp_ && knows_round_trip() && !pieces_.empty() && first_piece_ >= recovered_at_;
+  }
   void begin_recovery() { recovered_at_ = first_piece_ + pieces_.size(); }
   Time next_alarm() const;
   void probe();
@@ -116,7 +126,10 @@ class Flow {
   Endpoint& to_;
   const bool tcp_;
   bool closed_ = false;
-  bool as_linux_ = false;
+  bool is_stream_ = false;
+  int linear_timeouts_ = 0;
+  std::size_t max_in_flight_ = 0;
+  std::uint64_t filled_until_ = 0;  ///< the first packet after the window was last full
   std::uint64_t recovered_at_ = 0;  ///< the first piece that was cut after the last loss or probe
 
   Messages messages_;                 ///< those that have not arrived

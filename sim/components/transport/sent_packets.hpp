@@ -19,7 +19,7 @@ namespace faultline {
 class SentPackets {
  public:
   /// One later packet is enough to show a loss (RACK, RFC 8985).
-  void use_rack() { later_ones = 1; }
+  void use_rack(bool on = true) { later_ones = on ? 1 : 3; }
   /// Sends a piece of the data; the packet's number.
   std::uint64_t add(Time now, std::uint64_t piece) {
     packets_.push({now, piece, false});

@@ -1,9 +1,47 @@
 #include "sim/components/transport/tcp_layer.hpp"
 
+#include <algorithm>
+
 #include "sim/components/transport/tcp_stream.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline {
+namespace {
+
+TcpStream& stream_of(const TransportRef& stream) { return static_cast<TcpStream&>(*stream.get()); }
+
+}  // namespace
+
+void TcpLayer::PooledConnection::close() const {
+  stream_of(requests).reset();
+  stream_of(replies).reset();
+}
+
+/// One call's use of a pooled connection. It lasts as long as the request or the reply exists.
+class TcpLayer::Lease final : public Transport {
+ public:
+  Lease(const TcpLayer& layer, std::vector<PooledConnection>& pool, PooledConnection connection)
+      : layer_(layer), pool_(pool), connection_(std::move(connection)) {}
+  ~Lease() override {
+    if (messages_ > 1 && stream_of(connection_.requests).is_open() &&
+        stream_of(connection_.replies).is_open() && !layer_.is_shut_down_) {
+      pool_.push_back(std::move(connection_));
+    } else {
+      connection_.close();
+    }
+  }
+
+  void send(MessagePacket& message) override {
+    message.by = TransportRef(this);
+    stream_of(messages_++ == 0 ? connection_.requests : connection_.replies).send(message);
+  }
+
+ private:
+  const TcpLayer& layer_;  ///< which the streams keep alive
+  std::vector<PooledConnection>& pool_;
+  PooledConnection connection_;
+  int messages_ = 0;
+};
 
 TcpLayer::TcpLayer(World& world, const NetworkSettings& network, bool watches_paths,
                    std::vector<std::optional<TcpSettings>> services,
@@ -36,22 +74,26 @@ void TcpLayer::send(MessagePacket& message) {
 
   const bool is_call = message.awaited != nullptr;
   if (is_call && (own != other || settings->replication_only || message.bulk)) {
-    return take_from_pool(message.sender, message.receiver).get()->send(message);
+    const auto closed = closed_.find({message.sender, message.receiver});
+    const bool reopens = closed != closed_.end();
+    if (reopens && --closed->second == 0) closed_.erase(closed);
+    return take_from_pool(message.sender, message.receiver, reopens).get()->send(message);
   }
   Link& shared = link(message.sender, message.receiver, settings->timeout);
-  auto& stream = static_cast<TcpStream&>(*shared.stream.get());
   if (settings->replication_only && sender.node() != nullptr) {
     const bool leads = sender.node()->gauges().leads;
     if (std::exchange(shared.from_leader, leads) != leads)
       disconnect(sender.id(), message.receiver);
   }
-  stream.send(message);
+  stream_of(shared.stream).send(message);
 }
 
 TcpLayer::Link& TcpLayer::link(EndpointId from, EndpointId to, Duration timeout) {
   Link& link = links_[{from, to}];
-  if (link.stream.get() == nullptr)
+  if (link.stream.get() == nullptr) {
     link.stream = TransportRef(new TcpStream(*this, from, to, TcpStream::Use::shared, timeout));
+    if (TcpStream* const opposite = find(to, from)) opposite->pair_with(stream_of(link.stream));
+  }
   return link;
 }
 
@@ -74,18 +116,33 @@ void TcpLayer::disconnect(EndpointId one, EndpointId other) {
   }
 }
 
-TransportRef TcpLayer::handshake(EndpointId client, EndpointId node) {
-  auto* const syn = new TcpStream(*this, client, node, TcpStream::Use::handshake);
-  syn->reply_by(TransportRef(new TcpStream(*this, node, client, TcpStream::Use::handshake)));
-  return TransportRef(syn);
+bool TcpLayer::may_delay_handshake(EndpointId client, EndpointId node) const {
+  const Endpoint& server = world_.endpoint(node);
+  const HostId host = world_.endpoint(client).host();
+  return (server.up() ? server.paused() : !server.refuses_connections()) ||
+         world_.network.quality(host, server.host()).loses ||
+         world_.network.quality(server.host(), host).loses;
 }
 
-TransportRef TcpLayer::take_from_pool(EndpointId from, EndpointId to) {
-  const auto closed = closed_.find({from, to});
-  if (closed == closed_.end())
-    return TransportRef(new TcpStream(*this, from, to, TcpStream::Use::one_call));
-  if (--closed->second == 0) closed_.erase(closed);
-  return handshake(from, to);
+/// The connection that was used last, or a new one in its place. An empty pool gives an open
+/// connection too: only a ClientLibrary knows how many its process has.
+TransportRef TcpLayer::take_from_pool(EndpointId from, EndpointId to, bool reopens) {
+  std::vector<PooledConnection>& pool = idle_[{from, to}];
+  if (!pool.empty()) {
+    PooledConnection last = std::move(pool.back());
+    pool.pop_back();
+    const Time restarted = std::max(world_.endpoint(from).since(), world_.endpoint(to).since());
+    if (!reopens && last.opened >= restarted)
+      return TransportRef(new Lease(*this, pool, std::move(last)));
+    last.close();
+  }
+  using Use = TcpStream::Use;
+  PooledConnection fresh{
+      TransportRef(new TcpStream(*this, from, to, reopens ? Use::syn : Use::pooled)),
+      TransportRef(new TcpStream(*this, to, from, reopens ? Use::syn_ack : Use::pooled)),
+      world_.queue.now()};
+  stream_of(fresh.requests).pair_with(stream_of(fresh.replies));
+  return TransportRef(new Lease(*this, pool, std::move(fresh)));
 }
 
 bool TcpLayer::is_backing_off(EndpointId one, EndpointId other) const {
@@ -102,6 +159,7 @@ void TcpLayer::shut_down() {
   for (const auto& [key, stream] : std::exchange(impaired_, {}))
     static_cast<TcpStream*>(stream.get())->reset();
   links_.clear();
+  idle_.clear();
 }
 
 }  // namespace faultline

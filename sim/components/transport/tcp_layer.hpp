@@ -2,8 +2,8 @@
 // knows of it.
 //
 // Two nodes of one service share a long-lived connection. A call from outside has a connection to
-// itself, as from a pool, which closes when its caller gives up. tcp_stream.hpp has what happens on
-// a connection.
+// itself, which returns to a pool with the reply, or closes when its caller gives up.
+// tcp_stream.hpp has what happens on a connection.
 #pragma once
 
 #include <cstdint>
@@ -53,7 +53,11 @@ class TcpLayer final : public Transport {
   /// another.
   void close_pooled(EndpointId client, EndpointId node) { ++closed_[{client, node}]; }
   /// For a call on a new connection: request and reply have the timers of SYN and SYN-ACK.
-  TransportRef handshake(EndpointId client, EndpointId node);
+  TransportRef handshake(EndpointId client, EndpointId node) {
+    return take_from_pool(client, node, true);
+  }
+  /// Whether a handshake could be lost or stay unanswered. Any other is not simulated.
+  bool may_delay_handshake(EndpointId client, EndpointId node) const;
   /// Whether their connection waits for a retransmission timeout, though no partition parts them.
   bool is_backing_off(EndpointId one, EndpointId other) const;
   const TcpStatistics& statistics() const { return statistics_; }
@@ -66,9 +70,18 @@ class TcpLayer final : public Transport {
     TransportRef stream;
     bool from_leader = false;
   };
+  struct PooledConnection {
+    TransportRef requests;
+    TransportRef replies;
+    Time opened{};
+
+    void close() const;
+  };
+  class Lease;
+
   const TcpSettings* settings_of(EndpointId endpoint) const;
   Link& link(EndpointId from, EndpointId to, Duration timeout);
-  TransportRef take_from_pool(EndpointId from, EndpointId to);
+  TransportRef take_from_pool(EndpointId from, EndpointId to, bool reopens);
   TcpStream* find(EndpointId from, EndpointId to) const;
 
   World& world_;
@@ -78,6 +91,7 @@ class TcpLayer final : public Transport {
   const std::vector<std::uint32_t> service_of_;
   std::map<std::pair<EndpointId, EndpointId>, Link> links_;
   std::map<std::pair<EndpointId, EndpointId>, std::uint64_t> closed_;
+  std::map<std::pair<EndpointId, EndpointId>, std::vector<PooledConnection>> idle_;
   std::map<const TcpStream*, TransportRef> impaired_;  ///< the streams that send packets now
   TcpStatistics statistics_;
   bool is_shut_down_ = false;

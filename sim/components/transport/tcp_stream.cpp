@@ -21,7 +21,12 @@ struct TcpStream::Whole final : Packet, Pooled {
     };
     release = [](Packet& packet) {
       auto& self = static_cast<Whole&>(packet);
-      if (self.entry && !self.stream.layer_.is_shut_down_) self.stream.begin_packets();
+      if (self.entry && self.stream.layer_.is_shut_down_) {
+        let_go(*(*self.entry)->message.packet);  // which may keep the stream alive
+        self.stream.in_flight_.erase(*self.entry);
+      } else if (self.entry) {
+        self.stream.begin_packets();
+      }
       delete &self;
     };
   }
@@ -37,7 +42,12 @@ class TcpStream::Packets final : public Transport, private Flow::Ends {
   explicit Packets(TcpStream& stream)
       : flow(*this, *this, stream.from_, stream.to_, {}), began(stream.now()), stream_(stream) {
     const Duration round_trip = 2 * stream.world().distance(stream.from_.host(), stream.to_.host());
-    if (stream.use_ != Use::handshake) flow.resume_as_linux(round_trip);
+    flow.use_as_stream();
+    if (stream.use_ == Use::syn) {
+      flow.begin_with_syn();
+    } else if (stream.use_ != Use::syn_ack) {
+      flow.resume_as_linux(round_trip, stream.is_warm_);
+    }
   }
 
   void send(MessagePacket& message) override {
@@ -60,9 +70,7 @@ class TcpStream::Packets final : public Transport, private Flow::Ends {
     buffered -= message->size;
     if (unread.pop().at < retransmitted_ && message->trace != 0)
       stream_.world().tracer->retransmitted(retransmitted_, message->trace);
-    if (stream_.use_ != Use::shared) stream_.end_packets();
-    message->arrive(*message);
-    let_go(*message);
+    stream_.hand_over(*message);
   }
   void refused() override { stream_.reset(); }
   void sent_again() override {
@@ -74,8 +82,7 @@ class TcpStream::Packets final : public Transport, private Flow::Ends {
   }
   bool goes_on(bool timed_out) override { return stream_.goes_on(timed_out); }
   Flow* reverse() override {
-    if (stream_.use_ != Use::shared) return nullptr;
-    const TcpStream* const other = stream_.layer_.find(stream_.to_.id(), stream_.from_.id());
+    const TcpStream* const other = stream_.opposite_;
     return other != nullptr && other->packets() != nullptr ? &other->packets()->flow : nullptr;
   }
 
@@ -90,14 +97,21 @@ TcpStream::TcpStream(TcpLayer& layer, EndpointId from, EndpointId to, Use use, D
       to_(world().endpoint(to)),
       use_(use),
       timeout_(timeout),
-      is_open_(use != Use::shared) {}
+      is_open_(use != Use::shared),
+      is_warm_(use == Use::pooled) {}
 
 TcpStream::~TcpStream() {
+  if (opposite_ != nullptr) opposite_->opposite_ = nullptr;
   for (const InFlight& each : in_flight_) let_go(*each.message.packet);
 }
 
+void TcpStream::pair_with(TcpStream& other) {
+  opposite_ = &other;
+  other.opposite_ = this;
+}
+
 void TcpStream::send(MessagePacket& message) {
-  message.by = reverse_;
+  if (use_ == Use::shared) message.by = reverse_;
   if (packets() != nullptr && is_broken()) reset();
   if (layer_.is_shut_down_ || has_crashed_since(now()))
     return world().network.send(message, from_.delays());
@@ -127,7 +141,7 @@ void TcpStream::send(MessagePacket& message) {
 }
 
 void TcpStream::reset() {
-  is_open_ = false;
+  is_open_ = is_warm_ = false;
   for (const Written& each : end_packets()) let_go(*each.packet);
 }
 
@@ -136,6 +150,7 @@ bool TcpStream::is_backing_off() const { return packets() != nullptr && packets(
 // ---- on a sound path ----------------------------------------------------------------------------
 
 void TcpStream::send_whole(Written message, bool keeps_order) {
+  is_warm_ = true;
   InFlight& entry = in_flight_.emplace_back(InFlight{message, nullptr, keeps_order});
   keeping_order_ += keeps_order ? 1 : 0;
   entry.carrier = new Whole(*this, std::prev(in_flight_.end()));
@@ -152,6 +167,11 @@ void TcpStream::deliver(InFlightList::iterator entry) {
   MessagePacket& message = *entry->message.packet;
   keeping_order_ -= entry->keeps_order ? 1 : 0;
   in_flight_.erase(entry);
+  hand_over(message);
+}
+
+void TcpStream::hand_over(MessagePacket& message) {
+  if (use_ != Use::shared) use_ = Use::pooled;
   message.arrive(message);
   let_go(message);
 }

@@ -18,9 +18,10 @@ namespace faultline {
 class TcpStream final : public Transport {
  public:
   enum class Use : std::uint8_t {
-    shared,    ///< long-lived
-    one_call,  ///< for one message, as long as its caller waits
-    handshake  ///< likewise, with the timers of a SYN
+    shared,  ///< by all messages between its ends
+    pooled,  ///< for one call at a time, as long as its caller waits
+    syn,     ///< likewise, but its first message has the timers of a SYN
+    syn_ack  ///< or of the answer to one
   };
   /// Linux's largest send buffer (tcp_wmem). A message that finds it full is dropped.
   static constexpr Bytes send_buffer = Bytes{4} << 20U;
@@ -31,6 +32,9 @@ class TcpStream final : public Transport {
 
   void send(MessagePacket& message) override;
   void reply_by(const TransportRef& reverse) { reverse_ = reverse; }
+  /// The two directions of a connection carry each other's acknowledgements.
+  void pair_with(TcpStream& other);
+  bool is_open() const { return is_open_; }
   /// Drops what waits. The connection opens again with the first message that no partition stops.
   void reset();
   bool is_backing_off() const;
@@ -48,6 +52,7 @@ class TcpStream final : public Transport {
   void send_whole(Written message, bool keeps_order);
   void arrived(InFlightList::iterator entry);
   void deliver(InFlightList::iterator entry);
+  void hand_over(MessagePacket& message);
 
   void begin_packets();
   std::vector<Written> end_packets();
@@ -64,9 +69,11 @@ class TcpStream final : public Transport {
   const TransportRef keep_layer_{&layer_};
   Endpoint& from_;
   Endpoint& to_;
-  const Use use_;
+  Use use_;
   const Duration timeout_;
   bool is_open_;
+  bool is_warm_;  ///< it has used a sound path, where no window limits it
+  TcpStream* opposite_ = nullptr;
   TransportRef reverse_;
   InFlightList in_flight_;
   std::size_t keeping_order_ = 0;  ///< of in_flight_

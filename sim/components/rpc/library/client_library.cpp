@@ -80,8 +80,39 @@ Task<std::optional<EndpointId>> ClientLibrary::node_for(bool reads, Duration tim
   }
 }
 
+bool ClientLibrary::must_open(EndpointId node) {
+  const TcpLayer* const tcp = TcpLayer::of(client_.world());
+  if (tcp == nullptr || settings_.multiplexes()) return false;
+  const Connection* const connection = connection_to(node);
+  return connection != nullptr && connection->idle == 0 &&
+         tcp->may_delay_handshake(client_.id(), node);
+}
+
+Task<bool> ClientLibrary::open(EndpointId node, Duration timeout) {
+  Connection& connection = *connection_to(node);
+  const Time began = now();
+  if (settings_.discovery != LibrarySettings::Discovery::sentinel)
+    timeout = std::min(timeout, settings_.connect_timeout.value_or(timeout));
+  ++connection.in_flight;
+  opening(connection);
+  auto replies =
+      ask<Discoverable>(client_, std::span(&node, 1), Hello{},
+                        TcpLayer::of(client_.world())->handshake(client_.id(), node).get());
+  const bool answered = co_await replies.until(1, timeout);
+  if (answered) {
+    --connection.in_flight;
+    ++connection.idle;
+  } else {
+    ended(node, false, began, nullptr);
+  }
+  co_return answered;
+}
+
 void ClientLibrary::sending(EndpointId node) {
-  if (Connection* const connection = connection_to(node)) ++connection->in_flight;
+  Connection* const connection = connection_to(node);
+  if (connection == nullptr) return;
+  ++connection->in_flight;
+  if (connection->idle > 0) --connection->idle;
 }
 
 void ClientLibrary::ended(EndpointId node, bool reads, Time sent, const Response* response) {
@@ -94,6 +125,7 @@ void ClientLibrary::ended(EndpointId node, bool reads, Time sent, const Response
     return;
   }
   connection->last_answer = now();
+  ++connection->idle;
   // A replica also turns away the reads of a session that needs the leader.
   const bool has_lost_role =
       response->error == Error::not_leader && (!reads || connection->leads() || settings_.ordered);
@@ -154,6 +186,7 @@ Task<> ClientLibrary::ask_role(Connection& connection, Duration timeout, bool co
   connection.role.reset();
   if (replies.size() > 0 && replies.begin()->reply.running)
     connection.role = replies.begin()->reply;
+  if (!connection.role) connection.idle = 0;
 }
 
 ClientLibrary::Connection* ClientLibrary::connection_to(EndpointId node) {

@@ -36,6 +36,10 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   ClientLibrary& process_of(std::uint32_t session);
   /// The node for a request, as soon as a connection can carry it. None if none can in time.
   Task<std::optional<EndpointId>> node_for(bool reads, Duration timeout);
+  /// Whether the pool has no idle connection to `node`, and opening one may take time.
+  bool must_open(EndpointId node);
+  /// Adds a connection to the pool. False after the connect timeout, or after `timeout`.
+  Task<bool> open(EndpointId node, Duration timeout);
   void sending(EndpointId node);
   /// The connection that all requests to `node` share; null if there is none.
   Transport* transport_to(EndpointId node) const;
@@ -54,6 +58,7 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
     bool stalled = false;              ///< requests queue behind something that has no answer
     Time last_answer = Time::min();
     std::size_t in_flight = 0;
+    std::size_t idle = 0;  ///< open connections in the pool
 
     bool takes(bool reads) const { return role && role->takes(reads); }
     bool leads() const { return role && role->leader == node; }
@@ -65,6 +70,8 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   virtual Connection* choose(bool reads, Duration timeout) = 0;
   /// A request has timed out, and the connection has answered nothing since it was sent.
   virtual void timed_out(Connection& /*connection*/, Time /*sent*/) {}
+  /// A request begins to open another connection to the same node.
+  virtual void opening(Connection& /*connection*/) {}
 
   /// Opens the connection, or leaves it closed.
   Task<> connect(Connection& connection, Duration timeout);

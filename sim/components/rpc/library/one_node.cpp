@@ -41,6 +41,7 @@ class OneNode final : public ClientLibrary {
     if (pool.current == nullptr) {
       fail_requests(reads, now() - began);
     } else {
+      ++pool.current->idle;
       wake_requests();
     }
   }
@@ -67,6 +68,29 @@ class OneNode final : public ClientLibrary {
     co_return last_resort;
   }
 
+  void opening(Connection& connection) override {
+    if (settings_.discovery == LibrarySettings::Discovery::sentinel &&
+        !std::exchange(asks_sentinels_, true))
+      run_in_background(ask_sentinels(connection));
+  }
+
+  /// Each new connection begins with this question, so later requests find a new leader while
+  /// earlier ones still wait for the old one.
+  Task<> ask_sentinels(Connection& leader) {
+    while (leader.leads() && leader.in_flight > 0 && must_open(leader.node)) {
+      for (Connection host : connections_) {  // a copy, since the sentinel has its own connection
+        if (host.node == leader.node) continue;
+        co_await connect(host, settings_.connect_timeout.value_or(poll_interval));
+        if (!host.role) continue;
+        if (host.role->leader != no_endpoint && host.role->leader != leader.node)
+          leader.role.reset();
+        break;
+      }
+      co_await Sleep(client_, poll_interval);
+    }
+    asks_sentinels_ = false;
+  }
+
   void timed_out(Connection& connection, Time sent) override {
     if (!settings_.silence_timeout) {
       connection.role.reset();
@@ -87,6 +111,7 @@ class OneNode final : public ClientLibrary {
   }
 
   std::array<Pool, 2> pools_{};
+  bool asks_sentinels_ = false;
 };
 
 }  // namespace

@@ -117,7 +117,47 @@ class Heal(Case):
         self.between(3.2, self.users["latency"]["max"], 3.3)
 
 
+class Pools(Case):
+    def mean_of_large_writes(self, *faults: dict) -> float:
+        """Each has 69 packets, and a round trip takes 50 ms."""
+        far = {"at": "0s", "link": {"between": ["db/0", "rest"], "extra_latency": "25ms"}}
+        self.play(store("postgres", 2, 40, far, *faults, nodes=1,
+                        client={"value_size": "100kB", "timeout": "10s"}))
+        return self.users["latency"]["mean"]
+
+    def test_a_rare_loss_brings_no_slow_start(self) -> None:
+        self.assertLess(self.mean_of_large_writes(loss(1e-6)), 1.05 * self.mean_of_large_writes())
+
+    def test_a_window_that_loss_has_shrunk_stays_small(self) -> None:
+        """1.3 / sqrt(0.02) = 9 packets in a round trip."""
+        self.between(0.33, self.mean_of_large_writes(loss(0.02)), 0.5)
+
+    def play_patient(self, preset: str) -> None:
+        apart = {"at": "5s", "for": "60s", "partition": [["db/0"], ["rest"]]}
+        self.play(store(preset, 10, 65, apart, client={"client": "driver", "timeout": "100s"}))
+
+    def test_libpq_fails_at_its_connect_timeout_until_there_is_a_new_primary(self) -> None:
+        """The lock expires after 20 to 30 of the 65 s."""
+        self.play_patient("postgres")
+        self.between(0.5, self.users["availability"], 0.75)
+        self.between(20, self.outage, 35)
+
+    def test_redis_py_finds_the_new_master_while_requests_wait_for_the_old(self) -> None:
+        """The failover takes 31 s, and the silent sentinel 11 s."""
+        self.play_patient("redis")
+        self.between(30, self.outage, 44)
+
+
 class TheWayBack(Case):
+    def test_pymongo_returns_with_a_retransmitted_syn(self) -> None:
+        """Its monitor redials after 20 to 30 s, and no SYN is sent from 11 to 19 s after that."""
+        apart = {"at": "5s", "for": "40s", "partition": [["db"], ["rest"]]}
+        delays = []
+        for seed in range(1, 13):
+            self.play({**store("mongodb", 5, 56, apart, client={"client": "driver"}), "seed": seed})
+            delays.append(self.outage - 40)
+        self.between(6, max(delays), 8.5)
+
     def test_grpc_redials_after_70_s(self):
         """Its pauses of 1.6^n s add up to 43 and then 70 s, each with 20 % of jitter."""
         down = {"at": "5s", "for": "55s", "crash": "db"}
