@@ -60,7 +60,7 @@ void Quorum::on(EndpointId from, Shutdown /*shutdown*/) { suspect(context_.numbe
 
 /// A restarted node is a replica at once, and a coordinator only when gossip has settled.
 Task<> Quorum::open_client_port() {
-  constexpr Duration settle_time = std::chrono::seconds(10);
+  constexpr Duration settle_time = std::chrono::seconds(8);  // Gossiper.waitToSettle
   stage_ = Stage::starting;
   co_await sleep(settle_time);
   if (stage_ == Stage::stopping) co_return;

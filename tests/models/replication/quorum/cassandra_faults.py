@@ -65,7 +65,7 @@ class Driver(unittest.TestCase):
     def test_a_restarted_node_is_used_again(self):
         result = writes("ONE", {"crash": "db"}, length=2)
         lost = result["workloads"]["app"]["phases"]["all"]["failed"] / 20
-        self.assertAlmostEqual(lost, 1 + 2 + 4 + 8, delta=2.5)  # its port opens after 2 + 10 s
+        self.assertAlmostEqual(lost, 1 + 2 + 4 + 8, delta=2.5)  # its port opens after 2 + 8 s
 
     def test_another_policy_replaces_it(self):
         self.assertEqual(during(writes("ONE", MINORITY, contact="nearest"))["availability"], 1)
