@@ -58,8 +58,13 @@ Replica::Appended Replica::append(const Produce::Item& item, bool waits_for_repl
     }
   }
   const Time now = broker_.now();
-  for (Follower& follower : followers_) {
-    if (follower.end == log_.end()) follower.caught_up = now;
+  // Each fetch of a session confirms its positions, so a silent follower lags since its last one.
+  for (const Watch* watch : watches_) {
+    if (watch->session->follower == no_broker) continue;
+    const ReplicaSet replica = broker_.layout.replica_on(partition_, watch->session->follower);
+    Follower& follower = followers_[static_cast<std::size_t>(std::countr_zero(replica))];
+    if (follower.end == log_.end())
+      follower.caught_up = std::max(follower.caught_up, watch->session->used);
   }
   if (is_stalled() && !std::exchange(stall_reported_, true))
     broker_.node.emit(high_watermark_stalled);

@@ -67,8 +67,8 @@ TEST_CASE("records without a key fill one partition's batch after the other") {
 }
 
 TEST_CASE("a producer's buffer is bounded, and it gives records up after the delivery timeout") {
-  const Json down =
-      cluster(R"({"faults": [{"at": "500ms", "for": "12s", "crash": ["k/0", "k/1", "k/2"]}]})");
+  const Json down = cluster(R"({"duration": "30s",
+      "faults": [{"at": "500ms", "for": "12s", "crash": ["k/0", "k/1", "k/2"]}]})");
   CHECK(Seen(down)("k", "published") == 1000);
   CHECK(Seen(patched(down, R"({"services": {"k": {"buffer_size": "100kB"}}})"))("k", "published") ==
         Within{95, 100});

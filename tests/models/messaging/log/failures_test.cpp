@@ -124,7 +124,8 @@ TEST_CASE("a power loss of all brokers loses what was not synced") {
 std::vector<double> longest_waits(const std::string& fault, const std::string& settings = "{}",
                                   int seeds = 6) {
   Json scenario = cluster(
-      R"({"duration": "45s", "interval": "5s", "workloads": {"p": {"start": "4s", "stop": "7s"}}})");
+      R"({"duration": "45s", "interval": "5s",
+      "workloads": {"p": {"start": "4s", "stop": "7s"}}})");
   scenario["services"]["k"].merge_patch(Json::parse(settings));
   scenario["faults"].push_back(patched({{"at", "5s"}}, fault));
   std::vector<double> waits;

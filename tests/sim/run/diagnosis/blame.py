@@ -220,6 +220,7 @@ class Reasons(ProgramCase):
         result = result_of(scenario)
         said, users = Findings(result).text, result["workloads"]["users"]["phases"]["all"]
         self.assertGreater(users["latency"]["max"], 30)  # replica_lag_time
+        self.assertLess(users["latency"]["max"], 46)  # and half of it until the next review
         self.assertNotIn("silent broker", said)
         self.assertIn("a leader waits for all of its in-sync followers", said)
         self.assertAlmostEqual(users["recovery_time"], users["latency"]["max"], delta=1)

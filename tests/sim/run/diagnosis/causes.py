@@ -87,8 +87,12 @@ class Causes(ProgramCase):
         services = {"api": application({"publish": "kafka/orders"}),
                     "kafka": {"preset": "kafka", "nodes": 3, "topics": {"orders": 6}}}
         crash = {"at": "10s", "crash": {"target": "kafka/1", "host": True}}
-        causes = self.causes(episodes(design(services, "api", crash))[0])
-        self.assertEqual(next(iter(causes)), ("stalled_connection", "kafka", "request_timeout"))
+        episode = episodes(design(services, "api", crash))[0]
+        self.assertIn(("stalled_connection", "kafka", "request_timeout"), self.causes(episode))
+        detection, stall = episode["reasons"]
+        self.assertEqual((detection["reason"], stall["reason"]),
+                         ("detection", "stalled_connection"))
+        self.assertAlmostEqual(stall["length"], 30 - 8.56, delta=2)
 
     def test_the_stages_of_a_broker_s_failover_are_named(self) -> None:
         for fault, stage in (("--crash=leader@5s+2s", "until its old session had expired"),
