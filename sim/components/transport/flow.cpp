@@ -69,7 +69,7 @@ Flow::Flow(Transport& connection, Ends& ends, Endpoint& from, Endpoint& to,
       timeout_(tcp_ ? RetransmissionTimeout(least_wait_of_tcp, max_wait_of_tcp)
                     : RetransmissionTimeout(least_wait_of_quic)),
       received_(tcp_) {
-  sent_.use_rack(tcp_);
+  sent_.use_rack();
 }
 
 // ---- the sender ---------------------------------------------------------------------------------
@@ -171,7 +171,9 @@ void Flow::on_acknowledgement(std::uint64_t number, std::uint64_t pieces) {
         begin_recovery();
         after_loss_ = sent_.next();
       });
-  if (news.sent_at) timeout_.measured(now() - *news.sent_at);
+  // Linux measures from the first packet that an acknowledgement covers (tcp_clean_rtx_queue), so
+  // lost acknowledgements lengthen its timeout.
+  if (news.sent_at) timeout_.measured(now() - std::min(*news.sent_at, tcp_ ? news.oldest : never));
   if (used_window && number >= after_loss_) {
     for (std::size_t i = 0; i < news.arrived; ++i) window_.acknowledged();
   }

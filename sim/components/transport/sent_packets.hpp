@@ -18,7 +18,7 @@ namespace faultline {
 
 class SentPackets {
  public:
-  /// One later packet is enough to show a loss (RACK, RFC 8985).
+  /// One later packet is enough to show a loss (RACK, RFC 8985; RFC 9002, section 6.1.2).
   void use_rack(bool on = true) { later_ones = on ? 1 : 3; }
   /// Sends a piece of the data; the packet's number.
   std::uint64_t add(Time now, std::uint64_t piece) {
@@ -33,15 +33,18 @@ class SentPackets {
   struct News {
     std::size_t arrived = 0;      ///< so many that nobody knew of
     std::optional<Time> sent_at;  ///< of the packet that was acknowledged, if it was one of them
+    Time oldest = never;          ///< when the first was sent whose own acknowledgement was lost
   };
   /// The receiver has got packet `number`, and all pieces before `pieces`. Calls `lost(number,
   /// piece)` for each of which that shows that it is.
   template <class Lost>
   News acknowledged(std::uint64_t number, std::uint64_t pieces, Lost lost) {
     News news;
+    std::uint64_t own_piece = 0;
     if (number >= first_ && !packets_[number - first_].known) {
       know(packets_[number - first_]);
       news = {1, packets_[number - first_].at};
+      own_piece = packets_[number - first_].piece;
     }
     latest_ = std::max(latest_, number);
     for (std::uint64_t each = first_; each <= latest_ && each < next(); ++each) {
@@ -50,6 +53,7 @@ class SentPackets {
       if (packet.piece < pieces) {  // its own acknowledgement was lost
         know(packet);
         ++news.arrived;
+        if (packet.piece < own_piece) news.oldest = std::min(news.oldest, packet.at);
       } else if (each + later_ones <= latest_) {
         know(packet);
         lost(each, packet.piece);

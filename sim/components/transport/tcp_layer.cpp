@@ -141,6 +141,7 @@ TransportRef TcpLayer::take_from_pool(EndpointId from, EndpointId to, bool reope
       TransportRef(new TcpStream(*this, from, to, reopens ? Use::syn : Use::pooled)),
       TransportRef(new TcpStream(*this, to, from, reopens ? Use::syn_ack : Use::pooled)),
       world_.queue.now()};
+  stream_of(fresh.requests).reply_by(fresh.replies);
   stream_of(fresh.requests).pair_with(stream_of(fresh.replies));
   return TransportRef(new Lease(*this, pool, std::move(fresh)));
 }

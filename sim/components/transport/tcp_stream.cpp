@@ -172,6 +172,8 @@ void TcpStream::deliver(InFlightList::iterator entry) {
 
 void TcpStream::hand_over(MessagePacket& message) {
   if (use_ != Use::shared) use_ = Use::pooled;
+  // A reply frees its connection before the caller can send its next request.
+  if (reverse_.get() == nullptr) message.by = {};
   message.arrive(message);
   let_go(message);
 }

@@ -91,6 +91,7 @@ bool ClientLibrary::must_open(EndpointId node) {
 Task<bool> ClientLibrary::open(EndpointId node, Duration timeout) {
   Connection& connection = *connection_to(node);
   const Time began = now();
+  // With sentinels, connect_timeout is that of a sentinel.
   if (settings_.discovery != LibrarySettings::Discovery::sentinel)
     timeout = std::min(timeout, settings_.connect_timeout.value_or(timeout));
   ++connection.in_flight;
@@ -98,7 +99,11 @@ Task<bool> ClientLibrary::open(EndpointId node, Duration timeout) {
   auto replies =
       ask<Discoverable>(client_, std::span(&node, 1), Hello{},
                         TcpLayer::of(client_.world())->handshake(client_.id(), node).get());
-  const bool answered = co_await replies.until(1, timeout);
+  bool answered = co_await replies.until(1, timeout);
+  if (answered) {  // MongoDB's hello, PostgreSQL's startup message, Redis's CLIENT SETINFO
+    auto greeting = ask<Discoverable>(client_, std::span(&node, 1), Hello{});
+    answered = co_await greeting.until(1, began + timeout - now());
+  }
   if (answered) {
     --connection.in_flight;
     ++connection.idle;

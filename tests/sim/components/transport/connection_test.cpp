@@ -79,8 +79,8 @@ TEST_CASE("a transfer takes a round trip for each doubling of the window (RFC 69
   }
 }
 
-// A request each 5 ms; that at 0 is lost. The acknowledgement of the one at 15 ms comes at 35 ms
-// and tells so; what is sent again then is answered at 55 ms.
+// A request each 5 ms; that at 0 is lost. The acknowledgement of the one at 5 ms comes at 25 ms
+// and tells so; what is sent again then is answered at 45 ms.
 TEST_CASE("behind a lost packet all wait with HTTP/2, with HTTP/3 only its own request") {
   const auto latencies = [](Protocol protocol) {
     OneServer server(over(protocol));
@@ -93,9 +93,9 @@ TEST_CASE("behind a lost packet all wait with HTTP/2, with HTTP/3 only its own r
     return Durations(server.took.begin() + 1, server.took.end());
   };
   CHECK(latencies(Protocol::http_2) ==
-        Durations{55ms, 50ms, 45ms, 40ms, 35ms, 30ms, 25ms, 20ms, 20ms, 20ms});
+        Durations{45ms, 40ms, 35ms, 30ms, 25ms, 20ms, 20ms, 20ms, 20ms, 20ms});
   CHECK(latencies(Protocol::http_3) ==
-        Durations{55ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms});
+        Durations{45ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms, 20ms});
   // A connection for each: none of them tells what became of the other, so the timeout has to.
   CHECK(latencies(Protocol::http_1_1) ==
         Durations{240ms, 40ms, 40ms, 40ms, 40ms, 40ms, 40ms, 40ms, 40ms, 20ms});

@@ -112,6 +112,16 @@ TEST_CASE("an acknowledgement also tells of those whose own was lost, a timeout 
   CHECK(sent.next() == 8);
 }
 
+TEST_CASE("a lost acknowledgement lengthens a round trip, and a lost packet does not") {
+  for (const std::uint64_t second_piece : {0U, 1U}) {
+    SentPackets sent;
+    sent.add(Time{1s}, 0);
+    sent.add(Time{2s}, second_piece);
+    const auto news = sent.acknowledged(1, second_piece + 1, [](std::uint64_t, std::uint64_t) {});
+    CHECK(news.oldest == (second_piece == 1 ? Time{1s} : never));
+  }
+}
+
 TEST_CASE("TCP hands on what comes in order, QUIC what comes") {
   const auto read = [](bool in_order) {
     Reassembly reassembly(in_order);
