@@ -210,8 +210,10 @@ void RpcCall::record_failure(const Sent& sent, const Response* response) {
   Ending ending = Ending::silent;
   if (response == nullptr && replies_->accepted() == 0) {
     indefinite_ = Error::timeout;
+    const bool library_reopens = caller_.library_ && (caller_.context_ == nullptr ||
+                                                      library().transport_to(sent.node) != nullptr);
     if (TcpLayer* const tcp = TcpLayer::of(caller_.endpoint_.world());
-        tcp != nullptr && !caller_.library_) {
+        tcp != nullptr && !library_reopens) {
       tcp->close_pooled(caller_.endpoint_.id(), sent.node);
     }
   } else if (response == nullptr || response->error == Error::cancelled) {
@@ -374,7 +376,9 @@ Task<const Response*> RpcCall::find_server(Time deadline) {
       if (!node && now() >= deadline) indefinite_ = Error::timeout;
     }
     if (!node) break;
-    if (caller_.library_ && by_ == nullptr && library().must_open(*node)) {
+    // A service keeps all connections of its pool open, as HikariCP does.
+    if (caller_.library_ && caller_.context_ == nullptr && by_ == nullptr &&
+        library().must_open(*node)) {
       replies_.reset();
       begin_attempt(*node);
       const bool is_open = co_await library().open(*node, deadline - now());
