@@ -420,6 +420,7 @@ std::string setup_text(const cap::Survey& store) {
 
 std::string access_text(const cap::Access& access) {
   if (!access.availability.known()) return "-";
+  if (access.after >= cap::min_interruption && access.until_then >= 0.9) return "nearly all";
   if (access.after >= cap::min_interruption)
     return (access.until_then < 0.25 ? "after " : "all after ") + seconds_text(access.after);
   if (access.until >= cap::min_interruption)

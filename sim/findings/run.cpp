@@ -130,15 +130,19 @@ class RunFindings {
     });
   }
 
-  /// A third finding is shown only if all three take about seven lines.
+  /// A third finding is shown only if all three take about seven lines, or if it alone says why
+  /// requests failed.
   void mark_details() {
     constexpr std::size_t max_length = 640;
     std::size_t length = 0;
     for (std::size_t i = 0; i < found_.size(); ++i) {
       Finding& each = found_[i];
       length += each.text().size();
+      const bool tells_failures = i > 0 && each.rank == Rank::episode &&
+                                  found_[i - 1].rank < Rank::episode && !episodes_.empty() &&
+                                  episodes_[0]->is(SymptomKind::errors);
       each.is_detail = i > 0 && (each.is_detail || each.rank == Rank::detail || i >= max_findings ||
-                                 (i > 1 && length > max_length));
+                                 (i > 1 && length > max_length && !tells_failures));
     }
   }
 

@@ -37,7 +37,7 @@ class Tails(unittest.TestCase):
             self.assertAlmostEqual(found["p50"] / constant["p50"], 1, delta=0.1)
 
     def test_so_do_one_line_commands(self):
-        for store in "redis", "quorum:cp":
+        for store in "redis", "leader_follower":
             self.assert_tail(latency(json.loads(
                 output("run", store, "--writes", "0%", "--duration", "7s", "--json"))))
 
@@ -49,11 +49,11 @@ class Tails(unittest.TestCase):
 
 class Followers(unittest.TestCase):
     def test_four_more_cost_the_leader(self):
-        """etcd: (86 + 2 x 13) / (86 + 6 x 13) microseconds."""
-        for preset, share in ("etcd", 0.68), ("zookeeper", 0.64), ("postgres", 1), ("redis", 1):
+        """etcd: (94 + 2 x 13) / (94 + 6 x 13) microseconds for 1 kB."""
+        for preset, share in ("etcd", 0.698), ("zookeeper", 0.662), ("postgres", 1), ("redis", 1):
             three, seven = (run({"preset": preset, "nodes": nodes}, mix={"put": 1})["services"]
                             ["db"]["phases"]["all"]["cpu_utilisation"] for nodes in (3, 7))
-            self.assertAlmostEqual(three / seven, share, delta=0.02, msg=preset)
+            self.assertAlmostEqual(three / seven, share, delta=0.01, msg=preset)
 
     def test_a_slow_write_is_slow_to_replay(self):
         """MySQL repeats the work. PostgreSQL replays its WAL in 1.6 of 180 microseconds."""

@@ -1,28 +1,29 @@
 // Failure detection by gossip, without its messages: news of a node spreads along every chain of
 // running nodes, and a node of which there is none for suspect_after is marked down. Until then,
 // each request that needs it times out.
+#include <numeric>
+
 #include "models/replication/quorum/quorum.hpp"
 #include "sim/components/transport/tcp_layer.hpp"
-#include "sim/model/background_sleep.hpp"
 
 namespace faultline::quorum {
 
-/// A request to `node` has timed out.
-void Quorum::note_silence(NodeNumber node, Duration so_far) {
-  if (!parameters_.gossips()) return suspect(node);
-  if (!suspects(node) && watched_.insert(node).second)
-    spawn(watch(node, context_.elapsed() - so_far));
-}
-
-Task<> Quorum::watch(NodeNumber node, Time silent_since) {
-  constexpr Duration round = std::chrono::seconds(1);
-  const Time conviction = silent_since + parameters_.suspect_after.value_or(Duration::zero());
-  while (!suspects(node) && !hears_of(nodes()[node])) {
-    const Duration left = time_until(conviction);
-    if (left == Duration::zero()) suspect(node);
-    co_await background_sleep(context_, std::clamp(left, round / 10, round));
+Task<> Quorum::detect_failures() {
+  const Duration limit = parameters_.suspect_after.value_or(Duration::zero());
+  std::map<NodeNumber, Time> silent_since;
+  for (;;) {
+    const std::vector<NodeNumber> silent = out_of_reach();
+    std::erase_if(silent_since, [&](const auto& each) {
+      return !std::ranges::binary_search(silent, each.first);
+    });
+    for (const NodeNumber node : silent) {
+      const Time since = silent_since.try_emplace(node, context_.elapsed()).first->second;
+      if (context_.elapsed() - since >= limit && !suspects(node) &&
+          (ring_ == nullptr || !placement().partitions_of(node, replicas_).empty()))
+        suspect(node);
+    }
+    co_await sleep(std::min<Duration>(limit, std::chrono::seconds(1)));
   }
-  watched_.erase(node);
 }
 
 bool Quorum::is_gossiping(EndpointId node) const {
@@ -31,22 +32,24 @@ bool Quorum::is_gossiping(EndpointId node) const {
   return peer != nullptr && !endpoint.paused() && peer->stage_ != Stage::stopping;
 }
 
-bool Quorum::hears_of(EndpointId node) const {
-  if (!is_gossiping(node)) return false;
+/// The nodes whose news cannot get here, in ascending order.
+std::vector<NodeNumber> Quorum::out_of_reach() const {
   const World& world = context_.endpoint().world();
   const TcpLayer* const tcp = TcpLayer::of(world);
   const auto talk = [&](EndpointId one, EndpointId other) {
     return world.connected(one, other) && (tcp == nullptr || !tcp->is_backing_off(one, other));
   };
-  std::vector<EndpointId> informed{node};
-  for (std::size_t i = 0; i < informed.size(); ++i) {
-    if (talk(informed[i], self())) return true;
-    for (const EndpointId next : nodes()) {
-      if (is_gossiping(next) && talk(informed[i], next) && std::ranges::count(informed, next) == 0)
-        informed.push_back(next);
-    }
+  std::vector<NodeNumber> silent(nodes().size());
+  std::iota(silent.begin(), silent.end(), 0);
+  std::vector<EndpointId> heard{self()};
+  for (std::size_t i = 0; i < heard.size(); ++i) {
+    std::erase_if(silent, [&](NodeNumber node) {
+      const bool is_heard = is_gossiping(nodes()[node]) && talk(heard[i], nodes()[node]);
+      if (is_heard) heard.push_back(nodes()[node]);
+      return is_heard;
+    });
   }
-  return false;
+  return silent;
 }
 
 /// A node that stops cleanly says so, and is marked down at once.

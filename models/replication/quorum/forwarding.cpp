@@ -9,7 +9,8 @@ Replies<Stored> Quorum::send_write(const Targets& targets, const Store& store) {
   Targets direct;
   std::map<std::uint32_t, std::vector<EndpointId>> by_region;
   for (const EndpointId node : targets.nodes()) {
-    if (region_of(node) == region_of(self()) || suspects(context_.number_of(node))) {
+    if (suspects(context_.number_of(node))) continue;  // it gets a hint
+    if (region_of(node) == region_of(self())) {
       direct.add(node);
     } else {
       by_region[region_of(node)].push_back(node);

@@ -32,24 +32,24 @@ Task<> Quorum::replay_hints(NodeNumber target) {
   replaying_.insert(target);
   HintLog& log = durable_.hint_log;
   HintLog::Backlog& backlog = log.backlogs.at(target);
-  const auto until_tick = [this](std::uint64_t timer) {
-    const Duration period = parameters_.hint_retry;
-    const Duration phase(static_cast<std::int64_t>(scatter(2 * actor_ + timer) >> 2U));
-    return period - (context_.elapsed().time_since_epoch() + phase) % period;
-  };
+  // Both timers start with the node, the second one about 3 s of 10 later.
+  const Duration period = parameters_.hint_retry;
+  const Duration phase(static_cast<std::int64_t>(scatter(actor_) >> 2U));
   for (std::uint64_t closed = 0; backlog.size() > 0;) {
-    co_await background_sleep(context_, until_tick(0));
+    co_await background_sleep(context_,
+                              period - (context_.elapsed().time_since_epoch() + phase) % period);
     const std::uint64_t flushed = backlog.positions.last();
-    co_await background_sleep(context_, until_tick(1));
+    co_await background_sleep(context_, period * 3 / 10);
     while (ring_ != nullptr && ring_->has_left(target) && backlog.size() > 0) {
       const KeyedRecord hint = log.writes.at(backlog.positions.at(backlog.positions.first()));
       log.pop(backlog);
       log_hint(hint.key, hint.record, std::numeric_limits<Places>::max());
     }
     if (suspects(target)) continue;
-    const std::uint64_t last = std::exchange(closed, flushed);
-    for (bool answers = true; answers && backlog.positions.has(last);)
-      answers = co_await replay_page(nodes()[target], backlog, last);
+    // A replay of older files takes along the one that is closed as it begins.
+    bool sends = backlog.positions.has(std::exchange(closed, flushed));
+    while (sends && backlog.positions.has(closed))
+      sends = co_await replay_page(nodes()[target], backlog, closed);
   }
   replaying_.erase(target);
 }

@@ -23,14 +23,25 @@ constexpr ObstacleKind before_handoff{
 constexpr ObstacleKind silent_forwarder{"silent_replica",
                                         "{service} sent writes for another region through {node}, "
                                         "which was {state} but not yet marked down"};
-constexpr ObstacleKind port_closed{
-    "starting",
-    "{node} had restarted, and was waiting for gossip to settle before it served clients"};
+constexpr ObstacleKind no_local_node{"reconnecting",
+                                     "{clients} had no node of {service} left in their own region"};
+constexpr ObstacleKind port_closed{"starting", "{node} was still starting, and refused clients"};
 
 }  // namespace
 
 Obstacle Quorum::obstacle(const Inquiry& inquiry) const {
   if (stage_ == Stage::starting) return {.kind = &port_closed, .node = self()};
+  if (inquiry.connecting) {
+    const World& world = inquiry.world;
+    const auto distance = [&](EndpointId node) {
+      return world.distance(world.endpoint(inquiry.client).host(), world.endpoint(node).host());
+    };
+    const std::uint32_t region = region_of(std::ranges::min(nodes(), {}, distance));
+    const auto serves = [&](EndpointId node) {
+      return region_of(node) == region && inquiry.reaches(inquiry.client, node);
+    };
+    if (std::ranges::none_of(nodes(), serves)) return {&no_local_node};
+  }
   const Request& request = inquiry.request;
   const auto is_reached = [&](EndpointId node) { return inquiry.reaches(self(), node); };
   const std::uint32_t home = placement().region_of(context_.number());

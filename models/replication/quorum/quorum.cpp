@@ -99,6 +99,7 @@ void Quorum::start() {
     if (!first_boot) spawn(catch_up());
     spawn(compare_now_and_then());
   }
+  if (parameters_.gossips()) spawn(detect_failures());
   if (!first_boot && parameters_.of_cassandra && parameters_.gossips()) spawn(open_client_port());
   reconfigure();
 }
@@ -276,7 +277,7 @@ Task<Response> Quorum::put_beside(Request request) {
     if (replica) {
       const auto response = co_await forward(*replica, request, 2 * parameters_.timeout);
       if (response) co_return *response;
-      note_silence(context_.number_of(*replica), 2 * parameters_.timeout);
+      if (!parameters_.gossips()) suspect(context_.number_of(*replica));
       co_return undecided(Error::timeout);
     }
   }

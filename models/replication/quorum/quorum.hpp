@@ -344,10 +344,9 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverab
   }
 
   // failure_detector.cpp.
-  void note_silence(NodeNumber node, Duration so_far);
-  Task<> watch(NodeNumber node, Time silent_since);
+  Task<> detect_failures();
   bool is_gossiping(EndpointId node) const;
-  bool hears_of(EndpointId node) const;
+  std::vector<NodeNumber> out_of_reach() const;
   Task<> open_client_port();
 
   // hint_replay.cpp.
@@ -444,7 +443,6 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverab
   std::uint64_t last_counter_ = 0;
   std::vector<NodeNumber> suspects_;    ///< ascending
   FlatMap<NodeNumber, Time> returned_;  ///< when a suspected node was last heard from again
-  std::set<NodeNumber> watched_;        ///< silent, and not suspected yet
   enum class Stage : std::uint8_t { starting, serving, stopping };
   Stage stage_ = Stage::serving;
   bool looking_after_ = false;
@@ -502,7 +500,7 @@ Places Quorum::suspect_silent(Key key, std::span<const EndpointId> asked,
     if (place < replicas_) silent = static_cast<Places>(silent | (1U << place));
     // It has given up the range meanwhile, and any replica may be its successor.
     if (place >= replicas_ && !sloppy_) silent = std::numeric_limits<Places>::max();
-    note_silence(number, std::is_same_v<Reply, Fetched> ? read_timeout_ : parameters_.timeout);
+    if (!parameters_.gossips()) suspect(number);
   }
   return silent;
 }

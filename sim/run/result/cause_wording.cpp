@@ -37,13 +37,10 @@ std::string habit_of(const LibrarySettings& library, const ObstacleKind& kind) {
       library.discovery != LibrarySettings::Discovery::monitor)
     return fmt::format(", which waits up to {:g} s for a silent node",
                        seconds(*library.connect_timeout));
-  if (library.is_token_aware())
-    return kind.name == "reconnecting"
-               ? ", which keeps to its own region and backs off between attempts"
-               : ", which is slow to give up on silent nodes";
   if (kind.name == "reconnecting" || &kind == &obstacles::finding_leader) return "";
   if (library.discovery == LibrarySettings::Discovery::round_robin)
     return ", which keeps unresponsive nodes in its round robin";
+  if (library.is_token_aware()) return ", which is slow to give up on silent nodes";
   return library.ordered ? ", which sends all requests over one connection" : "";
 }
 

@@ -91,7 +91,10 @@ std::optional<std::vector<HostId>> Reading::find_hosts(const std::string& place,
   } else if (const auto shared = cluster_host(scenario, place)) {
     found = {*shared};
   } else {
-    add_clients([&](const Host& client) { return client.name == place; });
+    add_clients([&](const Host& client) {
+      return client.name == place ||
+             "clients@" + scenario.topology.zones[client.zone].name == place;
+    });
     if (found.empty()) return std::nullopt;
   }
   return found;

@@ -103,9 +103,9 @@ class IncidentReader {
       if (std::ranges::count(caller.upstreams, store - services.begin()) > 0)
         return caller.node_name(0);
     }
-    return scenario_.topology
-        .hosts[index_of(scenario_.client_hosts[scenario_.workloads.front().from.front().first])]
-        .name;
+    const Topology& topology = scenario_.topology;
+    const HostId host = scenario_.client_hosts[scenario_.workloads.front().from.front().first];
+    return "clients@" + topology.zones[topology.hosts[index_of(host)].zone].name;
   }
 
   const char* remark() const { return has_replaced_role_ ? " (it has no leader)" : ""; }

@@ -32,23 +32,25 @@ class ToReplicas final : public ClientLibrary {
     const NodeOrder* const order = ring_.coordinators(client_.host(), key);
     plan_.clear();
     const auto add = [&](Connection& each) {
-      if (each.role && each.node != tried) plan_.push_back(&each);
+      if (each.role) plan_.push_back(&each);
     };
+    const auto is_tried = [&](const Connection* each) { return each->node == tried; };
     if (order == nullptr) std::ranges::for_each(connections_, add);
     for (const Duration tier : {TokenAware::local_replica, TokenAware::local_node}) {
-      if (order == nullptr || !plan_.empty()) break;
+      if (order == nullptr || !std::ranges::all_of(plan_, is_tried)) break;
       for (const NodeOrder::Place& place : order->places()) {
         if (place.distance == tier) add(*connection_to(place.node));
       }
     }
-    const Connection* const chosen = choose(false, {});
-    return chosen != nullptr ? std::optional(chosen->node) : std::nullopt;
+    order_plan();
+    std::erase_if(plan_, is_tried);
+    return plan_.empty() ? std::nullopt : std::optional(plan_.front()->node);
   }
+  Connection* choose(bool /*reads*/, Duration /*timeout*/) override { return nullptr; }
 
-  /// Among those in `plan_`.
-  Connection* choose(bool /*reads*/, Duration /*timeout*/) override {
+  void order_plan() {
     choices_.shuffle(plan_);
-    if (plan_.size() < 3) return plan_.empty() ? nullptr : plan_.front();
+    if (plan_.size() < 3) return;
     const auto load = [this](const Connection* each) {
       const auto orphans = orphans_.find(each->node);
       return each->in_flight + (orphans != orphans_.end() ? orphans->second : 0);
@@ -59,7 +61,7 @@ class ToReplicas final : public ClientLibrary {
     };
     if (2 * std::ranges::count_if(plan_, is_unhealthy) < std::ssize(plan_))
       std::erase_if(plan_, is_unhealthy);
-    return std::ranges::min(plan_[0], plan_[1], {}, load);
+    if (load(plan_[0]) > load(plan_[1])) std::swap(plan_[0], plan_[1]);
   }
 
   void timed_out(Connection& connection, Time sent) override {

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import Findings, output, result_of  # noqa: E402
+from program import output, result_of, unwrapped  # noqa: E402
 
 MINORITY = {"partition": [["dc/a"], ["rest"]]}
 
@@ -51,12 +51,18 @@ class Driver(unittest.TestCase):
         self.assertEqual(during(writes("ONE", MINORITY, zone="b"))["unknown"], 1)
 
     def test_two_silent_replicas_cost_ten_requests_and_nine(self):
-        for rate in 4, 100:
-            result = writes("ONE", MINORITY, rate=rate)
+        for rate in 4, 40:
+            result = writes("ONE", MINORITY, length=30, rate=rate)
             self.assertEqual(during(result)["unknown"], 19)
 
-    def test_the_driver_gets_the_blame_and_the_store_stays_available(self):
-        self.assertIn("Java driver", Findings(writes("ONE", MINORITY, rate=4)).text)
+    def test_a_busy_client_loses_a_third_until_256_requests_have_timed_out(self):
+        """Both have ten requests before either counts as silent. Another 2 s are in flight."""
+        found = during(writes("ONE", MINORITY, length=15, rate=600, stop="20s"))
+        self.assertAlmostEqual(found["unknown"], 2 * 257 + 2 * 600 / 3, delta=60)
+
+    def test_the_screen_blames_the_driver(self):
+        words = "--partition", "minority", "--load", "100/s"
+        self.assertIn("Java driver", unwrapped(output("run", "cassandra", *words)))
 
     def test_a_silent_node_is_kept_for_35_s(self):
         found = during(writes("QUORUM", MINORITY, rate=4))
@@ -68,14 +74,15 @@ class Driver(unittest.TestCase):
         self.assertAlmostEqual(lost, 1 + 2 + 4 + 8, delta=2.5)  # its port opens after 2 + 8 s
 
     def test_another_policy_replaces_it(self):
-        self.assertEqual(during(writes("ONE", MINORITY, contact="nearest"))["availability"], 1)
+        self.assertEqual(during(writes("ONE", MINORITY, contact="nearest")),
+                         during(writes("ONE", MINORITY, contact="nearest", client="failover")))
 
 
 class Replication(unittest.TestCase):
     def test_hints_take_one_to_three_rounds(self):
-        times = [writes("ONE", MINORITY, seed=seed)["services"]["db"]["convergence"]["after"][0]
-                 ["converged_after"] for seed in range(6)]
-        self.assertTrue(10 <= min(times) < max(times) - 3 and max(times) <= 32, times)
+        times = [writes("ONE", {"pause": "db/1"}, 3, seed=seed)["services"]["db"]["convergence"]
+                 ["after"][0]["converged_after"] for seed in range(6)]
+        self.assertTrue(9 <= min(times) < max(times) - 3 and max(times) <= 32, times)
 
     def test_only_the_clocks_of_clients_order_writes(self):
         def lost(store, skew):

@@ -11,7 +11,7 @@ from .recorded import UNCHECKED, Run
 POINTS, FRACTION, SECONDS = 10, 0.15, 2  # within which two medians agree
 MIN_AGREEMENT, MAX_MISS = 85, 30  # to pass: per cent of the values, and points of availability
 # These groups fall short of that. Their limits are near today's scores, to catch a regression.
-LIMITS = {DEGRADED: (60, 50), PREDICTED: (50, 55), BUSY: (70, 30)}
+LIMITS = {DEGRADED: (70, 50), PREDICTED: (75, 40), BUSY: (60, 30)}
 HEADING = ("| system | fault (real runs) | value | real | faultline | agrees |\n"
            "| --- | --- | --- | ---: | ---: | --- |")
 

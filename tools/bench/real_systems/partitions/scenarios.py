@@ -32,9 +32,11 @@ SERVICES: dict[str, Json] = {
 
 
 def topology(nodes: int) -> Json:
-    """Each site is a region, with a zone for its node and one for its client."""
+    """Each site is a region, with a zone for its node and one for its client. The client's own
+    node is the nearest, since it is the first in the real client's list."""
     sites = SITES[:nodes]
-    return regions(sites, 0.00025) | {
+    return regions(sites, 0.00026) | {
+        "within": {"latency": "0.25ms"},
         "regions": {site: {"zones": {"app": 0, "db": 1}} for site in sites}}
 
 

@@ -11,6 +11,8 @@ from .metrics import History, Operation, Values, measure
 from .scenarios import scenario
 
 FAILOVER_SEEDS, OTHER_SEEDS = 5, 1
+# The phases of timers give the recovery of these two modes, between which a median of five jumps.
+BIMODAL, BIMODAL_SEEDS = ("cassandra-one", "mongo"), 25
 
 
 def read_history(out: Path, fault_at: float, system: System) -> History:
@@ -40,6 +42,8 @@ def simulate(system: System, fault: Fault, client: str | None, faultline: Path, 
     """The values of each seed. A folder in `out` gets its scenario and its result."""
     varies = fault.survivors or fault.tests_tcp or (system.is_java and fault.group != BUSY)
     seeds, values = FAILOVER_SEEDS if varies else OTHER_SEEDS, []
+    if varies and system.name in BIMODAL and not fault.tests_tcp:
+        seeds = BIMODAL_SEEDS
     for seed in range(1, seeds + 1):
         folder, fault_at = out / f"{system.name}-{fault.name}-{seed}", fault_time(seed - 1, seeds)
         folder.mkdir(parents=True, exist_ok=True)
