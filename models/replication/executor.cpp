@@ -286,9 +286,12 @@ Task<> Executor::compute(const Request& request) {
   const bool writes = !request.reads();
   const Particulars& query = request.particulars();
   Duration base = query.query_work ? *query.query_work : work_per_request(writes);
-  if (writes && limits_.work_per_follower)
-    base +=
-        *limits_.work_per_follower * (static_cast<std::int64_t>(context_.service().running) - 1);
+  if (writes && limits_.work_per_follower) {
+    const auto is_up = [this](EndpointId node) {
+      return context_.endpoint().world().endpoint(node).up();
+    };
+    base += *limits_.work_per_follower * (std::ranges::count_if(context_.nodes(), is_up) - 1);
+  }
   return threads_.compute(base + work_for_bytes(writes, expected_size(request)));
 }
 

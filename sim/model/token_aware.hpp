@@ -6,16 +6,16 @@
 
 namespace faultline {
 
-struct TokenAware {
-  /// In place of their distances in coordinators(). Replicas in other regions have real ones.
-  static constexpr Duration local_replica{0};
-  static constexpr Duration local_node{1};
+class Service;
 
+struct TokenAware {
   virtual ~TokenAware() = default;
   /// The nodes to ask, valid until the run ends. Null if the store's usual rule applies.
   virtual const NodeOrder* coordinators(HostId client, Key key) = 0;
   /// When the cluster last told its drivers that the node is up.
   virtual Time announced_up(EndpointId /*node*/) const { return Time::min(); }
+  /// Not null for the store of a preset.
+  virtual const Service* store() const { return nullptr; }
 };
 
 }  // namespace faultline

@@ -21,6 +21,7 @@ Task<> Quorum::detect_failures() {
       if (context_.elapsed() - since >= limit && !suspects(node) &&
           (ring_ == nullptr || !placement().partitions_of(node, replicas_).empty()))
         suspect(node);
+      if (suspects(node)) silent_since.erase(node);
     }
     co_await sleep(std::min<Duration>(limit, std::chrono::seconds(1)));
   }

@@ -389,6 +389,12 @@ void Quorum::settle(Parameters& parameters, const ServiceView& service, Settleme
     out.problems.push_back(
         {"hinted_handoff", "a sloppy quorum always stores hints (use true, or set sloppy: false)"});
   }
+  if (parameters.suspect_after && !parameters.gossips())
+    out.notes.emplace_back("suspect_after has no effect on a sloppy quorum");
+  if (parameters.write_versions == WriteVersions::client && !parameters.of_cassandra)
+    out.problems.push_back(
+        {"write_versions",
+         "only Cassandra's driver sends timestamps (use clock, or the preset cassandra)"});
   if (!has_named_level(parameters)) {
     note_contradictions(parameters, nodes, out);
   } else if (parameters.of_cassandra && !reads_meet_writes(parameters) &&

@@ -34,9 +34,9 @@ const NodeOrder* RingMonitor::coordinators(HostId client, Key key) {
     const bool is_replica = std::ranges::count(entry->first.second, place.node) > 0;
     const bool is_local = view.regions[place.number] == view.regions[all.places().front().number];
     has_local_replica |= is_replica && is_local;
-    if (is_replica) places.push_back({is_local ? local_replica : place.distance, place.node});
+    if (is_replica) places.push_back({is_local ? Duration{0} : place.distance, place.node});
     if (!is_replica && is_local && fallbacks++ < max_fallbacks)
-      places.push_back({local_node, place.node});
+      places.push_back({Duration{1}, place.node});
   }
   if (!has_local_replica) return nullptr;
   return &entry->second.emplace(Contact::nearest, std::move(places));

@@ -17,6 +17,7 @@ class RingMonitor final : public Monitor, public TokenAware {
   Time announced_up(EndpointId node) const override {
     return announced_.contains(node) ? announced_.at(node) : Time::min();
   }
+  const Service* store() const override { return &service(); }
   void announce_up(EndpointId node) { announced_[node] = now(); }
   MonitorReport finish() override;
 

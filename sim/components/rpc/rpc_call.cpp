@@ -371,10 +371,9 @@ Task<const Response*> RpcCall::find_server(Time deadline) {
   for (int hops = 0; hops < max_hops && now() < deadline; ++hops) {
     std::optional<EndpointId> node = redirect();
     if (caller_.library_ && caller_.is_token_aware_) {
-      // It tries one more node after "unavailable".
-      const bool is_unavailable =
-          replies_ && replies_->size() > 0 && replies_->begin()->reply.error == Error::unavailable;
-      if (replies_ && !was_turned_away() && (hops > 1 || !is_unavailable)) break;
+      if (replies_ && !was_turned_away() &&
+          (replies_->size() == 0 || !library().retries(replies_->begin()->reply, hops)))
+        break;
       definite_ = Error::unavailable;
       node = library().coordinator_for(request_.key, replies_ ? sent_[0].node : no_endpoint);
       if (!node && !replies_) inquire(no_endpoint, true);

@@ -9,6 +9,7 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/random.hpp"
 #include "sim/experiment/hunt/hunt.hpp"
+#include "sim/scenario/fault/stamping_clients.hpp"
 
 namespace faultline {
 namespace {
@@ -35,8 +36,10 @@ class Schedule {
   Schedule(const Scenario& scenario, const Hazards& hazards, std::uint64_t seed)
       : scenario_(scenario), hazards_(hazards), random_(seed, "hunt") {
     for (const ServiceSettings& service : scenario.services) {
+      const std::vector<std::string> clients = stamping_clients(scenario, service).names;
       for (std::size_t number = 0; number < service.hosts.size(); ++number) {
         nodes_.push_back(service.node_name(number));
+        clocks_.push_back(clients.empty() ? nodes_.back() : clients[number % clients.size()]);
       }
     }
     for (std::size_t host = 0; host < scenario.topology.hosts.size(); ++host) {
@@ -88,7 +91,7 @@ class Schedule {
   Json pause() { return {{"pause", some_node()}}; }
   Json clock() {
     const double drift = std::round(random_.uniform(-0.5, 0.5) * 100) / 100;
-    return {{"clock", {{"target", some_node()}, {"drift", drift}}}};
+    return {{"clock", {{"target", clocks_[random_.below(clocks_.size())]}, {"drift", drift}}}};
   }
   Json loss() {
     const auto [one, other] = two_groups();
@@ -120,6 +123,7 @@ class Schedule {
   const Hazards& hazards_;
   RandomStream random_;
   std::vector<std::string> nodes_;
+  std::vector<std::string> clocks_;
   std::vector<std::string> hosts_;
 };
 

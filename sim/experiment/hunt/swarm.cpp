@@ -8,6 +8,7 @@
 
 #include "sim/experiment/resilience/drill.hpp"
 #include "sim/scenario/fault/roles.hpp"
+#include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
 namespace faultline {
@@ -131,8 +132,11 @@ class Swarm {
     if (kind == "power_loss")
       return {{"crash",
                {{"target", random_.chance(0.3) ? service.name : node}, {"disk", "unsynced_lost"}}}};
-    if (kind == "clock")
-      return {{"clock", {{"target", node}, {"drift", pick<double>({-0.5, -0.1, 0.1, 0.5})}}}};
+    if (kind == "clock") {
+      const Names clients = stamping_clients(scenario_, service).names;
+      const std::string& target = clients.empty() ? node : clients[number % clients.size()];
+      return {{"clock", {{"target", target}, {"drift", pick<double>({-0.5, -0.1, 0.1, 0.5})}}}};
+    }
 
     std::vector<Names> sides{
         {node}, aims ? Names{service.name + "/rest"} : apart_from(service.hosts[number])};

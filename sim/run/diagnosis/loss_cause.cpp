@@ -6,6 +6,7 @@
 
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
+#include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
@@ -105,17 +106,15 @@ bool has_wrong_clock(const Scenario& scenario, OwnerId service) {
     const auto& clock = scenario.topology.hosts[index_of(host)].settings.clock;
     return clock.skew != Duration::zero() || clock.drift != 0;
   };
-  const bool by_clients = is_set_to(scenario.services[service], "write_versions", "client");
-  for (const ServiceSettings& caller : scenario.services) {
-    if (by_clients && std::ranges::count(caller.upstreams, service) > 0 &&
-        std::ranges::any_of(caller.hosts, is_wrong))
-      return true;
-  }
-  return (!by_clients && std::ranges::any_of(scenario.services[service].hosts, is_wrong)) ||
+  const auto clients = stamping_clients(scenario, scenario.services[service]).hosts;
+  return std::ranges::any_of(clients.empty() ? scenario.services[service].hosts : clients,
+                             is_wrong) ||
          std::ranges::any_of(scenario.faults, [&](const FaultSettings& fault) {
            const auto* clock = std::get_if<ClockFault>(&fault.fault);
-           return clock != nullptr &&
-                  (by_clients || strikes(scenario, service, fault, clock->hosts));
+           if (clock == nullptr) return false;
+           return clients.empty()
+                      ? strikes(scenario, service, fault, clock->hosts)
+                      : std::ranges::find_first_of(clients, clock->hosts) != clients.end();
          });
 }
 

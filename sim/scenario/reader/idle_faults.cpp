@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/scenario/load_rules.hpp"
 
@@ -34,6 +35,22 @@ class IdleReason {
       if (!fault.nodes.empty()) return "";
     }
     return is_used(fault.hosts) ? "" : "no node runs there (name a service, or one of its nodes)";
+  }
+
+  std::string operator()(const ClockFault& fault) const {
+    const auto is_hit = [&](const std::vector<HostId>& hosts) {
+      return std::ranges::find_first_of(hosts, fault.hosts) != hosts.end();
+    };
+    std::string why = operator()<ClockFault>(fault);
+    for (const ServiceSettings& service : scenario_.services) {
+      if (!is_hit(service.hosts)) continue;
+      const StampingClients clients = stamping_clients(scenario_, service);
+      if (clients.hosts.empty() || is_hit(clients.hosts)) return "";
+      why = fmt::format(
+          "the clients of {} stamp its writes (name {}, or set write_versions to clock)",
+          service.name, clients.names.front());
+    }
+    return why;
   }
 
   std::string operator()(const PartitionFault& fault) const {

@@ -166,6 +166,10 @@ class WorkloadReader {
       // Its choice of nodes is a policy that applications can replace.
       if (library.is_token_aware()) {
         settings_.client = ClientMode::failover;
+        std::ranges::find(reading_.scenario.services, settings_.target, &ServiceSettings::name)
+            ->notes.push_back(
+                fmt::format(R"({} sets "{}", and so uses the default client instead of {})",
+                            settings_.name, key, library.name));
         continue;
       }
       reading_.problem(object.at(key),

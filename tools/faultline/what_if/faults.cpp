@@ -10,8 +10,8 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/scenario/fault/roles.hpp"
+#include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/presets/real_names.hpp"
-#include "sim/scenario/schema/parameter_roles.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
@@ -94,18 +94,11 @@ class IncidentReader {
 
   /// A host whose clock matters: a node of the store, unless its clients stamp their writes.
   std::string clock_target() const {
-    const auto& services = scenario_.services;
-    const auto store = std::ranges::find_if(services, [](const ServiceSettings& each) {
-      return each.library != nullptr && is_set_to(each, "write_versions", "client");
-    });
-    if (store == services.end()) return "1";
-    for (const ServiceSettings& caller : services) {
-      if (std::ranges::count(caller.upstreams, store - services.begin()) > 0)
-        return caller.node_name(0);
+    for (const ServiceSettings& store : scenario_.services) {
+      if (const auto names = stamping_clients(scenario_, store).names; !names.empty())
+        return names.front();
     }
-    const Topology& topology = scenario_.topology;
-    const HostId host = scenario_.client_hosts[scenario_.workloads.front().from.front().first];
-    return "clients@" + topology.zones[topology.hosts[index_of(host)].zone].name;
+    return "1";
   }
 
   const char* remark() const { return has_replaced_role_ ? " (it has no leader)" : ""; }

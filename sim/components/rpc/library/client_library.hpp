@@ -52,6 +52,8 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   virtual std::optional<EndpointId> coordinator_for(Key /*key*/, EndpointId /*tried*/) {
     return std::nullopt;
   }
+  /// Whether it asks another node after this answer from the last of `asked` nodes.
+  virtual bool retries(const Response& /*answer*/, int /*asked*/) const { return false; }
   /// One whose connection holds requests up; none if there is none.
   EndpointId stalled_node() const;
   /// Whether `node` has said that it takes reads only if no other node does.

@@ -12,6 +12,7 @@
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/monitor.hpp"
 #include "sim/model/node.hpp"
+#include "sim/model/service.hpp"
 
 namespace faultline {
 namespace {
@@ -21,6 +22,11 @@ class ToReplicas final : public ClientLibrary {
   ToReplicas(Endpoint& client, const Upstream& store)
       : ClientLibrary(*store.library, client, store.nodes),
         ring_(dynamic_cast<TokenAware&>(*store.monitor)) {
+    const auto region_of = [&](const Connection& each) {
+      return service_.view().regions[service_.number_of(each.node)];
+    };
+    const std::uint32_t home = region_of(connections_.front());
+    std::erase_if(connections_, [&](const Connection& each) { return region_of(each) != home; });
     for (Connection& each : connections_) each.role = {.takes_reads = true, .takes_writes = true};
   }
 
@@ -29,22 +35,22 @@ class ToReplicas final : public ClientLibrary {
   static constexpr std::size_t max_orphans = 256;
 
   std::optional<EndpointId> coordinator_for(Key key, EndpointId tried) override {
-    const NodeOrder* const order = ring_.coordinators(client_.host(), key);
-    plan_.clear();
-    const auto add = [&](Connection& each) {
-      if (each.role) plan_.push_back(&each);
-    };
     const auto is_tried = [&](const Connection* each) { return each->node == tried; };
-    if (order == nullptr) std::ranges::for_each(connections_, add);
-    for (const Duration tier : {TokenAware::local_replica, TokenAware::local_node}) {
-      if (order == nullptr || !std::ranges::all_of(plan_, is_tried)) break;
-      for (const NodeOrder::Place& place : order->places()) {
-        if (place.distance == tier) add(*connection_to(place.node));
-      }
+    plan_.clear();
+    const auto add = [&](Connection* each) {
+      if (each != nullptr && each->role) plan_.push_back(each);
+    };
+    for (const EndpointId replica : service_.replica_nodes(key)) add(connection_to(replica));
+    if (std::ranges::all_of(plan_, is_tried)) {
+      plan_.clear();
+      for (Connection& each : connections_) add(&each);
     }
     order_plan();
     std::erase_if(plan_, is_tried);
     return plan_.empty() ? std::nullopt : std::optional(plan_.front()->node);
+  }
+  bool retries(const Response& answer, int asked) const override {
+    return answer.error == Error::unavailable && asked == 1;
   }
   Connection* choose(bool /*reads*/, Duration /*timeout*/) override { return nullptr; }
 
@@ -78,7 +84,9 @@ class ToReplicas final : public ClientLibrary {
                                          transport_to(connection.node));
       while (connection.role && heartbeat.size() == 0 && connection.last_answer < silent_since) {
         co_await heartbeat.until(1, poll_interval);
-        if (now() - silent_since >= settings_.silence_timeout) connection.role.reset();
+        const bool is_refused = heartbeat.size() > 0 && !heartbeat.begin()->reply.running;
+        if (is_refused || now() - silent_since >= settings_.silence_timeout)
+          connection.role.reset();
       }
     }
     if (TcpLayer* const tcp = TcpLayer::of(client_.world()); tcp != nullptr && !connection.role)
@@ -101,7 +109,8 @@ class ToReplicas final : public ClientLibrary {
                                [](const Connection& each) { return each.takes(true); });
   }
 
-  TokenAware& ring_;
+  const TokenAware& ring_;
+  const Service& service_ = *ring_.store();
   std::vector<Connection*> plan_;
   std::map<EndpointId, std::size_t> orphans_;  ///< while recover() runs
 };

@@ -93,6 +93,10 @@ class Replication(unittest.TestCase):
         self.assertGreater(lost("cassandra:QUORUM", "1s"), 0)
         self.assertGreater(lost("cassandra:QUORUM,write_versions=clock", "db/0:1s"), 0)
 
+    def test_the_clock_of_a_server_is_an_idle_fault(self):
+        said = output("run", "cassandra", "--clock-skew", "db/0:1s", "--duration", "3s")
+        self.assertIn("name clients@us-east-1/a", unwrapped(said))
+
     def test_a_write_crosses_to_another_region_once(self):
         """1 MB/s of writes fit through a link of 1.5 MB/s, and wait for one round trip."""
         found = result_of({
