@@ -9,9 +9,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-from program import output, result_of  # noqa: E402
-
-CONSTANT = {"within": {"latency": "250us"}, "host": {"disk": {"fsync": "500us"}}}
+from program import NO_TAILS, output, result_of  # noqa: E402
 
 
 def run(db, topology=None, **client):
@@ -32,7 +30,7 @@ class Tails(unittest.TestCase):
         for preset, kind in (("cassandra", "get"), ("postgres", "put"), ("mongodb", "get"),
                              ("etcd", "put")):
             found, constant = (latency(run({"preset": preset}, each, mix={kind: 1}))
-                               for each in (None, CONSTANT))
+                               for each in (None, NO_TAILS))
             self.assert_tail(found)
             self.assertAlmostEqual(found["p50"] / constant["p50"], 1, delta=0.1)
 
@@ -42,7 +40,7 @@ class Tails(unittest.TestCase):
                 output("run", store, "--writes", "0%", "--duration", "7s", "--json"))))
 
     def test_written_latencies_and_plain_models_stay_constant(self):
-        for db, topology in ({"preset": "cassandra"}, CONSTANT), ({"model": "quorum"}, None):
+        for db, topology in ({"preset": "cassandra"}, NO_TAILS), ({"model": "quorum"}, None):
             found = latency(run(db, topology, mix={"get": 1}))
             self.assertAlmostEqual(found["p99"] / found["p50"], 1, delta=0.02)
 

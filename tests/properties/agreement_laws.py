@@ -226,7 +226,12 @@ def means_ignore_interval(it):
 
 @law("7b", "a time to converge does not depend on the length of the run")
 def convergence_ignores_duration(it):
-    longer = it.rerun(duration=f"{it.result['duration'] + 30}s")
+    end, workloads = it.result["duration"], it.scenario["workloads"]
+    healings = (it.result["services"][it.service].get("convergence") or {}).get("after", [])
+    # Further writes would repair the keys that were still diverged when the load stopped.
+    if any(each["healed_at"] + (each["converged_after"] or 0) > end for each in healings):
+        workloads = {name: {"stop": f"{end}s", **each} for name, each in workloads.items()}
+    longer = it.rerun(duration=f"{end + 30}s", workloads=workloads)
     for one, other in zip(*((each["services"][it.service].get("convergence") or {}).get("after", [])
                             for each in (it.result, longer))):
         short, long = one["converged_after"], other["converged_after"]

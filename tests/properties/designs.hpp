@@ -61,7 +61,7 @@ inline const std::vector<Design>& designs() {
                    .mix = R"({"put": 1})",
                    .parameters =
                        R"("linger": "0s", "session_timeout": "1s", "heartbeat": "200ms", )"
-                       R"("controller_timeout": "500ms", )"
+                       R"("controller_timeout": "500ms", "connect_timeout": "1s", )"
                        R"("request_timeout": "1s", "leader_rebalance_interval": "1s")"};
   // Without a time to live, every request depends on the name servers.
   const auto name = [&](const char* model) {

@@ -28,7 +28,8 @@ PLANTS = [
     ("leader_unreachable", PRIMARIES, [{"partition": [["dc/app"], ["dc/a"]]}]),
     ("silent_replica", [{"preset": "postgres", "acks": 2, "min_acks": 2},
                         {"model": "leader_follower", "replication": "synchronous"}], PAIR[:1]),
-    ("clock", [QUORUM], [{"clock": {"target": "db/1", "step": "-3s"}}]),
+    ("clock", [{**QUORUM, "write_versions": "clock"}],
+     [{"clock": {"target": "db/1", "step": "-3s"}}]),
 ]
 HARMLESS = [{"clock": {"target": "db/2", "step": "1ns"}}, {"crash": "unused/0"},
             {"slow": {"target": "db/2", "factor": 0.9}}, {"partition": [["dc/other"], ["dc/b"]]},

@@ -28,7 +28,15 @@ corrected+='|web|partial|design|cluster|driver|what-if|versus)$'  # replication 
 
 # What a correction has changed in the scenarios of questions, as JavaScript.
 declare -A corrected_question=([5.json]='db.lag = db.ship_delay; delete db.ship_delay'
+                               [8.json]='j.workloads.clients.client = "driver"'
                                [9.json]='db.hosts = "dedicated"' [10.json]='db.hosts = "dedicated"')
+
+# Named stores now have latency tails.
+with_tails='if (j.topology?.between_zones) Object.assign(j.topology, {
+  within: {latency: "mixture(0.95: uniform(0.22ms, 0.27ms), 0.05: 0.25ms + exponential(0.5ms))"},
+  host: {disk: {fsync: "lognormal(0.4ms, 0.7)"}}});
+if (j.topology?.between_zones?.latency === "lognormal(1ms, 0.1)") j.topology.between_zones.latency =
+  "mixture(0.95: uniform(0.88ms, 1.08ms), 0.05: 1ms + exponential(2ms))"'
 
 # kept WHAT OLD NEW...: all that each OLD has, its NEW has too.
 kept() { node "$here/compare.mjs" "$@" > missing 2>&1 || complain "$2: $(< missing)"; }
@@ -177,8 +185,8 @@ check_questions() {
   for file in "$1"/questions/*.json; do
     file=${file##*/}
     read -ra words < <(sed -n "${file%.json}p" "$here/questions.txt")
-    [[ -z ${corrected_question[$file]:-} ]] ||
-      edit "$1/questions/$file" "const db = j.services.db; ${corrected_question[$file]}"
+    edit "$1/questions/$file" \
+      "$with_tails; const db = j.services.db; ${corrected_question[$file]:-}"
     expect 0 run "$1/questions/$file" --json --no-reruns
     mv out "$1/written/$file"
     expect 0 run "${words[@]}" --json --no-reruns

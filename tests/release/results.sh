@@ -104,7 +104,8 @@ write_results() {
   expect 0 cap etcd --seeds 1 --for 5s --out "$to/cap"
   expect 0 run cluster.json --mechanisms --out "$to/cluster" --no-report \
     --set /topology/host/cores=1 --set /workloads/app/arrivals/poisson=200/s  # so that some queue
-  expect 0 run driver.json --out "$to/driver" --no-report
+  # With cheaper writes, the busiest resource is the apply thread, which has the key "pool".
+  expect 0 run driver.json --set /services/db/write_work=50us --out "$to/driver" --no-report
   cp -r "$to/run" slides
   for format in png pdf; do expect 0 report slides --format "$format"; done
   find slides -name '*.png' -o -name '*.pdf' | sort > "$to/slides.txt"

@@ -15,6 +15,8 @@ if len(sys.argv) < 2 or sys.argv[1].startswith("-"):
     sys.exit(sys.modules["__main__"].__doc__)
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 ROOT = Path(__file__).resolve().parents[2]
+# Keys of a topology, for tests that work out exact times of a preset.
+NO_TAILS = {"within": {"latency": "250us"}, "host": {"disk": {"fsync": "500us"}}}
 
 
 @contextlib.contextmanager

@@ -1,11 +1,14 @@
 """Scenarios of one replica set, and a test case that runs them."""
-from program import Findings, ProgramCase, played
+from copy import deepcopy
+
+from program import NO_TAILS, Findings, ProgramCase, played
 
 
 def cluster(preset, *faults, zones="abc", client=None, **db):
     """One node in each zone, and 10 writes a second from a zone without one."""
     return {"duration": "80s",
-            "topology": {"regions": {"dc": {"zones": {**dict.fromkeys(zones, 1), "app": 0}}}},
+            "topology": {"regions": {"dc": {"zones": {**dict.fromkeys(zones, 1), "app": 0}}},
+                         **deepcopy(NO_TAILS)},
             "services": {"db": {"preset": preset, **db}},
             "workloads": {"users": {"target": "db", "from": "dc/app", "mix": {"put": 1},
                                     "arrivals": {"constant": "10/s"}, **(client or {})}},

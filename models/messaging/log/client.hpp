@@ -19,7 +19,9 @@ class Client {
   const Parameters& parameters() const { return parameters_; }
   const Layout& layout() const { return *parameters_.layout; }
   Connection& connection(BrokerId broker) {
-    return connections_.try_emplace(broker, endpoint_, brokers_[broker]).first->second;
+    return connections_
+        .try_emplace(broker, endpoint_, brokers_[broker], parameters_.producer.connect_timeout)
+        .first->second;
   }
   const Connection& connection(BrokerId broker) const { return connections_.at(broker); }
 

@@ -157,7 +157,7 @@ Task<> Connection::shake_hands(Duration request_timeout) {
   }
   ready_ = is_open() && replies.size() > 0 && exchange->answers.front().reply.accepted();
   if (!ready_) close();
-  setup_timeout_ = ready_ ? min_setup_timeout : std::min(2 * setup_timeout_, max_setup_timeout);
+  setup_timeout_ = ready_ ? connect_timeout_ : std::min(2 * setup_timeout_, 3 * connect_timeout_);
   connecting_ = false;
   handshake_ended_.notify();
 }

@@ -14,10 +14,12 @@ namespace faultline::commit_log {
 class Connection {
  public:
   /// A process that is as old as the run begins connected.
-  Connection(Endpoint& client, EndpointId broker)
+  Connection(Endpoint& client, EndpointId broker,
+             Duration connect_timeout = Parameters().producer.connect_timeout)
       : client_(client),
         broker_(broker),
         handshake_ended_(client),
+        connect_timeout_(connect_timeout),
         ready_(client.since() == Time{}) {}
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -66,10 +68,6 @@ class Connection {
     Waiter** own_;
   };
 
-  /// socket.connection.setup.timeout.ms, which doubles after each failure, and its maximum.
-  static constexpr Duration min_setup_timeout = std::chrono::seconds(10);
-  static constexpr Duration max_setup_timeout = std::chrono::seconds(30);
-
   TransportRef open();
   Task<> shake_hands(Duration request_timeout);
 
@@ -78,7 +76,8 @@ class Connection {
   TransportRef stream_;
   std::vector<Waiter**> waiters_;  ///< of the calls in flight; null once a call has its reply
   messaging::Signal handshake_ended_;
-  Duration setup_timeout_ = min_setup_timeout;
+  const Duration connect_timeout_;
+  Duration setup_timeout_ = connect_timeout_;
   bool ready_;
   bool connecting_ = false;
 };

@@ -42,6 +42,10 @@ const ParameterTable<ProducerSettings>& producer_parameters() {
       period("request_timeout", &P::request_timeout,
              "how long a client waits for a broker's answer")
           .also("request.timeout.ms"),
+      period("connect_timeout", &P::connect_timeout,
+             "how long a client first waits for a connection; up to three times as long after "
+             "failures")
+          .also("socket.connection.setup.timeout.ms"),
       period("delivery_timeout", &P::delivery_timeout,
              "after this time a producer gives a record up")
           .also("delivery.timeout.ms"),

@@ -43,6 +43,7 @@ struct ProducerSettings {
   std::optional<std::uint32_t> retries;
   Duration retry_backoff = std::chrono::milliseconds(100);
   Duration request_timeout = std::chrono::seconds(30);
+  Duration connect_timeout = std::chrono::seconds(10);
   Duration delivery_timeout = std::chrono::seconds(120);
   Bytes buffer_size = Bytes{32} << 20U;
 };

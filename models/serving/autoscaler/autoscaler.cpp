@@ -138,7 +138,8 @@ bool Autoscaler::is_saturated() const {
 }
 
 std::optional<double> Autoscaler::utilisation(const Meter::Rates& rates) const {
-  return parameters_.follows_cpu() ? std::optional(rates.busy_cores / rates.cores)
+  // Readings that the network delays unequally can seem closer together than they were.
+  return parameters_.follows_cpu() ? std::optional(std::min(1.0, rates.busy_cores / rates.cores))
                                    : rates.utilisation;
 }
 

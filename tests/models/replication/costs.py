@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import call, pick  # noqa: E402
+from program import NO_TAILS, call, pick  # noqa: E402
 from replica_set import Case, store  # noqa: E402
 
 REGIONS = {"regions": {name: {"zones": 1} for name in ("us-east-1", "us-west-2", "eu-west-1")}}
@@ -158,7 +158,7 @@ class HealthyClusters(Case):
         self.between(3750, self.found["busiest_resource"]["resource"]["saturates_at"], 4050)
 
     def test_a_snapshot_of_etcd_stalls_no_write(self):
-        self.play(store("etcd", 3000, 11))
+        self.play(store("etcd", 3000, 11) | {"topology": NO_TAILS})
         self.assertLess(self.users["latency"]["max"], 0.01)
 
     def test_a_preset_has_its_leader_when_the_load_begins(self):

@@ -10,7 +10,7 @@ from pathlib import Path
 from statistics import median
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import pick, summary_of  # noqa: E402
+from program import NO_TAILS, pick, summary_of  # noqa: E402
 from replica_set import Case, cluster  # noqa: E402
 
 ONE_KEY = {"mix": {"put": 1, "get": 1}, "keys": {"count": 1}}
@@ -211,7 +211,8 @@ class Etcd(DiskCase):
 
     def play_delayed(self, scenario, fsyncs):
         """Only the fsyncs are slow, as under strace."""
-        scenario["topology"]["host"] = {"disk": {"write": "0s", "bandwidth": "1000GBps"}}
+        disk = {"write": "0s", "fsync": "500us", "bandwidth": "1000GBps"}
+        scenario["topology"].update(NO_TAILS, host={"disk": disk})
         scenario["faults"] = [{"at": "10s",
                                "disk": {"target": f"db/{node}", "factor": 0.0005 / time}}
                               for node, time in fsyncs.items()]

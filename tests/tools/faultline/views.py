@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import ProgramCase, output, read_json, write  # noqa: E402
+from program import NO_TAILS, ProgramCase, output, read_json, write  # noqa: E402
 
 Json = dict[str, Any]
 
@@ -83,6 +83,7 @@ class Views(ProgramCase):
         for acks in 0, 2:
             self.output("run", {"s": {
                 "duration": "3s", "warmup": "1s", "workloads": {"users": {"keys": {"count": 50}}},
+                "topology": NO_TAILS,
                 "services": {"db": {"preset": "mongodb", "acks": acks, "apply_delay": "50ms"}}}},
                 "--out", "out", "--no-report", "--mechanisms")
             mechanisms = json.loads(Path("out/mechanisms.json").read_text(encoding="utf-8"))

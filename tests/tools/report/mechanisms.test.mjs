@@ -161,7 +161,8 @@ test('where quorums overlap, the stale read follows a read that saw a write in f
 });
 
 test('a write that loses to a slow clock is not drawn as lag', () => {
-  const db = {preset: 'cassandra', read_quorum: 'QUORUM', write_quorum: 'QUORUM'};
+  const db = {preset: 'cassandra', read_quorum: 'QUORUM', write_quorum: 'QUORUM',
+    write_versions: 'clock'};
   const slow = [{at: '3s', clock: {target: 'db/2', step: '-2s'}}];
   const run = simulate(db, {faults: slow, workload: {contact: 'random'}});
   for (const example of [run.stale_read, run.lost_write]) {

@@ -22,7 +22,8 @@ inline Json patched(Json scenario, const std::string& patch) {
 /// coordinator and 2 the controller. `patch` is a JSON merge patch.
 inline Json cluster(const std::string& patch = "{}") {
   return patched(Json::parse(R"({"duration": "20s", "settle": "5s", "interval": "100ms",
-      "topology": {"regions": {"dc": {"zones": {"app": 1, "k": 5, "w": 10}}}},
+      "topology": {"regions": {"dc": {"zones": {"app": 1, "k": 5, "w": 10}}},
+                   "within": {"latency": "250us"}},
       "services": {"k": {"preset": "kafka", "on": "dc/k", "nodes": 3, "topics": ["a", "b"],
           "partitions": 1},
                    "w": {"model": "worker", "on": "dc/w", "nodes": 1, "upstream": "k"}},

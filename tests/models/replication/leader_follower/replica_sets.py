@@ -7,7 +7,7 @@ from itertools import product
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import faultline, pick, summary_of, unwrapped  # noqa: E402
+from program import NO_TAILS, faultline, pick, summary_of, unwrapped  # noqa: E402
 from replica_set import Case, cluster, cut  # noqa: E402
 
 WIPED = {"at": "10s", "for": "1s", "crash": {"target": "db/0", "disk": "lost"}}
@@ -181,7 +181,7 @@ class SessionReads(Case):
     def play_writes(self, preset, db, rate, nodes, *faults):
         key = {"keys": {"count": 1}}
         self.play({"duration": "30s", "warmup": "5s", "faults": list(faults),
-                   "topology": {"regions": dict.fromkeys(self.REGIONS[:nodes], 1)},
+                   "topology": {"regions": dict.fromkeys(self.REGIONS[:nodes], 1), **NO_TAILS},
                    "services": {"db": {"preset": preset, **db}},
                    "workloads": {"writer": {"from": "us-east-1", "mix": {"put": 1}, **key,
                                             "arrivals": {"constant": f"{rate}/s"}},

@@ -123,10 +123,11 @@ class Hints(unittest.TestCase):
         """30 s x 100 writes/s x 10 kB take 28.7 s, however few the keys are."""
         writes = {"w": load("put", 100, value_size="10kB", keys={"count": 100}, stop="31s")}
         crash = {"at": "1s", "for": "30s", "crash": "db/1"}
-        said = summary_of({**cassandra(70, writes, crash), "expect": [{"check": "convergence"}]})
+        said = summary_of({**cassandra(70, writes, crash, hint_retry="200ms"),
+                           "expect": [{"check": "convergence"}]})
         self.assertAlmostEqual(float(re.search(r"hints to db/1 took (\S+) s", said)[1]), 28.7,
                                delta=1)
-        self.assertIn("hints undelivered", summary_of(cassandra(35, writes, crash)))
+        self.assertIn("hints undelivered", summary_of(cassandra(45, writes, crash)))
 
     def test_hints_are_stored_for_three_hours(self):
         scenario = cassandra(14500, {"w": load("put", 0.1, keys={"count": 10**6, "uniform": True})},
@@ -171,7 +172,7 @@ class LawsOfLoad(LawCase):
     def test_a_replica_spends_time_on_each_write_that_it_missed(self):
         """1,000 hints of 2 ms in 20 s, on two cores."""
         self.design.writes, self.design.nodes, self.design.has_application = 1, 3, False
-        self.design.run(50, 41, {"at": "1s", "for": "20s", "crash": "db/2"},
+        self.design.run(50, 41, {"at": "1s", "for": "20s", "crash": "db/2"}, hint_retry="1s",
                         client={"stop": "21s", "arrivals": {"constant": "50/s"}})
         self.assertAlmostEqual(self.design.db["phases"]["after crash db/2"]["cpu_utilisation"],
                                0.05, delta=0.002)
@@ -192,7 +193,7 @@ class LawsOfLoad(LawCase):
         for seconds in 4, 40:
             client = {"start": "2.1s"}  # a coordinator that dies in a write stores no hint for it
             self.assert_crash_is_harmless(self.design, "db/2", seconds, client=client,
-                                          hint_rate="250kBps")
+                                          hint_rate="250kBps", hint_retry="3s")
             self.assertEqual(self.design.db["convergence"]["diverged_keys_at_end"], 0)
 
     def test_twice_the_nodes_carry_twice_the_load(self):

@@ -195,7 +195,8 @@ class RealClusters(ProgramCase):
                 runs = [each["values"] for each in recorded
                         if (each["system"], each["fault"]) == (system, fault)]
                 # One kazoo client in five misses a short election by chance, and recovers early.
-                seeds = ["--seeds", "9"] if name == "zookeeper" else []
+                # When Patroni demotes a primary depends on the phase of its loop.
+                seeds = ["--seeds", "9"] if name in ("zookeeper", "postgres") else []
                 sides = named(cap(name, "--for", length, *seeds)[name]["partitions"], row)["sides"]
                 for side, letters in zip(sides, clients, strict=True):
                     for kind in KINDS:

@@ -439,7 +439,7 @@ class Remedies(ProgramCase):
     def test_a_clock_is_corrected(self):
         skew = {"at": "10s", "clock": {"target": "db/1", "step": "-3s"}}
         self.assertIn("corrected clocks", self.remedies(
-            store("cassandra", skew, users={"contact": "round_robin"},
+            store("cassandra", skew, users={"contact": "round_robin"}, write_versions="clock",
                   read_quorum="QUORUM", write_quorum="QUORUM")))
 
 

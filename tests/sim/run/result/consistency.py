@@ -157,8 +157,8 @@ class Ends(Case):
 
     def test_a_node_that_is_back_is_not_suspected_of_old_silence(self):
         self.play({"db": {"preset": "cassandra", "replicas": 3, "write_quorum": "QUORUM"}},
-                  {"users": clients("b")}, {"at": "5s", "for": "10s", "crash": "db/0"},
-                  duration="25s")
+                  {"users": clients("b")}, {"at": "5s", "for": "25s", "crash": "db/0"},
+                  duration="40s")
         self.assertGreater(self.whole("db")["suspicions"], 0)
         self.assertEqual(self.whole("db")["false_suspicions"], 0)
 
