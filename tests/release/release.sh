@@ -32,7 +32,7 @@ declare -A corrected_question=([5.json]='db.lag = db.ship_delay; delete db.ship_
                                [9.json]='db.hosts = "dedicated"' [10.json]='db.hosts = "dedicated"')
 
 # Named stores now have latency tails.
-with_tails='if (j.topology?.between_zones) Object.assign(j.topology, {
+with_tails='if (j.services.db?.model) Object.assign(j.topology, {
   within: {latency: "mixture(0.95: uniform(0.22ms, 0.27ms), 0.05: 0.25ms + exponential(0.5ms))"},
   host: {disk: {fsync: "lognormal(0.4ms, 0.7)"}}});
 if (j.topology?.between_zones?.latency === "lognormal(1ms, 0.1)") j.topology.between_zones.latency =

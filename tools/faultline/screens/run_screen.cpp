@@ -83,7 +83,9 @@ class OutcomeTable {
       delivery = std::fmax(delivery, each.phases[of.name].numbers("end_to_end_p99"));
       if (std::ranges::count(each.understated_percentiles(of.name), "end_to_end_p99") > 0)
         mark = "at least ";
-      is_stalled |= each.phases[of.name].numbers("processing_rate") == 0 &&
+      // The few records that were in progress as a stall began say nothing of it.
+      is_stalled |= each.phases[of.name].numbers("processing_rate") <=
+                        0.02 * each.all().numbers("processing_rate") &&
                     each.phases[of.name].numbers("consumer_lag") > 0;
     }
     table_.add({"  " + label, cell(of.served(), "fraction"), cell(of.goodput, "rate"),

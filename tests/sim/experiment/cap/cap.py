@@ -195,9 +195,12 @@ class RealClusters(ProgramCase):
                 runs = [each["values"] for each in recorded
                         if (each["system"], each["fault"]) == (system, fault)]
                 # One kazoo client in five misses a short election by chance, and recovers early.
-                # When Patroni demotes a primary depends on the phase of its loop.
-                seeds = ["--seeds", "9"] if name in ("zookeeper", "postgres") else []
-                sides = named(cap(name, "--for", length, *seeds)[name]["partitions"], row)["sides"]
+                words = ["--seeds", "9"] if name == "zookeeper" else []
+                # A row is one run, and random delays decide which phase of Patroni's loop it has.
+                if name == "postgres":
+                    words = ["--set", "/topology/within/latency=250us",
+                             "--set", "/topology/host/disk/fsync=500us"]
+                sides = named(cap(name, "--for", length, *words)[name]["partitions"], row)["sides"]
                 for side, letters in zip(sides, clients, strict=True):
                     for kind in KINDS:
                         real = statistics.median(run[f"{kind} {letter} %"]
