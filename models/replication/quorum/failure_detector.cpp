@@ -4,7 +4,7 @@
 #include <numeric>
 
 #include "models/replication/quorum/quorum.hpp"
-#include "sim/components/transport/tcp_layer.hpp"
+#include "sim/components/transport/reachability.hpp"
 
 namespace faultline::quorum {
 
@@ -36,16 +36,12 @@ bool Quorum::is_gossiping(EndpointId node) const {
 /// The nodes whose news cannot get here, in ascending order.
 std::vector<NodeNumber> Quorum::out_of_reach() const {
   const World& world = context_.endpoint().world();
-  const TcpLayer* const tcp = TcpLayer::of(world);
-  const auto talk = [&](EndpointId one, EndpointId other) {
-    return world.connected(one, other) && (tcp == nullptr || !tcp->is_backing_off(one, other));
-  };
   std::vector<NodeNumber> silent(nodes().size());
   std::iota(silent.begin(), silent.end(), 0);
   std::vector<EndpointId> heard{self()};
   for (std::size_t i = 0; i < heard.size(); ++i) {
     std::erase_if(silent, [&](NodeNumber node) {
-      const bool is_heard = is_gossiping(nodes()[node]) && talk(heard[i], nodes()[node]);
+      const bool is_heard = is_gossiping(nodes()[node]) && can_talk(world, heard[i], nodes()[node]);
       if (is_heard) heard.push_back(nodes()[node]);
       return is_heard;
     });

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/components/transport/reachability.hpp"
 #include "sim/components/transport/tcp_stream.hpp"
 #include "sim/model/node.hpp"
 
@@ -152,6 +153,11 @@ bool TcpLayer::is_backing_off(EndpointId one, EndpointId other) const {
     if (stream != nullptr && stream->is_backing_off()) return world_.connected(one, other);
   }
   return false;
+}
+
+bool can_talk(const World& world, EndpointId one, EndpointId other) {
+  const TcpLayer* const tcp = TcpLayer::of(world);
+  return world.connected(one, other) && (tcp == nullptr || !tcp->is_backing_off(one, other));
 }
 
 void TcpLayer::shut_down() {
