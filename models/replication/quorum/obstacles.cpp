@@ -55,7 +55,7 @@ Obstacle Quorum::obstacle(const Inquiry& inquiry) const {
     }
     Obstacle found{&obstacles::too_few_replicas, setting};
     for (const EndpointId node : targets.nodes()) {
-      if (level.local() && placement().region_of(context_.number_of(node)) != home) continue;
+      if (level.local() && region_of(node) != home) continue;
       ++found.of;
       if (is_reached(node)) ++found.have;
     }

@@ -417,7 +417,7 @@ Targets Quorum::targets_to_read(const Level& level, Key key) const {
   Targets local;
   const std::uint32_t home = placement().region_of(context_.number());
   for (const EndpointId node : all.nodes()) {
-    if (placement().region_of(context_.number_of(node)) == home) local.add(node);
+    if (region_of(node) == home) local.add(node);
   }
   local.replicas = static_cast<std::uint32_t>(local.size());
   return local;

@@ -458,7 +458,7 @@ std::size_t Quorum::missing_among(const Level& level, const Targets& targets, Co
   std::array<ReplicaAnswer, Targets::most> answers;
   std::size_t size = 0;
   for (const EndpointId node : targets.nodes()) {
-    answers[size++] = {placement().region_of(context_.number_of(node)), counts(node)};
+    answers[size++] = {region_of(node), counts(node)};
   }
   return answers_missing(level, std::span(answers).first(size),
                          placement().region_of(context_.number()));
