@@ -36,10 +36,9 @@ class Schedule {
   Schedule(const Scenario& scenario, const Hazards& hazards, std::uint64_t seed)
       : scenario_(scenario), hazards_(hazards), random_(seed, "hunt") {
     for (const ServiceSettings& service : scenario.services) {
-      const std::vector<std::string> clients = stamping_clients(scenario, service).names;
       for (std::size_t number = 0; number < service.hosts.size(); ++number) {
         nodes_.push_back(service.node_name(number));
-        clocks_.push_back(clients.empty() ? nodes_.back() : clients[number % clients.size()]);
+        clocks_.push_back(clock_target(scenario, service, number));
       }
     }
     for (std::size_t host = 0; host < scenario.topology.hosts.size(); ++host) {

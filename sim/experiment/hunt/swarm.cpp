@@ -133,8 +133,7 @@ class Swarm {
       return {{"crash",
                {{"target", random_.chance(0.3) ? service.name : node}, {"disk", "unsynced_lost"}}}};
     if (kind == "clock") {
-      const Names clients = stamping_clients(scenario_, service).names;
-      const std::string& target = clients.empty() ? node : clients[number % clients.size()];
+      const std::string target = clock_target(scenario_, service, number);
       return {{"clock", {{"target", target}, {"drift", pick<double>({-0.5, -0.1, 0.1, 0.5})}}}};
     }
 

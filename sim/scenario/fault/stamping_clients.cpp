@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/engine/platform_file.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
@@ -24,10 +25,16 @@ StampingClients stamping_clients(const Scenario& scenario, const ServiceSettings
     for (const auto& [site, share] : workload.from) {
       if (workload.target != store.name || share == 0) continue;
       const HostId host = found.hosts.emplace_back(scenario.client_hosts[site]);
-      found.names.push_back("clients@" + topology.zones[topology.hosts[index_of(host)].zone].name);
+      found.names.push_back(std::string(clients_prefix) +
+                            topology.zones[topology.hosts[index_of(host)].zone].name);
     }
   }
   return found;
+}
+
+std::string clock_target(const Scenario& scenario, const ServiceSettings& store, std::size_t node) {
+  const std::vector<std::string> clients = stamping_clients(scenario, store).names;
+  return clients.empty() ? store.node_name(node) : clients[node % clients.size()];
 }
 
 }  // namespace faultline

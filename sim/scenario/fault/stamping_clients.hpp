@@ -16,4 +16,7 @@ struct StampingClients {
 /// None if the store uses its own clocks.
 StampingClients stamping_clients(const Scenario& scenario, const ServiceSettings& store);
 
+/// Whose clock matters for a node of `store`: one of its stamping clients, or else the node itself.
+std::string clock_target(const Scenario& scenario, const ServiceSettings& store, std::size_t node);
+
 }  // namespace faultline

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/engine/platform_file.hpp"
+
 namespace faultline {
 namespace {
 
@@ -15,7 +17,7 @@ std::uint32_t site_in_zone(Scenario& scenario, std::uint32_t zone) {
     if (topology.hosts[index_of(sites[site])].zone == zone) return site;
   }
   Host host = topology.hosts[index_of(sites[topology.zones[zone].region])];
-  host.name = "clients@" + topology.zones[zone].name;
+  host.name = std::string(clients_prefix) + topology.zones[zone].name;
   host.zone = zone;
   sites.push_back(static_cast<HostId>(topology.hosts.size()));
   topology.hosts.push_back(std::move(host));

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/engine/platform_file.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 
@@ -93,7 +94,7 @@ std::optional<std::vector<HostId>> Reading::find_hosts(const std::string& place,
   } else {
     add_clients([&](const Host& client) {
       return client.name == place ||
-             "clients@" + scenario.topology.zones[client.zone].name == place;
+             std::string(clients_prefix) + scenario.topology.zones[client.zone].name == place;
     });
     if (found.empty()) return std::nullopt;
   }

@@ -36,7 +36,7 @@ void add_client_hosts(Scenario& scenario) {
                              [&](const Zone& z) { return z.region == region; });
     if (zone == topology.zones.end()) zone = topology.zones.insert(zone, {name, region});
     scenario.client_hosts.push_back(static_cast<HostId>(topology.hosts.size()));
-    topology.hosts.push_back({"clients@" + name, region,
+    topology.hosts.push_back({std::string(clients_prefix) + name, region,
                               static_cast<std::uint32_t>(zone - topology.zones.begin()), settings});
   }
 }
