@@ -162,10 +162,12 @@ bool simulate_trial(const TrialJob& job, const std::function<void(const Run&)>& 
   const Scenario scenario = with_seed(*job.scenario, job.seed);
   const auto attributor = job.reruns ? make_attributor(scenario) : nullptr;
   WatchedRun watched(scenario, job.trace ? std::optional(FilmSettings{}) : std::nullopt);
+  const auto read_probe = job.probe ? job.probe(watched.run()) : nullptr;
   const Run& run = watched.simulate();
   if (ended) ended(run);
   Analysis analysis = analyse(run, attributor.get());
   add_guesses(analysis.result, run.scenario());
+  if (read_probe) read_probe(analysis);
   if (!job.series.empty()) {
     write_file(job.series, [&](std::ostream& out) { write_series(analysis.series, out); });
   }

@@ -8,6 +8,15 @@
 
 namespace faultline {
 
+bool misses_write(const RunHistory& history, const Operation& read, const Operation& write) {
+  bool missed = true;
+  for_each_returned(history, read, [&](Value value) {
+    const OperationId seen = writer_of(history, value);
+    missed &= seen == nobody || precedes(history.operations[seen], write);
+  });
+  return missed;
+}
+
 void for_each_read_back(const RunHistory& history, std::uint16_t workload,
                         const std::function<void(OperationId read, bool missed)>& visit) {
   FlatMap<std::uint32_t, Operation> latest;  // by session
@@ -18,12 +27,7 @@ void for_each_read_back(const RunHistory& history, std::uint16_t workload,
     if (!answered_read(read) || !write.writes() || write.outcome != Outcome::ok ||
         write.key != read.key)
       continue;
-    bool missed = true;
-    for_each_returned(history, read, [&](Value value) {
-      const OperationId seen = writer_of(history, value);
-      missed &= seen == nobody || precedes(history.operations[seen], write);
-    });
-    visit(id, missed);
+    visit(id, misses_write(history, read, write));
   }
 }
 

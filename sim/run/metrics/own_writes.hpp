@@ -8,8 +8,10 @@
 
 namespace faultline {
 
-/// Visits each answered read that directly follows an acknowledged write of its session and key. It
-/// has missed the write if all that it returned is certainly older.
+/// Whether all that the read returned is certainly older than the write.
+bool misses_write(const RunHistory& history, const Operation& read, const Operation& write);
+
+/// Visits each answered read that directly follows an acknowledged write of its session and key.
 void for_each_read_back(const RunHistory& history, std::uint16_t workload,
                         const std::function<void(OperationId read, bool missed)>& visit);
 

@@ -123,12 +123,15 @@ class Recorder : public Observer {
   const ReplicaTracker& replicas(std::size_t service) const { return replicas_[service]; }
   std::size_t service_of(EndpointId node) const { return places_[index_of(node)].service; }
 
- private:
   struct Traffic {
     std::uint64_t messages = 0;
     Bytes bytes = 0;
     std::vector<std::uint64_t> requests;  ///< by node
   };
+  /// Since the start of the run.
+  Traffic traffic(std::size_t service) const;
+
+ private:
   struct Place {
     std::uint32_t service;
     std::uint32_t copy;
@@ -164,7 +167,6 @@ class Recorder : public Observer {
   void judge_detector(Place accuser, Time now, const EventKind& kind, std::uint64_t number);
   void settle_ledgers();
   ReplicaLedger& settled_ledger(EndpointId node);
-  Traffic traffic(std::size_t service) const;
   ServiceTally* current(std::size_t service);
   void add(Time at, std::string_view scope, const std::string& name, std::string_view metric,
            double value);

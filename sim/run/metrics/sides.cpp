@@ -155,21 +155,17 @@ std::vector<std::string> names_of_sides(const Run& run, std::uint16_t workload,
   return names;
 }
 
-}  // namespace
-
-Sides sides_of(const Run& run, std::uint16_t workload) {
+std::set<std::uint32_t> sites_of(const Run& run, std::uint16_t workload) {
   std::set<std::uint32_t> sites;
-  SitesBySide each_alone;
   for (const auto& [site, share] : run.scenario().workloads[workload].from) {
-    if (share > 0 && sites.insert(site).second) each_alone.push_back({site});
+    if (share > 0) sites.insert(site);
   }
-  if (run.spans().empty() || !splits_a_region(run.scenario(), each_alone)) return {};
-  const auto alone = sites_unserved_alone(run, workload);
-  if (!alone) return {};
-  const SitesBySide groups = group_sites(run, sites, *alone);
-  if (!splits_a_region(run.scenario(), groups)) return {};
+  return sites;
+}
+
+Sides numbered_sides(const Run& run, std::uint16_t workload, const SitesBySide& groups) {
   if (groups.size() > std::numeric_limits<std::uint8_t>::max()) return {};
-  std::vector<std::uint8_t> by_site(alone->size());
+  std::vector<std::uint8_t> by_site(run.scenario().client_hosts.size());
   for (std::size_t side = 0; side < groups.size(); ++side) {
     for (const std::uint32_t site : groups[side]) by_site[site] = static_cast<std::uint8_t>(side);
   }
@@ -178,6 +174,25 @@ Sides sides_of(const Run& run, std::uint16_t workload) {
     sides.by_session.push_back(site == SessionNumbers::no_site ? 0 : by_site[site]);
   }
   return sides;
+}
+
+}  // namespace
+
+Sides sides_of(const Run& run, std::uint16_t workload) {
+  const std::set<std::uint32_t> sites = sites_of(run, workload);
+  SitesBySide each_alone;
+  for (const std::uint32_t site : sites) each_alone.push_back({site});
+  if (run.spans().empty() || !splits_a_region(run.scenario(), each_alone)) return {};
+  const auto alone = sites_unserved_alone(run, workload);
+  if (!alone) return {};
+  const SitesBySide groups = group_sites(run, sites, *alone);
+  if (!splits_a_region(run.scenario(), groups)) return {};
+  return numbered_sides(run, workload, groups);
+}
+
+Sides sides_of_partitions(const Run& run, std::uint16_t workload) {
+  const std::vector<bool> alone(run.scenario().client_hosts.size());
+  return numbered_sides(run, workload, group_sites(run, sites_of(run, workload), alone));
 }
 
 }  // namespace faultline

@@ -26,4 +26,7 @@ struct Sides {
 
 Sides sides_of(const Run& run, std::uint16_t workload);
 
+/// By partitions alone, and also where each side consists of whole regions.
+Sides sides_of_partitions(const Run& run, std::uint16_t workload);
+
 }  // namespace faultline

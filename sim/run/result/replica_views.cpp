@@ -23,13 +23,12 @@ Json log_tail_json(const Inspectable& node, const InspectedReplica& replica) {
 
 Json replica_sample_json(const Service& service, std::size_t number) {
   const World& world = service.world();
-  const std::string role(role_of_node(service, number));
+  const std::string role(role_and_term(service, number).name);
   Json json = {{"at", seconds(world.queue.now())}, {"role", role}};
   const auto* const node = dynamic_cast<const Inspectable*>(service.node(number));
   if (node == nullptr) return json;
   const InspectedReplica replica = node->inspect();
   const auto& group = service.view(service.copy_of(number)).nodes;
-  if (role == "up") json["role"] = replica.candidate ? "candidate" : "follower";
   json["term"] = replica.term;
   const bool voted = replica.voted_for > 0 && replica.voted_for <= group.size();
   json["voted_for"] = voted ? Json(world.endpoint(group[replica.voted_for - 1]).name()) : Json();
@@ -46,6 +45,15 @@ std::string_view role_of_node(const Service& service, std::size_t number) {
   if (node == nullptr || !service.up(number)) return "down";
   if (service.endpoint(number).paused()) return "paused";
   return service.has_gauges() && node->gauges().leads ? "leader" : "up";
+}
+
+ReplicaRole role_and_term(const Service& service, std::size_t number) {
+  const std::string_view role = role_of_node(service, number);
+  const auto* const node = dynamic_cast<const Inspectable*>(service.node(number));
+  if (node == nullptr) return {role};
+  const InspectedReplica replica = node->inspect();
+  if (role != "up") return {role, replica.term};
+  return {replica.candidate ? "candidate" : "follower", replica.term};
 }
 
 ReplicaSampler::ReplicaSampler(Run& run, Time from, Time to) : run_(run) {

@@ -10,6 +10,13 @@ namespace faultline {
 /// "down", "paused", "leader" or "up".
 std::string_view role_of_node(const Service& service, std::size_t number);
 
+struct ReplicaRole {
+  std::string_view name;  ///< as role_of_node(), but "follower" or "candidate" if there is a term
+  std::optional<std::uint64_t> term{};
+  bool operator==(const ReplicaRole&) const = default;
+};
+ReplicaRole role_and_term(const Service& service, std::size_t number);
+
 /// Samples the nodes of a run at even steps, for replicas.json.
 class ReplicaSampler {
  public:

@@ -42,7 +42,7 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief) {
       phrases.back() += " on " + with_count(hosts_in_use(service, shards), "host");
     if (!brief && settings.value("work", Json()) == "0s" && !settings.contains("write_work") &&
         services.size() == 1)
-      phrases.emplace_back("no CPU time (work)");
+      phrases.emplace_back(no_cpu_time);
     for (const auto& [name, key] :
          {std::pair{"N", "replicas"}, {"R", "read_quorum"}, {"W", "write_quorum"}}) {
       if (settings.contains(key) && settings[key].is_primitive())

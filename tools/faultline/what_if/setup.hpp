@@ -8,6 +8,8 @@
 
 namespace faultline::what_if {
 
+inline constexpr std::string_view no_cpu_time = "no CPU time (work)";
+
 /// The mean requests a second of all workloads while they run, at full size. Closed loops add none.
 double total_load(const Scenario& scenario);
 

@@ -5,14 +5,14 @@
 
 #include <fmt/format.h>
 
-#include "sim/core/csv.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/run/result/caveats.hpp"
+#include "sim/experiment/trials/trials.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
-#include "sim/summary/look_up.hpp"
 
+#include "tools/faultline/commands/plot/events.hpp"
+#include "tools/faultline/commands/plot/operations.hpp"
 #include "tools/faultline/what_if/names.hpp"
 
 namespace faultline::plot {
@@ -21,7 +21,8 @@ namespace {
 std::map<std::string, std::string> short_metrics() {
   std::map<std::string, std::string> paths{{"availability", "served_fraction"},
                                            {"latency", "latency.mean"},
-                                           {"outage", "outage.longest"}};
+                                           {"outage", "outage.longest"},
+                                           {"goodput", "goodput"}};
   for (const std::string name : {"p50", "p90", "p99", "p999", "max"})
     paths[name] = "latency." + name;
   for (const auto& [name, path] : std::map(paths)) {
@@ -33,6 +34,7 @@ std::map<std::string, std::string> short_metrics() {
                 {"replication_lag", "replication_lag_mean"},
                 {"load", "request_rate"},
                 {"capacity", "capacity"},
+                {"fresh_reads", "fresh_reads"},
                 {"cpu", "cpu_utilisation"},
                 {"cost", "cost.monthly"}});
   return paths;
@@ -45,42 +47,9 @@ std::string column_of(std::string path) {
   return is_one_of(path, {"served_fraction", "goodput", "operations", "failed", "unknown",
                           "degraded", "latency_p50", "latency_p99", "latency_max", "stale_fraction",
                           "request_rate", "cpu_utilisation", "disk_utilisation",
-                          "thread_utilisation", "diverged_keys", "leaders"})
+                          "thread_utilisation", "queue_length", "diverged_keys", "leaders"})
              ? path
              : "";
-}
-
-/// `figure` is a number or an estimate.
-Json row_at(const Json& x, const Json& figure) {
-  return {{"x", x},
-          {"value", figure.is_number() ? figure : member_at(figure, {"value"})},
-          {"low", member_at(figure, {"low"})},
-          {"high", member_at(figure, {"high"})}};
-}
-
-Json rows_over_time(const PlotPoint& point, const PlotMeasure& measure) {
-  const char* const scope = measure.of_service       ? "service"
-                            : measure.region.empty() ? "workload"
-                                                     : "region";
-  const std::string name = measure.subject + (measure.region.empty() ? "" : "@" + measure.region);
-  Json rows = Json::array();
-  CsvScanner scanner(point.over_time);
-  try {
-    for (CsvRow row; scanner.next(row);) {
-      const auto number = [&](std::size_t i) {
-        const auto found = i < row.cells.size() ? finite_number(row.cells[i].text) : std::nullopt;
-        return found ? Json(*found) : Json();
-      };
-      if (row.cells.size() > 4 && row.cells[1].text == scope && row.cells[2].text == name &&
-          row.cells[3].text == measure.column && number(0) >= seconds(point.scenario.warmup) &&
-          number(0) < seconds(point.scenario.duration))
-        rows.push_back(
-            {{"x", number(0)}, {"value", number(4)}, {"low", number(5)}, {"high", number(6)}});
-    }
-  } catch (const CsvError&) {
-    refuse(point.source, "has a damaged time series (run the scenario again)");
-  }
-  return rows;
 }
 
 }  // namespace
@@ -95,9 +64,6 @@ std::vector<std::string> plotted_metrics() {
 std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
                                      const PlotOptions& options) {
   const std::string path = short_metrics().emplace(name, name).first->second;
-  const bool by_region = options.series == "region";
-  if (by_region && std::ranges::count(grouped_metrics(), path) == 0)
-    refuse("--series region", name + " is not measured by region (use availability, p50 or p99)");
   if (is_cost_metric(path) && !scenario.pricing)
     refuse("--y " + name, "needs prices (add --set /prices=aws)");
   if (path == "capacity") {
@@ -105,7 +71,7 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
     return {{path, "", scenario.workloads.front().name, false, Unit::rate}};
   }
   const bool only_sharded =
-      options.by_member() && options.of.empty() &&
+      (options.by_member() || options.splits_nodes()) && options.of.empty() &&
       std::ranges::any_of(scenario.services, [](const auto& each) { return each.copies > 1; });
   std::vector<PlotMeasure> found;
   std::vector<std::string> known =
@@ -117,27 +83,40 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
     known.insert(known.end(), paths.begin(), paths.end());
     return std::ranges::count(paths, path) > 0;
   };
+  std::vector<std::string> of_clients =
+      is_cost_metric(path) ? cost_metrics() : all_workload_metrics(scenario.topology.regions);
+  of_clients.insert(of_clients.end(),
+                    {"fresh_reads", "staleness", "kinds.get.goodput", "kinds.put.goodput"});
+  if (options.splits_clients()) of_clients.emplace_back("lost_writes");
+  const Unit unit = path == "fresh_reads" ? Unit::fraction
+                    : path == "staleness" ? Unit::duration
+                                          : unit_of_metric(path);
   for (const WorkloadSettings& workload : scenario.workloads) {
-    if (!offers(workload.name, is_cost_metric(path)
-                                   ? cost_metrics()
-                                   : all_workload_metrics(scenario.topology.regions)))
-      continue;
-    for (const std::string& region :
-         by_region ? scenario.topology.regions : std::vector<std::string>(1))
-      found.push_back({path, column_of(path), workload.name, false, unit_of_metric(path), region});
+    if (!offers(workload.name, of_clients)) continue;
+    found.push_back({path, column_of(path), workload.name, false, unit,
+                     unit == Unit::none && path != "attempts"});
+    if (options.x == "time" && path.starts_with("staleness.time_"))
+      found.back().column = "staleness" + path.substr(path.find('_'));
   }
   if (!found.empty()) return found;
   for (const ServiceSettings& service : scenario.services) {
     if (only_sharded && service.copies == 1) continue;
     std::vector<std::string> paths =
         service_metrics(*service.model, service.parameters.get(), scenario.topology.regions);
-    const bool in_phases = std::ranges::count(paths, path) > 0;
+    const bool in_phases = std::ranges::count(paths, path) > 0 || path == "election_time";
+    paths.emplace_back("queue_length");
     if (has_replicas(*service.model, service.parameters.get()))
-      paths.insert(paths.end(), {"diverged_keys", "leaders"});
+      paths.insert(paths.end(), {"diverged_keys", "leaders", "election_time"});
     if (!offers(service.name, paths) || (!service.part_of.empty() && !found.empty())) continue;
     found.push_back({in_phases ? path : "", column_of(path), service.name, true,
                      unit_of_metric(path, &service)});
     const Figures figures = service.model->figures(service.parameters.get());
+    found.back().is_counter = is_one_of(path, {"messages", "bytes", "requests"}) ||
+                              counter_named(figures, path) != nullptr;
+    found.back().is_sampled = found.back().is_counter || path == "imbalance" ||
+                              std::ranges::any_of(figures.ratios(), [&](const Ratio& each) {
+                                return each.figure == path && !each.quantile;
+                              });
     for (const auto& [figure, style] : figures.styles()) {
       if (figure == path && !style.chart.empty()) found.back().column = path;
     }
@@ -148,58 +127,118 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
            fmt::format("{} has no such workload or service ({})", scenario.name,
                        what_if::nearest_three(options.of, subjects)));
   std::erase(known, name);
-  refuse("--y " + name,
+  refuse((options.cdf.empty() ? "--y " : "--cdf ") + name,
          fmt::format("{} has no such metric ({})", options.of.empty() ? scenario.name : options.of,
                      what_if::nearest_three(name, known)));
 }
 
-std::string as_availability(std::string path) {
-  constexpr std::string_view served = "served_fraction";
-  if (path.ends_with(served))
-    path.replace(path.size() - served.size(), served.size(), "availability");
-  return path;
+std::pair<std::string, std::string> PlotMeasure::kind_and_metric() const {
+  for (std::size_t i = known_operation_kinds(); i-- > 0;) {
+    const std::string kind(name_of(static_cast<OperationKind>(i)));
+    const std::string prefix = "kinds." + kind + ".";
+    if (path.starts_with(prefix)) return {kind, path.substr(prefix.size())};
+  }
+  return {"", path};
 }
 
-PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure) {
-  if (member_at(point.summary, {"workloads", measure.subject, "phases", "all"})
-          .contains("served_fraction"))
-    return measure;
-  measure.path = as_availability(measure.path);
-  measure.column = as_availability(measure.column);
-  return measure;
+Json::json_pointer PlotMeasure::pointer(const std::string& phase, const std::string& region) const {
+  std::string text =
+      pointer_to(subject, phase, region.empty() ? path : "regions." + region + "." + path);
+  if (of_service) text.replace(0, text.find('/', 1), "/services");
+  return Json::json_pointer(text);
 }
 
-Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options) {
-  if (options.x == "time") return rows_over_time(point, measure);
-  Json rows = Json::array();
-  if (!options.cdf.empty()) {
-    const std::string kind = measure.path.starts_with("kinds.") ? measure.path.substr(6, 3) : "all";
-    for (const Json& each :
-         member_at(point.summary, {"workloads", measure.subject, "latency_distribution", kind}))
-      rows.push_back(row_at(each.at(0), each.at(1)));
-    return rows;
+PlotMeasure PlotMeasure::served() const {
+  const std::string share = path.substr(0, path.rfind("latency.")) + "served_fraction";
+  return {share, column_of(share), subject, false, Unit::fraction};
+}
+
+std::vector<std::string> subjects_shown(const Scenario& scenario, const PlotOptions& options) {
+  std::vector<std::string> names;
+  const bool of_clients = options.show == "operations";
+  for (const WorkloadSettings& each : scenario.workloads) {
+    if (of_clients) names.push_back(each.name);
   }
-  if (options.by_member()) {
-    const Json& loads = member_at(point.summary, {"services", measure.subject, "phases",
-                                                  phase_of(point, options.phase), options.x});
-    for (const auto& [member, load] : loads.items()) rows.push_back(row_at(member, load));
-    return rows;
+  for (const ServiceSettings& each : scenario.services) {
+    if (!of_clients && has_replicas(*each.model, each.parameters.get())) names.push_back(each.name);
   }
-  const std::string region = measure.region.empty() ? "" : "regions." + measure.region + ".";
-  std::string pointer =
-      pointer_to(measure.subject, phase_of(point, options.phase), region + measure.path);
-  if (measure.of_service) pointer.replace(0, pointer.find('/', 1), "/services");
-  const auto row = [&](const Json::json_pointer& at) {
-    return row_at(point.x, point.summary.contains(at) ? point.summary[at] : Json());
+  if (names.empty())
+    refuse("--show " + options.show,
+           scenario.name + " has no replicated store (use --show operations)");
+  if (options.of.empty()) return names;
+  if (std::ranges::count(names, options.of) == 0)
+    refuse("--of " + options.of, fmt::format("has nothing of this kind to show ({})",
+                                             what_if::nearest_three(options.of, names)));
+  return {options.of};
+}
+
+PlotOptions options_for(const PlotMeasure& measure, PlotOptions options) {
+  const bool is_share = measure.unit == Unit::fraction || measure.unit == Unit::rate ||
+                        measure.path.find("latency.") != std::string::npos ||
+                        measure.path.ends_with("_mean");
+  if (is_share && options.phase.empty()) options.phase = options.phase_of_shares;
+  return options;
+}
+
+bool needs_probe(const PlotMeasure& measure, const PlotOptions& options) {
+  if (options.x == "since_write" || options.series == "side" || options.splits_nodes()) return true;
+  const bool by_region = options.series == "region";
+  if (!options.cdf.empty())
+    return by_region || !is_one_of(measure.path, {"latency.mean", "kinds.get.latency.mean",
+                                                  "kinds.put.latency.mean"});
+  if (options.x != "time")
+    return by_region ? std::ranges::count(grouped_metrics(), measure.path) == 0
+                     : is_one_of(measure.path, {"kinds.get.goodput", "kinds.put.goodput"});
+  return measure.column.empty() ||
+         (by_region &&
+          !is_one_of(measure.column, {"goodput", "served_fraction", "latency_p50", "latency_p99"}));
+}
+
+bool is_distributed_over_trials(const PlotMeasure& measure) {
+  return measure.column.empty() && measure.path != "staleness" &&
+         measure.kind_and_metric().second != "latency.mean";
+}
+
+void check_measure(const PlotPoint& point, const PlotMeasure& measure, const std::string& name,
+                   const PlotOptions& options) {
+  const bool is_cdf = !options.cdf.empty();
+  const auto require = [&](bool holds, const std::string& problem) {
+    if (!holds) refuse((is_cdf ? "--cdf " : "--y ") + name, problem);
   };
-  const Json::json_pointer at(pointer);
-  rows.push_back(row(at));
-  if (const auto quantile = quantile_named(at)) {
-    const Json availability = row(availability_beside(at))["value"];
-    rows[0]["understated"] =
-        availability.is_number() && failures_exceed_tail(availability.get<double>(), *quantile);
+  const std::string metric = measure.kind_and_metric().second;
+  const bool of_operations = !measure.of_service && is_metric_of_operations(metric);
+  const std::string usual = "availability, goodput, p50, p99, stale_reads, lost_writes";
+  require((options.x == "since_write") == (metric == "fresh_reads"),
+          "does not fit this axis (--y fresh_reads and --x since_write go together)");
+  require(is_cdf || !is_one_of(metric, {"election_time", "staleness"}),
+          "is a distribution (use --cdf " + name + ")");
+  require(metric != "election_time" || !point.scenario.faults.empty(),
+          "needs a fault (add --crash leader)");
+  require(!is_cdf || metric != "capacity", "has no distribution (use --y capacity)");
+  if (options.splits_clients()) {
+    require(is_cdf ? is_one_of(metric, {"latency.mean", "staleness"})
+                   : of_operations || metric == "fresh_reads" || !needs_probe(measure, options),
+            fmt::format("is not measured by {} (use {})", options.series,
+                        is_cdf ? "latency or staleness" : usual));
   }
-  return rows;
+  require(!options.splits_nodes() || (metric == "request_rate" && options.x == "time"),
+          fmt::format("has no line for each {} (use --y load --x time)", options.series));
+  require(!options.by_member() || metric == "request_rate",
+          "is not recorded by " + options.x + " (use --y load)");
+  if (options.x == "time") {
+    require(of_operations || measure.is_sampled || !measure.column.empty(),
+            "has one value for each phase (use --x scenario; over time there are " + usual +
+                ", lag, load, cpu, messages and a model's counters)");
+  } else {
+    require(is_cdf || !measure.path.empty(), "is recorded only over time (use --x time)");
+  }
+  if (!needs_probe(measure, options)) return;
+  require(point.summary.is_null(),
+          "is not in stored results in this form (name the scenario, such as the folder's "
+          "scenario.json)");
+  require(
+      !point.scenario.scaled || measure.unit == Unit::fraction || measure.unit == Unit::duration,
+      "is not extrapolated in this form (remove --scale)");
 }
 
 }  // namespace faultline::plot

@@ -1,4 +1,4 @@
-// What --y and --cdf mean in a scenario, and the values that a point has for them.
+// What --y and --cdf mean in a scenario, and where their values come from.
 #pragma once
 
 #include <string>
@@ -15,7 +15,17 @@ struct PlotMeasure {
   std::string subject;
   bool of_service = false;
   Unit unit = Unit::none;
-  std::string region{};  ///< of the clients; empty for all
+  bool is_counter = false;  ///< over time, it is drawn per second
+  bool is_sampled = false;  ///< of a service: the probe can follow it over time
+
+  std::string key() const { return subject + " " + path + " " + column; }
+  /// Its place in a result.
+  Json::json_pointer pointer(const std::string& phase, const std::string& region = "") const;
+  /// "get" and "latency.p99" of "kinds.get.latency.p99". The kind may be empty.
+  std::pair<std::string, std::string> kind_and_metric() const;
+  bool is_latency() const { return kind_and_metric().second.starts_with("latency."); }
+  /// The share of the same requests that was served.
+  PlotMeasure served() const;
 };
 
 /// The short names, then the metrics that every workload has.
@@ -25,14 +35,21 @@ std::vector<std::string> plotted_metrics();
 std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
                                      const PlotOptions& options);
 
-/// "kinds.get.availability" of "kinds.get.served_fraction". Other paths stay as they are.
-std::string as_availability(std::string path);
+/// The workloads or services that --show draws. Throws BadInput if there are none.
+std::vector<std::string> subjects_shown(const Scenario& scenario, const PlotOptions& options);
 
-/// Results of earlier releases have no served_fraction, so their availability stands in for it.
-PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure);
+/// With the phase of this measure. Over the whole run, a share or a percentile would depend on the
+/// time that we allow for recovery, whereas a count must include that time.
+PlotOptions options_for(const PlotMeasure& measure, PlotOptions options);
 
-/// Rows of {x, value, low, high} in base units, where x is a setting, a time or a quantile.
-/// "understated" marks a percentile that more requests have missed by failing than by being slow.
-Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options);
+/// Whether the values come from operations and events (probe.hpp), since no result holds them.
+bool needs_probe(const PlotMeasure& measure, const PlotOptions& options);
+
+/// Whether each trial adds only one value to the distribution of this measure.
+bool is_distributed_over_trials(const PlotMeasure& measure);
+
+/// Throws BadInput unless the options can draw this measure, which the user has called `name`.
+void check_measure(const PlotPoint& point, const PlotMeasure& measure, const std::string& name,
+                   const PlotOptions& options);
 
 }  // namespace faultline::plot

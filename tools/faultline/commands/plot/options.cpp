@@ -17,26 +17,33 @@ CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
       ->add_option("SCENARIO", run.scenarios,
                    std::string(scenario_help) + "; or the --out of run, compare or sweep")
       ->required();
-  complete_with(
-      add("--y", options.y, "METRIC,...", "one of the metrics below, or several with the same unit")
-          ->delimiter(','),
-      plot::plotted_metrics());
+  complete_with(add("--y", options.y, "METRIC,...", "the metrics below, each in a panel of its own")
+                    ->delimiter(','),
+                plot::plotted_metrics());
   add("--x", options.x, "NAME=VALUES",
-      "a setting or an option below, as in R=1..3, load=1000/s,5000/s or crash=0..3; or time (the "
-      "default, where the metric has one); or scenario, shard or node, for bars");
+      "a setting or an option below, as in R=1..3, load=1000/s,5000/s or crash=0..3; time; "
+      "throughput (raises the load until overload); since_write; or scenario, shard or node, for "
+      "bars");
   add("--series", options.series, "NAME=VALUES",
-      "a line for each value; or region, for the clients of each");
+      "a line for each value; for the clients of each region or side of a partition; or for the "
+      "load of each shard or node");
   add("--cdf", options.cdf, "METRIC,...",
-      "the distribution of latency, read_latency or write_latency")
+      "the distribution of latency, read_latency, write_latency, staleness or election_time, or of "
+      "any metric over time or over trials")
       ->delimiter(',')
-      ->check(CLI::IsMember({"latency", "read_latency", "write_latency"}).description(""))
       ->excludes("--x", "--y");
+  add("--show", options.show, "WHAT",
+      "operations (the latency and outcome of each), roles (and terms of the nodes), or the "
+      "messages of a stale_read or a lost_write")
+      ->check(CLI::IsMember({"operations", "roles", "stale_read", "lost_write"}).description(""))
+      ->excludes("--x", "--y", "--cdf");
   add("--of", options.of, "NAME", "only this workload or service");
   complete_with(add("--phase", options.phase, "PHASE", "before, during or after the fault, or all"),
                 {"before", "during", "after", "all"});
   command->add_option("--trials", run.trials, "runs of each point, for 95 % confidence bands");
   add("--log", options.log, "x|y|xy|none", "the logarithmic axes (default: those that span much)")
       ->check(CLI::IsMember({"x", "y", "xy", "none"}).description(""));
+  command->get_option("--show")->excludes("--phase", "--trials", "--log");
   add("--title", options.title, "TEXT", "the title (default: what the chart shows)");
   add("--size", options.size, "SIZE", "pixels, or a ratio such as 4:3")->capture_default_str();
   run.out = "plot.png";
@@ -53,7 +60,7 @@ CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
       "  failures     availability, write_availability, outage, recovery_time, leader_changes\n"
       "  consistency  stale_reads, missed_own_writes, lost_writes, lost_updates, lag, "
       "diverged_keys,\n"
-      "               leaders\n"
+      "               leaders, fresh_reads (by the time since the write)\n"
       "  throughput   goodput, capacity (a projection), cpu, messages_per_operation, cost\n"
       "  sharding     load (with --x shard or node), imbalance, keys_moved, moved_bytes\n"
       "  others       any metric of a phase in run --json, such as staleness.time_max\n\n"

@@ -17,9 +17,11 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
-#include "tools/faultline/commands/plot/measures.hpp"
+#include "tools/faultline/commands/plot/rows.hpp"
+#include "tools/faultline/commands/plot/runs.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/setup.hpp"
 
 namespace faultline {
 namespace plot {
@@ -52,10 +54,8 @@ Json pixels_of(const std::string& size) {
 void check_options(const PlotOptions& options) {
   check_jobs(options.run.jobs);
   check_range("--trials", options.run.trials.value_or(1), 1'000);
-  if (options.y.empty())
-    refuse("plot", "needs a metric (such as --y p99, --y availability or --cdf latency)");
-  if (!options.cdf.empty() && options.series == "region")
-    refuse("--series region", "does not apply to --cdf (use --series from=us-east-1,eu-west-1)");
+  if (options.y.empty() && options.show.empty())
+    refuse("plot", "needs a metric (such as --y availability, --cdf latency or --show roles)");
   const std::filesystem::path out = options.run.out;
   if (!is_one_of(out.extension().string(), {".svg", ".png", ".pdf", ".csv", ".json"}))
     refuse("--out " + options.run.out,
@@ -65,7 +65,34 @@ void check_options(const PlotOptions& options) {
     refuse("--out " + options.run.out, "cannot be written (name a file in a folder that exists)");
 }
 
-/// Fills in the defaults of --x and --phase, and refuses what no result could show.
+void check_show(const PlotOptions& options, const PlotPoints& points) {
+  const auto require = [&](bool holds, const std::string& problem) {
+    if (!holds) refuse("--show " + options.show, problem);
+  };
+  require(!options.run.out.ends_with(".csv"),
+          "is a picture (use --out with .png, .svg, .pdf or .json)");
+  require(points.all.front().summary.is_null(),
+          "needs a new run (name the scenario, such as the folder's scenario.json)");
+  require(points.all.size() <= (options.shows_anomaly() ? 1 : 4),
+          options.shows_anomaly() ? "draws one scenario (name only one)"
+                                  : "draws up to four scenarios (name fewer)");
+  require(!options.splits_nodes() && (options.show == "operations" || !options.splits_clients()),
+          "cannot be split by " + options.series + " (remove --series)");
+  for (const PlotPoint& point : points.all) subjects_shown(point.scenario, options);
+}
+
+void check_scenario(const PlotPoint& point, const PlotOptions& options) {
+  if (options.series == "side" &&
+      std::ranges::count(point.scenario.faults, "partition", &FaultSettings::kind) == 0)
+    refuse("--series side",
+           point.source + " has no partition (add --partition minority, or use --series region)");
+  if (options.x == "throughput" && std::ranges::count(point.assumptions, what_if::no_cpu_time) > 0)
+    refuse("--x throughput",
+           point.source +
+               " takes no CPU time, so it has no limit (add --set work=200us, or name a preset)");
+}
+
+/// Fills in the defaults of --x, --phase and --trials, and refuses what no result could show.
 void settle_axes(PlotOptions& options, const PlotPoints& points) {
   std::vector<PlotMeasure> measures;
   for (const PlotPoint& point : points.all) {
@@ -74,30 +101,29 @@ void settle_axes(PlotOptions& options, const PlotPoints& points) {
   }
   if (options.x.empty() && options.cdf.empty()) {
     const bool has_times = std::ranges::count(measures, "", &PlotMeasure::column) == 0;
-    options.x = has_times && options.phase.empty() ? "time" : "scenario";
+    options.x =
+        (has_times || options.series == "side") && options.phase.empty() ? "time" : "scenario";
   }
-  const std::string option = fmt::format("--y {}", fmt::join(options.y, ","));
-  const PlotMeasure& first = measures.front();
-  for (const PlotMeasure& each : measures) {
-    if (each.unit != first.unit)
-      refuse(option, "these have different units (draw one chart for each)");
-    if (options.x == "time" && each.column.empty())
-      refuse(option,
-             "is not recorded over time (use --x scenario, or availability, goodput, p50, p99, "
-             "stale_reads or lag)");
-    if (options.by_member() && each.path != "request_rate")
-      refuse(option, "is not recorded by " + options.x + " (use --y load)");
-    if (options.x != "time" && each.path.empty())
-      refuse(option, "is recorded only over time (use --x time)");
+  for (const PlotPoint& point : points.all) {
+    for (const std::string& name : options.y) {
+      for (const PlotMeasure& each : measures_of(point.scenario, name, options))
+        check_measure(point, each, name, options);
+    }
   }
-  if (options.x == "shard" && std::ranges::all_of(points.all, [](const PlotPoint& point) {
+  if (!options.cdf.empty() && !options.run.trials &&
+      std::ranges::any_of(measures, is_distributed_over_trials))
+    options.run.trials = 40;
+  if ((options.x == "shard" || options.series == "shard") &&
+      std::ranges::all_of(points.all, [](const PlotPoint& point) {
         return std::ranges::all_of(point.scenario.services,
                                    [](const auto& each) { return each.copies == 1; });
       }))
-    refuse("--x shard", "no service has shards (add --shards 4, or use --x node)");
+    refuse(options.x == "shard" ? "--x shard" : "--series shard",
+           "no service has shards (add --shards 4, or write node)");
   if (options.x == "time" && !options.phase.empty())
     refuse("--phase", "does not apply to --x time (remove it)");
-  if (options.log.find('x') != std::string::npos && options.cdf.empty()) {
+  if (options.log.find('x') != std::string::npos &&
+      !is_one_of(options.x, {"", "throughput", "since_write"})) {
     const auto is_positive = [](const PlotPoint& point) { return number_of_value(point.x) > 0; };
     if (!std::ranges::all_of(points.all, is_positive))
       refuse("--log " + options.log, "needs values of --x that are above 0 (use --log y)");
@@ -111,15 +137,11 @@ void settle_axes(PlotOptions& options, const PlotPoints& points) {
   if (!options.phase.empty() && options.phase != "all" && lacks(options.phase))
     refuse("--phase " + options.phase,
            "no such phase (write all or, with a fault, before, during or after)");
-  // Over the whole run, a share or a percentile would depend on how long we chose to recover.
-  const bool is_diluted = first.unit == Unit::fraction || first.unit == Unit::rate ||
-                          first.path.find("latency.") != std::string::npos ||
-                          first.path.ends_with("_mean");
   const bool one_fault = std::ranges::all_of(
       points.all, [](const auto& each) { return each.scenario.faults.size() < 2; });
-  if (options.phase.empty() && options.x != "time" && points.adds_faults && is_diluted &&
-      one_fault && !lacks("during"))
-    options.phase = "during";
+  if (options.phase.empty() && options.x != "time" && points.adds_faults && one_fault &&
+      !lacks("during"))
+    options.phase_of_shares = "during";
 }
 
 /// What all points assume.
@@ -131,77 +153,108 @@ std::vector<std::string> shared_assumptions(const PlotPoints& points) {
   return shared;
 }
 
-/// For tools/report/charts/plot.mjs, which has its type.
+/// What all parts of the chart have that belong to this point.
+Json part_of(const PlotPoint& point, const std::string& phase) {
+  const Json& run = first_run(point);
+  const bool cut_short = point.summary.contains("partial") ||
+                         std::ranges::any_of(point.summary["workloads"], [](const Json& each) {
+                           return member_at(each, {"ended_early"}) == true ||
+                                  member_at(each, {"phases", "all", "ended_early", "value"}) > 0;
+                         });
+  return {{"scenario", point.source},
+          {"series", point.series},
+          {"phase", phase},
+          {"trials", member_at(point.summary, {"seeds"}).size()},
+          {"cut_short", cut_short},
+          {"overloaded", is_overloaded(point, phase)},
+          {"scaled", point.scenario.scaled != nullptr},
+          {"duration", seconds(point.scenario.duration)},
+          {"interval", seconds(point.scenario.interval)},
+          {"faults", member_at(run, {"faults"})},
+          {"events", member_at(point.probed.size() == 1 ? point.probed.front() : run, {"events"})},
+          {"setup", point.assumptions},
+          {"limits", member_at(run, {"bottlenecks", phase})},
+          {"capacity_caveat", point.capacity_caveat}};
+}
+
+void add_parts(Json& parts, const PlotPoint& point, const std::string& name,
+               const PlotMeasure& measure, const PlotOptions& options) {
+  const PlotMeasure recorded = as_recorded(point, measure);
+  const bool by_column =
+      options.x == "time" && !measure.column.empty() && measure.path.find('.') == std::string::npos;
+  const std::string& metric = by_column ? recorded.column : recorded.path;
+  const Json groups = rows_of(point, measure, options);
+  const Json served =
+      measure.is_latency() ? rows_of(point, measure.served(), options.without_cdf()) : Json();
+  for (const auto& [group, rows] : groups.items()) {
+    parts.push_back(part_of(point, phase_of(point, options.phase)));
+    parts.back().update({{"of", measure.subject},
+                         {"group", group},
+                         {"metric", !options.cdf.empty() && name.ends_with("latency") ? name
+                                    : name.ends_with("availability") ? as_availability(metric)
+                                    : metric.empty()                 ? name
+                                                                     : metric},
+                         {"unit", std::string(name_of(measure.unit))},
+                         {"per_second", options.x == "time" && measure.is_counter},
+                         {"population", is_distributed_over_trials(measure) ? "trials"
+                                        : measure.column.empty()            ? "requests"
+                                                                            : "time"},
+                         {"served", member_at(served, {group})},
+                         {"rows", rows}});
+  }
+}
+
+/// For tools/report/charts/plot/chart.mjs, which has its type.
 Json chart_of(const PlotPoints& points, const PlotOptions& options) {
-  Json chart = {{"kind", !options.cdf.empty()   ? "cdf"
+  Json chart = {{"kind", !options.show.empty()  ? options.show
+                         : !options.cdf.empty() ? "cdf"
                          : options.by_setting() ? "setting"
                                                 : options.x},
                 {"title", options.title},
                 {"log", options.log},
                 {"assumptions", shared_assumptions(points)}};
+  Json parts = Json::array();
   std::vector<Json> values;
-  bool has_values = false;
   for (const PlotPoint& point : points.all) {
     if (std::ranges::count(values, point.x) == 0) values.push_back(point.x);
-    const Json& run =
-        point.summary.contains("first_trial") ? point.summary["first_trial"] : point.summary;
-    const bool cut_short = point.summary.contains("partial") ||
-                           std::ranges::any_of(point.summary["workloads"], [](const Json& each) {
-                             return member_at(each, {"ended_early"}) == true ||
-                                    member_at(each, {"phases", "all", "ended_early", "value"}) > 0;
-                           });
     for (const std::string& name : options.y) {
-      for (const PlotMeasure& wanted : measures_of(point.scenario, name, options)) {
-        const PlotMeasure measure = as_recorded(point, wanted);
-        const Json rows = rows_of(point, measure, options);
-        has_values |=
-            std::ranges::any_of(rows, [](const Json& row) { return row["value"].is_number(); });
-        const bool is_counted = (!measure.of_service && measure.unit == Unit::none) ||
-                                member_at(run, {"services", measure.subject, "metrics",
-                                                measure.path, "type"}) == "counter";
-        const bool by_column = options.x == "time" && measure.path.find('.') == std::string::npos;
-        const std::string& metric = by_column ? measure.column : measure.path;
-        chart["parts"].push_back(
-            {{"scenario", point.source},
-             {"series", point.series},
-             {"of", measure.subject},
-             {"region", measure.region},
-             {"metric", !options.cdf.empty()             ? name
-                        : name.ends_with("availability") ? as_availability(metric)
-                                                         : metric},
-             {"phase", phase_of(point, options.phase)},
-             {"unit", std::string(name_of(measure.unit))},
-             {"per_second", options.x == "time" && is_counted},
-             {"trials", member_at(point.summary, {"seeds"}).size()},
-             {"cut_short", cut_short},
-             {"scaled", point.scenario.scaled != nullptr},
-             {"duration", seconds(point.scenario.duration)},
-             {"interval", seconds(point.scenario.interval)},
-             {"faults", member_at(run, {"faults"})},
-             {"setup", point.assumptions},
-             {"limits", member_at(run, {"bottlenecks", phase_of(point, options.phase)})},
-             {"capacity_caveat", point.capacity_caveat},
-             {"rows", rows}});
-      }
+      for (const PlotMeasure& measure : measures_of(point.scenario, name, options))
+        add_parts(parts, point, name, measure, options_for(measure, options));
+    }
+    if (options.show.empty()) continue;
+    for (const Json& shown : point.probed.front().at("shown")) {
+      parts.push_back(part_of(point, "all"));
+      parts.back().update(shown);
     }
   }
-  if (!has_values)
-    refuse(options.y.front(),
-           options.y.front() == "capacity"
+  const auto has_values = [](const Json& part) {
+    return !part["served"].empty() || std::ranges::any_of(part["rows"], [](const Json& row) {
+      return row["value"].is_number();
+    });
+  };
+  if (options.show.empty() ? std::ranges::none_of(parts, has_values) : parts.empty()) {
+    const std::string& name = options.show.empty() ? options.y.front() : options.show;
+    refuse(name,
+           name == "capacity"
                ? "cannot be projected from idle, saturated or failing runs (change --load, or use "
                  "faultline capacity)"
                : "has no value in these runs (faultline run --verbose shows what has)");
+  }
+  chart["parts"] = std::move(parts);
   chart["parameter"] = parameter_json(points.x_pointer, points.x_pointer, values);
   return chart;
 }
 
-void write_csv(const Json& chart, std::ostream& out) {
+void write_csv(const Json& chart, const PlotOptions& options, std::ostream& out) {
   out << csv_heading;
   const auto cell = [](const Json& value) {
     return value.is_null() ? ""
                            : csv_field(value.is_string() ? value.get<std::string>() : value.dump());
   };
-  for (const Json& part : chart["parts"]) {
+  for (Json part : chart["parts"]) {
+    if (!options.varies_series() && !options.series.empty())
+      part[options.series == "region" ? "region" : "series"] = part["group"];
+    part.emplace("region", "");
     for (const Json& row : part["rows"]) {
       for (const char* key : {"scenario", "series", "of", "region", "metric", "phase"})
         out << cell(part[key]) << ',';
@@ -216,14 +269,19 @@ int draw(PlotOptions& options) {
   const Json size = pixels_of(options.size);
   const std::string& out = options.run.out;
   PlotPoints points = points_of(options);
-  settle_axes(options, points);
+  for (const PlotPoint& point : points.all) check_scenario(point, options);
+  if (options.show.empty()) {
+    settle_axes(options, points);
+  } else {
+    check_show(options, points);
+  }
   check_output_file(out, points.inputs, is_plot);
   console().warn(fmt::format("the chart assumes: {}", fmt::join(shared_assumptions(points), "; ")));
   if (const int status = run_points(points.all, options); status != exit_ok) return status;
   Json chart = chart_of(points, options);
   chart["size"] = size;
   if (out.ends_with(".csv")) {
-    write_file(out, [&](std::ostream& file) { write_csv(chart, file); });
+    write_file(out, [&](std::ostream& file) { write_csv(chart, options, file); });
   } else {
     const ScratchFolder scratch;
     write_json(scratch.path() + "/chart.json", chart);
@@ -240,6 +298,9 @@ int draw(PlotOptions& options) {
 int plot_command(plot::PlotOptions options) {
   if (!options.cdf.empty()) options.y = options.cdf;
   if (options.y.empty() && options.by_member()) options.y = {"load"};
+  if (options.y.empty() && options.x == "since_write") options.y = {"fresh_reads"};
+  if (options.x.empty() && options.cdf.empty() && std::ranges::count(options.y, "fresh_reads") > 0)
+    options.x = "since_write";
   return plot::draw(options);
 }
 

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/core/plain_text.hpp"
+
 #include "tools/faultline/commands/run_options.hpp"
 
 namespace faultline {
@@ -15,15 +17,29 @@ struct PlotOptions {
   std::string series;
   std::vector<std::string> y;
   std::vector<std::string> cdf;
+  std::string show;
   std::string of;
   std::string phase;
+  std::string phase_of_shares;  ///< without --phase: see options_for()
   std::string log;
   std::string title;
   std::string size = "1920x1080";
   bool skip_invalid = false;
 
   bool by_member() const { return x == "shard" || x == "node"; }
-  bool by_setting() const { return !x.empty() && x != "time" && x != "scenario" && !by_member(); }
+  bool by_setting() const {
+    return !by_member() && !is_one_of(x, {"", "time", "scenario", "throughput", "since_write"});
+  }
+  /// Whether --series splits the clients or the nodes of one run, and does not vary a setting.
+  bool splits_clients() const { return series == "region" || series == "side"; }
+  bool splits_nodes() const { return series == "shard" || series == "node"; }
+  bool varies_series() const { return !series.empty() && !splits_clients() && !splits_nodes(); }
+  PlotOptions without_cdf() const {
+    PlotOptions plain = *this;
+    plain.cdf.clear();
+    return plain;
+  }
+  bool shows_anomaly() const { return show == "stale_read" || show == "lost_write"; }
 };
 
 }  // namespace plot

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <sstream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,11 +10,7 @@
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
-#include "sim/experiment/trials/latencies_of_trials.hpp"
-#include "sim/experiment/trials/pilots.hpp"
 #include "sim/experiment/trials/resamples.hpp"
-#include "sim/experiment/trials/series_of_trials.hpp"
-#include "sim/experiment/trials/trial_jobs.hpp"
 #include "sim/findings/clauses.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/signatures.hpp"
@@ -65,9 +60,25 @@ Varied varied_by(const std::string& option, const std::string& text, std::uint64
   return varied;
 }
 
+/// Many elections need few requests, and a high load needs little time.
+void add_cheap_defaults(std::vector<std::string>& overrides, const PlotOptions& options) {
+  const auto is_given = [&](const std::string& name) {
+    return std::ranges::any_of(overrides, [&](const std::string& each) {
+      return each.starts_with(name + "=") || each.starts_with("/" + name + "=");
+    });
+  };
+  if (options.cdf == std::vector<std::string>{"election_time"} && !is_given("load"))
+    overrides.emplace_back("load=10/s");
+  const bool has_incident = std::ranges::any_of(what_if::shorthands, [&](const auto& each) {
+    return each.layer == what_if::Layer::incident && is_given(each.name);
+  });
+  if (options.x == "throughput" && !has_incident && !is_given("duration"))
+    overrides.emplace_back("duration=2s");
+}
+
 void add_new_points(PlotPoints& points, const PlotOptions& options) {
   const Varied x = options.by_setting() ? varied_by("--x", options.x, 100) : Varied();
-  const bool has_series = !options.series.empty() && options.series != "region";
+  const bool has_series = options.varies_series();
   const Varied series = has_series ? varied_by("--series", options.series, 12) : Varied();
   const auto attempt = [&](const auto& step) {
     try {
@@ -85,6 +96,7 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
         std::vector<std::string> overrides = options.run.overrides;
         series.add_to(overrides, level);
         x.add_to(overrides, value);
+        if (!what_if::names_file(word)) add_cheap_defaults(overrides, options);
         const PlotPoint point{
             word, {}, value, has_series ? series.name + " = " + shown_value(level) : ""};
         attempt([&] {
@@ -104,6 +116,8 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
           read_scenario(question.document(), registry(), folder_of_scenario(point.source));
       seed = point.scenario.seed;  // common random numbers
       point.assumptions = question.assumptions();
+      point.word = point.source;
+      point.overrides = question.pinned_overrides();
       points.x_pointer = x.name.empty() || what_if::find_shorthand(x.name) != nullptr
                              ? x.name
                              : what_if::pointer_of(question.document().root(), x.name);
@@ -124,36 +138,6 @@ Json stored_json(const std::string& text, const std::string& path) {
   return json;
 }
 
-/// Adds to the phases of `measured` what a result keeps elsewhere: the projected capacity, and the
-/// load of each node and shard.
-void add_loads(PlotPoint& point, Json& measured, const Json& result) {
-  point.capacity_caveat =
-      findings::no_cpu_clause(summary::read_summary(result).services_without_cpu());
-  for (Json& workload : measured["workloads"]) {
-    for (auto& [phase, metrics] : workload["phases"].items()) {
-      const Json& limits = member_at(result, {"bottlenecks", phase});
-      // A system that already fails has another limit.
-      if (!limits.empty() && number_at(metrics, {"availability"}) >= 0.9)
-        metrics["capacity"] = member_at(limits[0], {"saturates_at"});
-    }
-  }
-  for (const auto& [name, service] : member_at(result, {"services"}).items()) {
-    for (const auto& [phase, rates] : member_at(service, {"request_rate_by_node"}).items()) {
-      Json& metrics = measured["services"][name]["phases"][phase];
-      for (std::size_t i = 0; i < rates.size(); ++i) {
-        metrics["node"][service.at("nodes").at(i).get<std::string>()] = rates[i];
-        Json& sum =
-            metrics["shard"][std::to_string(i * service.value("copies", 1U) / rates.size())];
-        sum = (sum.is_null() ? 0 : sum.get<double>()) + rates[i].get<double>();
-      }
-    }
-  }
-}
-
-bool needs_loads(const PlotOptions& options) {
-  return options.by_member() || std::ranges::count(options.y, "capacity") > 0;
-}
-
 void add_stored_run(PlotPoints& points, const std::string& folder, const PlotOptions& options) {
   PlotPoint point{
       folder, read_stored_scenario(Document::read(folder + "/scenario.json"), registry(), folder)};
@@ -161,6 +145,7 @@ void add_stored_run(PlotPoints& points, const std::string& folder, const PlotOpt
   const std::string path = folder + (has_trials ? "/trials.json" : "/result.json");
   point.summary = stored_json(head_of_file(path), path);
   if (needs_loads(options)) add_loads(point, point.summary, Json(point.summary));
+  point.word = folder;
   point.over_time =
       head_of_file(folder + (has_trials ? "/trials_timeseries.csv" : "/timeseries.csv"));
   points.all.push_back(std::move(point));
@@ -208,7 +193,7 @@ bool holds_results(const std::string& word) {
 
 bool needs_runs(const PlotOptions& options) {
   return !options.run.overrides.empty() || options.run.seed || options.run.trials ||
-         (!options.series.empty() && options.series != "region") ||
+         options.varies_series() || options.x == "throughput" ||
          (!options.cdf.empty() && !options.phase.empty());
 }
 
@@ -221,21 +206,6 @@ void add_stored(PlotPoints& points, const std::string& folder, const PlotOptions
   if (is_sweep) return add_stored_sweep(points, folder, options);
   if (!Manifest(folder).offers("comparison.json")) return add_stored_run(points, folder, options);
   for (const std::string& each : compared_in(folder)) add_stored_run(points, each, options);
-}
-
-/// Finer than those of a result, so that the steps between regions stay steep.
-void add_distributions(PlotPoint& point, const std::vector<Trial>& trials,
-                       const std::string& phase) {
-  std::vector<double> quantiles{0.001};
-  for (int i = 1; i < 200; ++i) quantiles.push_back(i / 200.0);
-  quantiles.push_back(0.999);
-  for (auto& [name, workload] : point.summary["workloads"].items()) {
-    for (const std::string kind : {"all", "get", "put"}) {
-      const std::string metric = kind == "all" ? "latency" : "kinds." + kind + ".latency";
-      workload["latency_distribution"][kind] =
-          latency_distribution(trials, pointer_to(name, phase, metric), quantiles);
-    }
-  }
 }
 
 }  // namespace
@@ -282,59 +252,48 @@ std::string phase_of(const PlotPoint& point, const std::string& start) {
   return found;
 }
 
-int run_points(std::vector<PlotPoint>& points, const PlotOptions& options) {
-  if (!points.front().summary.is_null()) return exit_ok;
-  std::vector<Scenario> scenarios;
-  std::vector<std::string> names;
-  for (const PlotPoint& point : points) {
-    scenarios.push_back(point.scenario);
-    names.push_back(point.source);
-  }
-  const int settled = find_warmups(scenarios, names, options.run.jobs, true, console());
-  if (settled != exit_ok) return settled;
-  const ScratchFolder scratch;
-  const auto count = static_cast<std::size_t>(options.run.trials.value_or(1));
-  std::vector<TrialJob> jobs(points.size() * count);
-  for (std::size_t i = 0; i < jobs.size(); ++i) {
-    jobs[i].scenario = &scenarios[i / count];
-    jobs[i].seed = seed_of_trial(jobs[i].scenario->seed, i % count + 1);
-    jobs[i].file = fmt::format("{}/{}", scratch.path(), i);
-    if (options.x == "time") jobs[i].series = jobs[i].file + ".csv";
-    if (!needs_loads(options)) continue;
-    jobs[i].folder = jobs[i].file + ".result";
-    jobs[i].history = false;
-    std::error_code reported_by_the_trial;
-    std::filesystem::create_directory(jobs[i].folder, reported_by_the_trial);
-  }
-  const auto bar = console().stage(fmt::format("plot, {} runs", jobs.size()));
-  bar->count_runs(0, jobs.size());
-  const auto show = [&](std::size_t done) {
-    bar->show(static_cast<double>(done) / static_cast<double>(jobs.size()));
-  };
-  const TrialsEnd end =
-      run_trials(jobs, static_cast<std::size_t>(options.run.jobs), show, console());
-  if (end.left.size() < jobs.size()) {
-    console().warn(
-        fmt::format("no chart: only {} of {} runs finished", end.left.size(), jobs.size()));
-    return std::max<int>(end.status, exit_bad_input);
-  }
-  for (std::size_t i = 0; i < points.size(); ++i) {
-    std::vector<Trial> trials;
-    SeriesOfTrials series;
-    for (const TrialJob& job : std::span(jobs).subspan(i * count, count)) {
-      trials.push_back(read_trial(job.file));
-      if (!job.series.empty()) series.add(job.series);
-      if (const std::string path = job.folder + "/result.json"; needs_loads(options))
-        add_loads(points[i], trials.back().measured, stored_json(head_of_file(path), path));
+void add_loads(PlotPoint& point, Json& measured, const Json& result) {
+  point.capacity_caveat =
+      findings::no_cpu_clause(summary::read_summary(result).services_without_cpu());
+  for (Json& workload : measured["workloads"]) {
+    for (auto& [phase, metrics] : workload["phases"].items()) {
+      const Json& limits = member_at(result, {"bottlenecks", phase});
+      // A system that already fails has another limit.
+      if (!limits.empty() && number_at(metrics, {"availability"}) >= 0.9)
+        metrics["capacity"] = member_at(limits[0], {"saturates_at"});
     }
-    points[i].summary = summarise_trials(scenarios[i], trials);
-    if (!options.cdf.empty())
-      add_distributions(points[i], trials, phase_of(points[i], options.phase));
-    std::ostringstream text;
-    series.write(text);
-    points[i].over_time = text.str();
   }
-  return exit_ok;
+  for (const auto& [name, service] : member_at(result, {"services"}).items()) {
+    for (const auto& [phase, rates] : member_at(service, {"request_rate_by_node"}).items()) {
+      Json& metrics = measured["services"][name]["phases"][phase];
+      for (std::size_t i = 0; i < rates.size(); ++i) {
+        metrics["node"][service.at("nodes").at(i).get<std::string>()] = rates[i];
+        Json& sum =
+            metrics["shard"][std::to_string(i * service.value("copies", 1U) / rates.size())];
+        sum = (sum.is_null() ? 0 : sum.get<double>()) + rates[i].get<double>();
+      }
+    }
+  }
+}
+
+bool needs_loads(const PlotOptions& options) {
+  return options.by_member() || options.x == "throughput" ||
+         std::ranges::count(options.y, "capacity") > 0;
+}
+
+PlotPoint at_load(const PlotPoint& point, double load) {
+  PlotPoint next{.source = point.source,
+                 .scenario = {},
+                 .series = point.series,
+                 .word = point.word,
+                 .overrides = point.overrides};
+  std::erase_if(next.overrides, [](const auto& each) { return each.starts_with("load="); });
+  next.overrides.push_back(fmt::format("load={:.0f}/s", std::ceil(load)));
+  what_if::Question question(next.word, next.overrides);
+  question.finish(question.timer(), point.scenario.seed);
+  next.scenario = read_scenario(question.document(), registry(), folder_of_scenario(next.word));
+  next.assumptions = question.assumptions();
+  return next;
 }
 
 }  // namespace faultline::plot

@@ -1,4 +1,4 @@
-// The scenarios behind a chart, and their results: stored ones, or those of new trials.
+// The scenarios behind a chart, with their results if these are stored.
 #pragma once
 
 #include <string>
@@ -17,6 +17,9 @@ struct PlotPoint {
   Json summary{};           ///< result.json or trials.json; null until it has run
   std::string over_time{};  ///< the text of timeseries.csv or trials_timeseries.csv
   std::string capacity_caveat{};
+  std::string word{};                    ///< as on the command line, or the folder of a stored run
+  std::vector<std::string> overrides{};  ///< of `word`, with the schedule of faults written out
+  std::vector<Json> probed{};            ///< by trial: see probe.hpp
 };
 
 struct PlotPoints {
@@ -32,7 +35,12 @@ PlotPoints points_of(const PlotOptions& options);
 /// The full name of the point's first phase that begins with `start`; empty if there is none.
 std::string phase_of(const PlotPoint& point, const std::string& start);
 
-/// Runs those without a result, with the seeds that a sweep would use. Returns the exit status.
-int run_points(std::vector<PlotPoint>& points, const PlotOptions& options);
+/// The same point, not yet run, at so many requests per second.
+PlotPoint at_load(const PlotPoint& point, double load);
+
+/// Adds to the phases of `measured` what a result keeps elsewhere: the projected capacity, and the
+/// load of each node and shard.
+void add_loads(PlotPoint& point, Json& measured, const Json& result);
+bool needs_loads(const PlotOptions& options);
 
 }  // namespace faultline::plot

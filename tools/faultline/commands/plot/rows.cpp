@@ -1,0 +1,195 @@
+#include "tools/faultline/commands/plot/rows.hpp"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+
+#include "sim/core/csv.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/trials/trials.hpp"
+#include "sim/run/result/caveats.hpp"
+#include "sim/summary/look_up.hpp"
+
+namespace faultline::plot {
+namespace {
+
+/// `figure` is a number or an estimate.
+Json row_at(const Json& x, const Json& figure) {
+  return {{"x", x},
+          {"value", figure.is_number() ? figure : member_at(figure, {"value"})},
+          {"low", member_at(figure, {"low"})},
+          {"high", member_at(figure, {"high"})}};
+}
+
+Json rows_over_time(const PlotPoint& point, const PlotMeasure& measure, const std::string& region) {
+  const char* const scope = measure.of_service ? "service" : region.empty() ? "workload" : "region";
+  const std::string name = measure.subject + (region.empty() ? "" : "@" + region);
+  Json rows = Json::array();
+  CsvScanner scanner(point.over_time);
+  try {
+    for (CsvRow row; scanner.next(row);) {
+      const auto number = [&](std::size_t i) {
+        const auto found = i < row.cells.size() ? finite_number(row.cells[i].text) : std::nullopt;
+        return found ? Json(*found) : Json();
+      };
+      if (row.cells.size() > 4 && row.cells[1].text == scope && row.cells[2].text == name &&
+          row.cells[3].text == measure.column && number(0) >= seconds(point.scenario.warmup) &&
+          number(0) < seconds(point.scenario.duration))
+        rows.push_back(
+            {{"x", number(0)}, {"value", number(4)}, {"low", number(5)}, {"high", number(6)}});
+    }
+  } catch (const CsvError&) {
+    refuse(point.source, "has a damaged time series (run the scenario again)");
+  }
+  return rows;
+}
+
+Json rows_of_result(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options,
+                    const std::string& region) {
+  if (options.x == "time") return rows_over_time(point, measure, region);
+  Json rows = Json::array();
+  if (!options.cdf.empty()) {
+    const std::string kind = measure.path.starts_with("kinds.") ? measure.path.substr(6, 3) : "all";
+    for (const Json& each :
+         member_at(point.summary, {"workloads", measure.subject, "latency_distribution", kind}))
+      rows.push_back(row_at(each.at(0), each.at(1)));
+    return rows;
+  }
+  if (options.by_member()) {
+    const Json& loads = member_at(point.summary, {"services", measure.subject, "phases",
+                                                  phase_of(point, options.phase), options.x});
+    for (const auto& [member, load] : loads.items()) rows.push_back(row_at(member, load));
+    return rows;
+  }
+  const auto row = [&](const Json::json_pointer& at) {
+    return row_at(point.x, point.summary.contains(at) ? point.summary[at] : Json());
+  };
+  const Json::json_pointer at = measure.pointer(phase_of(point, options.phase), region);
+  rows.push_back(row(at));
+  if (const auto quantile = quantile_named(at)) {
+    const Json availability = row(availability_beside(at))["value"];
+    rows[0]["understated"] =
+        availability.is_number() && failures_exceed_tail(availability.get<double>(), *quantile);
+  }
+  return rows;
+}
+
+/// What the probes of all trials have found for one group: the values at each x.
+using Pooled = std::map<double, std::vector<double>>;
+
+/// The values are weights. Those at a negative x had no end, as an election that never came.
+Json quantile_rows(const Pooled& weights) {
+  double total = 0;
+  for (const auto& [x, each] : weights) total += std::reduce(each.begin(), each.end());
+  Json rows = Json::array();
+  double share = 0;
+  double drawn = -1;
+  for (const auto& [x, each] : weights) {
+    if (x < 0) continue;
+    share += std::reduce(each.begin(), each.end()) / total;
+    if (share - drawn < 0.002 && x < weights.rbegin()->first) continue;
+    drawn = std::min(share, 1.0);
+    rows.push_back(row_at(drawn, x));
+  }
+  return rows;
+}
+
+/// The values are pairs of fresh reads and all reads. Joins neighbours until they have enough.
+Json freshness_rows(const Pooled& counts) {
+  constexpr double min_reads = 100;
+  Json rows = Json::array();
+  double fresh = 0;
+  double reads = 0;
+  double time = 0;
+  for (const auto& [x, pairs] : counts) {
+    for (std::size_t i = 0; i < pairs.size(); i += 2) {
+      fresh += pairs[i];
+      reads += pairs[i + 1];
+      time += pairs[i + 1] * x;
+    }
+    if (reads < min_reads && x < counts.rbegin()->first) continue;
+    rows.push_back(row_at(time / reads,
+                          estimate_json(proportion_interval(static_cast<std::uint64_t>(fresh),
+                                                            static_cast<std::uint64_t>(reads)))));
+    fresh = reads = time = 0;
+  }
+  return rows;
+}
+
+Json rows_of_probes(const PlotPoint& point, const PlotMeasure& measure,
+                    const PlotOptions& options) {
+  Json groups = Json::object();
+  std::map<std::string, Pooled> pooled;
+  for (const Json& trial : point.probed) {
+    for (const auto& [group, entries] : member_at(trial, {"measures", measure.key()}).items()) {
+      groups[group] = Json::array();
+      for (const Json& entry : entries) {
+        for (std::size_t i = 1; i < entry.size(); ++i)
+          pooled[group][entry[0].get<double>()].push_back(entry[i].get<double>());
+      }
+    }
+  }
+  for (const auto& [group, values] : pooled) {
+    if (options.x == "since_write" || !options.cdf.empty()) {
+      groups[group] = options.cdf.empty() ? freshness_rows(values) : quantile_rows(values);
+      continue;
+    }
+    for (const auto& [x, each] : values) {
+      const Estimate estimate = measure.is_latency() ? middle_trial(each) : mean_interval(each);
+      groups[group].push_back(
+          row_at(options.x == "time" ? Json(x) : point.x,
+                 estimate_json(within_range(estimate, measure.kind_and_metric().second))));
+    }
+  }
+  return groups;
+}
+
+}  // namespace
+
+std::string as_availability(std::string path) {
+  constexpr std::string_view served = "served_fraction";
+  if (path.ends_with(served))
+    path.replace(path.size() - served.size(), served.size(), "availability");
+  return path;
+}
+
+PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure) {
+  if (member_at(point.summary, {"workloads", measure.subject, "phases", "all"})
+          .contains("served_fraction"))
+    return measure;
+  measure.path = as_availability(measure.path);
+  measure.column = as_availability(measure.column);
+  return measure;
+}
+
+Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options) {
+  if (!point.probed.empty() &&
+      member_at(point.probed.front(), {"measures"}).contains(measure.key()))
+    return rows_of_probes(point, measure, options);
+  Json groups;
+  for (const std::string& region :
+       options.series == "region" ? point.scenario.topology.regions : std::vector<std::string>(1))
+    groups[region] = rows_of_result(point, as_recorded(point, measure), options, region);
+  return groups;
+}
+
+double total_of(const PlotPoint& point, const std::string& phase, const std::string& metric) {
+  double total = 0;
+  for (const Json& workload : point.summary["workloads"]) {
+    const Json value = row_at({}, member_at(workload, {"phases", phase, metric}))["value"];
+    total += value.is_number() ? value.get<double>() : 0;
+  }
+  return total;
+}
+
+const Json& first_run(const PlotPoint& point) {
+  return point.summary.contains("first_trial") ? point.summary["first_trial"] : point.summary;
+}
+
+bool is_overloaded(const PlotPoint& point, const std::string& phase) {
+  const Json& limits = member_at(first_run(point), {"bottlenecks", phase});
+  return !limits.empty() && member_at(limits[0], {"saturated"}) == true &&
+         member_at(limits[0], {"load"}) > 1.02 * total_of(point, phase, "goodput");
+}
+
+}  // namespace faultline::plot

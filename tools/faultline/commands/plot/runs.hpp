@@ -1,0 +1,12 @@
+// Simulates the points of a chart.
+#pragma once
+
+#include "tools/faultline/commands/plot/points.hpp"
+
+namespace faultline::plot {
+
+/// Runs those without a result, with the seeds that a sweep would use. For --x throughput, adds
+/// points of rising load until each line is overloaded. Returns the exit status.
+int run_points(std::vector<PlotPoint>& points, const PlotOptions& options);
+
+}  // namespace faultline::plot
