@@ -1,5 +1,6 @@
 // The Vega-Lite specification of a plot: some metrics of a generated table, over its cases.
-import {bySeries, config, palette, schema, wrapped} from '../report/theme.mjs';
+import {lineLayers} from '../report/charts/lines.mjs';
+import {config, palette, schema, wrapped} from '../report/theme.mjs';
 import {InputError} from './errors.mjs';
 import {valueOf} from './table.mjs';
 
@@ -93,15 +94,14 @@ function linePanel(plot, points) {
   const values = points.map((point) => ({
     ...point,
     x: xs[labels.indexOf(point.label)],
-    number: plot.log && !(Number(point.number) > 0) ? null : point.number,
+    value: plot.log && !(Number(point.number) > 0) ? null : point.number,
   }));
   const unit = points[0].unit && ` ${points[0].unit}`;
-  const {color, strokeDash} = bySeries(distinct(points, 'series'));
   return {
     width: totalWidth / plot.panels.length - 40,
     height: 200,
-    data: {values},
-    encoding: {
+    layer: lineLayers(values.sort((a, b) => a.x - b.x), {
+      names: distinct(points, 'series'),
       x: {
         field: 'x',
         type: 'quantitative',
@@ -117,15 +117,13 @@ function linePanel(plot, points) {
         },
       },
       y: {
-        field: 'number',
+        field: 'value',
         type: 'quantitative',
         title: null,
         scale: {type: plot.log ? 'log' : 'linear'},
         axis: {tickCount: plot.log ? 3 : 5, labelExpr: `datum.label && datum.label + '${unit}'`},
       },
-      color,
-    },
-    layer: [{mark: 'line', encoding: {strokeDash}}, {mark: {type: 'circle', size: 45, opacity: 1}}],
+    }),
   };
 }
 
@@ -165,6 +163,6 @@ export function plotSpec(plot, outcomes) {
     config,
     title: {text: wrapped(plot.title, 76)},
     hconcat: panels,
-    resolve: {scale: {color: 'independent', strokeDash: 'independent'}},
+    resolve: {scale: {color: 'independent', shape: 'independent'}},
   };
 }

@@ -76,6 +76,16 @@ export const spoken = (sweep, point, parameters = sweep.parameters) =>
 export const estimateOf = (point, {workload, phase, path}) =>
   estimateIn(point.summary.workloads[workload]?.phases[phase], path);
 
+/**
+ * The requests that a latency leaves out, as lines.mjs takes them. Other metrics leave out none.
+ * @param {object} point @param {{workload: string, phase: string, path: string}} subject
+ */
+export function failuresAt(point, subject) {
+  const served = estimateOf(point, {...subject, path: 'availability'});
+  if (served === null || !/\blatency\./.test(subject.path)) return {};
+  return {failed: 1 - served.value, overloaded: point.summary.overloaded === true};
+}
+
 /** @param {object} point one that is done @param {string} workload @param {string} phase */
 export const wasCutShort = (point, workload, phase) =>
   isCutShort(point.summary.workloads[workload]?.phases[phase]);

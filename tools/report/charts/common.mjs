@@ -1,7 +1,7 @@
 // What charts over time share: shaded faults and episodes, the axis of time, the frame.
 import {episodesOf} from '../resources.mjs';
 import {bad, bySeries, configOf, faultShade, schema, titled, wrapped} from '../theme.mjs';
-import {scaleOf, ticksOf} from './intervals.mjs';
+import {onWhite, scaleOf, ticksOf} from './intervals.mjs';
 
 /** About so many letters of a label fit the axis of time. */
 const lettersAcross = 100;
@@ -20,9 +20,24 @@ function labelsOf(faults, end) {
   return groups.map(({from, names}) => ({from, label: textOf(names)}));
 }
 
+/**
+ * A change lasts until its setting changes again. The return to the usual load only ends a burst.
+ * @param {Record<string, any>[]} faults
+ */
+function withChangesAsSpans(faults) {
+  const settingOf = ({kind, what}) => kind === 'change' && what?.replace(/=[^,]*/g, '');
+  return faults.flatMap((fault) => {
+    if (!settingOf(fault)) return fault;
+    if (/^change load to 1x\b/.test(fault.label)) return [];
+    const later = faults.filter((each) => each.from > fault.from && settingOf(each) === settingOf(fault));
+    const to = later.length > 0 ? Math.min(...later.map(({from}) => from)) : fault.to;
+    return {...fault, to, label: fault.label.replace(/^change (.*?) to /, '$1 = ')};
+  });
+}
+
 /** The faults as shaded stretches with their names above; at most `end`. */
 export function faultLayers(faults, end) {
-  const values = faults
+  const values = withChangesAsSpans(faults)
     .map((fault) => ({label: fault.label, from: fault.from, to: Math.min(fault.to ?? end, end)}))
     .filter((fault) => fault.from < end);
   if (values.length === 0) return [];
@@ -66,6 +81,50 @@ export function faultLayers(faults, end) {
     });
   }
   return layers;
+}
+
+/** @typedef {{at: number, label: string}} Mark */
+
+/** The elections after the start. @param {Record<string, any>} result @returns {Mark[]} */
+export function marksOf(result) {
+  return (result.events ?? [])
+    .filter(({event, at}) => event === 'leader elected' && at > 0)
+    .map(({at, node}) => ({at, label: `${node} elected`}));
+}
+
+/**
+ * Events as thin rules, as many as can be told apart. Their labels stand inside the plot, because
+ * the names of faults stand above it.
+ * @param {Mark[]} marks @param {number} end
+ * @returns {any[]}
+ */
+export function eventLayers(marks, end) {
+  const [rules, labels] = [[], []];
+  let free = 0;
+  for (const mark of marks.filter(({at}) => at < end).sort((a, b) => a.at - b.at)) {
+    if (mark.at - rules.at(-1)?.at < end / 50) continue;
+    rules.push(mark);
+    const width = (1.3 * (mark.label.length + 2) * end) / lettersAcross;
+    const flipped = mark.at + width > end;
+    const left = flipped ? mark.at - width : mark.at;
+    if (left < free) continue;
+    labels.push({...mark, flipped});
+    free = left + width;
+  }
+  if (rules.length === 0) return [];
+  const x = {field: 'at', type: 'quantitative'};
+  return [
+    {
+      data: {values: rules},
+      mark: {type: 'rule', color: '#666666', strokeWidth: 0.8, strokeDash: [3, 2]},
+      encoding: {x, tooltip: [{field: 'label', title: 'event'}, {field: 'at', title: 'at (s)'}]},
+    },
+    ...onWhite({
+      data: {values: labels},
+      mark: {y: 16, align: {expr: "datum.flipped ? 'right' : 'left'"}, dx: {expr: 'datum.flipped ? -5 : 5'}},
+      encoding: {x, text: {field: 'label'}},
+    }),
+  ];
 }
 
 /**
@@ -217,6 +276,8 @@ export function overTime({
     layer: [
       ...faultLayers(result.faults, end),
       ...episodeLayers(result, of),
+      // Each trial has its own elections.
+      ...(values.some((each) => 'low' in each) ? [] : eventLayers(marksOf(result), end)),
       ...bands(values, encoding, line.interpolate),
       {
         data: {values},

@@ -48,7 +48,7 @@ function overlaid(runs, values, options) {
   const troubled = runs.find(({result}) => result.faults.length > 0) ?? runs[0];
   return overTime({
     ...options,
-    result: {...runs[0].result, faults: troubled.result.faults, diagnosis: null},
+    result: {...runs[0].result, faults: troubled.result.faults, diagnosis: null, events: []},
     values,
     names: runs.map((run) => run.result.scenario),
   });

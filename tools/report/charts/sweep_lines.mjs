@@ -6,6 +6,7 @@ import {
   byInfluence,
   donePoints,
   estimateOf,
+  failuresAt,
   heldAt,
   isNumeric,
   levels,
@@ -18,7 +19,8 @@ import {
   written,
 } from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
-import {byShape, intervals, lineOfEach, scaleOf, ticksOf, within} from './intervals.mjs';
+import {intervals, scaleOf, ticksOf} from './intervals.mjs';
+import {failureLabel, isFailing, lineLayers} from './lines.mjs';
 import {briefly, fromTo, isAbove, overTrials, spokenPhase, texts} from './phases.mjs';
 
 const mostLines = palette.length;
@@ -79,15 +81,17 @@ function valuesOf(sweep, subject, {along, apart}, points) {
   const {metric} = subject;
   return points.flatMap((point) => {
     const estimate = estimateOf(point, subject);
-    if (estimate === null) return [];
+    const failures = failuresAt(point, subject);
+    if (estimate === null && !isFailing(failures)) return [];
     const value = valueAt(sweep, point, along);
     return {
       row: written(value),
       x: numberOf(along, value),
       series: apart === null ? metric.name : written(valueAt(sweep, point, apart)),
       point: spoken(sweep, point),
-      ...texts(estimate, metric),
-      ...scaled(estimate, metric),
+      ...failures,
+      ...(estimate ? texts(estimate, metric) : {text: failureLabel(failures)}),
+      ...scaled(estimate ?? {}, metric),
     };
   });
 }
@@ -177,52 +181,15 @@ const spread = (sweep, marks) =>
 function lines(sweep, subject, {title, subtitle: below, values, names, along, apart, cloud}) {
   const {metric} = subject;
   const scale = scaleOf(values, metric);
-  const drawn = within(values, scale);
   const x = {field: 'x', ...parameterAxis(sweep, along)};
-  const y = (field) => ({
-    field,
-    type: 'quantitative',
-    title: axisTitle(metric),
-    scale,
-    axis: ticksOf(scale),
-  });
-  const {color, shape} = byShape(names, {title: apart && nameIn(sweep, apart)});
-  const told = drawn.filter(({low, high}) => low !== null && high !== null);
-  const band = cloud
-    ? {mark: {type: 'rule', strokeWidth: 2, opacity: 0.7}}
-    : {mark: {type: 'area', opacity: 0.2}};
+  const y = {field: 'value', type: 'quantitative', title: axisTitle(metric), scale, axis: ticksOf(scale)};
+  const legendTitle = apart && nameIn(sweep, apart);
   return {
     $schema: schema,
     config,
     title: titled(title, below),
     width: 720,
     height: 280,
-    layer: [
-      {
-        data: {values: told},
-        ...band,
-        encoding: {x, y: y('low'), y2: {field: 'high'}, color},
-      },
-      ...(cloud
-        ? []
-        : lineOfEach(drawn, names, {
-            strokeWidth: 1.8,
-            encoding: {x, y: y('value'), color},
-          })),
-      {
-        data: {values: drawn},
-        mark: {type: 'point', filled: true, size: 65, opacity: 1},
-        encoding: {
-          x,
-          y: y('value'),
-          color,
-          shape,
-          tooltip: [
-            {field: 'point', title: 'at'},
-            {field: 'text', title: metric.name},
-          ],
-        },
-      },
-    ],
+    layer: lineLayers([...values].sort((a, b) => a.x - b.x), {x, y, names, legendTitle, connected: !cloud}),
   };
 }
