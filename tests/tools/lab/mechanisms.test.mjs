@@ -42,7 +42,7 @@ test('a stale read is one click away, and the sliders make quorums overlap', asy
   await pauseAt(10);
   await picture(/confirmed by 1 of 3 replicas and a read heard from 1/).waitFor();
   await page.getByRole('button', {name: 'A stale read'}).click();
-  assert.match(await picture(/returned the old v/).textContent(), /store arrives too late/);
+  assert.match(await picture(/returned the old v/).textContent(), /replication arrives too late/);
   await open('One key');
   await page.getByLabel('Event', {exact: true}).selectOption('whole run');
   await slide('R', 2);

@@ -10,7 +10,7 @@ import {worstOfEachKind} from '../../../tools/report/architecture/faults.mjs';
 import {faultsText} from '../../../tools/report/architecture/text.mjs';
 import {faultLayers} from '../../../tools/report/charts/common.mjs';
 import {chartsOfRun} from '../../../tools/report/charts/index.mjs';
-import {anomalyScene, fateOf} from '../../../tools/report/mechanisms/anomaly.mjs';
+import {anomalyScene, anomalySlide, fateOf} from '../../../tools/report/mechanisms/anomaly.mjs';
 import {closeUpOf, eventKindsOf} from '../../../tools/report/mechanisms/close_up.mjs';
 import {keyScene, pairAt, tellingTimeOfKey, versionAt, versionsAt} from '../../../tools/report/mechanisms/key.mjs';
 import {leadsAt} from '../../../tools/report/mechanisms/roles.mjs';
@@ -308,6 +308,26 @@ test("a ring's only key has all requests at each of its replicas", () => {
   );
 });
 
+test('a slide with many lanes fills its size, and no line crosses a label', () => {
+  const db = {model: 'quorum', nodes: 5, replicas: 5, read_quorum: 2, write_quorum: 2};
+  const run = simulate(db, {topology: {regions: {'us-east-1': 3, 'eu-west-1': 3}}, duration: '5s'});
+  assert.ok(run.stale_read.lanes.length > 4);
+  assert.equal(anomalySlide({mechanisms: {stores: [{lost_write: null}]}}, 'lost_write', size), null);
+  for (const [width, height] of [[688, 310], [560, 400], [688, 200]]) {
+    const {layer} = anomalySlide(run, 'stale_read', {width, height});
+    const [boxes, lines, , texts] = layer.map(({data}) => data.values);
+    assert.equal(Math.round(Math.max(...boxes.map(({x2}) => x2))), width);
+    const bottom = Math.max(...texts.map(({y, size}) => y + size / 2));
+    assert.ok(bottom <= height && bottom > height - 5);
+    const label = texts.find(({text}) => text.endsWith('arrives too late'));
+    for (const {x, y, x2, y2} of lines) {
+      const along = (label.y - y) / (y2 - y);
+      const distance = Math.abs(x + along * (x2 - x) - label.x);
+      assert.ok(along < 0 || along > 1 || distance > (label.size * label.text.length) / 4);
+    }
+  }
+});
+
 test("a follower's acknowledgement has a plain name", () => {
   const db = {model: 'leader_follower', ...available, replication: 'semi_synchronous'};
   const texts = textsOf(anomalyScene(simulate(db, {topology}, []).spacetime, size));
@@ -445,7 +465,7 @@ test('a stale read that waits for its read repair is the title, and its message 
   assert.ok(stale.some(({invoked}) => invoked === time));
   assert.ok(versionsAt(run.followed_key.replicas, time).length > 1);
   assert.match(titleOf(named(chartsOfRun(run), 'key-versions')), /no overlap.* the stale/);
-  assert.ok(textsOf(anomalyScene(run.spacetime, size)).includes('store arrives too late'));
+  assert.ok(textsOf(anomalyScene(run.spacetime, size)).includes('replication arrives too late'));
 });
 
 test('a failover shows both leaders and the rollback, also as --chart lost-write', () => {
@@ -460,7 +480,7 @@ test('a failover shows both leaders and the rollback, also as --chart lost-write
   assert.match(scene.subtitle, /^db\/0 still took writes after db\/1 had replaced it/);
   assert.match(
     textsOf(scene).join(),
-    /db\/0,old leader,.* is rolled back,steps down,db\/1,new leader/,
+    /db\/0,old leader,db\/1,new leader,.* is rolled back,steps down/,
   );
   execFileSync(program, ['report', run.directory, '--chart', 'lost-write']);
   assert.ok(existsSync(join(run.directory, 'lost-write.png')));

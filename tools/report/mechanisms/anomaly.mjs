@@ -1,24 +1,12 @@
-// The space-time diagram (Lamport 1978) of a stale read or a lost write. Events are evenly spaced
-// in their order, since microseconds and seconds matter in one picture.
+// The space-time diagram of a stale read or a lost write: each node's versions, and the cause.
 import {messageName} from '../message_names.mjs';
-import {span} from '../words.mjs';
+import {heightOf, Timeline} from './diagram.mjs';
 import {leadsAt, ownsKey, successorOf} from './roles.mjs';
-import {
-  bandName,
-  bandsOf,
-  colours,
-  fitted,
-  inEffect,
-  keyName,
-  Scene,
-  versionName,
-  widthOf,
-} from './scene.mjs';
+import {bandName, bandsOf, chartOf, colours, inEffect, keyName, versionName, widthOf} from './scene.mjs';
 
 /**
  * @typedef {import('./scene.mjs').Json} Json
- * @typedef {import('./scene.mjs').Point} Point
- * @typedef {{x: (time: number) => number, y: (lane: string) => number}} Axes
+ * @typedef {import('./scene.mjs').Size} Size
  */
 
 /** @param {Json[]} operations @returns {Json} the write that was missed or lost */
@@ -117,26 +105,23 @@ function captionOf(lane, example) {
   const leader = isOld ? 'old leader' : isNew ? 'new leader' : 'leader';
   const hasShards = lane.shard && lanes.some(({shard}) => shard && shard !== lane.shard);
   const owner = ownsKey(lane, example.to) ? 'new shard' : 'old shard';
+  const follows = lane.versions?.length > 0 && peers.some((each) => leadsAt(each, example.from));
+  const isStandIn = lane.versions?.length === 0 && lane.name.startsWith(`${example.service}/`) &&
+    lanes.some(({versions}) => versions?.length > 0);
+  const other = isStandIn ? 'not a replica' : follows && 'follower';
   return [
-    hasShards ? owner : leadsAt(lane, example.from) && leader,
+    hasShards ? owner : leadsAt(lane, example.from) ? leader : other,
     lanes.some(({region}) => region !== lane.region) && lane.region,
   ]
     .filter(Boolean)
     .join(', ');
 }
 
-/** @type {(scene: Scene, lane: Json, example: Json, axes: Axes) => void} */
-function drawLane(scene, lane, example, {x, y}) {
-  const {name, kind, conditions = [], ownership = []} = lane;
-  const versions = bandsOf(lane);
-  const at = y(name);
-  const label = kind === 'client' ? name.replace('session', 'client') : name;
-  scene.text([0, at - 6], fitted(label, 125), {bold: true});
-  scene.text([0, at + 8], fitted(captionOf(lane, example), 175), {
-    fill: colours.dim,
-    size: 11,
-  });
-  if (versions.length === 0) scene.line([x(-1), at], [x(Infinity), at], colours.faint);
+/** @type {(scene: Timeline, lane: Json, example: Json) => void} */
+function drawVersions(scene, lane, example) {
+  const {name, ownership = []} = lane;
+  const [versions, x, at] = [bandsOf(lane), scene.x, scene.across(name)];
+  if (versions.length === 0) scene.bar(name, x(-1), x(Infinity), colours.faint);
   const written = writeOf(example.operations).version;
   const changes = [...versions, ...(versions.length > 0 ? ownership : [])]
     .map((each) => Math.max(each.at, versions[0].at))
@@ -145,7 +130,7 @@ function drawLane(scene, lane, example, {x, y}) {
     const [start, end] = [x(i === 0 ? -1 : from), x(changes[i + 1] ?? Infinity)];
     if (end <= start) return;
     if (!ownsKey(lane, from)) {
-      scene.line([start, at], [end, at], colours.faint, {dashed: true});
+      scene.bar(name, start, end, colours.faint, {dashed: true});
       if (end - start > 100) scene.text([start + 4, at - 8], 'not an owner', {fill: colours.dim});
       return;
     }
@@ -159,17 +144,24 @@ function drawLane(scene, lane, example, {x, y}) {
     const text = [bandName(band), '…'].find((each) => end - start > widthOf(each) + 4);
     scene.text([start + 4, at], text ?? '', {bold: isWritten});
   });
-  const dropped = versions.find(
-    (/** @type {Json} */ _, /** @type {number} */ i) => versions[i - 1]?.version === written,
-  );
+}
+
+/** @type {(scene: Timeline, lane: Json, example: Json) => void} rollbacks, crashes and elections */
+function drawChanges(scene, lane, example) {
+  const {name, conditions = []} = lane;
+  const [versions, x, at] = [bandsOf(lane), scene.x, scene.across(name)];
+  /** @type {(time: number, side: number, text: string, fill: string) => void} */
+  const mark = (time, side, text, fill) => {
+    const places = [side, -side].map((each) => scene.point([name, x(time)], 19 * each));
+    scene.line([x(time), at - 11], [x(time), at + 11], fill, {weight: 2});
+    const style = {fill, bold: true, align: 'right'};
+    if (!scene.annotate(places, text, style)) scene.label(places[0], text, style);
+  };
+  const written = writeOf(example.operations).version;
+  const dropped = versions.find((_, i) => versions[i - 1]?.version === written);
   if (example.rolled_back && dropped) {
-    const how = inEffect(conditions, dropped.at)?.role === 'down' ? 'lost' : 'rolled back';
-    scene.line([x(dropped.at), at - 22], [x(dropped.at), at + 8], colours.bad, {weight: 3});
-    scene.text([x(dropped.at) - 5, at - 17], `${versionName(written)} is ${how}`, {
-      align: 'right',
-      fill: colours.bad,
-      bold: true,
-    });
+    const crashed = [dropped.at - 1e-9, dropped.at].some((time) => inEffect(conditions, time)?.role === 'down');
+    mark(dropped.at, -1, `${versionName(written)} is ${crashed ? 'lost' : 'rolled back'}`, colours.bad);
   }
   conditions.forEach((/** @type {Json} */ {at: from, role}, /** @type {number} */ i) => {
     const until = conditions[i + 1]?.at ?? Infinity;
@@ -179,125 +171,101 @@ function drawLane(scene, lane, example, {x, y}) {
     const up = leadsAt(lane, example.from) ? 'leads again' : 'new leader';
     const change = {down: 'restarts', paused: 'resumes', leader: 'steps down', up};
     const text = isRunning ? change[/** @type {keyof change} */ (before)] : role;
-    scene.label([x(from), at + 17], text, {align: 'left', bold: true});
+    if (text && from <= example.to) mark(from, 1, text, colours.ink);
     if (role === 'down') scene.box([x(from), at + 5], [x(until), at + 9], colours.ink);
   });
 }
 
-/**
- * Returns what writes its label, which can avoid the other arrows once they are drawn.
- * @type {(scene: Scene, message: Json, fate: string, axes: Axes) => (() => void) | undefined}
- */
-function drawMessage(scene, {name, role, from, to, sent, received}, fate, {x, y}) {
-  const inset = 8 * Math.sign(y(to) - y(from));
-  const colour = fate ? colours.bad : role === 'read' ? colours.read : colours.write;
-  /** @type {Point[]} */
-  const [start, end] = [
-    [x(sent), y(from) + inset],
-    received === null ? [x(sent) + 40, y(to) - 2.6 * inset] : [x(received), y(to) - inset],
-  ];
-  if (received === null) {
-    scene.line(start, end, colour, {weight: 2.5, dashed: true});
-    scene.cross(end, 6, colour);
-  } else {
-    scene.arrow(start, end, colour, {weight: fate ? 3 : 1.5});
-  }
-  if (!fate && ['request', 'response'].includes(name)) return undefined;
-  const text = role === 'blocked' ? `${to} is unreachable` : `${messageName(name)} ${fate}`.trim();
-  const gap =
-    received === null
-      ? 12
-      : 6 + Math.min(90, (7 * (end[0] - start[0])) / Math.abs(end[1] - start[1]));
-  const near = Math.min(0.5, 14 / Math.abs(end[1] - start[1]));
-  const width = widthOf(text);
-  const places = (received === null ? [1] : [near, 1 - near]).flatMap((along) => {
-    const [at, top] = start.map((each, i) => each + along * (end[i] - each));
-    return [
-      {at: at + gap, left: at + gap, top, align: 'left'},
-      {at: at - gap, left: at - gap - width, top, align: 'right'},
-    ].filter(({left, align}) => align === 'right' || left + 1.1 * width < scene.width);
+/** @type {(example: Json) => Json[]} without replication that overtook the write to no effect */
+function messagesOf(example) {
+  const {messages, lanes, operations} = /** @type {Record<string, Json[]>} */ (example);
+  const copies = messages.filter(({role, received}) => role === 'replication' && received !== null);
+  const waiting = copies.filter(({from, to, sent, received}) => {
+    const bands = bandsOf(lanes.find(({name}) => name === to) ?? {});
+    const applied = bands.find(({version}) => version === writeOf(operations).version)?.at;
+    const earlier = copies.filter((each) => each.from === from && each.to === to && each.sent < sent);
+    return earlier.some((each) => each.received > received && each.received <= applied);
   });
-  return () => {
-    const free = places.find(({left, top}) => left > x(-1) && !scene.isCrossed([left, top], width));
-    const {at, top, align} = free ?? places[0];
-    if (free || fate) scene.label([at, top], text, {align, fill: colour, bold: fate !== ''});
-  };
+  return messages.filter((each) => !waiting.includes(each));
 }
 
-/** @type {(scene: Scene, operation: Json, isOnTop: boolean, axes: Axes) => void} */
-function drawOperation(
-  scene,
-  {kind, lane, invoked, completed, version, anomalous, outcome},
-  isOnTop,
-  {x, y},
-) {
-  const fill = anomalous ? colours.bad : kind === 'get' ? colours.read : colours.write;
-  scene.line([x(invoked), y(lane)], [x(completed), y(lane)], fill, {weight: 10});
-  const text =
-    kind === 'get'
-      ? `read returns ${versionName(version)}${anomalous ? ': stale' : ''}`
-      : `write ${versionName(version)}${outcome === 'ok' ? ': ok' : ''}${anomalous ? ', later lost' : ''}`;
-  const middle = Math.min((x(invoked) + x(completed)) / 2, scene.width - 0.6 * widthOf(text));
-  scene.text([middle, y(lane) + (isOnTop ? -15 : 16)], text, {
-    align: 'center',
-    fill,
-    bold: true,
-    size: 13,
-  });
+/** @type {(message: Json, fate: string, operations: Json[]) => string[]} the best one first */
+function labelsOf({name, role, to, received}, fate, operations) {
+  if (role === 'blocked') return [`${to} is unreachable`, 'unreachable'];
+  if (fate === 'replaces it') return [`overwrites ${versionName(writeOf(operations).version)}`];
+  if (fate) return [`${role === 'replication' ? role : messageName(name)} ${fate}`, fate];
+  const answered = operations.find(({lane, completed}) => lane === to && completed === received);
+  if (answered?.outcome === 'ok') return [answered.kind === 'get' ? versionName(answered.version) : 'ok'];
+  return ['request', 'response'].includes(name) ? [] : [messageName(name)];
 }
+
+/** @type {(example: Json, size: Size) => Timeline} of exactly this size */
+function draw(example, size) {
+  const [lanes, messages] = [lanesInOrder(example), messagesOf(example)];
+  const headings = lanes.map((lane) => ({
+    name: lane.name,
+    label: lane.kind === 'client' ? lane.name.replace('session', 'client') : lane.name,
+    caption: captionOf(lane, example),
+  }));
+  const changes = lanes.flatMap((lane) => [bandsOf(lane), lane.conditions ?? [], lane.ownership ?? []].flat());
+  const scene = new Timeline(size, headings, {...example, messages}, changes.map(({at}) => at));
+  scene.title = example.title;
+  scene.subtitle = `${causeOf(example)}bands show each node's version of ${keyName(example.key)}`;
+  for (const lane of lanes) drawVersions(scene, lane, example);
+  const arrows = messages.map((message) => {
+    const fate = fateOf(example, message);
+    const fill = fate ? colours.bad : message.role === 'read' ? colours.read : colours.write;
+    const ends = scene.send(message, fill, {weight: fate ? 2.5 : 1.5, inset: 8});
+    return {message, fate, fill, ends};
+  });
+  // Texts take their places in the order of their importance.
+  for (const operation of example.operations) {
+    const {kind, lane, version, anomalous, outcome} = operation;
+    const text =
+      kind === 'get'
+        ? `read returns ${versionName(version)}${anomalous ? ': stale' : ''}`
+        : `write ${versionName(version)}${outcome === 'ok' ? ': ok' : ''}${anomalous ? ', later lost' : ''}`;
+    const fill = anomalous ? colours.bad : kind === 'get' ? colours.read : colours.write;
+    scene.operation(operation, text, fill, lane === lanes[0].name ? -1 : 1);
+  }
+  for (const lane of lanes) drawChanges(scene, lane, example);
+  for (const {message, fate, fill, ends} of arrows.sort((a, b) => b.fate.length - a.fate.length)) {
+    const style = {fill, bold: fate !== ''};
+    labelsOf(message, fate, example.operations).some(
+      (text) =>
+        (message.received === null && scene.annotate([ends[1]], text, style)) ||
+        scene.annotateArrow(ends, text, style),
+    );
+  }
+  return scene;
+}
+
+const [minStep, maxStep, maxZoom] = [38, 85, 1.1];
 
 /**
  * @param {Json} example spacetime.json, or an example of mechanisms.json
- * @param {import('./scene.mjs').Size} size
+ * @param {Size} size whose height gives way to the number of lanes
  */
 export function anomalyScene(example, {width, height}) {
-  const {messages, operations, faults, from, to} =
-    /** @type {Record<string, Json[]> & {from: number, to: number}} */ (example);
-  const lanes = lanesInOrder(example);
-  const step = Math.max(38, Math.min(85, (height - 92) / Math.max(1, lanes.length - 1)));
-  const [left, top, bottom] = [145, 18, 72 + step * (lanes.length - 1)];
-  const scene = new Scene({width, height: bottom + 20});
-  const events = [
-    ...messages.flatMap(({sent, received}) => [sent, received ?? sent]),
-    ...operations.flatMap(({invoked, completed}) => [invoked, completed]),
-    ...lanes.flatMap((lane) =>
-      [...bandsOf(lane), ...(lane.conditions ?? []), ...(lane.ownership ?? [])].map(({at}) => at),
-    ),
-    ...faults.flatMap((fault) => [fault.from, fault.to ?? Infinity]),
-  ];
-  const times = [...new Set(events)].filter((at) => at >= from && at <= to).sort((a, b) => a - b);
-  /** @type {Axes} */
-  const axes = {
-    x(time) {
-      if (time < from || time > to) return time < from ? left : width;
-      return (
-        left +
-        36 +
-        ((width - left - 86) * times.findLastIndex((at) => at <= time)) /
-          Math.max(1, times.length - 1)
-      );
-    },
-    y: (lane) => top + 26 + step * lanes.findIndex(({name}) => name === lane),
-  };
-  scene.title = example.title;
-  scene.subtitle = `${causeOf(example)}bands show each node's version of ${keyName(example.key)}; time is not to scale`;
-  scene.shade(faults, axes.x, top, bottom);
-  for (const lane of lanes) drawLane(scene, lane, example, axes);
-  const fates = messages.map((message) => ({message, fate: fateOf(example, message)}));
-  // The labels of fateful messages get their places first.
-  fates.sort((a, b) => b.fate.length - a.fate.length);
-  const pending = fates.map(({message, fate}) => drawMessage(scene, message, fate, axes));
-  for (const label of pending) label?.();
-  for (const each of operations) drawOperation(scene, each, each.lane === lanes[0].name, axes);
-  let [free, previous] = [0, ''];
-  for (const at of times) {
-    const since = at - times[0];
-    const later = since >= 0.1 && since < 1 ? `${(1e3 * since).toFixed(1)} ms` : span(since);
-    const text = since === 0 ? `${at.toFixed(3)} s` : `+${later}`;
-    if (axes.x(at) < free || text === previous) continue;
-    [free, previous] = [axes.x(at) + 75, text];
-    scene.line([axes.x(at), bottom], [axes.x(at), bottom + 4], colours.dim, {weight: 1});
-    scene.text([axes.x(at), bottom + 12], text, {align: 'center', fill: colours.dim, size: 11});
-  }
-  return scene;
+  const [min, max] = [minStep, maxStep].map((step) => heightOf(example.lanes.length, step));
+  return draw(example, {width, height: Math.max(min, Math.min(max, height))});
+}
+
+/**
+ * @param {{mechanisms: Json | null}} run
+ * @param {'stale_read' | 'lost_write'} kind
+ * @param {Size} size
+ * @returns {{title: string, layer: Json[]} | null} Vega-Lite layers of this size, given an example
+ */
+export function anomalySlide({mechanisms}, kind, {width, height}) {
+  const example = mechanisms?.stores.find((/** @type {Json} */ store) => store[kind])?.[kind];
+  if (!example) return null;
+  const zoom = Math.min(maxZoom, width / 620, height / heightOf(example.lanes.length, minStep));
+  const scene = draw(example, {width: width / zoom, height: height / zoom}).zoom(zoom);
+  const written = versionName(writeOf(example.operations).version);
+  const title =
+    kind === 'stale_read'
+      ? `A stale read: a client misses the write of ${written}`
+      : `A lost write: ${written} is acknowledged, then lost`;
+  return {title, layer: chartOf(scene).layer};
 }

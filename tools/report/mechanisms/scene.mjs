@@ -105,25 +105,38 @@ export class Scene {
     if (text) this.shapes.texts.push({x, y, text, align, fill, bold, size});
   }
 
-  /** @type {(at: Point, text: string, style: Json) => void} left out where it would overprint */
+  /** @type {(at: Point, text: string, style: Json) => boolean} left out where it would overprint */
   label([x, y], text, style) {
     const middleOf = (/** @type {Json} */ each) =>
       each.x + (widthOf(each.text) / 2) * (1 - ['left', 'center', 'right'].indexOf(each.align));
     const middle = middleOf({x, text, ...style});
     const collides = (/** @type {Json} */ each) =>
-      Math.abs(each.y - y) < 11 &&
+      Math.abs(each.y - y) < 12 &&
       Math.abs(middleOf(each) - middle) < widthOf(each.text + text) / 2;
-    if (!this.shapes.texts.some(collides)) this.text([x, y], text, style);
+    const isFree = !this.shapes.texts.some(collides);
+    if (isFree) this.text([x, y], text, style);
+    return isFree;
   }
 
   /** @type {(start: Point, width: number) => boolean} whether a line would cut a text there */
   isCrossed([left, middle], width) {
-    return this.shapes.lines.some(({x, y, x2, y2}) =>
-      [middle - 5, middle, middle + 5].some((level) => {
-        const along = (level - y) / (y2 - y);
-        return along >= 0 && along <= 1 && Math.abs(x + along * (x2 - x) - left - width / 2) < width / 2;
-      }),
-    );
+    return this.shapes.lines.some(({x, y, x2, y2}) => {
+      if (Math.min(y, y2) >= middle + 7 || Math.max(y, y2) <= middle - 7) return false;
+      const ends = [middle - 7, middle + 7].map(
+        (level) => x + (x2 - x) * Math.max(0, Math.min(1, (level - y) / (y2 - y))),
+      );
+      return Math.max(...ends) > left && Math.min(...ends) < left + width;
+    });
+  }
+
+  /** @param {number} factor */
+  zoom(factor) {
+    for (const each of /** @type {Json[]} */ ([this, ...Object.values(this.shapes).flat()])) {
+      for (const key of ['width', 'height', 'x', 'y', 'x2', 'y2', 'weight', 'radius', 'size']) {
+        if (typeof each[key] === 'number') each[key] *= factor;
+      }
+    }
+    return this;
   }
 
   /**
