@@ -3,7 +3,7 @@
 //   plot.mjs CHART OUT
 import {extname} from 'node:path';
 
-import {plotChart} from './charts/plot.mjs';
+import {plotChart} from './charts/plot/chart.mjs';
 import {convert} from './export.mjs';
 import {BadInput} from './json.mjs';
 import {readJson} from './json_file.mjs';
@@ -19,15 +19,26 @@ async function contentOf(spec, [width, height], path) {
   const side = (/** @type {number} */ pixels) => (format === 'png' ? (pixels - 0.01) / 3 : pixels);
   const svg = (await pictured({name: 'plot', spec})).replace(
     / width="[\d.]+" height="[\d.]+"/,
-    ` width="${side(width)}" height="${side(height)}"`,
+    ` width="${side(width)}" height="${side(height)}" preserveAspectRatio="none"`,
   );
   return format === 'svg' ? `${svg}\n<!-- ${imageSignature} -->\n` : convert(svg, format, path);
+}
+
+/**
+ * Vega fits only a single panel to a size, so several are drawn once to see how much room is left.
+ * @param {import('./charts/plot/chart.mjs').Chart} chart
+ */
+async function fitted(chart) {
+  const draft = plotChart(chart);
+  if (!draft.concat) return draft;
+  const [, ...size] = / width="([\d.]+)" height="([\d.]+)"/.exec(await pictured({name: 'plot', spec: {...draft, title: {...draft.title, limit: 100}}})) ?? [];
+  return plotChart(chart, size.map(Number));
 }
 
 try {
   const [input, path] = process.argv.slice(2);
   const chart = readJson(input);
-  const spec = plotChart(chart);
+  const spec = await fitted(chart);
   writeAll([{path, text: await contentOf(spec, chart.size, path)}]);
   if (chart.title === '') console.log(spec.title.text.join(' ').replaceAll('\u00a0', ' '));
 } catch (error) {

@@ -38,7 +38,7 @@ class Schedule {
     for (const ServiceSettings& service : scenario.services) {
       for (std::size_t number = 0; number < service.hosts.size(); ++number) {
         nodes_.push_back(service.node_name(number));
-        clocks_.push_back(clock_target(scenario, service, number));
+        clocks_.push_back(stamping_client(scenario, service, number).value_or(nodes_.back()));
       }
     }
     for (std::size_t host = 0; host < scenario.topology.hosts.size(); ++host) {

@@ -133,7 +133,7 @@ class Swarm {
       return {{"crash",
                {{"target", random_.chance(0.3) ? service.name : node}, {"disk", "unsynced_lost"}}}};
     if (kind == "clock") {
-      const std::string target = clock_target(scenario_, service, number);
+      const std::string target = stamping_client(scenario_, service, number).value_or(node);
       return {{"clock", {{"target", target}, {"drift", pick<double>({-0.5, -0.1, 0.1, 0.5})}}}};
     }
 

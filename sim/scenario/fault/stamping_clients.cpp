@@ -32,9 +32,10 @@ StampingClients stamping_clients(const Scenario& scenario, const ServiceSettings
   return found;
 }
 
-std::string clock_target(const Scenario& scenario, const ServiceSettings& store, std::size_t node) {
+std::optional<std::string> stamping_client(const Scenario& scenario, const ServiceSettings& store,
+                                           std::size_t node) {
   const std::vector<std::string> clients = stamping_clients(scenario, store).names;
-  return clients.empty() ? store.node_name(node) : clients[node % clients.size()];
+  return clients.empty() ? std::nullopt : std::optional(clients[node % clients.size()]);
 }
 
 }  // namespace faultline

@@ -1,6 +1,7 @@
 // Whose clocks order the writes of a store that takes timestamps from its clients.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,8 @@ struct StampingClients {
 /// None if the store uses its own clocks.
 StampingClients stamping_clients(const Scenario& scenario, const ServiceSettings& store);
 
-/// Whose clock matters for a node of `store`: one of its stamping clients, or else the node itself.
-std::string clock_target(const Scenario& scenario, const ServiceSettings& store, std::size_t node);
+/// The clients whose clock matters in place of that of a node, if clients stamp writes.
+std::optional<std::string> stamping_client(const Scenario& scenario, const ServiceSettings& store,
+                                           std::size_t node);
 
 }  // namespace faultline

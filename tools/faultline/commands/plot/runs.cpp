@@ -112,7 +112,7 @@ int trace_anomaly(PlotPoint& point, const PlotOptions& options) {
       continue;
     Json& shown = point.probed.emplace_back()["shown"][0];
     shown["mechanisms"]["stores"][0] = store;
-    shown["result"] = point.summary;
+
     return exit_ok;
   }
   refuse("--show " + options.show,

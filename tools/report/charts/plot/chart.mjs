@@ -1,0 +1,120 @@
+// The chart of `faultline plot`: a panel for each metric, in the frame of a slide.
+import {anomalySlide} from '../../mechanisms/anomaly.mjs';
+import {config, inPhrases, schema} from '../../theme.mjs';
+import {metricLayers} from './panels.mjs';
+import {operationLayers, roleLayers} from './timelines.mjs';
+import {captionOf, distinct, groupName, lineNames, titleOf} from './words.mjs';
+
+/**
+ * In base units; what was not measured is null. `x` is a setting's value, a time or a quantile.
+ * @typedef {{x: any, value: number, low?: number, high?: number} & Record<string, any>} Row
+ */
+/**
+ * One metric of one simulated scenario, for a `group` of its clients or nodes. With a latency,
+ * `served` is the share of the same requests that was served. `line` is set here.
+ * @typedef {{scenario: string, series: string, of: string, group: string, metric: string,
+ *   phase: string, unit: string, per_second: boolean, population: string, trials: number,
+ *   cut_short: boolean, overloaded: boolean, scaled: boolean, duration: number, interval: number,
+ *   faults: any[] | null, events: any[] | null, rows: Row[], served: Row[] | null, setup: string[],
+ *   limits: any[] | null, capacity_caveat: string, line: string, nodes?: number,
+ *   mechanisms?: any}} Part
+ */
+/**
+ * `kind` is the value of --show or --x, "setting" or "cdf". `parameter` is as in sweep.json.
+ * @typedef {{kind: string, title: string, log: string, size: number[], assumptions: string[],
+ *   parameter: any, parts: Part[]}} Chart
+ */
+/**
+ * `peers` are the parts that share the panel's axis of values.
+ * @typedef {{parts: Part[], peers: Part[], heading?: string}} Cell
+ * @typedef {Cell & {width: number, height: number, top: boolean, bottom: boolean, left: boolean,
+ *   names: string[], all: Part[]}} Panel
+ */
+
+/** Latency over time gets a panel of the failed requests, unless one shows them. @param {Part[]} parts */
+function withFailures(parts) {
+  const latencies = parts.filter(({served}) => served);
+  if (parts.some(({metric}) => metric.endsWith('availability'))) return parts;
+  const failures = latencies.map((part) => ({
+    ...part,
+    metric: `failed ${{get: 'reads', put: 'writes'}[part.metric.split('.')[1]] ?? 'requests'}`,
+    unit: 'fraction',
+    rows: (part.served ?? []).map(({x, value}) => ({x, value: 1 - value})),
+  }));
+  const unique = new Map(failures.map((part) => [[part.metric, part.scenario, part.series, part.of, part.group].join(), part]));
+  const failing = failures.filter(({rows}) => rows.some(({value}) => value > 0)).map(({metric}) => metric);
+  return [...parts, ...[...unique.values()].filter(({metric}) => failing.includes(metric))];
+}
+
+/** @type {<T>(all: T[], columns: number) => T[][]} */
+const inRows = (all, columns) =>
+  Array.from({length: Math.ceil(all.length / columns)}, (_, i) => all.slice(i * columns, (i + 1) * columns));
+
+/** The panels, in rows. A store keeps its colour, so its groups of clients stand side by side. @param {Chart} chart @returns {Cell[][]} */
+function gridOf({kind, parts: given}) {
+  const all = kind === 'time' ? withFailures(given) : given;
+  const groups = distinct(all.map(({group}) => group));
+  const ofStores = lineNames(all.map((part) => ({...part, group: ''})));
+  const hasColumns = groups.length > 1 && groups.length <= 5 && distinct(ofStores).length > 1 && kind !== 'scenario';
+  const lines = hasColumns && all[0].metric ? ofStores : lineNames(all);
+  const parts = all.map((part, i) => ({...part, line: lines[i]}));
+  if (!parts[0].metric) {
+    const cells = parts.map((part) => ({parts: [part], peers: parts, heading: parts.length > 1 ? part.line : ''}));
+    return inRows(cells, kind === 'roles' ? 1 : hasColumns ? groups.length : cells.length === 4 ? 2 : 3);
+  }
+  const metrics = distinct(parts.map(({metric}) => metric)).map((name) => parts.filter(({metric}) => metric === name));
+  if (hasColumns) {
+    return metrics.map((peers, i) =>
+      groups.map((name) => ({parts: peers.filter(({group}) => group === name), peers, heading: i === 0 ? groupName(name) : ''})),
+    );
+  }
+  const columns = kind === 'time' ? Math.ceil(metrics.length / 3) : metrics.length === 4 ? 2 : 3;
+  return inRows(metrics.map((peers) => ({parts: peers, peers})), columns);
+}
+
+/**
+ * Its Vega-Lite specification.
+ * @param {Chart} chart @param {number[]} [drawn] the size that it had without this argument
+ * @returns {Record<string, any>}
+ */
+export function plotChart(chart, drawn) {
+  // Text takes the same share of the picture at every size.
+  const zoom = Math.sqrt((chart.size[0] * chart.size[1]) / (768 * 432));
+  const [width, height] = chart.size.map((side) => Math.round(side / zoom));
+  const subtitle = inPhrases(captionOf(chart), (width - 32) / 5.4, 1);
+  const grid = gridOf(chart);
+  const all = grid.flat().flatMap(({parts}) => parts);
+  const names = distinct(all.map(({line}) => line));
+  const longest = Math.min(28, Math.max(...names.map((name) => name.length)));
+  const frame = (title = titleOf(chart)) => ({
+    $schema: schema,
+    config: {
+      ...config,
+      padding: 16,
+      title: {...config.title, fontSize: 17, subtitleFontSize: 10},
+      axis: {...config.axis, labelFontSize: 12, titleFontSize: 13},
+      legend: {...config.legend, labelFontSize: 13, offset: 8, columns: all[0].metric ? Math.floor((width - 70) / (7.5 * longest + 40)) : 6},
+    },
+    title: {text: inPhrases(chart.title || title, (width - 32) / 9.4), subtitle},
+  });
+  const whole = {width, height, autosize: {type: 'fit', contains: 'padding'}};
+  const room = {width: width - 32, height: height - 66 - 12 * subtitle.length};
+  if (chart.kind === 'stale_read' || chart.kind === 'lost_write') {
+    const {title, layer} = anomalySlide({mechanisms: all[0].mechanisms}, chart.kind, room) ?? {};
+    return {...frame(title), ...room, layer};
+  }
+  const layersOf = {operations: operationLayers, roles: roleLayers}[chart.kind] ?? metricLayers;
+  const size = {
+    width: Math.max(40, (room.width - 70 + (drawn ? width - drawn[0] : 0)) / grid[0].length),
+    height: Math.max(30, (room.height - 90 + (drawn ? height - drawn[1] : 0)) / grid.length),
+  };
+  const views = grid.map((cells, row) =>
+    cells.map((cell, column) => {
+      const place = {top: row === 0, bottom: !grid[row + 1]?.[column], left: cells[column - 1]?.peers !== cell.peers};
+      const title = {text: cell.heading, fontSize: 13, anchor: 'middle', frame: 'group', offset: 2};
+      return {...(cell.heading && {title}), ...size, layer: layersOf(chart, {...cell, ...size, ...place, names, all})};
+    }),
+  );
+  if (views.flat().length === 1) return {...frame(), ...whole, layer: views[0][0].layer};
+  return {...frame(), columns: views[0].length, spacing: {row: 10, column: 18}, align: 'each', concat: views.flat()};
+}

@@ -1,0 +1,197 @@
+// The layers of a panel that shows one metric.
+import {BadInput} from '../../json.mjs';
+import {scaled} from '../../metrics.mjs';
+import {parameterTitle} from '../../parameters.mjs';
+import {numberOf, written} from '../../sweep.mjs';
+import {bySeries, palette} from '../../theme.mjs';
+import {roughPercent} from '../../words.mjs';
+import {bands, steps} from '../common.mjs';
+import {byShape, onWhite, scaleOf} from '../intervals.mjs';
+import {failureLabel, isFailing, lineLayers} from '../lines.mjs';
+import {parameterAxis} from '../sweep_lines.mjs';
+import {timeAxis, timeMarks, titledAxis} from './axes.mjs';
+import {distinct, quantityOf, remarkOn, valueText} from './words.mjs';
+
+/**
+ * @typedef {import('./chart.mjs').Chart} Chart
+ * @typedef {import('./chart.mjs').Part} Part
+ * @typedef {import('./chart.mjs').Panel} Panel
+ * @typedef {(chart: Chart, panel: Panel, rows: any[]) => any[]} Layers
+ */
+
+/** Up to so many bars have room for their values. */
+const maxBars = 25;
+
+/** @param {Part} part of a latency */
+const failedShare = ({served}) => 1 - (served?.[0]?.value ?? 1);
+
+/** In the unit of the axis. @param {Part[]} parts @param {Part[]} peers */
+function rowsOf(parts, peers) {
+  const quantity = quantityOf(peers);
+  return parts.flatMap((part) =>
+    part.rows.map((row) => ({
+      ...row,
+      ...scaled(row, quantity),
+      series: part.line,
+      text: row.value === null ? 'none' : quantity.label(row.value),
+      failed: failedShare(part),
+      overloaded: part.overloaded,
+      remark: remarkOn(part),
+    })),
+  );
+}
+
+/** @param {Chart} chart @param {Panel} panel @param {boolean} mayBeLog without --log */
+function valueAxis(chart, panel, mayBeLog) {
+  const {peers} = panel;
+  const measured = rowsOf(peers, peers)
+    .filter(({value}) => value !== null)
+    .map(({value, high}) => ({value, high}));
+  const least = Math.min(...measured.map(({value}) => value));
+  const [{metric}] = peers;
+  const isCdf = chart.kind === 'cdf';
+  const logarithmic = mayBeLog && chart.log === '' && (isCdf || /latency/.test(metric)) && least > 0;
+  /** @type {any} */
+  const kind = {logarithmic, full: mayBeLog && /(availability|fresh_reads)$/.test(metric) ? 100 : undefined};
+  let scale = scaleOf(measured, kind);
+  if (chart.log.includes(isCdf ? 'x' : 'y')) {
+    const positive = measured.filter(({value}) => value > 0);
+    if (positive.length === 0) throw new BadInput(`--log ${chart.log}: all values are 0 (remove it)`);
+    const low = Math.min(...positive.map(({value}) => value)) / (least > 0 ? 1 : 3);
+    scale = scaleOf([...positive, {value: low, high: 9 * low}], {logarithmic: true});
+  }
+  const title = quantityOf(peers).title + (scale.type === 'log' && least <= 0 ? ', 0 at the edge' : '');
+  return titledAxis('value', isCdf || panel.left ? title : '', scale, isCdf ? panel.width : panel.height);
+}
+
+/** @type {Layers} */
+function settingLayers(chart, panel, rows) {
+  const {parameter, log} = chart;
+  const y = valueAxis(chart, panel, true);
+  const values = rows.map((row) => ({...row, x: numberOf(parameter, row.x), value: row.value === 0 ? y.scale.domain[0] : row.value}));
+  const points = rows.map((row) => ({status: 'done', values: {[parameter.pointer]: row.x}}));
+  /** @type {any} */
+  const x = {field: 'x', ...parameterAxis({points, parameters: [parameter]}, parameter)};
+  if (log !== '') x.scale = {...(log.includes('x') ? {type: 'log'} : {zero: false}), nice: false, padding: 16};
+  x.title = parameterTitle(parameter) + (x.scale.type === 'log' ? ', log scale' : '');
+  return lineLayers(values.sort((a, b) => a.x - b.x), {x, y, names: panel.names});
+}
+
+/** @type {Layers} */
+function throughputLayers(chart, panel, rows) {
+  const scale = scaleOf(rows.map(({x}) => ({value: x, high: 1.03 * x})), {logarithmic: chart.log.includes('x')});
+  const x = titledAxis('x', 'throughput (answered requests/s)', scale, panel.width);
+  return lineLayers(rows, {x, y: valueAxis(chart, panel, true), names: panel.names});
+}
+
+/** @type {Layers} */
+function barLayers(chart, panel, rows) {
+  const y = valueAxis(chart, panel, false);
+  Object.assign(y.axis, {grid: rows.length > maxBars});
+  const groupOf = (/** @type {string[]} */ [x, ...rest]) => ({x, series: rest.join(', ') || x});
+  const values = rows.map((row) => ({
+    ...row,
+    ...(chart.kind === 'scenario' ? groupOf(row.series.split(', ')) : {x: valueText(written(row.x))}),
+    ...(isFailing(row) && {remark: failureLabel(row)}),
+    base: y.scale.domain[0],
+    top: row.high ?? row.value ?? 0,
+  }));
+  const byMember = chart.kind === 'shard' || chart.kind === 'node';
+  const title = chart.kind === 'setting' ? parameterTitle(chart.parameter) : byMember ? chart.kind : null;
+  const labels = distinct(values.map(({x}) => x));
+  const fits = byMember || labels.every(({length}) => 7 * length < panel.width / labels.length);
+  const axis = {labelAngle: fits ? 0 : -25, labelOverlap: byMember};
+  const isGrouped = values.some(({x, series}) => x !== series);
+  const place = {
+    x: {field: 'x', type: 'nominal', sort: null, title, axis, scale: {paddingInner: 0.2}},
+    ...(isGrouped && {xOffset: {field: 'series', sort: null, scale: {paddingInner: 0.08}}}),
+  };
+  const {color} = byShape(chart.kind === 'scenario' ? distinct(values.map(({series}) => series)) : panel.names, {explained: isGrouped});
+  const label = (/** @type {string} */ field, /** @type {number} */ dy) => ({
+    transform: [{filter: `datum.${field}`}],
+    mark: {type: 'text', dy, fontSize: Math.min(13, panel.width / 4 / rows.length)},
+    encoding: {...place, y: {...y, field: 'top'}, text: {field}},
+  });
+  return [
+    // The outline shows the colour of a bar at 0.
+    {mark: {type: 'bar', strokeWidth: 2}, encoding: {...place, y, y2: {field: 'base'}, color, stroke: color}},
+    {mark: 'rule', encoding: {...place, y: {...y, field: 'low'}, y2: {field: 'high'}}},
+    ...(rows.length > maxBars ? [] : [label('text', -9), label('remark', -23)]),
+  ].map((layer) => ({data: {values}, ...layer}));
+}
+
+/** @param {any[]} values @param {{x: any, y: any}} axes @param {string[]} names */
+function curves(values, axes, names, interpolate = 'linear') {
+  const encoding = {...axes, ...bySeries(names)};
+  return [...bands(values, encoding, interpolate), {data: {values}, mark: {type: 'line', interpolate, strokeJoin: 'round'}, encoding}];
+}
+
+/** @type {Layers} */
+function timeLayers(chart, panel) {
+  const values = panel.parts.flatMap((part) =>
+    steps(
+      rowsOf([part], panel.peers).map(({x, series, value, low, high}) => ({time: x, series, value, low, high})),
+      {result: part, series: [{time: 0}, {time: part.interval}]},
+    ),
+  );
+  return [...timeMarks(panel), ...curves(values, {x: timeAxis(panel, 'time'), y: valueAxis(chart, panel, true)}, panel.names, 'step-after')];
+}
+
+/** A curve ends below 100 % by the share that failed, and says so. @type {Layers} */
+function distributionLayers(chart, panel, rows) {
+  const values = rows.map((row) => ({...row, share: 100 * row.x * (1 - row.failed)}));
+  const [{population, metric}] = panel.peers;
+  const ends = panel.parts.flatMap((part) => {
+    const share = values.findLast(({series}) => series === part.line)?.share ?? 0;
+    const point = {failed: failedShare(part), overloaded: part.overloaded};
+    if (isFailing(point)) return {series: part.line, share, label: failureLabel(point)};
+    if (part.rows.length === 0) return {series: part.line, share, label: `${part.line}: none`};
+    return metric === 'election_time' && share < 99.9 ? {series: part.line, share, label: `${roughPercent(1 - share / 100)} without a new leader`} : [];
+  });
+  const x = valueAxis(chart, panel, true);
+  const whose = {election_time: 'elections', staleness: 'stale reads'}[metric] ?? population;
+  const y = titledAxis('share', panel.left ? `cumulative share of ${whose} (%)` : '', {domain: [0, 100]}, panel.height);
+  const line = (/** @type {any[]} */ own) => (own.length > 0 ? [{...own[0], share: 0}, ...own, {...own.at(-1), value: x.scale.domain[1]}] : []);
+  const labels = ends.flatMap((end, i) => {
+    const near = ends.slice(0, i).filter(({share}) => Math.abs(share - end.share) < 8).length;
+    const color = palette[panel.names.indexOf(end.series) % palette.length];
+    return onWhite({
+      data: {values: [{...end, value: x.scale.domain[1]}]},
+      mark: {align: 'right', dx: -4, dy: (end.share > 50 ? 1 : -1) * (11 + 15 * near), fontSize: 13, color},
+      encoding: {x, y, text: {field: 'label'}},
+    });
+  });
+  const lines = panel.names.flatMap((name) => line(values.filter(({series}) => series === name)));
+  return [...curves(lines, {x, y}, panel.names, population === 'trials' ? 'step-after' : 'linear'), ...labels];
+}
+
+/** The axis ends soon after the last stale read. @type {Layers} */
+function freshnessLayers(chart, panel, rows) {
+  const stale = panel.peers.flatMap((part) => part.rows.filter(({value}) => value < 1));
+  const first = Math.max(...panel.peers.map((part) => part.rows[3]?.x ?? 0));
+  const end = Math.max(first, ...stale.map(({x}) => 1.6 * x));
+  const values = rows.filter(({x}) => x <= end || end === 0).map((row) => ({...row, x: 1e3 * row.x}));
+  const scale = scaleOf(values.map(({x}) => ({value: x})), {logarithmic: chart.log.includes('x')});
+  const x = titledAxis('x', 'time since the write was acknowledged (ms)', scale, panel.width);
+  return curves(values, {x, y: valueAxis(chart, panel, true)}, panel.names);
+}
+
+/** Whether lines would hide each other, or have no axis of numbers. @param {Chart} chart @param {Panel} panel */
+function needsBars({kind, parameter, log}, {all}) {
+  const rows = all.flatMap(({metric, group, rows: own}) => own.map((row) => ({...row, at: `${metric} ${group} ${row.x}`})));
+  if (kind !== 'setting' || rows.some(({x}) => numberOf(parameter, x) === null)) return true;
+  // Curves over a continuous setting often start together, and stay lines.
+  const hidden = rows.filter((a) =>
+    (Number.isInteger(a.x) || a.value === 0) &&
+    rows.some((b) => a !== b && a.at === b.at && Math.abs(a.value - b.value) <= 0.02 * a.value),
+  );
+  return 3 * hidden.length >= rows.length && rows.length <= maxBars && !log.includes('x');
+}
+
+/** @param {Chart} chart @param {Panel} panel */
+export function metricLayers(chart, panel) {
+  /** @type {Record<string, Layers>} */
+  const byKind = {time: timeLayers, cdf: distributionLayers, since_write: freshnessLayers, throughput: throughputLayers};
+  const layers = byKind[chart.kind] ?? (needsBars(chart, panel) ? barLayers : settingLayers);
+  return layers(chart, panel, rowsOf(panel.parts, panel.peers));
+}
