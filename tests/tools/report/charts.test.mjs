@@ -5,6 +5,7 @@ import test from 'node:test';
 import {availability} from '../../../tools/report/charts/availability.mjs';
 import {declaredChart} from '../../../tools/report/charts/declared.mjs';
 import {chartsOfComparison, chartsOfRun, chartsOfVerdict} from '../../../tools/report/charts/index.mjs';
+import {colours} from '../../../tools/report/mechanisms/scene.mjs';
 import {pictured} from '../../../tools/report/picture.mjs';
 import {counted, percent, span} from '../../../tools/report/words.mjs';
 import {drawn} from './drawn.mjs';
@@ -158,6 +159,10 @@ test('what an autoscaler ordered holds until it orders something else', () => {
   assert.deepEqual(shown().map(({spec}) => spec.title.text.join(' ')), ['Fleet: 6']);
 });
 
+const linesOf = ({layer}, colour) => layer[1].data.values.filter(({stroke}) => stroke === colour);
+const barsOf = ({layer}) => layer[1].data.values.filter(({weight}) => weight === 10);
+const arrowsOf = (spec) => linesOf(spec, colours.write).filter(({y, y2}) => Math.abs(y2 - y) > 10);
+
 test('faults are shaded for as long as they last', () => {
   for (const chart of chartsOfRun(madeUp('one'))) {
     if (['latency-distribution', 'consistency'].includes(chart.name)) continue;
@@ -165,8 +170,10 @@ test('faults are shaded for as long as they last', () => {
     if (chart.absent === null) continue; // of trials
     const shade = layers(chart.spec).find((layer) => layer.mark.type === 'rect');
     const [fault] = shade.data.values;
-    const within = chart.name === 'spacetime' ? [0, 800] : [4, 6];
-    assert.deepEqual([fault.from, Math.round(fault.to)], within, chart.name);
+    if (chart.name === 'spacetime') {
+      const [lane, early, late] = [linesOf(chart.spec, colours.faint)[0], ...arrowsOf(chart.spec)];
+      assert.ok(fault.x === lane.x && fault.x2 > early.x2 && fault.x2 < late.x2);
+    } else assert.deepEqual([fault.from, Math.round(fault.to)], [4, 6], chart.name);
   }
 });
 
@@ -345,16 +352,9 @@ test('no axis of shares goes beyond all', () => {
 
 test('messages that arrive after the filmed stretch stay inside the picture', () => {
   const spec = named(chartsOfRun(madeUp('one')), 'spacetime');
-  const arrows = layers(spec).find((layer) => layer.mark.type === 'rule');
-  const [, end] = arrows.encoding.x.scale.domain;
-  assert.equal(Math.round(end), 800); // four times the filmed 200 ms
-  assert.ok(arrows.data.values[0].received < end);
-  assert.ok(arrows.data.values[1].received > end);
-  for (const layer of layers(spec)) {
-    if (['rule', 'point'].includes(layer.mark.type) && layer.mark.shape !== 'cross') {
-      assert.equal(layer.mark.clip, true);
-    }
-  }
+  const [early, late, lost] = arrowsOf(spec);
+  assert.ok(early.x2 < late.x2 && late.x2 < spec.width);
+  assert.ok(lost.dashed && lost.x2 < spec.width);
 });
 
 test('a violation is shown from near, without what was long before', async () => {
@@ -381,24 +381,17 @@ test('a violation is shown from near, without what was long before', async () =>
     operations: [2, 5, 5.003].map((invoked, i) => operation(sessions[i], invoked)),
   });
   const spec = named(chartsOfRun(run), 'spacetime');
-  const arrows = layers(spec).find((layer) => layer.mark.type === 'rule');
-  assert.deepEqual(
-    arrows.encoding.y.scale.domain.map((name) => name.split(' · ')[0]),
-    ['session 2', 'session 3', 'store/0', 'log/0'],
-  );
-  assert.equal(arrows.data.values.length, 1);
-  assert.equal(Math.round(arrows.encoding.x.scale.domain[1]), 6); // of 4 ms and a quarter about
+  const texts = spec.layer[3].data.values.map(({text}) => text);
+  assert.deepEqual(texts.filter((text) => lanes.includes(text)), lanes.slice(1));
+  assert.equal(arrowsOf(spec).length, 1);
+  assert.match(texts.join(), /scale,5.000 s,.*,\+4.00\sms,session/);
   assert.match(spec.title.subtitle.join(' '), /; much earlier operations are left out$/);
   spacetime.title = "b's read [1 s, 2 s] returned the old value 1: a's write [0 s, 1 s] was over.";
   assert.equal(
     named(chartsOfRun(run), 'spacetime').title.text.join(' '),
     "B's read returned the old value 1",
   );
-  const shade = layers(spec).find((layer) => layer.mark.type === 'rect');
-  assert.deepEqual(
-    shade.data.values.map(({label}) => label),
-    ['slow + cut'],
-  );
+  assert.deepEqual(texts.filter((text) => /slow|cut/.test(text)), ['slow + cut']);
   assert.deepEqual((await drawn(spec)).warnings, []);
 });
 
@@ -484,16 +477,18 @@ test('a witness is drawn with its calls, and the one that fits nowhere in its ow
     ],
   };
   const [{spec}] = chartsOfVerdict(verdict);
-  const bars = spec.layer[0].data.values;
+  const [bars, dots, texts] = [barsOf(spec), spec.layer[2].data.values, spec.layer[3].data.values];
+  const textAt = ({x = -1, y}) => texts.find((each) => each.y === y && each.x > x).text;
+  const roleOf = ({stroke}) => textAt(dots.find(({fill}) => fill === stroke));
   assert.deepEqual(
-    bars.map((bar) => [bar.lane, bar.text, bar.role]),
+    bars.map((bar) => [textAt({y: bar.y}), textAt({y: bar.y - 15}), roleOf(bar)]),
     [
       ['process 0', 'write 1', 'completed'],
       ['process 7', 'write 2 (timed out)', 'timed out'],
       ['process 1', 'read nothing', 'violation'],
     ],
   );
-  assert.ok(bars[1].to > bars[2].to, 'a call without an answer goes on to the end');
+  assert.ok(bars[1].x2 > bars[2].x2, 'a call without an answer goes on to the end');
   assert.deepEqual((await drawn(spec)).warnings, []);
 });
 
@@ -508,7 +503,7 @@ test('very many calls are drawn from the last ones', () => {
     counts_events: true,
     witness: [{explanation: '', key: '0', culprit: 199_999, operations}],
   });
-  assert.equal(spec.layer[0].data.values.length, 60);
+  assert.equal(barsOf(spec).length, 60);
 });
 
 test('of transactions the cycle is drawn, and nothing where there is none', async () => {

@@ -250,6 +250,7 @@ test('CP against AP opens with its conclusion and both sides; the settings are f
 
 test('a picture has its own background, and does not depend on those drawn before', async () => {
   const chart = chartsOfRun(madeUp('one')).find(({name}) => name === 'spacetime');
+  chart.spec.layer[1].mark.clip = true;
   const svg = await pictured(chart);
   assert.match(svg, /^<svg[^>]*aria-label="A read[^>]*><rect[^>]*fill="#ffffff"/);
   assert.match(svg, /url\(#spacetime-clip1\)[^]*id="spacetime-clip1"/);

@@ -1,5 +1,7 @@
 // What convinces a person that a history broke its promise: the calls of a witness as bars, one
 // lane a client, the answer that fits nowhere in colour; of transactions a cycle of dependencies.
+import {heightOf, Timeline} from '../mechanisms/diagram.mjs';
+import {chartOf} from '../mechanisms/scene.mjs';
 import {bad, config, palette, schema, titled} from '../theme.mjs';
 import {counted, outcomeName} from '../words.mjs';
 
@@ -11,31 +13,18 @@ export function calls(verdict) {
   if (found === undefined) return null;
   // Of very many calls the last ones, where it went wrong.
   const witness = {...found, operations: found.operations.slice(-mostCalls)};
-  const scale = verdict.counts_events ? 1 : 1e-6;
-  const first = Math.min(...witness.operations.map((each) => each.invoked));
-  const origin = verdict.counts_events ? 0 : first;
-  const at = (time) => (time - origin) * scale;
-  const ends = witness.operations.flatMap((each) => [each.invoked, each.completed ?? each.invoked]);
-  const span = Math.max(1, Math.max(...ends) - first) * scale;
-  const end = at(Math.max(...ends)) + 0.12 * span;
+  const countsEvents = verdict.counts_events;
+  const at = (time) => (countsEvents ? time : time / 1e9);
   const lane = (each) => `${verdict.counts_events ? 'process' : 'session'} ${each.session}`;
   const lanes = [...new Set(witness.operations.map(lane))].sort((a, b) =>
     a.localeCompare(b, 'en', {numeric: true}),
   );
   const short = (each) => each.what.replace(' of ', ' ');
-  // Neighbours in a lane have their words above and below, so that they can be read.
-  const met = new Map();
-  const turn = (each) => {
-    const before = met.get(lane(each)) ?? 0;
-    met.set(lane(each), before + 1);
-    return before % 2 === 0;
-  };
   const values = witness.operations.map((each) => ({
     lane: lane(each),
-    above: turn(each),
     text: each.outcome === 'ok' ? short(each) : `${short(each)} (${outcomeName(each.outcome)})`,
-    from: at(each.invoked),
-    to: each.completed === null || each.outcome === 'unknown' ? end : at(each.completed),
+    invoked: at(each.invoked),
+    completed: each.completed === null || each.outcome === 'unknown' ? null : at(each.completed),
     role:
       each.id === witness.culprit
         ? 'violation'
@@ -43,71 +32,23 @@ export function calls(verdict) {
           ? 'timed out'
           : 'completed',
   }));
-  const roles = ['completed', 'timed out', 'violation'];
-  const x = (field) => ({
-    field,
-    type: 'quantitative',
-    title: verdict.counts_events
-      ? 'event of the history'
-      : `time (ms after ${(first / 1e9).toFixed(4)} s)`,
-    scale: {domain: [at(first) - 0.02 * span, end], nice: false},
-  });
-  const y = {
-    field: 'lane',
-    type: 'nominal',
-    sort: lanes,
-    scale: {domain: lanes},
-    title: null,
-    axis: {grid: true, tickSize: 0, domain: false, labelLimit: 200},
-  };
+  const fills = {completed: palette[0], 'timed out': palette[5], violation: bad};
+  const scene = new Timeline(
+    {width: 760, height: heightOf(lanes.length, 52)},
+    lanes.map((name) => ({name})),
+    {operations: values, from: -Infinity, to: Number.MAX_VALUE, countsEvents},
+    [],
+  );
+  for (const each of values) scene.operation(each, each.text, fills[each.role], -1);
+  scene.legend(Object.keys(fills), (role) => fills[role]);
   return {
-    $schema: schema,
-    config,
+    ...chartOf(scene),
     title: witness.anomaly
       ? titled(`Anomaly: ${witness.anomaly}`, witness.explanation)
       : titled(
           `Not ${verdict.level.replaceAll('_', ' ')}: ${counted(verdict.violations, 'violation')}`,
           `key ${witness.key}: ${witness.explanation}`,
         ),
-    width: 620,
-    height: {step: 52},
-    layer: [
-      {
-        data: {values},
-        mark: {type: 'bar', height: 14, cornerRadius: 2},
-        encoding: {
-          x: x('from'),
-          x2: {field: 'to'},
-          y,
-          color: {
-            field: 'role',
-            type: 'nominal',
-            title: null,
-            scale: {domain: roles, range: [palette[0], palette[5], bad]},
-          },
-          tooltip: [{field: 'text'}, {field: 'from'}, {field: 'to'}],
-        },
-      },
-      {
-        data: {values: values.map((each) => ({...each, right: each.from > end - 0.35 * span}))},
-        layer: [
-          [false, true],
-          [false, false],
-          [true, true],
-          [true, false],
-        ].map(([right, above]) => ({
-          transform: [{filter: `datum.right === ${right} && datum.above === ${above}`}],
-          mark: {
-            type: 'text',
-            align: right ? 'right' : 'left',
-            baseline: above ? 'bottom' : 'top',
-            dy: above ? -9 : 9,
-            fontSize: 11,
-          },
-          encoding: {x: x(right ? 'to' : 'from'), y, text: {field: 'text'}},
-        })),
-      },
-    ],
   };
 }
 

@@ -121,7 +121,6 @@ function captionOf(lane, example) {
 function drawVersions(scene, lane, example) {
   const {name, ownership = []} = lane;
   const [versions, x, at] = [bandsOf(lane), scene.x, scene.across(name)];
-  if (versions.length === 0) scene.bar(name, x(-1), x(Infinity), colours.faint);
   const written = writeOf(example.operations).version;
   const changes = [...versions, ...(versions.length > 0 ? ownership : [])]
     .map((each) => Math.max(each.at, versions[0].at))
@@ -206,8 +205,11 @@ function draw(example, size) {
     name: lane.name,
     label: lane.kind === 'client' ? lane.name.replace('session', 'client') : lane.name,
     caption: captionOf(lane, example),
+    bare: lane.versions?.length > 0,
   }));
-  const changes = lanes.flatMap((lane) => [bandsOf(lane), lane.conditions ?? [], lane.ownership ?? []].flat());
+  const changes = lanes.flatMap((lane) =>
+    bandsOf(lane).concat(lane.conditions ?? [], lane.ownership ?? []),
+  );
   const scene = new Timeline(size, headings, {...example, messages}, changes.map(({at}) => at));
   scene.title = example.title;
   scene.subtitle = `${causeOf(example)}bands show each node's version of ${keyName(example.key)}`;
@@ -231,10 +233,13 @@ function draw(example, size) {
   for (const lane of lanes) drawChanges(scene, lane, example);
   for (const {message, fate, fill, ends} of arrows.sort((a, b) => b.fate.length - a.fate.length)) {
     const style = {fill, bold: fate !== ''};
+    const [tail, tip] = ends;
+    const beyondTip = scene.point([message.to, tip[0]], 19 * Math.sign(tip[1] - tail[1]));
     labelsOf(message, fate, example.operations).some(
       (text) =>
-        (message.received === null && scene.annotate([ends[1]], text, style)) ||
-        scene.annotateArrow(ends, text, style),
+        (message.received === null && scene.annotate([tip], text, style)) ||
+        scene.annotateArrow(ends, text, style) ||
+        (fate && scene.annotate([beyondTip], text, style)),
     );
   }
   return scene;
@@ -260,7 +265,7 @@ export function anomalyScene(example, {width, height}) {
 export function anomalySlide({mechanisms}, kind, {width, height}) {
   const example = mechanisms?.stores.find((/** @type {Json} */ store) => store[kind])?.[kind];
   if (!example) return null;
-  const zoom = Math.min(maxZoom, width / 620, height / heightOf(example.lanes.length, minStep));
+  const zoom = Math.min(maxZoom, width / 560, height / heightOf(example.lanes.length, minStep));
   const scene = draw(example, {width: width / zoom, height: height / zoom}).zoom(zoom);
   const written = versionName(writeOf(example.operations).version);
   const title =

@@ -55,14 +55,15 @@ export const heightOf = (lanes, step) => 92 + step * (lanes - 1);
 export class Timeline extends Diagram {
   /**
    * @param {Size} size
-   * @param {{name: string, label: string, caption: string}[]} lanes
+   * @param {{name: string, label?: string, caption?: string, bare?: boolean}[]} lanes
+   *   a bare one has no line
    * @param {Json} trace `messages`, `operations` and `faults`, between `from` and `to`
    * @param {number[]} otherEvents their times
    */
   constructor(size, lanes, trace, otherEvents) {
     const step = (size.height - heightOf(1, 0)) / Math.max(1, lanes.length - 1);
     super(size, (lane) => firstLane + step * lanes.findIndex(({name}) => name === lane), 'right');
-    const {messages, operations, faults} = /** @type {Record<string, Json[]>} */ (trace);
+    const {messages = [], operations, faults = []} = /** @type {Record<string, Json[]>} */ (trace);
     const events = new Set([
       ...messages.flatMap(({sent, received}) => [sent, received ?? sent]),
       ...operations.flatMap(({invoked, completed}) => [invoked, completed ?? invoked]),
@@ -70,18 +71,20 @@ export class Timeline extends Diagram {
       ...otherEvents,
     ]);
     const times = [...events].filter((at) => at >= trace.from && at <= trace.to).sort((a, b) => a - b);
-    const widths = lanes.flatMap(({label, caption}) => [widthOf(label), 0.85 * widthOf(caption)]);
+    const widths = lanes.flatMap(({name, label = name, caption = ''}) => [widthOf(label), 0.85 * widthOf(caption)]);
     const left = Math.min(200, Math.max(85, ...widths)) + 12;
     const pitch = (size.width - left - 80) / Math.max(1, times.length - 1);
     this.step = step;
+    this.left = left;
     /** @param {number} time */
     this.x = (time) => {
       if (time < trace.from || time > trace.to) return time < trace.from ? left : size.width;
       return left + 36 + pitch * times.findLastIndex((at) => at <= time);
     };
     this.drawFaults(faults);
-    this.drawAxis(times);
-    for (const {name, label, caption} of lanes) {
+    this.drawAxis(times, trace.countsEvents);
+    for (const {name, label = name, caption = '', bare} of lanes) {
+      if (!bare) this.bar(name, left, size.width, colours.faint);
       this.text([0, this.across(name) - (caption ? 6 : 0)], fitted(label, 200), {bold: true});
       this.text([0, this.across(name) + 8], fitted(caption, 235), {fill: colours.dim, size: 11});
     }
@@ -89,7 +92,7 @@ export class Timeline extends Diagram {
 
   /** Faults that begin at one place share a label. @param {Json[]} faults */
   drawFaults(faults) {
-    const shown = faults.filter(({from, to}) => this.x(from) < this.width && this.x(to ?? Infinity) > this.x(-1));
+    const shown = faults.filter(({from, to}) => this.x(from) < this.width && this.x(to ?? Infinity) > this.left);
     const joined = shown.map((fault) => {
       const together = shown.filter(({from}) => this.x(from) === this.x(fault.from));
       return {...fault, label: together.map(({label}) => label).join(' + ')};
@@ -97,20 +100,34 @@ export class Timeline extends Diagram {
     this.shade(joined, this.x, 18, this.height - 20);
   }
 
-  /** @param {number[]} times */
-  drawAxis(times) {
+  /** @param {number[]} times @param {boolean} countsEvents instead of seconds */
+  drawAxis(times, countsEvents) {
     const [y, style] = [this.height - 20, {fill: colours.dim, size: 11}];
-    this.text([0, y + 12], 'time, not to scale', style);
-    this.arrow([this.x(-1), y], [this.width - 1, y], colours.dim, {weight: 1});
+    this.text([0, y + 12], countsEvents ? 'event number' : 'time, not to scale', style);
+    this.arrow([this.left, y], [this.width - 1, y], colours.dim, {weight: 1});
     let [free, previous] = [0, ''];
     for (const at of times) {
       const since = at - times[0];
       const later = since >= 0.1 && since < 1 ? `${(1e3 * since).toFixed(1)} ms` : span(since);
-      const text = since === 0 ? `${at.toFixed(3)} s` : `+${later}`;
+      const text = countsEvents ? `${at}` : since === 0 ? `${at.toFixed(3)} s` : `+${later}`;
       if (this.x(at) < free || text === previous) continue;
       [free, previous] = [this.x(at) + 70, text];
       this.line([this.x(at), y], [this.x(at), y + 4], colours.dim, {weight: 1});
       this.text([this.x(at), y + 12], text, {align: 'center', ...style});
+    }
+  }
+
+  /** @type {(names: string[], colourOf: (name: string) => string) => void} below the axis */
+  legend(names, colourOf) {
+    let left = Infinity;
+    for (const name of names) {
+      if (left + widthOf(name) + 10 > this.width) {
+        left = this.left;
+        this.height += 20;
+      }
+      this.dot([left, this.height - 6], 5, colourOf(name));
+      this.text([left + 10, this.height - 6], name);
+      left += widthOf(name) + 30;
     }
   }
 
@@ -133,14 +150,14 @@ export class Timeline extends Diagram {
 
   /**
    * Writes a text beside the first possible point, clear of lines and other texts.
-   * @type {(points: Point[], text: string, style: Json, reach?: number) => boolean} whether there was room
+   * @type {(points: Point[], text: string, style: Json, reach?: number) => boolean} if it fits
    */
   annotate(points, text, style, reach = 15) {
     const half = widthOf(text) / 2 + 2;
     for (let shift = 0; shift < half + reach; shift += 3) {
       for (const [at, y] of points) {
         for (const x of [at + shift, at - shift]) {
-          if (x - half < this.x(-1) || x + half > this.width) continue;
+          if (x - half < this.left || x + half > this.width) continue;
           if (this.isCrossed([x - half, y], 2 * half)) continue;
           if (this.label([x, y], text, {...style, align: 'center'})) return true;
         }

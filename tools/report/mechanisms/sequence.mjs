@@ -2,7 +2,8 @@
 // beside the lanes, so that log lines and message fields never overprint.
 import {wrapped} from '../theme.mjs';
 import {counted, operationText, outcomeName} from '../words.mjs';
-import {colours, fitted, Scene, widthOf} from './scene.mjs';
+import {Diagram} from './diagram.mjs';
+import {colours, fitted, widthOf} from './scene.mjs';
 
 /** @typedef {import('./scene.mjs').Json} Json */
 
@@ -87,7 +88,7 @@ export function sequenceScene(sequence) {
     const row = rows.find(({event, y}) => y > after && event.at >= time);
     return (row?.y ?? bottom) - (row?.event.at === time ? 0 : lineHeight / 3);
   };
-  const scene = new Scene({width: right + 7 * textColumns, height: bottom});
+  const scene = new Diagram({width: right + 7 * textColumns, height: bottom}, x, 'down');
   const [headline] = sequence.title.split('\n');
   scene.title = failure ? `${failure.lane} failed: ${headline}` : headline.replace(/ \[[^\]]*\]/g, '');
   scene.subtitle =
@@ -95,7 +96,7 @@ export function sequenceScene(sequence) {
     `purple lines are the log, and shading is a fault.${omissions(sequence)}`;
   for (const lane of lanes) {
     scene.text([x(lane), 6], fitted(lane, spacing), {align: 'center', bold: true});
-    scene.line([x(lane), top - 12], [x(lane), bottom], colours.faint);
+    scene.bar(lane, top - 12, bottom, colours.faint);
   }
   for (const {event, lines, style, y, next} of rows) {
     const {type, lane = 'clients', to, at, received} = event;
@@ -103,9 +104,7 @@ export function sequenceScene(sequence) {
     lines.forEach((line, i) =>
       scene.text([right + 6, y + i * lineHeight], fitted(line, 8 * textColumns), style),
     );
-    for (const node of event.down ?? []) {
-      scene.line([x(node), y], [x(node), next], colours.bad, {weight: 6});
-    }
+    for (const node of event.down ?? []) scene.bar(node, y, next, colours.bad, {weight: 6});
     if (type === 'fault') {
       scene.box([gutter, y], [right, yOf(event.until ?? Infinity, y)], colours.shade);
     }
@@ -115,19 +114,15 @@ export function sequenceScene(sequence) {
     }
     if (type === 'duplicate') {
       const sent = rows.find((row) => row.event.number === event.number)?.y ?? y;
-      scene.arrow([x(lane), sent], [x(to), y], style.fill, {weight: 1.2});
+      scene.message([lane, sent], [to, y], style.fill, {});
       continue;
     }
     scene.line([x(lane), y], [right, y], colours.faint, {weight: 0.4});
     scene.dot([x(lane), y], type === 'message' ? 2 : 4, style.fill);
     if (type !== 'message' || lane === to) continue;
-    if (received === null) {
-      const short = x(to) + 14 * Math.sign(x(lane) - x(to));
-      scene.line([x(lane), y], [short, y + 6], style.fill, {dashed: true});
-      if (!failure) scene.cross([short, y + 6], 4, colours.bad);
-    } else {
-      scene.arrow([x(lane), y], [x(to), yOf(received, y)], style.fill, {weight: 1.2});
-    }
+    const missing = received === null;
+    const arrival = missing ? y + 6 : yOf(received, y);
+    scene.message([lane, y], [to, arrival], style.fill, {missing, crossed: !failure});
   }
   return scene;
 }
