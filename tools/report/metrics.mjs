@@ -20,15 +20,12 @@ export const units = {
 
 /**
  * A metric by its dotted path; one that is not declared is a count of something bad. `subject`
- * begins a sentence ("p99 latency is 12 ms"); `full` is what there is at most and hoped for.
+ * begins a title ("p99 latency by load"); `full` is what there is at most and hoped for.
  * @param {string} path
  */
 export function metricOf(path) {
   const entry = declared.get(path) ?? {anomaly: true};
   const {title: name = path.replace(/[._]/g, ' '), unit, better = 'less', anomaly = false} = entry;
-  const subject = anomaly
-    ? `The ${unit === 'fraction' ? 'share' : 'number'} of ${name}`
-    : name[0].toUpperCase() + name.slice(1);
   return {
     ...(units[entry.in_seconds ? 'seconds' : unit] ?? units.none),
     ...(unit === 'rate' && {axis: `${name} (operations/s)`}),
@@ -36,7 +33,7 @@ export function metricOf(path) {
     path,
     name,
     heading: (anomaly && entry.short) || name,
-    subject: entry.subject ?? subject,
+    subject: entry.subject ?? name[0].toUpperCase() + name.slice(1),
     better,
     anomaly,
   };
@@ -76,6 +73,15 @@ export function percentile(figures, name) {
   const marked = value !== null && hidesFailures(figures, `latency.${name}`);
   return span(value) + (marked ? failuresMark : '');
 }
+
+/**
+ * The share of requests that were not served, and that a latency therefore leaves out.
+ * @param {object} [figures] of a phase or a kind of operation, plain or estimates
+ */
+export const failedShare = (figures) => 1 - (estimated(figures?.availability)?.value ?? 1);
+
+/** @param {string} path */
+export const isLatency = (path) => /\blatency\./.test(path);
 
 /** Follows a dotted path. A key may have dots of its own, as the name of an endpoint does. */
 function valueAt(object, path) {

@@ -119,10 +119,17 @@ document.addEventListener('click', ({target}) => unfold(target.closest('a')?.has
 function fitted(spec, width) {
   const {font, title, legend, padding, axis} = spec.config;
   const room = width - 2 * padding;
+  // A legend may add to the names of its scale: see inLines() of theme.mjs.
+  const labelsOf = (encoding) => [
+    ...[encoding?.scale?.domain ?? []].flat(),
+    ...Object.values(
+      JSON.parse(/^\((\{.*\})\)/.exec(encoding?.legend?.labelExpr)?.[1] ?? '{}'),
+    ).flat(),
+  ];
   const longest = (channel, size) => {
     const names = (spec.vconcat ?? [spec])
       .flatMap((panel) => panel.layer ?? [panel])
-      .flatMap((layer) => layer.encoding?.[channel]?.scale?.domain ?? [])
+      .flatMap((layer) => labelsOf(layer.encoding?.[channel]))
       .filter((name) => typeof name === 'string');
     return Math.max(0, ...names.map((label) => measured(label, size, font)));
   };

@@ -1,6 +1,14 @@
 // Questions to a sweep: which points there are, what each measured, which parameters matter, and
 // which points no other beats.
-import {estimateIn, isCutShort, metricOf} from './metrics.mjs';
+import {
+  estimateIn,
+  failedShare,
+  harms,
+  isCutShort,
+  isLatency,
+  metricOf,
+  units,
+} from './metrics.mjs';
 import {parameterName} from './parameters.mjs';
 
 /** Values of parameters may be anything that JSON can say. */
@@ -73,17 +81,20 @@ export const spoken = (sweep, point, parameters = sweep.parameters) =>
     .join(', ');
 
 /** A figure of a workload in a phase: what a chart is about. */
-export const estimateOf = (point, {workload, phase, path}) =>
-  estimateIn(point.summary.workloads[workload]?.phases[phase], path);
+export function estimateOf({summary}, {workload, phase, path, ofHarms = false}) {
+  return estimateIn(ofHarms ? summary.harms : summary.workloads[workload]?.phases[phase], path);
+}
 
 /**
  * The requests that a latency leaves out, as lines.mjs takes them. Other metrics leave out none.
  * @param {object} point @param {{workload: string, phase: string, path: string}} subject
  */
-export function failuresAt(point, subject) {
-  const served = estimateOf(point, {...subject, path: 'availability'});
-  if (served === null || !/\blatency\./.test(subject.path)) return {};
-  return {failed: 1 - served.value, overloaded: point.summary.overloaded === true};
+export function failuresAt({summary}, {workload, phase, path}) {
+  if (!isLatency(path)) return {};
+  return {
+    failed: failedShare(summary.workloads[workload]?.phases[phase]),
+    overloaded: summary.overloaded === true,
+  };
 }
 
 /** @param {object} point one that is done @param {string} workload @param {string} phase */
@@ -100,6 +111,30 @@ export function workloadsIn(sweep) {
   return donePoints(sweep)[0]?.summary.workloads ?? {};
 }
 
+/**
+ * The harms that are quantities and no metric of the sweep already, such as lost writes, if they
+ * differ between points by more than their gap.
+ * @param {object} sweep
+ */
+export function harmSubjects(sweep) {
+  const found = donePoints(sweep).flatMap(({summary}) => Object.entries(summary.harms ?? {}));
+  return [...new Map(found)].flatMap(([name, {harm}]) => {
+    const {kind, unit = 'none', gap = 0} = harms[harm] ?? {};
+    const values = found.flatMap(([other, {value}]) => (other === name ? (value ?? []) : []));
+    const max = Math.max(...values);
+    if (kind === 'guarantee' || sweep.figures.includes(harm) || !(max - Math.min(...values) > gap))
+      return [];
+    const subject = name[0].toUpperCase() + name.slice(1);
+    const metric = {
+      ...units[unit === 'duration' && max >= 1 ? 'seconds' : unit],
+      logarithmic: false,
+      name,
+      subject,
+    };
+    return {phase: 'all', path: name, ofHarms: true, harm, metric};
+  });
+}
+
 /** All that charts may be about. */
 export function subjects(sweep) {
   return Object.entries(workloadsIn(sweep)).flatMap(([name, workload]) =>
@@ -114,7 +149,8 @@ export function varies(sweep, subject, points = donePoints(sweep)) {
   const found = points.map((point) => estimateOf(point, subject)).filter((each) => each !== null);
   const surelyAbove = Math.max(...found.map(({low, value}) => low ?? value));
   const surelyBelow = Math.min(...found.map(({high, value}) => high ?? value));
-  return found.length > 1 && surelyAbove > surelyBelow;
+  const someDead = points.some((point) => failuresAt(point, subject).failed === 1);
+  return (found.length > 1 && surelyAbove > surelyBelow) || (found.length > 0 && someDead);
 }
 
 /** What a parameter is held at where others are drawn: the scenario's value, if it was tried. */

@@ -104,16 +104,15 @@ export function inPhrases(text, width, spare = 0) {
   return fitting ?? plain;
 }
 
-/** The head of a chart: what there is to see, and below it what is drawn. */
-export function titled(text, subtitle) {
-  const unexplained = text.includes('†') && !`${text}${subtitle}`.includes('understated');
-  const footnote = unexplained ? '; † understated, since many requests failed' : '';
-  return {text: inPhrases(text, 88), subtitle: inPhrases(subtitle + footnote, 125)};
-}
+/** The head of a chart: what is drawn, and below it how to read it. */
+export const titled = (text, subtitle) => ({
+  text: inPhrases(text, 88),
+  subtitle: inPhrases(subtitle, 125),
+});
 
 /** A legend in which long names take several lines, since on a phone one has no room for them. */
-export const inLines = (names) => ({
-  labelExpr: `(${JSON.stringify(Object.fromEntries(names.map((name) => [name, wrapped(name, 28)])))})[datum.label]`,
+export const inLines = (names, labels = names) => ({
+  labelExpr: `(${JSON.stringify(Object.fromEntries(names.map((name, i) => [name, wrapped(labels[i], 28)])))})[datum.label]`,
 });
 
 /** Colour and dash by series, in the order of `names`; one alone needs no legend. */

@@ -29,6 +29,7 @@ export function together(run) {
     result: {
       ...result,
       diagnosis: trials.first_trial?.diagnosis,
+      events: [], // each trial has its own
       workloads: inEach(result.workloads, (its, name) => ({
         ...phasesOf('workloads')(its, name),
         latency_distribution: trials.workloads[name].latency_distribution,

@@ -70,13 +70,13 @@ test('a lane shows shares, from the start of the partition', () => {
   );
 });
 
-test('the overview says what each store did in its first partition', () => {
+test('the overview has the first partition of each store', () => {
   const [a, b] = [...'ab'].map(store);
   b.partitions.unshift({...b.partitions[0], availability: 1, lost_writes: 0, stale_reads: 4});
   const {title, layer} = capOverview([a, b]);
-  assert.deepEqual(title.text, ['In a partition, only b stays available to all clients']);
+  assert.deepEqual(title.text, ['Requests in a network partition, by store and side']);
   const headings = layer[2].data.values.map(({name}) => name);
-  assert.deepEqual(headings, ['a refuses requests and loses writes', 'b serves stale reads']);
+  assert.deepEqual(headings, ['a', 'b']);
 });
 
 test('stores at one point have labels at different places', () => {

@@ -50,59 +50,65 @@ test('staleness in time climbs while a fault lasts, mean and worst', () => {
       [6.5, 0.2],
     ],
   );
-  assert.match(spec.title.text.join(' '), /3\.00\u00a0s, at 5\.5 s/);
 });
 
-test('titles are about the worst phase, not about the first with a fault', () => {
+test('titles do not depend on the values that are drawn', () => {
   const run = madeUp('one');
-  const {phases} = run.result.workloads.shoppers;
-  // A slow clock that harms nobody strikes before the cut.
-  run.result.phases.splice(1, 0, {name: 'during slow', from: 3, to: 4, faults: ['slow']});
-  phases['during slow'] = {...phases.before, stale_fraction: 0.01, goodput: 8};
-  Object.assign(phases['during cut'], {stale_fraction: 0.4, goodput: 5});
-  phases['after cut'] = {...phases.before, latency: {...phases.before.latency, p99: 0.9}};
   const titles = () =>
-    Object.fromEntries(
-      chartsOfRun(run)
-        .filter(({spec}) => spec !== null)
-        .map(({name, spec}) => [name, spec.title.text.join(' ')]),
+    [...chartsOfRun(run), ...chartsOfComparison([run, madeUp('other')])].map(
+      ({spec}) => spec?.title?.text,
     );
-  const at = (time, metric) =>
-    run.series.findLast((row) => row.time === time && row.metric === metric);
-  assert.equal(titles().throughput, 'Goodput averages 9 operations/s', '5 instead of 9 is noise');
-  phases.before.goodput = 100;
-  at(4, 'goodput').value = 2;
-  at(7, 'latency_p99').value = 1.5;
-  at(5, 'stale_fraction').value = 0.7;
-  const {availability, throughput, latency, staleness} = titles();
-  assert.equal(availability, 'Availability in far falls as low as 0\u00a0% during cut');
-  assert.equal(throughput, 'Goodput falls from 100 to 2 operations/s during cut');
-  assert.match(latency, /^p99 latency rises from 40\.0\sms to a peak of 1\.50\ss after cut$/);
-  assert.match(staleness, /^Stale reads average 40\.0\s% during cut, with a peak of 70\.0\s%$/);
-
-  phases.all.regions.far.outage = {longest: 2.1};
-  assert.match(
-    titles().availability,
-    /^Availability in far falls to 0\s% in an outage of 2\.10\ss$/,
-  );
-  for (const time of [4, 5]) at(time, 'availability').value = 0.995;
-  assert.equal(titles().availability, 'Availability in far falls as low as 99.5\u00a0% during cut');
+  const before = titles();
+  for (const row of run.series) row.value *= 0.9;
+  run.result.workloads.shoppers.phases.all.latency.p99 = 7;
+  assert.deepEqual(titles(), before);
 });
 
-test('an outage without failures is in the title, and every episode is named', () => {
-  const run = madeUp();
-  const {duration, workloads} = run.result;
-  Object.assign(workloads.shoppers.phases.all, {
-    availability: 1,
-    outage: {longest: 30.2, total: 30.2},
+test('latency charts show failed requests, and a store keeps its colour', async () => {
+  const [dead, run] = ['dead', 'one'].map(madeUp);
+  dead.result.workloads.shoppers.latency_distribution = {};
+  dead.result.workloads.shoppers.phases.all.availability = 0;
+  dead.result.measured.store.median_latency_otherwise = null;
+  run.series.push({
+    time: 4,
+    scope: 'workload',
+    name: 'shoppers',
+    metric: 'availability',
+    value: 0.25,
   });
+  const charts = chartsOfComparison([dead, run]);
+  const points = (spec) => layers(spec).findLast(({mark}) => mark.type === 'point');
+  for (const spec of [named(charts, 'compare-latency-p99'), named(chartsOfRun(run), 'latency')]) {
+    assert.deepEqual(
+      points(spec).data.values.map(({time, failed}) => [time, failed]),
+      [[4.5, 0.75]],
+    );
+    assert.deepEqual((await drawn(spec)).warnings, []);
+  }
+  assert.match(
+    (await drawn(named(charts, 'compare-latency-distribution'))).svg,
+    />dead \(100\s% failed\)</,
+  );
+  for (const {name, spec} of charts.filter((chart) => chart.spec)) {
+    const {domain, range} = layers(spec).findLast(({encoding}) => encoding.color).encoding.color
+      .scale;
+    assert.equal(
+      range[domain.indexOf('one')],
+      points(named(charts, 'compare-latency')).mark.color,
+      name,
+    );
+  }
+});
+
+test('every episode is named', () => {
+  const run = madeUp();
+  const {duration} = run.result;
   const episodes = [
     ['errors', 0, 0.3],
     ['staleness', 0.3, 0.8],
     ['latency', 0.85, 1],
   ].map(([kind, from, to]) => ({of: 'shoppers', symptom: {kind}, from: from * duration, to: to * duration}));
   const spec = availability({...run, result: {...run.result, diagnosis: {episodes}}}, 'shoppers');
-  assert.match(spec.title.text.join(' '), /^No request .* held during an outage of 30.2\ss$/);
   const labels = spec.layer.filter(({encoding}) => encoding.text?.field === 'episode');
   assert.deepEqual(
     labels.map(({data}) => data.values[0].episode),
@@ -110,18 +116,9 @@ test('an outage without failures is in the title, and every episode is named', (
   );
 });
 
-test('two leaders are a split brain only if both can write', () => {
+test('two leaders are a split brain only if the diagnosis says so', () => {
   const run = madeUp('one');
-  const {store} = run.result.services;
   const title = () => named(chartsOfRun(run), 'leaders').title.text.join(' ');
-  assert.equal(title(), 'Split brain: 2 leaders at once');
-  store.phases.all.conflicts = 3;
-  assert.equal(title(), 'Split brain: 2 leaders at once, with 3 conflicts');
-  store.claims.partition = 'C';
-  assert.match(title(), /Split brain/, 'whatever the model claims');
-  store.phases.all.conflicts = 0;
-  assert.equal(title(), '2 nodes claim to be leader at once, but no writes conflict');
-  store.claims.partition = 'A';
   run.result.diagnosis = {episodes: []};
   assert.doesNotMatch(title(), /Split brain/, 'one of them answered nobody');
   run.result.diagnosis.split_brain = ['store'];
@@ -148,14 +145,13 @@ test('what an autoscaler ordered holds until it orders something else', () => {
       [10, 4],
     ],
   );
-  assert.match(spec.title.text.join(' '), /between 2 and 9, in 2 steps/);
 
   run.result.services.scaler.metrics = {fleet_size: {type: 'gauge', unit: '', chart: 'Fleet'}};
   run.series.push({time: 9, scope: 'service', name: 'scaler', metric: 'fleet_size', value: 6});
   const shown = () => chartsOfRun(run).filter((each) => each.spec && /size/.test(each.name));
   assert.deepEqual(shown().map(({name, folded}) => [name, folded]), [['size-scaler', false]]);
   run.result.events_omitted = 1;
-  assert.deepEqual(shown().map(({spec}) => spec.title.text.join(' ')), ['Fleet: 6']);
+  assert.deepEqual(shown().map(({spec}) => at(spec, 10)), [6]);
 });
 
 test('faults are shaded for as long as they last', () => {
@@ -177,7 +173,6 @@ test('a run shows how sure its latencies are, as far as it can tell', () => {
   assert.ok(texts.includes('"percentile":"p90"') && !texts.includes('"percentile":"p99"'), texts);
   const bars = layers(spec).find((layer) => layer.mark.type === 'rule').data.values;
   assert.deepEqual(bars.map(({low, high}) => [low, Math.round(high)]), [[18, 23]]);
-  assert.match(spec.title.text.join(' '), /^Median latency is 20\.0/);
   assert.equal(layers(spec)[0].encoding.x.axis.values.length, 2, 'no place without a point');
   assert.match(
     spec.title.subtitle.join(' '),
@@ -433,14 +428,10 @@ test('latencies stand on a logarithmic axis only if they span much', () => {
   assert.deepEqual(axis(), ['log', true]);
 });
 
-test('a comparison says who got how much done where they differ most', () => {
-  const other = madeUp('other');
-  other.result.workloads.shoppers.phases['during cut'].goodput = 4;
-  const charts = chartsOfComparison([madeUp('one'), other]);
-  assert.equal(
-    named(charts, 'compare-throughput').title.text.join(' '),
-    'Mean goodput during cut: "one" 9 operations/s, "other" 4',
-  );
+test('a comparison draws the goodput of each run', () => {
+  const spec = named(chartsOfComparison(['one', 'other'].map(madeUp)), 'compare-throughput');
+  const during = lines(spec).filter(({time}) => time === 4.5);
+  assert.deepEqual(during.map(({series, value}) => [series, value]), [['one', 5], ['other', 5]]);
 });
 
 test('Vega draws every chart without a warning', async () => {

@@ -5,7 +5,7 @@ import test from 'node:test';
 import {chartsOfRun} from '../../../tools/report/charts/index.mjs';
 import {costsSideBySide} from '../../../tools/report/pages/cost.mjs';
 import {runPage} from '../../../tools/report/pages/run.mjs';
-import {drawn, named, titleOf} from './drawn.mjs';
+import {drawn, named, subtitleOf} from './drawn.mjs';
 import {madeUp} from './made_up.mjs';
 
 /** @returns {any} */
@@ -27,7 +27,8 @@ test('a bill has a chart and a table', async () => {
   const run = priced();
   const charts = chartsOfRun(run);
   const chart = named(charts, 'cost');
-  assert.match(titleOf(chart), /^2,000\.00 EUR a month; .* is compute of store \(75\s%\)$/);
+  assert.match(subtitleOf(chart), /^2,000\.00 EUR in total/);
+  assert.deepEqual(chart.data.values.map(({amount}) => amount), [1500, 500]);
   assert.deepEqual((await drawn(chart)).warnings, []);
   const page = runPage(run, [], []);
   assert.match(page, /id="section-cost".*1,500\.00.*500\.00.*2,000\.00.*0\.25.*month 12/s);

@@ -15,29 +15,54 @@ test('lines that end in overload say so, inside the frame and apart', async () =
     {series, x: 9, value: 3, failed: series === 'a' ? 0.33 : 0},
     {series, x: 8, value: null, failed: 1, overloaded: true},
   ]);
-  const [x, y] = ['x', 'value'].map((field) => ({field, type: 'quantitative', scale: {domain: [0, 10]}}));
+  const [x, y] = ['x', 'value'].map((field) => ({
+    field,
+    type: 'quantitative',
+    scale: {domain: [0, 10]},
+  }));
   const layer = lineLayers(values, {x, y, names});
   const [dots, crosses] = marks({layer}, 'point');
   assert.equal(dots.data.values.length, 5);
-  assert.deepEqual(crosses.data.values.map(({value}) => value), [3, 10]);
-  assert.deepEqual(valuesOf(marks({layer}, 'rule')).map((each) => [each.x, each.x2, each.y2]), Array(3).fill([9, 8, 10]));
+  assert.deepEqual(
+    crosses.data.values.map(({value}) => value),
+    [3, 10],
+  );
+  assert.deepEqual(
+    valuesOf(marks({layer}, 'rule')).map((each) => [each.x, each.x2, each.y2]),
+    Array(3).fill([9, 8, 10]),
+  );
   const labels = labelsOf(layer);
-  assert.deepEqual(labels.map(({label}) => label), [...Array(3).fill('overloaded: 100\u00a0% failed'), '33\u00a0% failed']);
+  assert.deepEqual(
+    labels.map(({label}) => label),
+    [...Array(3).fill('overloaded: 100\u00a0% failed'), '33\u00a0% failed'],
+  );
   labels.forEach(({value}, i) => assert.ok(value < (i === 0 ? 10 : labels[i - 1].value - 0.7)));
   assert.deepEqual((await drawn({layer})).warnings, []);
 });
 
 test('elections are marked, and thinned when there are many', () => {
-  const events = Array.from({length: 1000}, (_, i) => ({at: i / 10, node: 'db/1', event: 'leader elected'}));
+  const events = Array.from({length: 1000}, (_, i) => ({
+    at: i / 10,
+    node: 'db/1',
+    event: 'leader elected',
+  }));
   assert.deepEqual(marksOf({events: events.slice(0, 2)}), [{at: 0.1, label: 'db/1 elected'}]);
   const layer = eventLayers(marksOf({events}), 100);
   assert.ok(valuesOf(marks({layer}, 'rule')).length <= 50);
-  assert.ok(labelsOf(layer).length > 1 && labelsOf(layer).length < 8);
+  for (const row of [0, 1]) {
+    const {length} = labelsOf(layer).filter((label) => label.row === row);
+    assert.ok(length > 1 && length < 8);
+  }
 });
 
 test('a burst is shaded until the load returns', () => {
-  const change = (from, times) =>
-    ({kind: 'change', label: `change load to ${times}x`, what: `clients: rate=${times}`, from, to: from});
+  const change = (from, times) => ({
+    kind: 'change',
+    label: `change load to ${times}x`,
+    what: `clients: rate=${times}`,
+    from,
+    to: from,
+  });
   const [shade] = faultLayers([change(20, 10), change(25, 1)], 60);
   assert.deepEqual(shade.data.values, [{label: 'load = 10x', from: 20, to: 25}]);
 });

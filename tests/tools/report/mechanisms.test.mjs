@@ -478,7 +478,7 @@ function splitBrain(db) {
   });
 }
 
-test('a band covers only versions that its node held, and an old leader is called so', () => {
+test('a band covers only versions that its node held, and an old leader is drawn', () => {
   const run = splitBrain({preset: 'redis', election_timeout_min: '1s'});
   const {lost_write: example, followed_key: key, history} = run;
   const writes = history.filter((each) => each.key === example.key && each.kind === 'put');
@@ -561,19 +561,20 @@ test('shards that refuse requests are not healthy, and shards with a leader are 
     /2 other shards refuse requests, so no key/,
   );
   const charts = chartsOfRun(run);
-  assert.match(titleOf(named(charts, 'leaders-db')), /1 of 3 shards has no leader from 2.* to the end/);
+  assert.equal(named(charts, 'leaders-db').layer.at(-1).data.values.at(-1).value, 2);
   const moved = named(charts, 'metric-keys-moved-db-router');
-  assert.match(titleOf(moved), /none in this run$/);
+  assert.ok(moved.layer.at(-1).data.values.every(({value}) => value === 0));
   assert.deepEqual(moved.layer.at(-1).encoding.y.scale.domain, [0, 1]);
 });
 
-test('simultaneous faults share a label, and a lasting loss of the leader is called so', () => {
+test('simultaneous faults share a label, and a lasting loss of the leader is drawn', () => {
   const crashes = [0, 1].map((node) => ({at: '4s', crash: `db/${node}`, label: `down ${node}`}));
   const run = simulate({model: 'raft'}, {faults: crashes}, []);
   assert.deepEqual(faultLayers(run.result.faults, 12)[1].data.values, [
     {from: 4, label: 'down 0 + down 1'},
   ]);
-  assert.match(titleOf(named(chartsOfRun(run), 'leaders')), /no leader from 4.* to the end/);
+  const {values} = named(chartsOfRun(run), 'leaders').layer.at(-1).data;
+  assert.deepEqual([...new Set(values.filter(({time}) => time >= 5).map(({value}) => value))], [0]);
 });
 
 test('the overview marks the worst fault, and a change is no fault', () => {

@@ -65,7 +65,7 @@ test('what is flat or holds everywhere is folded, and open otherwise', () => {
   assert.deepEqual(folded(), names);
   assert.match(
     pageOf(run),
-    /<details><summary>Median latency[^<]*<\/summary>\n<figure id="latency"/,
+    /<details><summary>Latency over time<\/summary>\n<figure id="latency"/,
   );
 });
 
@@ -90,10 +90,8 @@ test('several workloads share a chart, and only those of findings keep their own
     })),
   );
   run.findings = [{text: 'Admins fail.', chart: 'throughput', of: 'admins'}];
-  assert.equal(
-    title(named(chartsOfRun(run), 'workloads-availability')),
-    'Mean availability ranges from 40.0 % (admins) to 90.0 % (shoppers)',
-  );
+  const [line] = marks(named(chartsOfRun(run), 'workloads-availability'), 'line');
+  assert.deepEqual(line.encoding.color.scale.domain, ['shoppers', 'admins']);
   assert.deepEqual(
     ['admins', 'shoppers'].map((name) => isFolded(run, `throughput-${name}`)),
     [false, true],
@@ -183,10 +181,7 @@ test('a witness is a table of operations with bars in their order', () => {
 
 test('latency by hop is a waterfall that ends at the total of each percentile', async () => {
   const spec = named(chartsOfRun(withHotShard(madeUp('one'), 4)), 'latency-by-hop');
-  assert.equal(
-    title(spec),
-    'The largest part of p50 is in store (50 %); of p99, queueing for store (90 %)',
-  );
+  assert.match(spec.title.subtitle.join(' '), /successful requests \(10\s% failed\)/);
   const tail = valuesOf(marks(spec, 'bar')).filter(({row}) => row.endsWith('p99'));
   assert.deepEqual(
     tail.map(({hop, part, from, to}) => `${hop} ${part} ${from.toFixed(3)} ${to.toFixed(3)}`),
@@ -212,14 +207,22 @@ test('load is by shard, names the hot one, and stays small with 1,000 shards', a
     ['store: CPU true', 'cache: CPU false'],
   );
   const spec = named(chartsOfRun(withHotShard(madeUp('one'), 1000)), 'load');
-  assert.match(title(spec), /shard 1 takes 1,000 requests\/s, 91\.0 times the mean$/);
+  assert.deepEqual(
+    [spec.layer[0].data.values[0].value, spec.usermeta.imbalance.toFixed(1)],
+    [1000, '91.0'],
+  );
   assert.ok((await pictured({name: 'load', spec})).length < 8000);
 });
 
 test('a cache shows its hit ratio above the load on its backend; a queue is 0 without a row', async () => {
   const charts = chartsOfRun(withHotShard(madeUp('one'), 4));
   const spec = named(charts, 'metric-hit-ratio-cache');
-  assert.equal(title(spec), 'cache: Hit ratio: 50 to 90 %; store gets 100 to 500 requests/s');
+  const levels = (panel) =>
+    [...new Set(valuesOf(marks(panel, 'line')).map(({value}) => value))].sort();
+  assert.deepEqual(spec.vconcat.map(levels), [
+    [50, 90],
+    [100, 500],
+  ]);
   assert.equal(spec.vconcat.length, 2);
   assert.deepEqual((await drawn(spec)).warnings, []);
   const lengths = valuesOf(marks(named(charts, 'queue-length'), 'line')).map(({value}) => value);

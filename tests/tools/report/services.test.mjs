@@ -59,7 +59,7 @@ function withParts(name, {lost = 0, parts = 3} = {}) {
 
 test('the chart of parts shows who owned each and when, and which lagged', async () => {
   const spec = named(chartsOfRun(withParts('one')), 'parts-store');
-  assert.equal(titleOf(spec), 'The 3 parts of store: 1 changed owner; lag peaked at 190 on p1');
+  assert.equal(titleOf(spec), 'The 3 parts of store over time');
   assert.match(subtitleOf(spec), /the same throughout: copies 3$/);
   assert.deepEqual(spec.vconcat[0].layer[0].data.values.slice(0, 3), [
     {part: 'p0', from: 0, to: 20, value: 'store/0'},
@@ -73,7 +73,8 @@ test('the chart of parts shows who owned each and when, and which lagged', async
 
 test('many seconds are drawn in seconds, and an anomaly that never happened is not drawn', () => {
   const charts = chartsOfRun(withParts('one'));
-  assert.equal(titleOf(named(charts, 'metric-age-store')), 'store: Age: 0 to 19\u00a0s');
+  const {encoding, data} = named(charts, 'metric-age-store').layer.at(-1);
+  assert.deepEqual([encoding.y.title, data.values.at(-1).value], ['age (s)', 19]);
   assert.equal(named(charts, 'metric-dead-store'), null);
 });
 

@@ -20,6 +20,11 @@ import {
 import {drawn, marks, named, subtitleOf, titleOf, valuesOf} from './drawn.mjs';
 import {parameter, sweepOf} from './made_up.mjs';
 
+const frontOf = (spec) =>
+  valuesOf(marks(spec, 'point').filter(({mark}) => mark.shape === 'diamond')).map(
+    ({label}) => label,
+  );
+
 const p99 = {
   workload: 'shoppers',
   phase: 'all',
@@ -213,10 +218,7 @@ test('a line with its band for each value of the second parameter', async () => 
   assert.equal(line.encoding.color.legend.title, 'write quorum');
   assert.equal(line.encoding.x.title, 'read quorum (replicas)');
   assert.deepEqual(line.encoding.x.axis.values, [1, 2, 3]);
-  assert.match(
-    titleOf(spec),
-    /^The share of stale reads falls with read quorum, from 20.0\s% to 2.0\s% \(write quorum\s1\)$/,
-  );
+  assert.equal(titleOf(spec), 'Stale reads by read quorum');
   assert.match(
     subtitleOf(spec),
     /a line for each write quorum; bands are 95\u00a0% confidence intervals over 20 trials/,
@@ -253,7 +255,7 @@ test('the front of latency and staleness is marked', () => {
   assert.equal(diamonds.data.values.length, 6, 'each point has less of one');
   assert.equal(diamonds.encoding.x.scale.type, 'log');
   assert.equal(marks(spec, 'line')[0].mark.interpolate, 'step-after');
-  assert.match(titleOf(spec), /^6 of 6 points are on the Pareto frontier.*latency and stale reads/);
+  assert.equal(titleOf(spec), 'Stale reads against p99 latency');
 });
 
 test('labels of the front cover neither each other nor a point, on a phone either', () => {
@@ -310,11 +312,11 @@ test('missing figures leave a point off the front', () => {
     ],
   );
   const spec = named(chartsOfSweep(sweep), 'pareto');
-  assert.match(titleOf(spec), /^2 of 2 points/);
+  assert.deepEqual(frontOf(spec), ['1', '2']);
   assert.match(subtitleOf(spec), /1 with missing metrics/);
 });
 
-test('points that are best together are not said to be traded', () => {
+test('points that are best together are both on the front', () => {
   const best = {p99: 0.01, stale: 0.1};
   const sweep = sweepOf(
     [quorums[0]],
@@ -325,10 +327,7 @@ test('points that are best together are not said to be traded', () => {
     ],
   );
   const spec = named(chartsOfSweep(sweep), 'pareto');
-  assert.equal(
-    titleOf(spec),
-    'Best in latency and stale reads is read quorum\u00a01, and 1 other point with the same metrics',
-  );
+  assert.deepEqual(frontOf(spec), ['1', '2']);
 });
 
 test('a percentile that hides failures is marked, and is never the best', () => {
@@ -340,10 +339,7 @@ test('a percentile that hides failures is marked, and is never the best', () => 
     ],
   );
   const charts = chartsOfSweep(sweep);
-  assert.equal(
-    titleOf(named(charts, 'pareto')),
-    'Best in latency and availability is read quorum\u00a02',
-  );
+  assert.deepEqual(frontOf(named(charts, 'pareto')), ['2']);
   const page = sweepPage(sweep, [], []);
   assert.equal(page.match(/\u00a0†/g).length, 1);
   assert.match(page, /† Understated: of successful requests only/);
@@ -357,8 +353,7 @@ test('where every percentile hides failures, no point is called best in latency'
       {values: [2], p99: 0.05, stale: 0, availability: 0.4},
     ],
   );
-  const title = titleOf(named(chartsOfSweep(sweep), 'pareto'));
-  assert.equal(title, 'Best in availability is read quorum\u00a01');
+  assert.deepEqual(frontOf(named(chartsOfSweep(sweep), 'pareto')), ['1']);
 });
 
 test('a point that was cut short says so, and is not on the front', () => {
@@ -367,7 +362,7 @@ test('a point that was cut short says so, and is not on the front', () => {
     [1, 2, 3].map((r) => ({values: [r], p99: 0.01 * r ** 2, stale: 0.1 * r})),
   );
   sweep.points[0].summary.workloads.shoppers.phases.all.ended_early = {value: 1};
-  assert.match(titleOf(named(chartsOfSweep(sweep), 'pareto')), /is read quorum\u00a02$/);
+  assert.deepEqual(frontOf(named(chartsOfSweep(sweep), 'pareto')), ['2']);
   assert.match(sweepPage(sweep, [], []), /shoppers reached max_operations at 1 of 3 points/);
 });
 
@@ -427,9 +422,9 @@ test('one parameter at a time: the widest swing is on top, what may be chance is
   );
   assert.equal(chance.mark.fill, '#ffffff');
   assert.equal(chance.data.values[1].most, 'no effect');
-  assert.match(
-    titleOf(spec),
-    /depends most on read quorum: from .* \(1\) to .* \(3\)$/,
+  assert.deepEqual(
+    marks(spec, 'bar')[0].data.values.map(({least, most}) => [least, most]),
+    [['1', '3']],
   );
   assert.match(subtitleOf(spec), /2 of 3 parameters have no/);
   assert.match(subtitleOf(spec), /the base scenario, 10\.0\u00a0ms\u00a0±\u00a01\.0/);
@@ -437,7 +432,7 @@ test('one parameter at a time: the widest swing is on top, what may be chance is
   await assertDrawn(charts);
 });
 
-test('the title of a tornado is about what is proven, though something uncertain be wider', () => {
+test('a tornado fills what is proven, though something uncertain be wider', () => {
   const sweep = sweepOf(
     [parameter('timeout', ['20ms', '50ms'], [0.02, 0.05]), parameter('read_quorum', [1, 2])],
     [
@@ -448,7 +443,7 @@ test('the title of a tornado is about what is proven, though something uncertain
     {plan: 'one_at_a_time', base: ['20ms', 1]},
   );
   const spec = named(chartsOfSweep(sweep), 'tornado-latency-p99');
-  assert.match(titleOf(spec), /depends most on read quorum: /);
+  assert.deepEqual(marks(spec, 'bar')[0].data.values.map(({row}) => row), ['read quorum']);
   assert.match(subtitleOf(spec), /1 of 2 parameters have no/);
 });
 
@@ -473,7 +468,7 @@ test('a sweep of single trials has no bands and says so', async () => {
   const sweep = {...grid({half: null}), trials: 1};
   const charts = chartsOfSweep(sweep);
   const spec = named(charts, 'lines-latency-p99');
-  assert.equal(marks(spec, 'area')[0].data.values.length, 0);
+  assert.equal(marks(spec, 'area').length, 0);
   assert.match(subtitleOf(spec), /one trial per point/);
   const cells = valuesOf(marks(named(charts, 'heat-latency-p99'), 'text'));
   assert.ok(cells.every(({cell}) => !cell.includes('±')));
@@ -577,4 +572,33 @@ test('no point done: nothing to draw, nothing thrown', () => {
     charts.filter(({spec}) => spec !== null),
     [],
   );
+});
+
+test('each harm that varies is charted in the open, and so is a point without answers', async () => {
+  for (const varied of [quorums[0], parameter('from', ['a', 'b'])]) {
+    const [first, second] = varied.values;
+    const sweep = sweepOf(
+      [varied],
+      [
+        {values: [first], p99: 0.01},
+        {values: [second], p99: null, availability: 0},
+      ],
+    );
+    sweep.points.forEach(({summary}, i) => {
+      summary.harms = {
+        'lost writes of db': {harm: 'lost_writes', value: 9 * i, low: null, high: null},
+      };
+    });
+    const charts = chartsOfSweep(sweep);
+    assert.deepEqual(
+      valuesOf(marks(named(charts, 'lines-lost-writes-of-db'), 'point')).map(({value}) => value),
+      [0, 9],
+    );
+    assert.match((await drawn(named(charts, 'lines-latency-p99'))).svg, />\(?100\s% failed/);
+    const open = sweepPage(sweep, charts, []).replace(/<details>.*?<\/details>/gs, '');
+    assert.match(
+      open,
+      /id="lines-lost-writes-of-db".*id="lines-availability".*id="lines-latency-p99"/s,
+    );
+  }
 });

@@ -101,19 +101,16 @@ test('latencies by percentile, and how old stale reads are, are of all trials wi
     boundsOf(staleness, ({series, time}) => series === 'max' && time === 4.5),
     [1.8, 2, 2.2],
   );
-  assert.match(titleOf(staleness), /peaks at 3\.00\u00a0s on average, at 5\.5 s$/);
   for (const spec of [latency, staleness]) assert.doesNotMatch(subtitleOf(spec), /the first of/);
 });
 
-test('phases that differ by no more than their intervals are not played off against each other', () => {
+test('the goodput of a phase has its interval', () => {
   const trials = trialsOf('one');
   const {phases} = trials.workloads.shoppers;
   phases.before.goodput = figure(9.2, 0.5);
-  const title = () =>
-    titleOf(named(chartsOfRun(firstOfTrials(madeUp('one'), trials)), 'phases-throughput'));
-  assert.match(title(), /^Goodput does not differ significantly: from 9.* to 9\.2/);
-  phases.before.goodput = figure(12, 0.5);
-  assert.match(title(), /^Goodput ranges from 9.* to 12.*before the fault\)$/);
+  const spec = named(chartsOfRun(firstOfTrials(madeUp('one'), trials)), 'phases-throughput');
+  const [{low, value, high}] = valuesOf(marks(spec, 'rule'));
+  assert.deepEqual([low, value, high], [8.7, 9.2, 9.7]);
 });
 
 test('percentiles by phase carry their bounds in milliseconds', () => {
@@ -131,10 +128,6 @@ test('percentiles by phase carry their bounds in milliseconds', () => {
 test('promises are shares of trials; what was never decided is not drawn', () => {
   const charts = chartsOfRun(firstOfTrials(madeUp('one'), trialsOf('one')));
   const spec = named(charts, 'promises');
-  assert.equal(
-    titleOf(spec),
-    '1 of 3 checks pass in every trial, 1 in none, 1 in some',
-  );
   const points = valuesOf(marks(spec, 'point'));
   assert.deepEqual(
     points.map(({row, text}) => [row, text]),
@@ -145,16 +138,18 @@ test('promises are shares of trials; what was never decided is not drawn', () =>
     ],
   );
   assert.deepEqual(marks(spec, 'rule')[0].encoding.x.scale.domain, [0, 1]);
-  assert.match(
-    titleOf(named(charts, 'expectations')),
-    /1 of 1 expectations were not met in every trial/,
+  assert.deepEqual(
+    valuesOf(marks(named(charts, 'expectations'), 'point')).map(({value}) => value < 1),
+    [true],
   );
 });
 
 test('a run without trials has no such charts but staleness in time', () => {
   const charts = chartsOfRun(madeUp('one'));
   assert.ok(!charts.some(({name}) => name === 'promises'));
-  assert.match(titleOf(named(charts, 'phases-staleness')), /1\.50\u00a0s out of date/);
+  assert.ok(
+    valuesOf(marks(named(charts, 'phases-staleness'), 'point')).some(({value}) => value === 1500),
+  );
   assert.match(subtitleOf(named(charts, 'phases-staleness')), /one trial/);
   assert.equal(marks(named(charts, 'phases-staleness'), 'rule')[0].data.values.length, 0);
 });
@@ -163,10 +158,7 @@ test('differences stand around a line of nothing, those beyond chance filled and
   const runs = ['one', 'other'].map((name) => firstOfTrials(madeUp(name), trialsOf(name)));
   const charts = chartsOfComparison(runs, comparisonOf(['one', 'other']));
   const spec = named(charts, 'difference-latency-p99');
-  assert.match(
-    titleOf(spec),
-    /is 73\u00a0ms\u00a0±\u00a06 higher with "other" before the fault$/,
-  );
+  assert.match(valuesOf(marks(spec, 'point'))[0].text, /^\+73\sms\s±\s6/);
   const [zero, bars] = marks(spec, 'rule');
   assert.deepEqual(zero.data.values, [{zero: 0}]);
   assert.deepEqual(
@@ -224,23 +216,23 @@ test('several scenarios are grouped below their whole names', () => {
   assert.match(marks(spec, 'rule')[1].encoding.x.title, /points/);
 });
 
-test('a negative difference keeps its interval in the title', () => {
+test('a negative difference keeps its interval', () => {
   const comparison = comparisonOf(['one', 'other']);
   for (const each of comparison.differences) {
     Object.assign(each, {value: -0.05, low: -0.054, high: -0.046});
   }
   const charts = chartsOfComparison([madeUp('one'), madeUp('other')], comparison);
-  assert.match(titleOf(named(charts, 'difference-latency-p99')), /is 50\sms\s±\s4 lower/);
+  assert.match(
+    valuesOf(marks(named(charts, 'difference-latency-p99'), 'point'))[0].text,
+    /^−50\sms\s±\s4/,
+  );
 });
 
-test('of nothing beyond chance the title says so', () => {
+test('of nothing beyond chance the subtitle says so', () => {
   const comparison = comparisonOf(['one', 'other']);
   comparison.differences.forEach((difference) => (difference.differs = false));
   const charts = chartsOfComparison(['one', 'other'].map(madeUp), comparison);
-  assert.match(
-    titleOf(named(charts, 'difference-availability')),
-    /no significant difference$/,
-  );
+  assert.match(subtitleOf(named(charts, 'difference-availability')), /significant \(0 of/);
 });
 
 test('charts by phase show a fault that strikes again and again once, and say so', () => {

@@ -4,8 +4,6 @@ import test from 'node:test';
 
 import {chartsOfComparison, chartsOfSweep} from '../../../tools/report/charts/index.mjs';
 import {loadByNode} from '../../../tools/report/charts/load.mjs';
-import {fromTo} from '../../../tools/report/charts/phases.mjs';
-import {metricOf} from '../../../tools/report/metrics.mjs';
 import {parameterTitle} from '../../../tools/report/parameters.mjs';
 import {drawn, marks, named, titleOf} from './drawn.mjs';
 import {madeUp, parameter, sweepOf} from './made_up.mjs';
@@ -22,7 +20,7 @@ test('a parameter has a name and a unit', () => {
   for (const each of all) assert.equal(parameterTitle({...each, name: 'key'}, all), each.name);
 });
 
-test('ticks are in the unit of their axis, and a line that turns has no trend', async () => {
+test('ticks are in the unit of their axis', async () => {
   const values = ['20ms', '50ms', '0.1s'];
   const chart = (/** @type {number[]} */ latencies) => {
     const points = latencies.map((p99, i) => ({values: [values[i]], p99, half: 1e-4}));
@@ -30,17 +28,7 @@ test('ticks are in the unit of their axis, and a line that turns has no trend', 
     return named(chartsOfSweep(sweepOf([timeout], points)), 'lines-latency-p99');
   };
   assert.match((await drawn(chart([1, 2, 3]))).svg, />20<.*>50<.*>100<.*>timeout \(ms\)</);
-  assert.match(
-    titleOf(chart([1, 2, 3])),
-    /^p99 latency rises with timeout, from 1.00\ss to 3.00\ss$/,
-  );
-  assert.match(titleOf(chart([2, 1, 3])), /^p99 latency ranges from 1.00\ss \(timeout\s50ms\) to/);
-});
-
-test('one uncertain point does not hide that the others differ', () => {
-  const pairs = [[1, 1], [5, 5], [9, 0]];
-  const found = pairs.map(([value, low]) => ({estimate: {value, low, high: value}}));
-  assert.equal(fromTo(metricOf('goodput'), found), 'Goodput ranges from 1/s to 9/s');
+  assert.equal(titleOf(chart([1, 2, 3])), 'p99 latency by timeout');
 });
 
 test('a comparison has all latency distributions in one chart', () => {
@@ -51,11 +39,11 @@ test('a comparison has all latency distributions in one chart', () => {
   assert.deepEqual(data.values.map(point), ['a 10 0', 'a 20 0.5', 'a 60 1', 'b 300 0.5']);
 });
 
-test('load on a leader is not called uneven, but load on a follower is', () => {
+test('load on a leader is not marked as uneven, but load on a follower is', () => {
   const {result} = madeUp('a');
   Object.assign(result.services.store, {nodes: ['s/0', 's/1'], request_rate_by_node: {all: [90, 10]}});
-  const title = (/** @type {string} */ node) =>
-    titleOf(loadByNode({result: {...result, events: [{at: 0, node, event: 'leader elected'}]}}, 'store'));
-  assert.match(title('s/0'), /^The leader of store, s\/0, takes 90\s% of the requests$/);
-  assert.match(title('s/1'), /is uneven/);
+  const marked = (/** @type {string} */ node) =>
+    loadByNode({result: {...result, events: [{at: 0, node, event: 'leader elected'}]}}, 'store')
+      .data.values[0].marked;
+  assert.deepEqual(['s/0', 's/1'].map(marked), [false, true]);
 });

@@ -1,7 +1,6 @@
 // The outcomes of a store's requests over time: a lane for each partition, side and operation.
 import {subjectOf} from '../cap.mjs';
 import {config, schema, titled} from '../theme.mjs';
-import {listed} from '../words.mjs';
 
 /** @typedef {import('../cap.mjs').Store} Store */
 /** @typedef {import('../cap.mjs').Partition} Partition */
@@ -68,23 +67,9 @@ function layOut(partitions) {
   return {cells, spans, labels, height: height + heights.betweenSides};
 }
 
-/** @type {Record<string, (partition: Partition) => unknown>} */
-const harms = {
-  'refuses requests': ({availability, sides}) =>
-    sides.some(({reads, writes}) =>
-      [reads, writes].some((lane) => (lane?.availability ?? availability ?? 1) < 0.9),
-    ),
-  'serves stale reads': (partition) => partition.stale_reads,
-  'loses writes': (partition) => partition.lost_writes,
-};
-
-/** @param {Partition[]} partitions */
-const behaviour = (partitions) =>
-  listed(Object.keys(harms).filter((harm) => partitions.some(harms[harm]))) || 'stays available';
-
 /** @param {Store} store */
 export const capTimeline = (store) =>
-  timelines(`In partitions, ${subjectOf(store)} ${behaviour(store.partitions)}`, store.partitions);
+  timelines(`Requests to ${subjectOf(store)} in network partitions`, store.partitions);
 
 /**
  * The first partition of every store, on one axis of time; null if that is the only partition.
@@ -93,19 +78,17 @@ export const capTimeline = (store) =>
 export function capOverview(stores) {
   if (stores.length === 1) {
     const [first, second] = stores[0].partitions;
-    return second ? timelines(`In a partition, ${subjectOf(stores[0])} ${behaviour([first])}`, [first]) : null;
+    return second
+      ? timelines(`Requests to ${subjectOf(stores[0])} in a network partition`, [first])
+      : null;
   }
-  const firsts = stores.map((store) => ({
-    ...store.partitions[0],
-    name: `${subjectOf(store)} ${behaviour([store.partitions[0]])}`,
-  }));
-  const available = stores.filter((_, i) => !harms['refuses requests'](firsts[i]));
-  const who =
-    available.length > 1
-      ? `${available.length} of ${stores.length} stores stay`
-      : `${available.length === 1 ? `only ${available[0].name}` : 'no store'} stays`;
+  const firsts = stores.map((store) => ({...store.partitions[0], name: subjectOf(store)}));
   const kinds = new Set(stores.map(({partitions}) => partitions[0].name));
-  return timelines(`In a partition, ${who} available to all clients`, firsts, ` (${[...kinds].join(', or ')})`);
+  return timelines(
+    'Requests in a network partition, by store and side',
+    firsts,
+    ` (${[...kinds].join(', or ')})`,
+  );
 }
 
 /** @param {string} title @param {Partition[]} partitions @param {string} kinds */

@@ -94,7 +94,7 @@ export function capTradeOff(stores) {
     $schema: schema,
     config,
     title: titled(
-      `The fastest store, ${points[0].store}, serves ${percent(points[0].y / 100)} of requests in a partition`,
+      'Availability in a partition against latency without one',
       'the partition cuts off a minority, with the leader if there is one, or splits two sites; ' +
         'marks show all runs, and are no guarantees',
     ),

@@ -2,6 +2,7 @@
 import {bad, bySeries, configOf, faultShade, schema, titled} from '../theme.mjs';
 import {inPhase} from '../words.mjs';
 import {axisOfLatencies} from './common.mjs';
+import {failureLayers, isFailing} from './lines.mjs';
 
 /**
  * @typedef {{p50: number | null, p99: number | null, availability: number | null}} WorkloadMetrics
@@ -23,10 +24,18 @@ function pointsOf(curve) {
     return Object.entries(workloads).flatMap(([name, metrics]) =>
       percentiles.flatMap((percentile) => {
         const latency = metrics[percentile];
-        if (latency === null) return [];
         const series = several ? `${percentile} of ${name}` : percentile;
         const objectives = missed.length === 0 ? 'met' : 'missed';
-        return [{series, load, goodput, value: 1e3 * latency, objectives}];
+        return [
+          {
+            series,
+            load,
+            x: goodput,
+            value: latency && 1e3 * latency,
+            objectives,
+            failed: 1 - (metrics.availability ?? 1),
+          },
+        ];
       }),
     );
   });
@@ -55,11 +64,11 @@ function limitLayers(capacity) {
 /** @param {Capacity} result */
 function latencyAgainstThroughput({curve, capacity, findings, phase}) {
   const values = pointsOf(curve);
-  if (values.length === 0) return null;
+  if (values.every(({value}) => value === null)) return null;
   const names = [...new Set(values.map(({series}) => series))];
   const {about, axis} = axisOfLatencies(values);
   const x = {
-    field: 'goodput',
+    field: 'x',
     type: 'quantitative',
     title: 'throughput (successful requests per second)',
     scale: {zero: true},
@@ -74,7 +83,7 @@ function latencyAgainstThroughput({curve, capacity, findings, phase}) {
   ];
   /** @type {(objectives: string, mark: object) => object} */
   const dots = (objectives, mark) => ({
-    data: {values: values.filter((point) => point.objectives === objectives)},
+    data: {values: values.filter((point) => point.objectives === objectives && !isFailing(point))},
     mark: {type: 'point', filled: true, opacity: 1, ...mark},
     encoding: {x, y, tooltip},
   });
@@ -83,7 +92,7 @@ function latencyAgainstThroughput({curve, capacity, findings, phase}) {
     config: configOf(names),
     title: titled(
       findings[0].replace(/\.$/, ''),
-      `latency against throughput${phase === 'all' ? '' : inPhase(phase)}, a run for each load; a cross misses an objective${about}`,
+      `latency against throughput${phase === 'all' ? '' : inPhase(phase)}, a run for each load; a cross misses an objective or has failed requests${about}`,
     ),
     width: 720,
     height: 300,
@@ -97,6 +106,7 @@ function latencyAgainstThroughput({curve, capacity, findings, phase}) {
       },
       dots('met', {color: '#444444', size: 25}),
       dots('missed', {color: bad, shape: 'cross', angle: 45, size: 70}),
+      ...failureLayers(values, {x, y, names, tooltip}),
     ],
   };
 }

@@ -1,7 +1,8 @@
 // What charts over time share: shaded faults and episodes, the axis of time, the frame.
 import {episodesOf} from '../resources.mjs';
-import {bad, bySeries, configOf, faultShade, schema, titled, wrapped} from '../theme.mjs';
+import {bad, bySeries, configOf, faultShade, palette, schema, titled, wrapped} from '../theme.mjs';
 import {onWhite, scaleOf, ticksOf} from './intervals.mjs';
+import {cross, failureLabel, isFailing} from './lines.mjs';
 
 /** About so many letters of a label fit the axis of time. */
 const lettersAcross = 100;
@@ -29,7 +30,9 @@ function withChangesAsSpans(faults) {
   return faults.flatMap((fault) => {
     if (!settingOf(fault)) return fault;
     if (/^change load to 1x\b/.test(fault.label)) return [];
-    const later = faults.filter((each) => each.from > fault.from && settingOf(each) === settingOf(fault));
+    const later = faults.filter(
+      (each) => each.from > fault.from && settingOf(each) === settingOf(fault),
+    );
     const to = later.length > 0 ? Math.min(...later.map(({from}) => from)) : fault.to;
     return {...fault, to, label: fault.label.replace(/^change (.*?) to /, '$1 = ')};
   });
@@ -95,21 +98,22 @@ export function marksOf(result) {
 /**
  * Events as thin rules, as many as can be told apart. Their labels stand inside the plot, because
  * the names of faults stand above it.
- * @param {Mark[]} marks @param {number} end
+ * @param {Mark[]} marks @param {number} end @param {number} top pixels to leave free
  * @returns {any[]}
  */
-export function eventLayers(marks, end) {
+export function eventLayers(marks, end, top = 0) {
   const [rules, labels] = [[], []];
-  let free = 0;
+  const free = [0, 0]; // where each row of labels has room again
   for (const mark of marks.filter(({at}) => at < end).sort((a, b) => a.at - b.at)) {
     if (mark.at - rules.at(-1)?.at < end / 50) continue;
     rules.push(mark);
     const width = (1.3 * (mark.label.length + 2) * end) / lettersAcross;
     const flipped = mark.at + width > end;
     const left = flipped ? mark.at - width : mark.at;
-    if (left < free) continue;
-    labels.push({...mark, flipped});
-    free = left + width;
+    const row = free.findIndex((from) => from <= left);
+    if (row < 0) continue;
+    labels.push({...mark, flipped, row});
+    free[row] = left + width;
   }
   if (rules.length === 0) return [];
   const x = {field: 'at', type: 'quantitative'};
@@ -121,10 +125,61 @@ export function eventLayers(marks, end) {
     },
     ...onWhite({
       data: {values: labels},
-      mark: {y: 16, align: {expr: "datum.flipped ? 'right' : 'left'"}, dx: {expr: 'datum.flipped ? -5 : 5'}},
+      mark: {
+        y: top + 12,
+        dy: {expr: '16 * datum.row'},
+        align: {expr: "datum.flipped ? 'right' : 'left'"},
+        dx: {expr: 'datum.flipped ? -5 : 5'},
+      },
       encoding: {x, text: {field: 'label'}},
     }),
   ];
+}
+
+const failureRowHeight = 14;
+
+/**
+ * A row of crosses at the top for each series, larger where more of its requests failed.
+ * @param {{time: number, series: string, failed: number}[][]} rows
+ * @param {string[]} names of the lines, whose colours they take @param {number} end
+ */
+function failureRows(rows, names, end) {
+  const x = {field: 'time', type: 'quantitative'};
+  return rows.flatMap((values, i) => {
+    const [first, last] = [values[0], values.at(-1)];
+    const style = {
+      y: (i + 0.5) * failureRowHeight,
+      color: palette[names.indexOf(first.series) % palette.length] ?? '#333333',
+    };
+    const label = `up to ${failureLabel(values.reduce((a, b) => (b.failed > a.failed ? b : a)))}`;
+    const follows = last.time < 0.7 * end;
+    const time = follows ? last.time : first.time > 0.2 * end ? first.time : end;
+    const crosses = [];
+    for (const point of values) {
+      if (point.time - crosses.at(-1)?.time < end / 80)
+        crosses.at(-1).failed = Math.max(crosses.at(-1).failed, point.failed);
+      else if (time < end || point.time < 0.82 * end) crosses.push({...point}); // else under the label
+    }
+    return [
+      {
+        data: {values: crosses},
+        mark: {
+          type: 'point',
+          shape: cross,
+          size: {expr: '10 + 40 * datum.failed'},
+          opacity: 1,
+          strokeWidth: 1.5,
+          ...style,
+        },
+        encoding: {x, tooltip: [{field: 'series'}, {field: 'failed', format: '.1%'}]},
+      },
+      ...onWhite({
+        data: {values: [{time, label}]},
+        mark: {...style, align: follows ? 'left' : 'right', dx: follows ? 9 : -9},
+        encoding: {x, text: {field: 'label'}},
+      }),
+    ];
+  });
 }
 
 /**
@@ -175,25 +230,6 @@ export function pointOf(row, series, factor = 1) {
   return 'low' in row ? {...point, low: scaled(row.low), high: scaled(row.high)} : point;
 }
 
-/**
- * The lowest and the highest of a line's points after the warm-up, each with its `phase`; none if
- * there is no such point. Titles quote them, since a line need never pass through a phase's mean.
- * @param {Record<string, any>[]} points placed in the middle of their intervals
- * @param {Record<string, any>} result
- * @returns {Record<string, any>[]}
- */
-export function extremesOf(points, {warmup, duration, phases}) {
-  const shown = points.filter(({time}) => time >= warmup && time < duration);
-  if (shown.length === 0) return [];
-  return [-1, 1].map((sign) => {
-    const point = shown.reduce((a, b) => (sign * b.value > sign * a.value ? b : a));
-    return {...point, phase: phases.findLast(({from}) => from <= point.time)?.name ?? 'all'};
-  });
-}
-
-/** Words for a title that says how large something is, where the points are of several trials. */
-export const inTheMean = (points) => (points.some((each) => 'low' in each) ? ' on average' : '');
-
 /** The same point with nothing measured there. */
 const unmeasured = (point) => ({
   ...point,
@@ -240,7 +276,8 @@ export function bands(values, {x, y, color}, interpolate) {
 
 /**
  * A line chart over the time of the run. `values` are those of pointOf; `names` their series in order;
- * `y` the encoding of the value; `of` the workload, if it is about one.
+ * `y` the encoding of the value; `of` the workload, if it is about one. `failures` are those of
+ * failuresOverTime() in latency.mjs, for each series.
  */
 export function overTime({
   title,
@@ -252,7 +289,11 @@ export function overTime({
   y,
   tooltipFormat = '.4~g',
   mark = {},
+  failures = /** @type {{time: number, series: string, failed: number}[][]} */ ([]),
+  marks = marksOf(result),
 }) {
+  const failing = failures.map((row) => row.filter(isFailing)).filter(({length}) => length > 0);
+  const top = failing.length * failureRowHeight;
   const end = result.duration;
   const line = {type: 'line', interpolate: 'linear', strokeJoin: 'round', ...mark};
   const encoding = {
@@ -269,21 +310,23 @@ export function overTime({
   return {
     $schema: schema,
     config: configOf(names),
-    title: titled(title, subtitle),
+    title: titled(title, subtitle + (top > 0 ? '; crosses mark failed requests' : '')),
     usermeta: {overTime: true},
     width: 720,
-    height: 200,
+    height: 200 + top,
     layer: [
       ...faultLayers(result.faults, end),
       ...episodeLayers(result, of),
-      // Each trial has its own elections.
-      ...(values.some((each) => 'low' in each) ? [] : eventLayers(marksOf(result), end)),
+      ...eventLayers(marks, end, top),
+      ...failureRows(failing, names, end),
       ...bands(values, encoding, line.interpolate),
       {
         data: {values},
         mark: line,
         encoding: {
           ...encoding,
+          // In one layer only, because Vega-Lite cannot merge ranges.
+          ...(top > 0 && {y: {...encoding.y, scale: {...y.scale, rangeMax: top}}}),
           tooltip: [
             {field: 'series'},
             {field: 'time', title: 'time (s)'},
@@ -319,6 +362,21 @@ export function stacked(charts, {title, width = 720, height = 120, legend = fals
       height,
       layer: chart.layer,
     })),
+  };
+}
+
+/**
+ * The options of overTime() for a line of each run. Their order gives each run its colour.
+ * @param {Record<string, any>[]} runs
+ */
+export function ofRuns(runs) {
+  const troubled = runs.find(({result}) => result.faults.length > 0) ?? runs[0];
+  return {
+    result: {...runs[0].result, faults: troubled.result.faults, diagnosis: null},
+    names: runs.map(({result}) => result.scenario),
+    marks: runs.flatMap(({result}) =>
+      marksOf(result).map(({at}) => ({at, label: `${result.scenario}: election`})),
+    ),
   };
 }
 

@@ -1,13 +1,13 @@
 // Several runs in one picture.
-import {hidesFailures} from '../metrics.mjs';
+import {failedShare} from '../metrics.mjs';
 import {rows} from '../read.mjs';
-import {hasPartition} from '../relevance.mjs';
-import {configOf, inLines, palette, schema, shapes, titled, wrapped} from '../theme.mjs';
-import {count, failuresMark, inPhase, listed, percent, quoted, span} from '../words.mjs';
+import {configOf, inLines, palette, schema, shapes, titled} from '../theme.mjs';
+import {listed, quoted} from '../words.mjs';
 import {
   axisOfLatencies,
   axisOfShares,
   intervalOf,
+  ofRuns,
   overTime,
   placed,
   pointOf,
@@ -16,7 +16,9 @@ import {
   withGaps,
 } from './common.mjs';
 import {scaleOf} from './intervals.mjs';
-import {distributionChart} from './latency.mjs';
+import {distributionChart, failuresOverTime} from './latency.mjs';
+
+const colorOfRun = (/** @type {number} */ position) => palette[position % palette.length];
 
 /** The metric of a workload over time. */
 const ofWorkload = (workload, metric) => (run) => rows(run, 'workload', [metric], workload);
@@ -45,13 +47,7 @@ const linesOf = (runs, find, {line = curve, factor = 1} = {}) =>
 /** One figure of one workload over time, from linesOf. */
 function overlaid(runs, values, options) {
   if (values.length === 0) return null;
-  const troubled = runs.find(({result}) => result.faults.length > 0) ?? runs[0];
-  return overTime({
-    ...options,
-    result: {...runs[0].result, faults: troubled.result.faults, diagnosis: null, events: []},
-    values,
-    names: runs.map((run) => run.result.scenario),
-  });
+  return overTime({...options, ...ofRuns(runs), values});
 }
 
 /** The class of the service whose data a workload sees, whatever stands in front of it. */
@@ -64,51 +60,12 @@ function classBehind({workloads, services, measured}, workload) {
   return undefined;
 }
 
-/** The runs by a figure that `find` finds in a result, the highest first. */
-const rankedBy = (runs, find) =>
-  runs
-    .map(({result}) => ({name: quoted(result.scenario), value: find(result)}))
-    .filter((entry) => typeof entry.value === 'number')
-    .sort((a, b) => b.value - a.value);
-
-/**
- * 'Stale reads: "AP" 28.5 %, "CP" 0 %': the highest and the lowest of the runs. With a partition
- * it is the `measured` member of their PACELC classes, which holds `when`; else, or if the runs
- * differ only outside it, the whole run's.
- */
-function extremes(runs, workload, {name, text, when, measured, whole}) {
-  const partitioned = runs.every(({result}) => hasPartition(result));
-  const byClass = partitioned
-    ? rankedBy(runs, (each) => classBehind(each, workload)?.[measured])
-    : [];
-  const overall = rankedBy(
-    runs,
-    ({workloads}) => workloads[workload] && whole(workloads[workload].phases.all),
-  );
-  const differ = (all) => all.length > 0 && text(all[0].value) !== text(all.at(-1).value);
-  const entries = byClass.length > 0 && (differ(byClass) || !differ(overall)) ? byClass : overall;
-  if (entries.length === 0) return name;
-  const subject = entries === byClass ? `${name} ${when}` : name;
-  const [most, least] = [entries[0], entries.at(-1)];
-  if (text(most.value) === text(least.value))
-    return `${subject}: ${text(most.value)} in every scenario`;
-  return `${subject}: ${most.name} ${text(most.value)}, ${least.name} ${text(least.value)}`;
-}
-
 export function compareAvailability(runs, workload) {
   const regional = runs.some(
     ({result}) => Object.keys(result.workloads[workload]?.phases.all.regions ?? {}).length > 1,
   );
   return overlaid(runs, linesOf(runs, ofWorstRegion(workload), {line: steps}), {
-    title: extremes(runs, workload, {
-      name: `Mean availability${regional ? ' in the worst region' : ''}`,
-      text: percent,
-      when: 'during the partition',
-      measured: 'worst_region_availability',
-      whole: ({availability, regions = {}}) =>
-        availability &&
-        Math.min(availability, ...Object.values(regions).map((each) => each.availability ?? 1)),
-    }),
+    title: `Availability${regional ? ' in the worst region' : ''} over time`,
     subtitle: `share of operations that were served, by start time${regional ? ', in the worst region' : ''}`,
     mark: {interpolate: 'step-after'},
     y: axisOfShares('availability'),
@@ -116,42 +73,19 @@ export function compareAvailability(runs, workload) {
   });
 }
 
-export function compareLatency(runs, workload) {
-  const values = linesOf(runs, ofWorkload(workload, 'latency_p50'), {factor: 1e3});
-  const {axis, about} = axisOfLatencies(values, 'median latency (ms)');
+/** @param {string} percentile as "p99" @param {string} name of that latency */
+const comparePercentile = (percentile, name) => (runs, workload) => {
+  const values = linesOf(runs, ofWorkload(workload, `latency_${percentile}`), {factor: 1e3});
+  const {axis, about} = axisOfLatencies(values, `${name.toLowerCase()} (ms)`);
   return overlaid(runs, values, {
-    title: extremes(runs, workload, {
-      name: 'Median latency',
-      text: span,
-      when: 'without a partition',
-      measured: 'median_latency_otherwise',
-      whole: (all) => all.latency.p50,
-    }),
-    subtitle: `median latency of successful operations${about}`,
+    title: `${name} over time`,
+    subtitle: `latency of successful operations${about}`,
+    failures: runs.map((run) => failuresOverTime(run, workload, run.result.scenario)),
     y: axis,
   });
-}
-
-export function compareTailLatency(runs, workload) {
-  const values = linesOf(runs, ofWorkload(workload, 'latency_p99'), {factor: 1e3});
-  const {axis, about} = axisOfLatencies(values, 'p99 latency (ms)');
-  const understated = runs
-    .filter(({result}) => hidesFailures(result.workloads[workload]?.phases.all, 'latency.p99'))
-    .map(({result}) => quoted(result.scenario));
-  const caveat =
-    understated.length > 0
-      ? `; † understated for ${listed(understated)}, where over 1\u00a0% failed`
-      : '';
-  return overlaid(runs, values, {
-    title: extremes(runs, workload, {
-      name: `Overall p99 latency${caveat && failuresMark}`,
-      text: span,
-      whole: (all) => all.latency.p99,
-    }),
-    subtitle: `p99 latency of successful operations${about}${caveat}`,
-    y: axis,
-  });
-}
+};
+export const compareLatency = comparePercentile('p50', 'Median latency');
+export const compareTailLatency = comparePercentile('p99', 'p99 latency');
 
 /**
  * The latency distributions of all runs in one chart.
@@ -161,49 +95,22 @@ export function compareDistributions(runs, workload) {
   const lines = runs.map(({result}) => ({
     name: result.scenario,
     points: result.workloads[workload]?.latency_distribution?.all,
+    failed: failedShare(result.workloads[workload]?.phases.all),
   }));
-  const whole = (all) => all.latency.p50;
-  const title = extremes(runs, workload, {name: 'Median latency', text: span, whole});
-  const failing = rankedBy(runs, ({workloads}) => workloads[workload]?.phases.all.availability)
-    .filter(({value}) => value < 0.99)
-    .map(({name, value}) => `${percent(1 - value)} in ${name}`);
-  const note = failing.length > 0 ? `; failures are left out: ${listed(failing)}` : '';
-  return distributionChart(lines, {title, note, cdf: true});
-}
-
-/** In which phase the runs differ most in what they get done. */
-function titleOfThroughput(runs, workload) {
-  const [widest] = runs[0].result.phases
-    .map(({name}) => {
-      const found = rankedBy(runs, ({workloads}) => workloads[workload]?.phases[name]?.goodput);
-      return {phase: name, most: found[0], least: found.at(-1)};
-    })
-    .filter(({most}) => most !== undefined)
-    .sort((a, b) => b.most.value - b.least.value - (a.most.value - a.least.value));
-  if (widest === undefined) return `Goodput of ${workload}`;
-  const {phase, most, least} = widest;
-  const other = most === least ? '' : `, ${least.name} ${count(least.value)}`;
-  return `Mean goodput${inPhase(phase)}: ${most.name} ${count(most.value)} operations/s${other}`;
+  return distributionChart(lines, {title: 'Latency distribution', cdf: true});
 }
 
 export function compareThroughput(runs, workload) {
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'goodput')), {
-    title: titleOfThroughput(runs, workload),
+    title: 'Goodput over time',
     subtitle: 'successful operations per second, by start time',
     y: {title: 'goodput (operations/s)', axis: {tickCount: 5}, scale: {domainMin: 0}},
   });
 }
 
 export function compareStaleness(runs, workload) {
-  const title = extremes(runs, workload, {
-    name: 'Mean share of stale reads',
-    text: percent,
-    when: 'during the partition',
-    measured: 'stale_fraction_during',
-    whole: (all) => all.stale_fraction,
-  });
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'stale_fraction')), {
-    title,
+    title: 'Stale reads over time',
     subtitle:
       'share of reads that missed a write which had completed, or been read, before they began',
     y: axisOfShares('stale reads', {domainMin: 0}),
@@ -223,9 +130,6 @@ export function partitionTradeOff(runs, workload) {
   const panels = [compareAvailability(runs, workload), compareStaleness(runs, workload)];
   if (panels.includes(null)) return null;
   const {config, ...spec} = stacked(panels, {width: 560, legend: true});
-  for (const {title} of spec.vconcat) {
-    title.text = title.text.join(' ').split(/(?<=^[^:]*:) /).flatMap((line) => wrapped(line, 60));
-  }
   return {
     ...spec,
     config: {
@@ -241,14 +145,8 @@ export function partitionTradeOff(runs, workload) {
 function sideOf(run, runs, workload, color) {
   const panels = [compareAvailability([run], workload), compareStaleness([run], workload)];
   if (panels.includes(null)) return null;
-  const measured = classBehind(run.result, workload);
-  const titles = [
-    `Worst region: ${percent(measured.worst_region_availability)} available in the partition, on average`,
-    `Stale reads: ${percent(measured.stale_fraction_during)} in the partition, on average`,
-  ];
   const tops = [1, scaleOf(runs.flatMap(ofWorkload(workload, 'stale_fraction'))).domain[1]];
   panels.forEach((panel, i) => {
-    panel.title.text = [titles[i]];
     panel.layer = panel.layer.filter(({mark}) => mark.type !== 'text');
     for (const {encoding} of panel.layer.filter((layer) => layer.encoding.y)) {
       const domain = [0, tops[i]];
@@ -265,7 +163,7 @@ function sideOf(run, runs, workload, color) {
 
 /** Charts of up to two pairs of a CP and an AP run, with each run's `position` and `letter`. */
 export function partitionSides(runs, workload) {
-  const [consistent, available] = ['C', 'A'].map((letter, side) =>
+  const [consistent, available] = ['C', 'A'].map((letter) =>
     runsOfClass(runs, workload, `${letter}P`)
       .slice(0, 2)
       .map((run, i) => ({
@@ -275,7 +173,7 @@ export function partitionSides(runs, workload) {
         absent: null,
         letter,
         position: runs.indexOf(run),
-        spec: sideOf(run, runs, workload, palette[side]),
+        spec: sideOf(run, runs, workload, colorOfRun(runs.indexOf(run))),
       })),
   );
   return consistent.flatMap((each, i) =>
@@ -289,9 +187,10 @@ const milliseconds = (seconds) => (isNumber(seconds) ? seconds * 1e3 : null);
 
 /** The class of every service, under the run's name and, if there are several, its own. */
 const classesOf = (runs) =>
-  runs.flatMap(({result: {scenario, measured}}) =>
+  runs.flatMap(({result: {scenario, measured}}, position) =>
     Object.entries(measured).map(([service, each], _, {length}) => ({
       series: length > 1 ? `${scenario}: ${service}` : scenario,
+      position,
       ...each,
     })),
   );
@@ -308,6 +207,7 @@ function map(runs, {title, subtitle, x, y, point, corners = []}) {
   const values = classesOf(runs)
     .map((measured) => ({
       series: measured.series,
+      position: measured.position,
       ...point(measured),
       ...intervalsOf(measured, point),
     }))
@@ -321,10 +221,11 @@ function map(runs, {title, subtitle, x, y, point, corners = []}) {
     legend: inLines(names),
     scale: {domain: names, range: names.map((_, i) => range[i % range.length])},
   });
+  const color = byRun(values.map(({position}) => colorOfRun(position)));
   const bar = (from, to, encoding) => ({
     data: {values: values.filter((each) => isNumber(each[from]) && isNumber(each[to]))},
     mark: {type: 'rule', strokeWidth: 2},
-    encoding: {...encoding, color: byRun(palette)},
+    encoding: {...encoding, color},
   });
   const [xOf, yOf] = [x, y].map((axis) => (field) => ({field, type: 'quantitative', ...axis}));
   return {
@@ -347,7 +248,7 @@ function map(runs, {title, subtitle, x, y, point, corners = []}) {
         encoding: {
           x: xOf('x'),
           y: yOf('y'),
-          color: byRun(palette),
+          color,
           shape: byRun(shapes),
           tooltip: [
             {field: 'series'},

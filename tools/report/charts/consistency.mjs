@@ -1,19 +1,16 @@
 // What weak consistency looks like: stale reads, diverged replicas, followers that lag, leaders.
 import {leaderlessStates} from '../mechanisms/shards.mjs';
 import {rows} from '../read.mjs';
-import {amount, counted, inPhase, percent, span} from '../words.mjs';
-import {axisOfShares, extremesOf, inTheMean, intervalOf, overTime, placed, pointOf, withGaps} from './common.mjs';
+import {span} from '../words.mjs';
+import {axisOfShares, intervalOf, overTime, placed, pointOf, withGaps} from './common.mjs';
 
 export function staleReads(run, workload) {
   const found = placed(rows(run, 'workload', ['stale_fraction'], workload), run, 0.5);
   const values = found.map((row) => pointOf(row, workload));
   const {phases} = run.result.workloads[workload];
   if (values.length === 0 || !phases.all.stale_reads) return null;
-  const phase = run.facts?.workloads?.[workload]?.stalest_phase ?? 'all';
-  const [, peak] = extremesOf(values, run.result);
-  const top = peak?.phase === phase ? `, with a peak of ${percent(peak.value)}` : '';
   return overTime({
-    title: `Stale reads average ${percent(phases[phase].stale_fraction)}${inPhase(phase)}${top}`,
+    title: 'Stale reads over time',
     subtitle:
       'share of reads that missed a write which had completed, or been read, before they began',
     result: run.result,
@@ -40,7 +37,6 @@ export function stalenessOverTime(run, workload) {
     .map((row) => pointOf(row, ages[row.metric], factor))
     .sort((a, b) => order.indexOf(a.series) - order.indexOf(b.series) || a.time - b.time);
   if (values.length === 0) return null;
-  const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
   const drawn = withGaps(values, intervalOf(run));
   // A value between two gaps has no line; only a point shows it.
   const isolated = drawn.some(({series, value}, i) =>
@@ -49,7 +45,7 @@ export function stalenessOverTime(run, workload) {
     ),
   );
   return overTime({
-    title: `Staleness peaks at ${span(most)}${inTheMean(values)}, at ${worst.time.toFixed(1)} s`,
+    title: 'Staleness over time',
     subtitle: `how long the value of a stale read had been out of date${run.trials ? '; trials without a stale read at that time are left out' : ''}`,
     result: run.result,
     of: workload,
@@ -68,19 +64,9 @@ export function divergedKeys(run, service) {
   const found = placed(rows(run, 'service', ['diverged_keys'], service), run, 1);
   const values = found.map((row) => pointOf(row, service));
   if (values.length === 0 || values.every((value) => value.value === 0)) return null;
-  const healing = run.result.services[service].convergence.after.find(
-    (after) => after.diverged_keys > 0,
-  );
   const end = Math.max(run.result.duration, ...values.map((value) => value.time));
-  const most = Math.max(...values.map((value) => value.value));
   return overTime({
-    title: healing
-      ? `${counted(healing.diverged_keys, 'key')} ${healing.diverged_keys === 1 ? 'has' : 'have'} ` +
-        `diverged when "${healing.fault}" ends; ` +
-        (healing.converged_after === null
-          ? 'some never converge'
-          : `all converge ${span(healing.converged_after)} later`)
-      : `Replicas differ in at most ${counted(most, 'key')}${inTheMean(values)}`,
+    title: 'Diverged keys over time',
     subtitle: 'keys whose replicas differ, including writes still being replicated',
     result: {...run.result, duration: end},
     values,
@@ -98,46 +84,13 @@ export function replicationLag(run, service) {
   const most = Math.max(...drawn.map((point) => point.value));
   const values = found.map((row) => pointOf(row, service, most < 1 ? 1e3 : 1));
   return overTime({
-    title: `Replication lag reaches ${span(most)}${inTheMean(values)}`,
+    title: 'Replication lag over time',
     subtitle: 'the largest replication lag of any follower, sampled once an interval',
     result: run.result,
     values: withGaps(values, intervalOf(run)).filter((value) => value.time <= run.result.duration),
     names: [service],
     y: {title: `replication lag (${most < 1 ? 'ms' : 's'})`, scale: {domainMin: 0}, axis: {tickCount: 6}},
   });
-}
-
-/**
- * That two believe it is no split brain yet: a deposed leader does not know it, and whom a majority
- * has to follow can do nothing. Where a partition leaves both sides available, either one writes.
- */
-function titleOfLeaders(most, {services, diagnosis}, service) {
-  const {claims, phases} = services[service];
-  const {conflicts} = phases.all;
-  const isSplit = (event) => event.service === service && event.at === null;
-  const bothAnswered = diagnosis
-    ? diagnosis.split_brain?.includes(service) ||
-      diagnosis.episodes.some(({events}) => events.some(isSplit))
-    : claims?.partition === 'A';
-  if (!bothAnswered && conflicts === 0) {
-    const lost = phases.all.rolled_back_writes;
-    const harm = lost > 0 ? `with ${counted(lost, 'write')} rolled back` : 'but no writes conflict';
-    return `${most} nodes claim to be leader at once, ${harm}`;
-  }
-  const harm = conflicts > 0 ? `, with ${counted(conflicts, 'conflict')}` : '';
-  return `Split brain: ${most} leaders at once${harm}`;
-}
-
-function titleOfVacancy(values) {
-  const last = values.findLastIndex(({value}) => value > 0);
-  if (last < 0) return 'There is never a leader';
-  if (last === values.length - 1) {
-    const vacant = values
-      .slice(0, -1)
-      .map(({time, value}, i) => (value > 0 ? 0 : values[i + 1].time - time));
-    return `There is no leader for about ${amount(vacant.reduce((a, b) => a + b, 0))} s in total`;
-  }
-  return `There is no leader from ${Number(values[last + 1].time.toFixed(1))} s to the end of the run`;
 }
 
 /**
@@ -157,15 +110,9 @@ function shardsWithLeader({mechanisms, result}, service) {
     const vacant = serving.filter((shard) => leaderlessStates.includes(states[shard]));
     return {time: to, all: serving.length, vacant: vacant.length};
   });
-  const most = Math.max(0, ...samples.map(({vacant}) => vacant));
-  const first = samples.findIndex(({vacant}) => vacant === most);
-  if (most === 0) return null;
-  const end = samples.slice(first).find(({vacant}) => vacant < most);
-  const at = (/** @type {{time: number}} */ {time}) => `${Number(time.toFixed(1))} s`;
+  if (samples.every(({vacant}) => vacant === 0)) return null;
   return overTime({
-    title:
-      `${most} of ${counted(samples[first].all, 'shard')} ${most === 1 ? 'has' : 'have'} no leader ` +
-      `from ${at(samples[first])} to ${end ? at(end) : 'the end of the run'}`,
+    title: 'Shards with a leader over time',
     subtitle: `shards that have a leader, sampled every ${span(frames[0].to)}; the first election is left out`,
     result,
     values: samples.map(({time, all, vacant}) => ({time, series: service, value: all - vacant})),
@@ -185,10 +132,12 @@ export function leaders(run, service) {
   const most = Math.max(...values.map((value) => value.value));
   const byShard = most > 1 ? null : shardsWithLeader(run, service);
   if (byShard) return byShard;
-  const where = run.result.services[service].copies > 1 ? ', in at least one shard' : '';
+  const where = run.result.services[service].copies > 1 ? ' in the worst shard' : '';
   return overTime({
-    title: most > 1 ? titleOfLeaders(most, run.result, service) : titleOfVacancy(values) + where,
-    subtitle: `nodes that claim to be leader${where && ' in the worst shard'}, sampled once an interval`,
+    title: run.result.diagnosis?.split_brain?.includes(service)
+      ? 'Split brain: leaders over time'
+      : 'Leaders over time',
+    subtitle: `nodes that claim to be leader${where}, sampled once an interval`,
     result: run.result,
     values,
     names: [service],

@@ -1,6 +1,5 @@
 // The monthly bill, by service and item.
 import {config, palette, schema, titled} from '../theme.mjs';
-import {roughPercent} from '../words.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
@@ -51,7 +50,6 @@ export function costByService(run) {
     .filter(({amount}) => amount >= 0.005);
   if (values.length === 0) return null;
   const total = services.reduce((sum, [, own]) => sum + billed(run, own, 'monthly'), 0);
-  const largest = values.reduce((a, b) => (b.amount > a.amount ? b : a));
   const {currency, prices, date} = result.cost;
   const items = Object.values(billItems)
     .map((name, i) => ({name, colour: palette[i]}))
@@ -60,8 +58,8 @@ export function costByService(run) {
     $schema: schema,
     config: {...config, legend: {...config.legend, columns: 6}},
     title: titled(
-      `${money(total)} ${currency} a month; the largest item is ${largest.item} of ${largest.service} (${roughPercent(largest.amount / total)})`,
-      `monthly cost by service; prices: ${prices}, ${date}`,
+      'Monthly cost by service',
+      `${money(total)} ${currency} in total; prices: ${prices}, ${date}`,
     ),
     width: 620,
     height: services.length * 26,

@@ -1,9 +1,8 @@
 // The charts of metrics that a model declares with one: a line over time, in the metric's unit.
 import {rows} from '../read.mjs';
-import {metricName, metricText, scaleFor} from '../services.mjs';
+import {metricName, scaleFor} from '../services.mjs';
 import {titled} from '../theme.mjs';
-import {amount, quoted, range, span} from '../words.mjs';
-import {intervalOf, overTime, placed, pointOf, stacked, withGaps} from './common.mjs';
+import {intervalOf, ofRuns, overTime, placed, pointOf, stacked, withGaps} from './common.mjs';
 
 /**
  * @typedef {object} Declaration a member of a service's "metrics" in result.json
@@ -20,24 +19,6 @@ const meanings = {
 };
 
 /** @typedef {Record<string, any>} Json */
-
-/**
- * From the least to the most after the warm-up: "12 to 98 %".
- * @param {Json[]} points
- * @param {string} unit
- * @param {Json} result
- */
-function extent(points, unit, {warmup}) {
-  const late = points.filter(({time}) => time >= warmup);
-  const values = (late.length > 0 ? late : points).map(({value}) => value).sort((a, b) => a - b);
-  const text = (/** @type {number} */ value) =>
-    unit === 's' && value > 0 && value < 1 ? span(value) : amount(value) + (unit && `\u00a0${unit}`);
-  return range(text(values[0]), text(values[values.length - 1]));
-}
-
-/** @param {Json} result */
-const aboutExtent = ({warmup}) =>
-  warmup > 0 ? `; the title's range leaves out the warm-up of ${warmup}\u00a0s` : '';
 
 /**
  * A cache's hit ratio above the load that its misses put on the backend.
@@ -61,8 +42,8 @@ function withBackendLoad(run, cache, hitRatio) {
     y: {title: 'backend load (/s)', axis: {tickCount: 4}},
   });
   const title = titled(
-    `${hitRatio.title.text.join(' ')}; ${backend} gets ${extent(values, 'requests/s', run.result)}`,
-    `hit ratio of ${cache}, and requests per second at its backend ${backend}, in each interval${aboutExtent(run.result)}`,
+    `${hitRatio.title.text.join(' ')}, and the load on ${backend}`,
+    `hit ratio of ${cache}, and requests per second at its backend ${backend}, in each interval`,
   );
   return stacked([hitRatio, load], {title});
 }
@@ -78,7 +59,7 @@ function rowsOfMetric(run, service, metric, type) {
 }
 
 /**
- * The axis for these rows of a metric, and the factor that turns their values into its `suffix`.
+ * The axis for these rows of a metric, and the factor that turns their values into its unit.
  * @type {(metric: string, declaration: Declaration, found: Json[]) => Json}
  */
 function axisOf(metric, {type, unit}, found) {
@@ -86,7 +67,7 @@ function axisOf(metric, {type, unit}, found) {
   const {unit: symbol, factor} = scaleFor(unit, largest);
   const suffix = [symbol, type === 'counter' ? 'per second' : ''].filter(Boolean).join(' ');
   const name = metricName(metric);
-  return {suffix, factor, y: {title: suffix ? `${name} (${suffix})` : name, axis: {tickCount: 5}}};
+  return {factor, y: {title: suffix ? `${name} (${suffix})` : name, axis: {tickCount: 5}}};
 }
 
 /**
@@ -104,14 +85,13 @@ export function declaredChart(run, service, metric) {
   if (chart === null || found.length === 0) return null;
   const isZero = found.every(({value}) => value === 0);
   if (headline && isZero) return null;
-  const {suffix, factor, y} = axisOf(metric, declaration, found);
+  const {factor, y} = axisOf(metric, declaration, found);
   const name = metricName(metric);
   const points = found.map((/** @type {object} */ row) => pointOf(row, service, factor));
   const values = withGaps(points, intervalOf(run));
-  const isIdle = isZero && type === 'counter';
   const spec = overTime({
-    title: `${chart}: ${isIdle ? 'none in this run' : extent(points, suffix.replaceAll(' ', '\u00a0'), run.result)}`,
-    subtitle: `${name} of ${service}, ${meanings[type]}${isIdle ? '' : aboutExtent(run.result)}`,
+    title: chart,
+    subtitle: `${name} of ${service}, ${meanings[type]}`,
     result: run.result,
     values,
     names: [service],
@@ -136,23 +116,16 @@ export function declaredInRuns(runs, service, metric) {
   const found = having.map((run) => rowsOfMetric(run, service, metric, type));
   if (chart === null || found.flat().every(({value}) => value === 0)) return null;
   const {factor, y} = axisOf(metric, own.metrics[metric], found.flat());
-  const ranked = having
-    .map(({result}) => [result.scenario, result.services[service].phases.all[metric]])
-    .sort(([, a], [, b]) => b - a)
-    .map(([name, value]) => `${quoted(name)} ${metricText(own, metric, value)}`);
-  const whole = {gauge: 'its peak', counter: 'its total', ratio: 'its value'}[String(type)];
-  const troubled = runs.find(({result}) => result.faults.length > 0) ?? runs[0];
   return overTime({
-    title: `${service}: ${chart}: ${[...new Set([ranked[0], ranked.at(-1)])].join(', ')}`,
-    subtitle: `${metricName(metric)} of ${service}, ${/** @type {Json} */ (meanings)[type]}; the title has ${whole} over the whole run`,
-    result: {...runs[0].result, faults: troubled.result.faults},
+    title: `${service}: ${chart}`,
+    subtitle: `${metricName(metric)} of ${service}, ${/** @type {Json} */ (meanings)[type]}`,
+    ...ofRuns(runs),
     values: having.flatMap((run, i) =>
       withGaps(
         found[i].map((row) => pointOf(row, run.result.scenario, factor)),
         intervalOf(run),
       ),
     ),
-    names: runs.map(({result}) => result.scenario),
     y,
   });
 }

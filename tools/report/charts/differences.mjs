@@ -1,11 +1,19 @@
 // What differs between scenarios over many trials: for each figure a forest of differences from the
 // first scenario, each with its interval, against the line of no difference. Filled are those that
 // chance does not explain.
-import {axisTitle, estimateIn, metricOf, phasesCompared, scaled} from '../metrics.mjs';
-import {palette} from '../theme.mjs';
-import {inPhase, intervalName, plusMinus, quoted} from '../words.mjs';
+import {
+  axisTitle,
+  estimateIn,
+  failedShare,
+  isLatency,
+  metricOf,
+  phasesCompared,
+  scaled,
+} from '../metrics.mjs';
+import {intervalName, plusMinus, quoted} from '../words.mjs';
 import {intervals} from './intervals.mjs';
-import {fromTo, overTrials, texts} from './phases.mjs';
+import {isFailing} from './lines.mjs';
+import {overTrials, texts} from './phases.mjs';
 
 export const namesIn = ({scenarios}) => scenarios.map(({scenario}) => scenario);
 
@@ -13,20 +21,6 @@ export const namesIn = ({scenarios}) => scenarios.map(({scenario}) => scenario);
 export function unitOf(path) {
   const metric = metricOf(path);
   return metric.unit === '%' ? {...metric, unit: 'points'} : metric;
-}
-
-/** The largest difference that chance does not explain. */
-function said(comparison, differences, path) {
-  const {subject} = metricOf(path);
-  const proven = differences.filter((each) => each.differs);
-  if (proven.length === 0 && differences.some((each) => each.hides_failures)) {
-    return `${subject}: no significant difference; † is understated, since many requests failed`;
-  }
-  if (proven.length === 0) return `${subject}: no significant difference`;
-  const largest = proven.reduce((a, b) => (Math.abs(b.value) > Math.abs(a.value) ? b : a));
-  const name = quoted(namesIn(comparison)[largest.position]);
-  const size = plusMinus(largest, unitOf(path)).replace('−', '');
-  return `${subject} is ${size} ${largest.value > 0 ? 'higher' : 'lower'} with ${name}${inPhase(largest.phase)}`;
 }
 
 /** A figure's differences from the first scenario, by scenario and phase. */
@@ -61,17 +55,20 @@ export function differencesOf(comparison, workload, path) {
   });
   const unit = metric.unit === '/s' ? 'operations/s' : metric.unit.replace('points', 'percentage points');
   return intervals({
-    title: said(comparison, found, path),
+    title: `${metric.subject}: difference from ${quoted(names[0])}`,
     subtitle:
-      `${metric.name}: paired differences from ${quoted(names[0])}, by ${one ? '' : 'scenario and '}phase; bars are ${inPhase, intervalName(comparison.confidence)}s over ${comparison.trials} trials; ` +
-      `★ and filled: significant (${found.filter(({differs}) => differs).length} of ${found.length}), jointly at ${Number((comparison.confidence * 100).toPrecision(6))}\u00a0% confidence (${comparison.correction}'s correction)`,
+      `paired differences by ${one ? '' : 'scenario and '}phase; bars are ${intervalName(comparison.confidence)}s over ${comparison.trials} trials; ` +
+      `★ and filled: significant (${found.filter(({differs}) => differs).length} of ${found.length}), jointly at ${Number((comparison.confidence * 100).toPrecision(6))}\u00a0% confidence (${comparison.correction}'s correction)` +
+      (found.some((each) => each.hides_failures)
+        ? '; † understated, since many requests failed'
+        : ''),
     values,
     rows,
     names: ['significant', 'not significant'],
     headings: one ? [] : names.slice(1),
     labelOfRow: "split(datum.value, '|')[0]",
     x: {title: `difference in ${metric.name}${unit && ` (${unit})`}`, scale: {zero: true, nice: true, type: 'linear'}},
-    colors: [palette[0], '#6b6b6b'],
+    colors: ['#1c1c1c', '#6b6b6b'],
     step: 24,
     together: true,
     more: [
@@ -89,23 +86,24 @@ export function figuresOf(comparison, workload, path) {
   const metric = metricOf(path);
   const names = namesIn(comparison);
   const rows = phasesCompared(comparison.scenarios.map(({workloads}) => workloads[workload]));
-  const found = rows.flatMap((row) =>
+  const values = rows.flatMap((row) =>
     comparison.scenarios.flatMap((summary, i) => {
-      const estimate = estimateIn(summary.workloads[workload]?.phases[row], path);
-      if (estimate === null) return [];
-      return {row, series: names[i], where: quoted(names[i]) + inPhase(row), estimate};
+      const figures = summary.workloads[workload]?.phases[row];
+      const estimate = estimateIn(figures, path);
+      const failures = {failed: isLatency(path) ? failedShare(figures) : 0};
+      if (estimate === null && !isFailing(failures)) return [];
+      return {
+        row,
+        series: names[i],
+        ...texts(estimate, metric, failures),
+        ...scaled(estimate ?? {}, metric),
+      };
     }),
   );
-  const values = found.map(({row, series, estimate}) => ({
-    row,
-    series,
-    ...texts(estimate, metric),
-    ...scaled(estimate, metric),
-  }));
   if (values.length === 0 || values.every(({value, high}) => value === 0 && !high)) return null;
   return intervals({
-    title: fromTo(metric, found),
-    subtitle: `${metric.name}, by phase; ${overTrials(comparison)}`,
+    title: `${metric.subject} by phase`,
+    subtitle: overTrials(comparison),
     values,
     rows,
     names,

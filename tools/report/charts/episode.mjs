@@ -88,7 +88,6 @@ export function episodeChart(run) {
   const causes = panels.flatMap((panel) => limitPanel(run, episode, panel) ?? []);
   if (causes.length === 0) return null;
   const effect = symptomCharts[symptom.kind]?.(run, of, symptom.metric);
-  // Its own title has the numbers of a phase, which differ from those of the episode.
   const title = titled(`${symptomTitles[symptom.kind]} of ${of}`, '');
   const use = limit.utilisation > 0 ? `${roughPercent(limit.utilisation)} in use ` : '';
   return {

@@ -1,6 +1,8 @@
 // Latency by hop: the critical path of a request as a waterfall, at the median and at p99.
+import {failedShare} from '../metrics.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
-import {listed, roughPercent, span} from '../words.mjs';
+import {listed, span} from '../words.mjs';
+import {withFailures} from './lines.mjs';
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{hop: string, part: string, seconds: number}} Segment */
@@ -23,35 +25,14 @@ const segmentsOf = ({hops, client}) => [
  * Calls through a client library leave no spans, so the wait for them counts as the caller's work.
  * @param {Json} services
  * @param {string} name
- * @returns {string} " or waiting for kafka"
+ * @returns {string} "; time in api includes waiting for kafka"
  */
 function untracedCalls(services, name) {
   const {upstream = [], calls} = services[name] ?? {};
   const untraced = upstream.filter(
     (/** @type {string} */ each) => services[each].parts && !calls?.all[each],
   );
-  return untraced.length > 0 ? ` or waiting for ${listed(untraced)}` : '';
-}
-
-/**
- * @param {Json} path
- * @param {Json} services
- * @returns {{place: string, share: string}} as "queueing for shard", "93 %"
- */
-function largestPart(path, services) {
-  const {hop, part, seconds} = segmentsOf(path).reduce((a, b) => (b.seconds > a.seconds ? b : a));
-  const places = {network: `the network to ${hop}`, queue: `queueing for ${hop}`};
-  const inside = `in ${hop}${untracedCalls(services, hop)}`;
-  const place = {...places, [inService]: inside}[part] ?? 'client timeouts and backoff';
-  return {place, share: roughPercent(seconds / path.total)};
-}
-
-/** @param {Json} paths @param {Json} services */
-function titleOf(paths, services) {
-  const [median, tail] = [paths.p50, paths.p99].map((path) => largestPart(path, services));
-  return median.place === tail.place
-    ? `The largest part of latency is ${tail.place}: ${median.share} of p50, ${tail.share} of p99`
-    : `The largest part of p50 is ${median.place} (${median.share}); of p99, ${tail.place} (${tail.share})`;
+  return untraced.length > 0 ? `; time in ${name} includes waiting for ${listed(untraced)}` : '';
 }
 
 /** @param {string} percentile @param {Json} path @returns {Json[]} a bar for each segment */
@@ -88,6 +69,8 @@ export function latencyByHop(run, workload) {
     ...new Set(panels.flatMap(({heading, bars}) => [heading, ...bars.map(({row}) => row)])),
   ];
   const parts = Object.entries(colours).filter(([name]) => values.some(({part}) => part === name));
+  const failed = failedShare(run.result.workloads[workload].phases.all);
+  const untraced = [...new Set(values.map(({hop}) => untracedCalls(run.result.services, hop)))];
   const y = {
     field: 'row',
     type: 'nominal',
@@ -106,8 +89,8 @@ export function latencyByHop(run, workload) {
     $schema: schema,
     config: {...config, axisY: {labelLimit: 190}, legend: {...config.legend, columns: 4}},
     title: titled(
-      titleOf(paths, run.result.services),
-      'latency by hop: the critical path of successful requests around each percentile, over the whole run; network is the way to a service and back',
+      'Latency by hop',
+      `the critical path of ${withFailures('successful requests', {failed})} around each percentile, over the whole run; network is the way to a service and back${untraced.join('')}`,
     ),
     width: 620,
     height: rows.length * 22,

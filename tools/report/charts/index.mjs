@@ -9,7 +9,7 @@ import {comparisonOfFirstTimes, firstTimes, repeats, summaryOfFirstTimes} from '
 import {isFoldedInComparison, isFoldedInRun} from '../relevance.mjs';
 import {headlineMetrics} from '../services.mjs';
 import {together} from '../together.mjs';
-import {levels, phasesShown, subjects, varies, workloadsIn} from '../sweep.mjs';
+import {harmSubjects, levels, phasesShown, subjects, varies, workloadsIn} from '../sweep.mjs';
 import {titled, wrapped} from '../theme.mjs';
 import {availability} from './availability.mjs';
 import {
@@ -470,12 +470,13 @@ const alike = 'no significant difference between points';
 
 export function chartsOfSweep(sweep) {
   const workloads = Object.entries(workloadsIn(sweep));
-  const named = (kind, {workload, path = '', phase}) => {
+  const named = (kind, {workload = '', path = '', phase}) => {
     const parts = [kind, path, phase === 'all' ? '' : phase, workloads.length > 1 ? workload : ''];
     return fileName(parts.join(' '));
   };
   /** Of several workloads, each chart says of which it is. */
-  const told = ({workload}, spec) => (workloads.length > 1 ? saidBefore(workload, spec) : spec);
+  const told = ({workload}, spec) =>
+    workload && workloads.length > 1 ? saidBefore(workload, spec) : spec;
   const fronts = workloads.flatMap(([workload, figures]) =>
     phasesShown(figures).map((phase) => ({
       name: named('pareto', {workload, phase}),
@@ -488,11 +489,13 @@ export function chartsOfSweep(sweep) {
   const suits = ({plans, parameters = 1}) => plans.includes(sweep.plan) && tried >= parameters;
   const kinds = kindsOfSweep.filter(suits);
   const others = kinds.flatMap(({kind, draw}, i) =>
-    subjects(sweep).map((subject) => {
+    [...subjects(sweep), ...harmSubjects(sweep)].map((subject) => {
       const differs = varies(sweep, subject);
       return {
         name: named(kind, subject),
         phase: subject.phase,
+        subject: named('', subject),
+        harm: subject.harm ?? subject.path,
         absent: differs ? tooFew : i === 0 ? alike : null, // it need not be said twice
         spec: differs ? told(subject, draw(sweep, subject)) : null,
       };

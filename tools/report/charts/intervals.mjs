@@ -141,7 +141,11 @@ export function intervals({
   colors = palette,
 }) {
   const scale = x.scale ?? scaleOf(values, x);
-  const drawn = within(values, scale);
+  const drawn = within(values.filter(({value}) => value !== null), scale);
+  // Where all requests failed there is only a label, at the far end.
+  const missing = values
+    .filter(({value}) => value === null)
+    .map((each) => ({...each, value: scale.domain?.[1]}));
   const axis = {...ticksOf(scale), labelOverlap: true, ...x.axis};
   const y = {
     field: 'row',
@@ -168,7 +172,7 @@ export function intervals({
     {field: 'series'},
     {field: 'text', title: x.title},
   ];
-  const texts = besides(drawn, scale).filter(({label}) => label !== undefined);
+  const texts = besides([...drawn, ...missing], scale).filter(({label}) => label !== undefined);
   return {
     $schema: schema,
     config: {...configOf(names), axisY: {labelLimit: 190}},

@@ -1,37 +1,29 @@
 // Latency over time (what changes when) and as a distribution (how bad the tail is).
-import {estimated, hidesFailures, metricOf, percentile, scaled} from '../metrics.mjs';
+import {estimated, failedShare, metricOf, percentile, scaled} from '../metrics.mjs';
 import {rows} from '../read.mjs';
 import {bySeries, configOf, schema, titled} from '../theme.mjs';
-import {failuresMark, inPhase, kindName, plusMinus, span} from '../words.mjs';
+import {kindName, plusMinus} from '../words.mjs';
 import {
   axisOfLatencies,
   axisOfShares,
   bands,
-  extremesOf,
   intervalOf,
   overTime,
   placed,
   pointOf,
   withGaps,
 } from './common.mjs';
+import {failuresInLegend} from './lines.mjs';
 
 const shown = {latency_p50: 'p50', latency_p99: 'p99', latency_max: 'max'};
 
-/** The peak of p99, if it is over twice that of the first phase. */
-function titleOverTime(result, workload, found) {
-  const {phases} = result.workloads[workload];
-  if (phases.all.latency.p50 === null) return 'No operation succeeded after the warm-up';
-  const usual = phases[result.phases[0].name];
-  const [, peak] = extremesOf(found.filter(({metric}) => metric === 'latency_p99'), result);
-  const [p50, p99] = ['p50', 'p99'].map((name) => percentile(phases.all, name));
-  if (!(peak?.value > 2 * (usual?.latency.p99 ?? Infinity))) {
-    return `Median latency is ${p50} and p99 is ${p99} over the whole run`;
-  }
-  const top = span(peak.value) + (hidesFailures(phases[peak.phase], 'latency.p99') ? failuresMark : '');
-  return phases[peak.phase] === usual
-    ? `p99 latency is ${p99} over the whole run, with a peak of ${top}`
-    : `p99 latency rises from ${percentile(usual, 'p99')} to a peak of ${top}${inPhase(peak.phase)}`;
-}
+/**
+ * The share of a workload's requests that were not served, in each interval.
+ * @param {Record<string, any>} run @param {string} workload @param {string} series
+ */
+export const failuresOverTime = (run, workload, series) =>
+  placed(rows(run, 'workload', ['availability'], workload), run, 0.5)
+    .map(({time, value}) => ({time, series, failed: 1 - value}));
 
 export function latencyOverTime(run, workload) {
   const found = placed(rows(run, 'workload', Object.keys(shown), workload), run, 0.5);
@@ -40,10 +32,10 @@ export function latencyOverTime(run, workload) {
   const values = found
     .map((row) => pointOf(row, shown[row.metric], 1e3))
     .sort((a, b) => order.indexOf(a.series) - order.indexOf(b.series) || a.time - b.time);
-  const title = titleOverTime(run.result, workload, found);
   const {axis, about} = axisOfLatencies(values);
   return overTime({
-    title,
+    title: 'Latency over time',
+    failures: [failuresOverTime(run, workload, 'all requests')],
     subtitle: `latency of successful operations, from their intended start${about}`,
     result: run.result,
     of: workload,
@@ -68,30 +60,25 @@ const nines = (quantile) => -Math.log10(1 - quantile);
 /** A run's slowest operation stands where its rank would, a little beyond the last quantile. */
 const beyond = (quantile) => nines(quantile) + 0.3;
 
-/** Of several kinds of operations, the p99 of each. */
-function titleOf(all) {
-  const each = Object.entries(all.kinds ?? {}).filter(([, kind]) => kind.latency?.p99 > 0);
-  if (each.length < 2 || each.length > 4) {
-    return `Tail latency: p99 is ${percentile(all, 'p99')}, p99.9 is ${percentile(all, 'p999')}`;
-  }
-  const said = each.map(([name, kind]) => `${kindName(name)} ${percentile(kind, 'p99')}`);
-  return `Tail latency at p99: ${said.join(', ')}`;
-}
-
 /** Latencies of a run, or of all its trials, with a line for each kind of operation. */
 export function latencyDistribution(run, workload) {
   const {latency_distribution: distributions, phases} = run.result.workloads[workload];
   const lines = Object.entries(distributions ?? {})
     .filter(([kind]) => kind !== 'all')
-    .map(([kind, points]) => ({name: kindName(kind), points}));
+    .map(([kind, points]) => ({
+      name: kindName(kind),
+      points,
+      failed: failedShare(phases.all.kinds?.[kind] ?? phases.all),
+    }));
   const whose = run.trials ? 'of all trials together' : 'each line ends with its maximum';
-  return distributionChart(lines, {title: titleOf(phases.all), note: `; ${whose}`});
+  return distributionChart(lines, {title: 'Latency by percentile', note: `; ${whose}`});
 }
 
 /**
  * Latency distributions in one chart; null if all are empty. Percentiles run along an axis that
  * gives the tail room, or with `cdf` upwards from 0 to 100 %.
- * @param {{name: string, points?: [number, any][]}[]} lines each a latency_distribution of a result
+ * @param {{name: string, points?: [number, any][], failed?: number}[]} lines each with a
+ *   latency_distribution of a result
  * @param {{title: string, note?: string, cdf?: boolean}} options
  */
 export function distributionChart(lines, {title, note = '', cdf = false}) {
@@ -108,7 +95,7 @@ export function distributionChart(lines, {title, note = '', cdf = false}) {
     )
     .filter(({value}) => value > 0);
   if (values.length === 0) return null;
-  const names = [...new Set(values.map(({series}) => series))];
+  const names = lines.map(({name}) => name);
   const farthest = Math.max(...values.map((value) => value.nines));
   const ticks = Object.keys(tailLabels)
     .map(Number)
@@ -122,8 +109,15 @@ export function distributionChart(lines, {title, note = '', cdf = false}) {
     scale: {domain: [0, farthest], nice: false},
     axis: {values: ticks, labelExpr: `(${JSON.stringify(tailLabels)})[toString(datum.value)]`},
   };
-  const share = {field: 'quantile', type: 'quantitative', ...axisOfShares('operations at least this fast')};
-  const encoding = {...(cdf ? {x: latency, y: share} : {x: tail, y: latency}), ...bySeries(names)};
+  const share = {
+    field: 'quantile',
+    type: 'quantitative',
+    ...axisOfShares('operations at least this fast'),
+  };
+  const encoding = {
+    ...(cdf ? {x: latency, y: share} : {x: tail, y: latency}),
+    ...failuresInLegend(bySeries(names), lines),
+  };
   const interpolate = 'linear';
   return {
     $schema: schema,

@@ -61,7 +61,7 @@ export function utilisation({result, facts}) {
   return {
     ...frame,
     title: titled(
-      `The busiest resource is ${values.find(({value}) => value === highest)?.row.replace(': ', "'s ")}, at ${roughPercent(highest)}`,
+      'Utilisation by service',
       `the limit or the busiest resource of each service, at its busiest node${inPhase(phase)}; saturated from ${roughPercent(saturation)}`,
     ),
     ...bars(values, {
@@ -183,9 +183,6 @@ export function loadByNode(run, service) {
   const [busiest] = sorted;
   const even = imbalance < 1.2;
   const isLeader = leads(result, busiest.row, phase);
-  const skew = isLeader
-    ? `The leader of ${service}, ${busiest.row}, takes ${roughPercent(imbalance / loads.length)} of the requests`
-    : `Load on ${service} is uneven: ${busiest.row} takes ${amount(busiest.value)} requests/s, ${imbalance.toFixed(1)} times the mean`;
   const many = loads.length > maxBars;
   const labelled = loads.map((load) => ({
     ...load,
@@ -196,10 +193,8 @@ export function loadByNode(run, service) {
     ...frame,
     usermeta: {imbalance},
     title: titled(
-      even
-        ? `Load on ${service} is even: about ${amount(mean)} requests/s on each of ${counted(loads.length, unit)}`
-        : skew,
-      `requests per second on each of ${counted(loads.length, unit)}${inPhase(phase)}${isLeader ? '; replication is not counted' : ''}${many ? '; the dashed line is the mean' : ''}`,
+      `Load on ${service} by ${unit}`,
+      `requests per second on each of ${counted(loads.length, unit)}${inPhase(phase)}${isLeader ? `; ${busiest.row} is the leader, and replication is not counted` : ''}${many ? '; the dashed line is the mean' : ''}`,
     ),
     ...(many
       ? ranking(sorted, mean, unit)
@@ -230,9 +225,9 @@ export function queueLength(run) {
     );
   });
   return overTime({
-    title: `The queue at ${longest[0].name} reaches ${amount(longest[0].value)} requests`,
+    title: `Queue length${names.length === 1 ? ` at ${names[0]}` : ''} over time`,
     subtitle:
-      'queue length: requests waiting for a thread, a core or a disk, on average in each interval',
+      'requests waiting for a thread, a core or a disk, on average in each interval',
     result: run.result,
     values: placed(values, run, 0.5),
     names,

@@ -4,6 +4,7 @@ import {axisTitle, metricOf, pathsOf, scaled} from '../metrics.mjs';
 import {
   donePoints,
   estimateOf,
+  failuresAt,
   nameIn,
   paretoFront,
   same,
@@ -14,8 +15,9 @@ import {
   written,
 } from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
-import {counted, listed, plusMinus} from '../words.mjs';
+import {listed, plusMinus} from '../words.mjs';
 import {onWhite, scaleOf, ticksOf, within} from './intervals.mjs';
+import {withFailures} from './lines.mjs';
 import {overTrials, spokenPhase} from './phases.mjs';
 import {shades} from './sweep_map.mjs';
 
@@ -76,9 +78,11 @@ function valuesOf(sweep, weighed) {
     const told = (estimate, i) => plusMinus(estimate, weighed[i].metric);
     return {
       front,
-      hidesFailures: [x, y, third].some((each) => each?.hides_failures),
       point: spoken(sweep, point),
-      label: labelOf(sweep, point),
+      label: withFailures(
+        labelOf(sweep, point),
+        weighed.at(-1).path === 'availability' ? {} : failuresAt(point, weighed[0]),
+      ),
       x: xOf.value,
       xLow: xOf.low,
       xHigh: xOf.high,
@@ -250,7 +254,7 @@ export function pareto(sweep, workload, phase) {
     $schema: schema,
     config,
     title: titled(
-      titleOf(weighed, front, values),
+      `${yMetric.subject} against ${xMetric.subject.toLowerCase()}`,
       `${listed(weighed.map(({metric}) => metric.name))} ${spokenPhase(phase)}; diamonds are the Pareto frontier, labelled with ${order}; ` +
         (sweep.trials > 1
           ? `${overTrials(sweep)}; where they overlap, the order may be noise`
@@ -273,20 +277,4 @@ function staircase(front, yMetric, xAt, yAt) {
     mark: {type: 'line', interpolate: better, strokeWidth: 1.5, color: palette[0]},
     encoding: {x: xAt(''), y: yAt('')},
   };
-}
-
-/** Calls a point best only in the metrics that were weighed, and never in a marked percentile. */
-function titleOf(weighed, front, values) {
-  const marked = front.every((each) => each.hidesFailures);
-  const told = weighed.filter(({path}) => !marked || path !== 'latency.p99');
-  const names = listed(told.map(({metric}) => metric.name.replace(/ p\d+$/, '')));
-  const axes = told.map((subject) => ['x', 'y', 'value'][weighed.indexOf(subject)]);
-  if (front.every((each) => axes.every((axis) => each[axis] === front[0][axis]))) {
-    const more =
-      front.length > 1
-        ? `, and ${counted(front.length - 1, 'other point')} with the same metrics`
-        : '';
-    return `Best in ${names} is ${front[0].point}${more}`;
-  }
-  return `${front.length} of ${values.length} points are on the Pareto frontier, where ${names} trade off`;
 }

@@ -183,24 +183,6 @@ function panel(run, service, metric, samples, first) {
 }
 
 /**
- * How often a part's node changed, and the part with the highest peak of what should be small.
- * @param {Json} service
- * @param {[string, Samples][]} shown
- */
-function headline(service, shown) {
-  return shown.flatMap(([metric, samples]) => {
-    if (namesNode(metric)) {
-      const moved = [...samples.values()].filter((own) => new Set(own.flat()).size > 1).length;
-      return moved === 0 ? `no ${metric} changed` : `${count(moved)} changed ${metric}`;
-    }
-    if (service.metrics?.[metric]?.better !== 'less') return [];
-    const peak = valuesIn(samples).at(-1);
-    const [part] = [...samples].find(([, own]) => own.includes(peak)) ?? [];
-    return `${metricName(metric)} peaked at ${metricText(service, metric, peak)} on ${part}`;
-  });
-}
-
-/**
  * Null unless the service has several parts, and something to show of them.
  * @param {Json} run
  * @param {string} name of the service
@@ -232,8 +214,6 @@ export function partsChart(run, name) {
   const source = run.result.services[service.consumes] ?? service;
   const noun = partNouns.get(service.model) ?? partNouns.get(source.model) ?? 'parts';
   const parts = `${count(service.parts.length)} ${noun}`;
-  const scope = followed < service.parts.length ? `among the first ${followed}, ` : '';
-  const facts = headline(service, shown).join('; ');
   const notes = [
     followed < service.parts.length ? `only the first ${followed} of ${parts} are shown` : '',
     'a row for each, as last sampled',
@@ -243,8 +223,7 @@ export function partsChart(run, name) {
   return {
     $schema: schema,
     config: {...config, legend: {...config.legend, columns: 8}},
-    title: titled(`The ${parts} of ${name}${facts && `: ${scope}${facts}`}`,
-      notes.filter(Boolean).join('; ')),
+    title: titled(`The ${parts} of ${name} over time`, notes.filter(Boolean).join('; ')),
     usermeta: {overTime: true, axisRoom: 100},
     spacing: 14,
     resolve: {scale: {x: 'shared', color: 'independent'}},

@@ -3,58 +3,30 @@ import {
   axisTitle,
   estimated,
   estimateIn,
+  failedShare,
   metricOf,
   phasesIn,
   scaled,
   withoutInterval,
 } from '../metrics.mjs';
-import {configOf, schema, titled, wrapped} from '../theme.mjs';
-import {amount, failuresMark, inPhase, intervalName, listed, plusMinus, span} from '../words.mjs';
+import {configOf, schema, titled} from '../theme.mjs';
+import {inPhase, intervalName, listed, plusMinus} from '../words.mjs';
 import {byShape, intervals, lineOfEach, scaleOf, ticksOf, within} from './intervals.mjs';
+import {failuresInLegend, withFailures} from './lines.mjs';
 
 /** "bars are 95 % intervals over 20 trials" */
 export const overTrials = ({trials, confidence}, marks = 'bars') =>
   `${marks} are ${intervalName(confidence)}s over ${trials} trials`;
 
-/** An estimate for a title: the chart shows its interval. */
-export const briefly = (estimate, {unit, text}) =>
-  (unit === '' || unit === '/s' ? amount(estimate.value) + unit : text(estimate.value)) +
-  (estimate.hides_failures ? failuresMark : '');
-
 /** Whether the interval of an estimate lies above that of another. */
 export const isAbove = (a, b) => (a.low ?? a.value) > (b.high ?? b.value);
 
-/** From the least to the largest of {estimate, where}; where, if it is sure and fits one line. */
-export function fromTo(metric, found) {
-  const sorted = [...found].sort((a, b) => a.estimate.value - b.estimate.value);
-  if (sorted.length === 0) return metric.subject;
-  const [least, most] = [sorted[0], sorted.at(-1)];
-  const [from, to] = [least, most].map(({estimate}) => briefly(estimate, metric));
-  if (from === to) return `${metric.subject} is ${from}${found.length > 1 ? ' throughout' : ''}`;
-  if (!sorted.some((a) => sorted.some((b) => isAbove(a.estimate, b.estimate)))) {
-    return `${metric.subject} does not differ significantly: from ${from} to ${to}`;
-  }
-  const full = `${metric.subject} ranges from ${from} (${least.where}) to ${to} (${most.where})`;
-  const located = isAbove(most.estimate, least.estimate) && wrapped(full).length === 1;
-  return located ? full : `${metric.subject} ranges from ${from} to ${to}`;
-}
-
 export const spokenPhase = (phase) => inPhase(phase).trim() || 'over the whole run';
 
-function extremes(workload, phases, path) {
-  const found = phases
-    .map((phase) => ({
-      where: spokenPhase(phase),
-      estimate: estimateIn(workload.phases[phase], path),
-    }))
-    .filter(({estimate}) => estimate !== null);
-  return fromTo(metricOf(path), found);
-}
-
 /** What is said of an estimate: with its unit when pointed at, without it beside its interval. */
-export const texts = (estimate, metric, options = {}) => ({
-  text: plusMinus(estimate, metric, options),
-  label: plusMinus(estimate, metric, {...options, units: false}),
+export const texts = (estimate, metric, failures = {}) => ({
+  text: withFailures(estimate ? plusMinus(estimate, metric) : '', failures),
+  label: withFailures(estimate ? plusMinus(estimate, metric, {units: false}) : '', failures),
 });
 
 /** The phases by themselves if there are several; "all" if it is the only one. */
@@ -91,10 +63,11 @@ export function percentilesOfRun(result, name) {
   return percentilesOf(
     {phases},
     `by percentile, before any fault; bars are 95\u00a0% confidence intervals within this run${whys.join('')}`,
+    result.workloads[name].phases,
   );
 }
 
-function percentilesOf(workload, note) {
+function percentilesOf(workload, note, measured = workload.phases) {
   const phases = apart(workload);
   const metric = metricOf('latency.p99');
   const step = Math.min(0.045, 0.36 / phases.length);
@@ -113,11 +86,12 @@ function percentilesOf(workload, note) {
     }),
   );
   if (values.length === 0) return null;
-  // One run may tell how sure its median is, and not its 99th percentile.
-  const told = values.some(({percentile}) => percentile === 'p99') ? 'latency.p99' : 'latency.p50';
   const scale = scaleOf(values, metric);
   const drawn = within(values, scale);
-  const {color, shape} = byShape(phases);
+  const {color, shape} = failuresInLegend(
+    byShape(phases),
+    phases.map((name) => ({name, failed: failedShare(measured[name])})),
+  );
   const shown = percentiles.filter(([percentile]) =>
     values.some((value) => value.percentile === labelOf[percentile]),
   );
@@ -147,7 +121,7 @@ function percentilesOf(workload, note) {
     $schema: schema,
     config: configOf(phases),
     title: titled(
-      extremes(workload, phases, told),
+      'Latency percentiles by phase',
       `latency of successful operations, ${note}${scale.type === 'log' ? '; log scale' : ''}`,
     ),
     width: 720,
@@ -191,7 +165,7 @@ export function availabilityByPhase(trials, name) {
   );
   if (values.length === 0) return null;
   return intervals({
-    title: extremes(workload, phases, 'availability'),
+    title: 'Availability by phase',
     subtitle: `share of operations that succeeded, by phase${names.length > 1 ? ' and client region' : ''}; ${overTrials(trials)}`,
     values,
     rows: phases,
@@ -217,7 +191,7 @@ export function throughputByPhase(trials, name) {
   );
   if (values.length === 0) return null;
   return intervals({
-    title: extremes(workload, phases, 'goodput'),
+    title: 'Throughput by phase',
     subtitle: `operations per second, by phase; ${overTrials(trials)}`,
     values,
     rows: phases,
@@ -253,11 +227,8 @@ export function stalenessInTime(phasesOf, note) {
     }),
   );
   if (values.length === 0) return null;
-  const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
-  const mean = values.find(({row, series}) => row === worst.row && series === stale.time_mean);
-  const where = rows.length > 1 ? inPhase(worst.row) : '';
   return intervals({
-    title: `Stale reads are up to ${span(worst.value / 1e3)} out of date${where}${mean ? `, ${span(mean.value / 1e3)} on average` : ''}`,
+    title: 'Staleness by phase',
     subtitle: `how long the value of a stale read had been out of date, by phase; ${note}`,
     values,
     rows: rows.filter((row) => values.some((value) => value.row === row)),

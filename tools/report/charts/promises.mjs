@@ -36,17 +36,9 @@ export function promisesHeld(trials) {
     })),
   );
   if (values.length === 0) return null;
-  const never = values.filter(({value}) => value === 0).length;
-  const always = values.filter(({value}) => value === 1).length;
-  const unsure = values.length - never - always;
   const scope = values.some(({sampled}) => sampled) ? ' (in a sample)' : '';
-  const title =
-    always === values.length
-      ? `No consistency check was violated in ${trials.trials} trials`
-      : `${always} of ${values.length} checks pass in every trial, ${never} in none` +
-        (unsure > 0 ? `, ${unsure} in some` : '');
   return intervals({
-    title: title + scope,
+    title: `Consistency checks over ${trials.trials} trials${scope}`,
     subtitle: `share of the trials in which each check was not violated, which is no guarantee; ${note(trials)}`,
     values,
     rows: values.map(({row}) => row),
@@ -59,12 +51,8 @@ export function promisesHeld(trials) {
 export function expectationsMet(trials) {
   const values = shares(trials.expectations.map(({text, met}) => ({row: text, share: met})));
   if (values.length === 0) return null;
-  const unmet = values.filter(({value}) => value < 1);
   const chart = intervals({
-    title:
-      unmet.length === 0
-        ? `Every expectation was met in all ${trials.trials} trials`
-        : `${unmet.length} of ${values.length} expectations were not met in every trial`,
+    title: `Expectations over ${trials.trials} trials`,
     subtitle: `share of the trials in which each expectation was met; ${note(trials)}`,
     values,
     rows: values.map(({row}) => row),

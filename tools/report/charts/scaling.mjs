@@ -1,5 +1,4 @@
 // What an autoscaler ordered: how many nodes, or how large ones, from when on.
-import {counted} from '../words.mjs';
 import {overTime} from './common.mjs';
 import {declaredChart} from './declared.mjs';
 
@@ -14,16 +13,11 @@ export function sizeOverTime(run, service) {
     (event) => event.service === service && orders.includes(event.event),
   );
   if (found.length === 0) return null;
-  const sizes = found.map((event) => event.number);
   const values = found.map((event) => ({time: event.at, series: service, value: event.number}));
   values.push({...values.at(-1), time: run.result.duration});
-  const [least, most] = [Math.min(...sizes), Math.max(...sizes)];
   return overTime({
-    title:
-      least === most
-        ? `The autoscaler ${service} keeps the size at ${least}`
-        : `The autoscaler ${service} scales between ${least} and ${most}, in ${counted(found.length - 1, 'step')}`,
-    subtitle: 'desired size: nodes, or cores per node; new capacity needs time to start',
+    title: `Desired size of the autoscaler ${service}`,
+    subtitle: 'nodes, or cores per node; new capacity needs time to start',
     result: run.result,
     values,
     names: [service],

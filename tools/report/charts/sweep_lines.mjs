@@ -19,9 +19,10 @@ import {
   written,
 } from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
+import {inPhase} from '../words.mjs';
 import {intervals, scaleOf, ticksOf} from './intervals.mjs';
-import {failureLabel, isFailing, lineLayers} from './lines.mjs';
-import {briefly, fromTo, isAbove, overTrials, spokenPhase, texts} from './phases.mjs';
+import {isFailing, lineLayers} from './lines.mjs';
+import {overTrials, spokenPhase, texts} from './phases.mjs';
 
 const mostLines = palette.length;
 
@@ -50,7 +51,7 @@ function subtitle(sweep, subject, {along, apart}, line, every) {
   const held = heldAt(sweep, free);
   const each = apart === null ? '' : `, ${line} for ${every ? 'each' : 'some'} ${nameIn(sweep, apart)}`;
   const others = held === '' ? '' : `; with ${held}`;
-  return `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${nameIn(sweep, along)}${each}${others}`;
+  return `${spokenPhase(subject.phase)}${each}${others}`;
 }
 
 /** The axis of a parameter: a tick at each of its values, if they are few. */
@@ -90,42 +91,10 @@ function valuesOf(sweep, subject, {along, apart}, points) {
       series: apart === null ? metric.name : written(valueAt(sweep, point, apart)),
       point: spoken(sweep, point),
       ...failures,
-      ...(estimate ? texts(estimate, metric) : {text: failureLabel(failures)}),
+      ...texts(estimate, metric, failures),
       ...scaled(estimate ?? {}, metric),
     };
   });
-}
-
-const titleOf = (sweep, subject, points, free) =>
-  fromTo(
-    subject.metric,
-    points
-      .map((point) => ({
-        where: spoken(sweep, point, free),
-        estimate: estimateOf(point, subject),
-      }))
-      .filter(({estimate}) => estimate !== null),
-  );
-
-/** "p99 latency rises with load, from 1 ms to 9 ms", of the steepest line; null if any turns. */
-function trendOf(sweep, subject, {along, apart}, points) {
-  const at = (point) => numberOf(along, valueAt(sweep, point, along));
-  const lineOf = (point) => (apart ? ` (${spoken(sweep, point, [apart])})` : '');
-  const sorted = points.filter((point) => estimateOf(point, subject)).sort((a, b) => at(a) - at(b));
-  const all = [...new Set(sorted.map(lineOf))].map((name) => {
-    const line = sorted
-      .filter((point) => lineOf(point) === name)
-      .map((point) => estimateOf(point, subject));
-    return {name, line, change: line.at(-1).value - line[0].value};
-  });
-  const [{name, line, change}] = all.sort((a, b) => Math.abs(b.change) - Math.abs(a.change));
-  const beyond = (a, b) => (change > 0 ? isAbove(a, b) : isAbove(b, a));
-  const turns = all.some((each) =>
-    each.line.some((a, i) => each.line.slice(i).some((b) => beyond(a, b))),
-  );
-  const [from, to] = [line[0], line.at(-1)].map((each) => briefly(each, subject.metric));
-  if (turns || from === to || !beyond(line.at(-1), line[0])) return null;
-  return `${subject.metric.subject} ${change > 0 ? 'rises' : 'falls'} with ${nameIn(sweep, along)}, from ${from} to ${to}${name}`;
 }
 
 /** A chart of one subject (see sweep.mjs), or null if no parameter moves it. */
@@ -144,12 +113,12 @@ export function sweepLines(sweep, subject) {
   if (values.length < 2) return null;
   const named = shown === null ? [subject.metric.name] : shown.map(written);
   const names = named.filter((name) => values.some(({series}) => series === name));
-  const title = titleOf(sweep, subject, all, cloud ? sweep.parameters : free);
+  const title = `${subject.metric.subject} by ${nameIn(sweep, along)}${inPhase(subject.phase)}`;
   const every = shown === null || shown.length === levels(sweep, apart, all).length;
   if (isNumeric(sweep, along)) {
     const line = cloud ? 'a dot' : 'a line';
     return lines(sweep, subject, {
-      title: (!cloud && trendOf(sweep, subject, choice, points)) || title,
+      title,
       subtitle: `${subtitle(sweep, subject, choice, line, every)}; ${cloud ? `each point has other values of the other parameters; ${spread(sweep, 'bars')}` : spread(sweep, 'bands')}`,
       values,
       names,
@@ -182,7 +151,13 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
   const {metric} = subject;
   const scale = scaleOf(values, metric);
   const x = {field: 'x', ...parameterAxis(sweep, along)};
-  const y = {field: 'value', type: 'quantitative', title: axisTitle(metric), scale, axis: ticksOf(scale)};
+  const y = {
+    field: 'value',
+    type: 'quantitative',
+    title: axisTitle(metric),
+    scale,
+    axis: ticksOf(scale),
+  };
   const legendTitle = apart && nameIn(sweep, apart);
   return {
     $schema: schema,
@@ -190,6 +165,9 @@ function lines(sweep, subject, {title, subtitle: below, values, names, along, ap
     title: titled(title, below),
     width: 720,
     height: 280,
-    layer: lineLayers([...values].sort((a, b) => a.x - b.x), {x, y, names, legendTitle, connected: !cloud}),
+    layer: lineLayers(
+      [...values].sort((a, b) => a.x - b.x),
+      {x, y, names, legendTitle, connected: !cloud},
+    ),
   };
 }

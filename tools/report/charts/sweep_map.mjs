@@ -6,6 +6,7 @@ import {
   byInfluence,
   donePoints,
   estimateOf,
+  failuresAt,
   heldAt,
   isNumeric,
   levels,
@@ -17,9 +18,10 @@ import {
   written,
 } from '../sweep.mjs';
 import {config, schema, sequential, titled} from '../theme.mjs';
-import {intervalName, plusMinus} from '../words.mjs';
+import {failuresMark, inPhase, intervalName, plusMinus} from '../words.mjs';
 import {scaleOf} from './intervals.mjs';
-import {fromTo, spokenPhase} from './phases.mjs';
+import {failureLabel, isFailing} from './lines.mjs';
+import {spokenPhase} from './phases.mjs';
 import {parameterAxis} from './sweep_lines.mjs';
 
 /** From light to dark, logarithmic where the figures span much. */
@@ -48,9 +50,10 @@ export function shades(values, metric, title) {
   };
 }
 
-/** A number over half of its interval, as a cell of a heat map has them. */
-function stacked(estimate, metric) {
+/** A number over its failures or half of its interval, as a cell of a heat map has them. */
+function stacked(estimate, metric, failures) {
   const [value, half] = plusMinus(estimate, metric, {units: false}).split(/\u00a0(?=±)/);
+  if (isFailing(failures)) return `${value.replace(failuresMark, '')}\n${failureLabel(failures)}`;
   return half === undefined ? value : `${value}\n${half}`;
 }
 
@@ -65,10 +68,8 @@ function cellsOf(sweep, subject, [across, up], points) {
       xNumber: numberOf(across, x),
       yNumber: numberOf(up, y),
       point: spoken(sweep, point),
-      where: spoken(sweep, point, [across, up]),
       text: plusMinus(estimate, subject.metric),
-      cell: stacked(estimate, subject.metric),
-      estimate,
+      cell: stacked(estimate, subject.metric, failuresAt(point, subject)),
       ...scaled(estimate, subject.metric),
     };
   });
@@ -77,14 +78,19 @@ function cellsOf(sweep, subject, [across, up], points) {
 const whyEmpty = {done: 'no figure', failed: 'failed', open: 'not run'};
 
 /** Points that failed, and those whose figure there is not, at the same two parameters. */
-function emptyCells(sweep, [across, up], cells) {
+function emptyCells(sweep, subject, [across, up], cells) {
   const known = new Set(cells.map(({x, y}) => JSON.stringify([x, y])));
   const empty = new Map();
   for (const point of sweep.points) {
     const [x, y] = [across, up].map((parameter) => written(valueAt(sweep, point, parameter)));
     const at = JSON.stringify([x, y]);
     if (known.has(at)) continue;
-    empty.set(at, {x, y, cell: whyEmpty[point.status]});
+    const failures = point.status === 'done' ? failuresAt(point, subject) : {};
+    empty.set(at, {
+      x,
+      y,
+      cell: isFailing(failures) ? failureLabel(failures) : whyEmpty[point.status],
+    });
   }
   return [...empty.values()];
 }
@@ -106,10 +112,10 @@ export function sweepMap(sweep, subject) {
       ? `; ± is the ${intervalName(sweep.confidence)} over ${sweep.trials} trials`
       : '';
   const title = titled(
-    fromTo(subject.metric, cells),
-    `${subject.metric.name} ${spokenPhase(subject.phase)}, by ${nameIn(sweep, across)} and ${nameIn(sweep, up)}${held === '' ? '' : `; with ${held}`}; the darker, the more${spread}`,
+    `${subject.metric.subject} by ${nameIn(sweep, across)} and ${nameIn(sweep, up)}${inPhase(subject.phase)}`,
+    `${spokenPhase(subject.phase)}${held === '' ? '' : `; with ${held}`}; the darker, the more${spread}`,
   );
-  const data = cells.map(({estimate, ...cell}) => ({...cell, dark: share(cell.value) > 0.5}));
+  const data = cells.map((cell) => ({...cell, dark: share(cell.value) > 0.5}));
   const frame = {$schema: schema, config, title, width: 720};
   const tooltip = [
     {field: 'point', title: 'at'},
@@ -118,7 +124,7 @@ export function sweepMap(sweep, subject) {
   if (cloud) return {...frame, ...dots(sweep, pair, data, color, tooltip)};
   return {
     ...frame,
-    ...heat(sweep, pair, data, emptyCells(sweep, pair, cells), color, tooltip),
+    ...heat(sweep, pair, data, emptyCells(sweep, subject, pair, cells), color, tooltip),
   };
 }
 

@@ -1,11 +1,21 @@
 // Which parameter matters: by how much a figure moves if one parameter is varied and all others
 // stay as the scenario has them. The widest bar is on top.
 import {axisTitle, scaled} from '../metrics.mjs';
-import {donePoints, estimateOf, nameIn, same, slice, valueAt, written} from '../sweep.mjs';
+import {
+  donePoints,
+  estimateOf,
+  failuresAt,
+  nameIn,
+  same,
+  slice,
+  valueAt,
+  written,
+} from '../sweep.mjs';
 import {config, palette, schema, titled} from '../theme.mjs';
-import {plusMinus} from '../words.mjs';
+import {inPhase, plusMinus} from '../words.mjs';
 import {scaleOf, ticksOf} from './intervals.mjs';
-import {briefly, isAbove, overTrials, spokenPhase} from './phases.mjs';
+import {withFailures} from './lines.mjs';
+import {isAbove, overTrials, spokenPhase} from './phases.mjs';
 
 /**
  * For each parameter the points with its least and its largest figure, the widest swing first;
@@ -16,7 +26,7 @@ export function swings(sweep, subject) {
     .flatMap((parameter) => {
       const found = slice(sweep, [parameter])
         .map((point) => ({
-          at: written(valueAt(sweep, point, parameter)),
+          at: withFailures(written(valueAt(sweep, point, parameter)), failuresAt(point, subject)),
           estimate: estimateOf(point, subject),
         }))
         .filter(({estimate}) => estimate !== null)
@@ -43,14 +53,6 @@ function baseOf(sweep, subject) {
     ),
   );
   return point === undefined ? null : estimateOf(point, subject);
-}
-
-/** Of what is proven the widest; a wider one that chance explains proves nothing. */
-function titleOf(sweep, {metric}, found) {
-  const first = found.find(({proven}) => proven);
-  if (first === undefined) return `${metric.subject}: no parameter has a significant effect`;
-  const end = ({at, estimate}) => `${briefly(estimate, metric)} (${at})`;
-  return `${metric.subject} depends most on ${nameIn(sweep, first.parameter)}: from ${end(first.least)} to ${end(first.most)}`;
 }
 
 /** A chart of one subject (see sweep.mjs), of a sweep that varies one parameter at a time. */
@@ -103,8 +105,8 @@ export function tornado(sweep, subject) {
     $schema: schema,
     config: {...config, axisY: {labelLimit: 190}},
     title: titled(
-      titleOf(sweep, subject, found),
-      `${metric.name} ${spokenPhase(subject.phase)}, each parameter varied alone; labels are its values at both ends${base === null ? '' : `; the dashed line is the base scenario, ${plusMinus(base, metric)}`}; ` +
+      `${metric.subject}: the effect of each parameter${inPhase(subject.phase)}`,
+      `${spokenPhase(subject.phase)}, each parameter varied alone; labels are its values at both ends${base === null ? '' : `; the dashed line is the base scenario, ${plusMinus(base, metric)}`}; ` +
         (sweep.trials > 1
           ? `${overTrials(sweep)}, ${found.filter(({proven}) => !proven).length} of ${found.length} parameters have no significant effect (hollow bars)`
           : 'one trial per point'),

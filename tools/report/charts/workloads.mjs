@@ -1,7 +1,5 @@
 // Several workloads in one chart. Scenarios often run the variants of a design side by side.
 import {rows} from '../read.mjs';
-import {percent} from '../words.mjs';
-import {percentile} from '../metrics.mjs';
 import {
   axisOfLatencies,
   axisOfShares,
@@ -12,6 +10,7 @@ import {
   steps,
   withGaps,
 } from './common.mjs';
+import {failuresOverTime} from './latency.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
@@ -19,29 +18,17 @@ import {
 const maxLines = 10;
 
 /**
- * The workloads that have a metric, the highest first; none unless they make a readable chart.
- * @param {Json} result
- * @param {(all: Json) => number | null} metric of the whole run
- * @returns {{name: string, all: Json}[]}
- */
-function ranked(result, metric) {
-  const found = Object.entries(result.workloads)
-    .map(([name, {phases}]) => ({name, all: phases.all, value: metric(phases.all) ?? NaN}))
-    .filter(({value}) => !Number.isNaN(value))
-    .sort((a, b) => b.value - a.value);
-  return found.length < 2 || found.length > maxLines ? [] : found;
-}
-
-/**
+ * A line for each workload that sent requests; none unless they make a readable chart.
  * @param {Json} run
- * @param {{name: string}[]} workloads
  * @param {string} metric of the time series
  * @param {number} factor
  */
-function linesOf(run, workloads, metric, factor) {
-  const names = Object.keys(run.result.workloads).filter((name) =>
-    workloads.some((each) => each.name === name),
+function linesOf(run, metric, factor) {
+  const {workloads} = run.result;
+  const active = Object.keys(workloads).filter(
+    (name) => workloads[name].phases.all.availability !== null,
   );
+  const names = active.length < 2 || active.length > maxLines ? [] : active;
   const points = names.flatMap((name) =>
     rows(run, 'workload', [metric], name).map((/** @type {Json} */ row) =>
       pointOf(row, name, factor),
@@ -52,13 +39,11 @@ function linesOf(run, workloads, metric, factor) {
 
 /** @param {Json} run @returns {Json | null} null if no operation failed */
 export function availabilityOfWorkloads(run) {
-  const workloads = ranked(run.result, (all) => all.availability);
-  const [best, worst] = [workloads[0], workloads.at(-1)];
-  if (worst === undefined || worst.all.availability === 1) return null;
-  const {names, points} = linesOf(run, workloads, 'availability', 1);
+  const {names, points} = linesOf(run, 'availability', 1);
+  if (names.every((name) => run.result.workloads[name].phases.all.availability === 1)) return null;
   if (points.length === 0) return null;
   return overTime({
-    title: `Mean availability ranges from ${percent(worst.all.availability)} (${worst.name}) to ${percent(best.all.availability)} (${best.name})`,
+    title: 'Availability by workload',
     subtitle: 'share of operations that were served, by start time and workload',
     result: run.result,
     values: steps(points, run),
@@ -71,15 +56,12 @@ export function availabilityOfWorkloads(run) {
 
 /** @param {Json} run @returns {Json | null} */
 export function latencyOfWorkloads(run) {
-  const workloads = ranked(run.result, (all) => all.latency.p99);
-  const {names, points} = linesOf(run, workloads, 'latency_p99', 1e3);
+  const {names, points} = linesOf(run, 'latency_p99', 1e3);
   if (points.length === 0) return null;
-  const [slowest, fastest] = [workloads[0], workloads[workloads.length - 1]].map(
-    ({name, all}) => `${percentile(all, 'p99')} (${name})`,
-  );
   const {axis, about} = axisOfLatencies(points, 'p99 latency (ms)');
   return overTime({
-    title: `Overall p99 latency ranges from ${fastest} to ${slowest}`,
+    title: 'p99 latency by workload',
+    failures: names.map((name) => failuresOverTime(run, name, name)),
     subtitle: `p99 latency of successful operations, by workload${about}`,
     result: run.result,
     values: withGaps(placed(points, run, 0.5), intervalOf(run)),

@@ -66,13 +66,12 @@ function downtimeByMode({modes, downtime, without_failures: calm}) {
     downtime: longSpan(each.downtime),
     kind: kinds[each.single_point_of_failure ? 0 : 1],
   }));
-  const share = roughPercent(largest[0].downtime / downtime.value);
   return {
     $schema: schema,
     config,
     title: titled(
-      `${longSpan(downtime.value)} of downtime a year; ${share} of it: ${largest[0].name}`,
-      `expected downtime a year by failure mode${largest.length > maxBars ? `; the largest ${maxBars}` : ''}`,
+      'Expected downtime by failure mode',
+      `${longSpan(downtime.value)} a year in total${largest.length > maxBars ? `; the largest ${maxBars}` : ''}`,
     ),
     width: 520,
     height: values.length * 24,

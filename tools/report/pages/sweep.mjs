@@ -133,6 +133,19 @@ const seedsOf = ({parameters}) =>
 const overloadHint =
   '<p class="dim">A point would not reach its metrics if a utilisation exceeds 100 % there; sweep.sqlite has those of the services.</p>';
 
+/**
+ * The Pareto frontier, and one chart of each metric over the whole run, the weightiest harm first.
+ * @param {Record<string, any>[]} drawn
+ */
+function openCharts(drawn) {
+  const order = [undefined, ...Object.keys(harms), ...drawn.map(({harm}) => harm)];
+  const open = drawn
+    .filter(({phase}) => phase === 'all')
+    .filter((chart, _, all) => chart === all.find(({subject}) => subject === chart.subject))
+    .sort((a, b) => order.indexOf(a.harm) - order.indexOf(b.harm));
+  return open.length > 0 ? open : drawn.slice(0, 1);
+}
+
 /** `advice` is the "sweep" of findings.json. */
 export function sweepPage(sweep, charts, runtime, advice) {
   const title = `${sweep.sweep}: a sweep`;
@@ -145,8 +158,10 @@ export function sweepPage(sweep, charts, runtime, advice) {
     phasesShown(figuresOf).map((phase) => pointsTable(sweep, workload, phase)),
   );
   const drawn = charts.filter(({spec}) => spec !== null);
-  const main = drawn.find(({phase}) => phase === 'all') ?? drawn[0];
-  const others = drawn.filter((chart) => chart !== main).map((chart) => ({...chart, folded: true}));
+  const [main, ...open] = openCharts(drawn);
+  const others = drawn
+    .filter((chart) => chart !== main && !open.includes(chart))
+    .map((chart) => ({...chart, folded: true}));
   const body = `<h1>${escape(title)}</h1>
 <p>${escape(about)}</p>${extrapolationNote(sweep)}${sweep.extrapolation ? overloadHint : ''}
 ${findingsList(advice?.findings ?? [])}
@@ -154,6 +169,7 @@ ${caveats(sweep)}${conclusion(sweep, charts)}
 ${figures(main ? [main] : [])}
 <p class="dim">${counted(sweep.points.length, 'point')}, ${plans[sweep.plan] ?? escape(sweep.plan)}; ${trials}.${seedsOf(sweep)} ${advice?.method ?? ''}</p>
 ${withFootnote(tables.join('\n'))}
+${figures(open)}
 ${folded('Parameters', parametersList(sweep))}
 ${others.length > 0 ? folded(counted(others.length, 'more chart'), figures(others)) : ''}
 ${notDrawn(charts)}`;
