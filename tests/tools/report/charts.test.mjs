@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import {availability} from '../../../tools/report/charts/availability.mjs';
+import {stacked} from '../../../tools/report/charts/common.mjs';
 import {declaredChart} from '../../../tools/report/charts/declared.mjs';
 import {chartsOfComparison, chartsOfRun, chartsOfVerdict} from '../../../tools/report/charts/index.mjs';
 import {pictured} from '../../../tools/report/picture.mjs';
@@ -83,7 +84,7 @@ test('latency charts show failed requests, and a store keeps its colour', async 
       points(spec).data.values.map(({time, failed}) => [time, failed]),
       [[4.5, 0.75]],
     );
-    assert.deepEqual((await drawn(spec)).warnings, []);
+    assert.doesNotMatch(await pictured({name: 'panels', spec: stacked([spec, spec])}), /NaN/);
   }
   assert.match(
     (await drawn(named(charts, 'compare-latency-distribution'))).svg,

@@ -20,6 +20,10 @@ const all = (values) =>
 export function scaleOf(values, {logarithmic = false, full} = {}) {
   if (full !== undefined) return scaleUpTo(full, values);
   const numbers = all(values);
+  // A point without answers is drawn at the edge, which must stand clear of what was measured.
+  if (values.some(({value, failed}) => value === null && failed > 0)) {
+    numbers.push(2 * Math.max(0, ...numbers));
+  }
   const positive = numbers.filter((number) => number > 0);
   const least = Math.min(...positive);
   const most = Math.max(...numbers);
