@@ -20,6 +20,10 @@ const all = (values) =>
 export function scaleOf(values, {logarithmic = false, full} = {}) {
   if (full !== undefined) return scaleUpTo(full, values);
   const numbers = all(values);
+  // A point without answers is drawn at the edge, which must stand clear of what was measured.
+  if (values.some(({value, failed}) => value === null && failed > 0)) {
+    numbers.push(2 * Math.max(0, ...numbers));
+  }
   const positive = numbers.filter((number) => number > 0);
   const least = Math.min(...positive);
   const most = Math.max(...numbers);
@@ -141,7 +145,11 @@ export function intervals({
   colors = palette,
 }) {
   const scale = x.scale ?? scaleOf(values, x);
-  const drawn = within(values, scale);
+  const drawn = within(values.filter(({value}) => value !== null), scale);
+  // Where all requests failed there is only a label, at the far end.
+  const missing = values
+    .filter(({value}) => value === null)
+    .map((each) => ({...each, value: scale.domain?.[1]}));
   const axis = {...ticksOf(scale), labelOverlap: true, ...x.axis};
   const y = {
     field: 'row',
@@ -168,7 +176,7 @@ export function intervals({
     {field: 'series'},
     {field: 'text', title: x.title},
   ];
-  const texts = besides(drawn, scale).filter(({label}) => label !== undefined);
+  const texts = besides([...drawn, ...missing], scale).filter(({label}) => label !== undefined);
   return {
     $schema: schema,
     config: {...configOf(names), axisY: {labelLimit: 190}},
