@@ -93,7 +93,7 @@ export function failuresAt({summary}, {workload, phase, path}) {
   if (!isLatency(path)) return {};
   return {
     failed: failedShare(summary.workloads[workload]?.phases[phase]),
-    overloaded: summary.overloaded === true,
+    overloaded: summary.workloads[workload]?.phases[phase]?.overloaded === true,
   };
 }
 

@@ -15,6 +15,7 @@
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/summary/harms.hpp"
+#include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
 #include "sim/summary/record_json.hpp"
 
@@ -72,6 +73,7 @@ Json for_charts(const Json& summary) {
       }
       if (figures.contains("served_fraction"))
         of_phase["served_fraction"] = figures["served_fraction"];
+      if (is_overloaded(summary, phase)) of_phase["overloaded"] = true;
       if (share_cut_short(figures) > 0) of_phase["ended_early"] = figures["ended_early"];
     }
   }
@@ -89,6 +91,26 @@ std::string plain(const Json& value) {
 }
 
 }  // namespace
+
+double total_of(const Json& summary, const std::string& phase, const std::string& metric) {
+  double total = 0;
+  for (const Json& workload : summary["workloads"]) {
+    const Json& figure = member_at(workload, {"phases", phase, metric});
+    const Json& value = figure.is_number() ? figure : member_at(figure, {"value"});
+    total += value.is_number() ? value.get<double>() : 0;
+  }
+  return total;
+}
+
+const Json& first_run(const Json& summary) {
+  return summary.contains("first_trial") ? summary["first_trial"] : summary;
+}
+
+bool is_overloaded(const Json& summary, const std::string& phase) {
+  const Json& limits = member_at(first_run(summary), {"bottlenecks", phase});
+  return !limits.empty() && member_at(limits[0], {"saturated"}) == true &&
+         member_at(limits[0], {"load"}) > 1.02 * total_of(summary, phase, "goodput");
+}
 
 Json parameter_json(const std::string& pointer, const std::string& name,
                     const std::vector<Json>& values) {

@@ -12,6 +12,15 @@ namespace faultline {
 Json parameter_json(const std::string& pointer, const std::string& name,
                     const std::vector<Json>& values);
 
+/// The sum of a metric over the workloads of a result, or of a summary of trials.
+double total_of(const Json& summary, const std::string& phase, const std::string& metric);
+
+/// The part of either that has the faults and the bottlenecks.
+const Json& first_run(const Json& summary);
+
+/// Whether a resource is saturated, and the answers fall behind the requests.
+bool is_overloaded(const Json& summary, const std::string& phase);
+
 /// Writes sweep.json and sweep.csv into `folder`. Throws CannotWrite.
 void write_sweep(const SweepPlan& plan, const SweepTables& tables, const std::string& folder);
 

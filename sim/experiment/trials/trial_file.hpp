@@ -22,7 +22,7 @@ struct TrialJob {
   bool history = true;     ///< the result has history.jsonl
   bool reruns = false;     ///< rival faults are tested
   /// Called before the simulation, in its process. What it returns is called with the analysis.
-  std::function<std::function<void(const Analysis&)>(Run&)> probe;
+  std::function<std::function<void(const Analysis&)>(Run&)> probe{};
 };
 
 /// Simulates it and writes what it asks for; whether all expectations were met. One simulation in a

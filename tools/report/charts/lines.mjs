@@ -18,12 +18,12 @@ export const cross = 'M-1,-1L1,1M-1,1L1,-1';
 /** The room of a label, as shares of a small plot's width and height. */
 const [letterWidth, rowHeight] = [0.016, 0.08];
 
-/** @type {(point: {failed?: number | null}) => boolean} */
-export const isFailing = ({failed}) => (failed ?? 0) >= 0.01;
+/** @type {(point: {failed?: number | null, overloaded?: boolean}) => boolean} */
+export const isFailing = ({failed, overloaded}) => overloaded || (failed ?? 0) >= 0.01;
 
 /** @type {(point: {failed?: number | null, overloaded?: boolean}) => string} */
 export const failureLabel = ({failed, overloaded}) =>
-  `${overloaded ? 'overloaded: ' : ''}${roughPercent(failed ?? 0)} failed`;
+  [overloaded && 'overloaded', failed && `${roughPercent(failed)} failed`].filter(Boolean).join(': ');
 
 /** @type {(text: string, point: {failed?: number | null}) => string} as "etcd (33 % failed)" */
 export const withFailures = (text, point) =>

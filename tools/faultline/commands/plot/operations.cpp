@@ -176,7 +176,7 @@ Json SelectedOperations::freshness() const {
     if (each.writes() && each.outcome == Outcome::ok && stored_key(each).first)
       writes[stored_key(each)][each.completed] = id;
   }
-  constexpr double steps = 15;
+  constexpr double steps = 40;
   std::map<std::string, std::map<int, StalenessTally>> groups;
   for_each([&](OperationId id, const Operation& read, const std::string& group) {
     if (!answered_read(read)) return;

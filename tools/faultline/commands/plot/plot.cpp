@@ -155,7 +155,7 @@ std::vector<std::string> shared_assumptions(const PlotPoints& points) {
 
 /// What all parts of the chart have that belong to this point.
 Json part_of(const PlotPoint& point, const std::string& phase) {
-  const Json& run = first_run(point);
+  const Json& run = first_run(point.summary);
   const bool cut_short = point.summary.contains("partial") ||
                          std::ranges::any_of(point.summary["workloads"], [](const Json& each) {
                            return member_at(each, {"ended_early"}) == true ||
@@ -166,7 +166,7 @@ Json part_of(const PlotPoint& point, const std::string& phase) {
           {"phase", phase},
           {"trials", member_at(point.summary, {"seeds"}).size()},
           {"cut_short", cut_short},
-          {"overloaded", is_overloaded(point, phase)},
+          {"overloaded", is_overloaded(point.summary, phase)},
           {"scaled", point.scenario.scaled != nullptr},
           {"duration", seconds(point.scenario.duration)},
           {"interval", seconds(point.scenario.interval)},

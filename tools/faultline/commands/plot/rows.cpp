@@ -96,7 +96,15 @@ Json quantile_rows(const Pooled& weights) {
 
 /// The values are pairs of fresh reads and all reads. Joins neighbours until they have enough.
 Json freshness_rows(const Pooled& counts) {
-  constexpr double min_reads = 100;
+  double min_reads = 50;
+  double so_far = 0;
+  for (const auto& [x, pairs] : counts) {
+    for (std::size_t i = 0; i < pairs.size(); i += 2) {
+      so_far += pairs[i + 1];
+      // About 25 points cover the time in which stale reads are common.
+      if (pairs[i] < 0.95 * pairs[i + 1]) min_reads = std::max(min_reads, so_far / 25);
+    }
+  }
   Json rows = Json::array();
   double fresh = 0;
   double reads = 0;
@@ -171,25 +179,6 @@ Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptio
        options.series == "region" ? point.scenario.topology.regions : std::vector<std::string>(1))
     groups[region] = rows_of_result(point, as_recorded(point, measure), options, region);
   return groups;
-}
-
-double total_of(const PlotPoint& point, const std::string& phase, const std::string& metric) {
-  double total = 0;
-  for (const Json& workload : point.summary["workloads"]) {
-    const Json value = row_at({}, member_at(workload, {"phases", phase, metric}))["value"];
-    total += value.is_number() ? value.get<double>() : 0;
-  }
-  return total;
-}
-
-const Json& first_run(const PlotPoint& point) {
-  return point.summary.contains("first_trial") ? point.summary["first_trial"] : point.summary;
-}
-
-bool is_overloaded(const PlotPoint& point, const std::string& phase) {
-  const Json& limits = member_at(first_run(point), {"bottlenecks", phase});
-  return !limits.empty() && member_at(limits[0], {"saturated"}) == true &&
-         member_at(limits[0], {"load"}) > 1.02 * total_of(point, phase, "goodput");
 }
 
 }  // namespace faultline::plot

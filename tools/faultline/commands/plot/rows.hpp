@@ -15,13 +15,4 @@ PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure);
 /// units, where x is a setting, a time or a quantile.
 Json rows_of(const PlotPoint& point, const PlotMeasure& measure, const PlotOptions& options);
 
-/// The sum over all workloads.
-double total_of(const PlotPoint& point, const std::string& phase, const std::string& metric);
-
-/// Whether a resource is saturated, and answers fall behind the requests.
-bool is_overloaded(const PlotPoint& point, const std::string& phase);
-
-/// The part of a summary that has the faults and bottlenecks.
-const Json& first_run(const PlotPoint& point);
-
 }  // namespace faultline::plot

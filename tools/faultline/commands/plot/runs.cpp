@@ -8,6 +8,7 @@
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/experiment/sweep/results.hpp"
 #include "sim/experiment/trials/latencies_of_trials.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/experiment/trials/series_of_trials.hpp"
@@ -17,7 +18,6 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/plot/probe.hpp"
-#include "tools/faultline/commands/plot/rows.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/terminal/console.hpp"
 
@@ -120,29 +120,45 @@ int trace_anomaly(PlotPoint& point, const PlotOptions& options) {
          "operations)");
 }
 
-/// Each step aims at a share of the capacity that the step before has projected.
+/// One line of --x throughput. It aims at shares of the capacity that its latest point projects
+/// and, once a point was overloaded, at shares of the highest goodput.
+struct LoadRamp {
+  std::size_t latest = 0;
+  double capacity = 0;
+  double max_goodput = 0;
+  bool was_overloaded = false;
+
+  void learn_from(const Json& summary, const std::string& phase) {
+    max_goodput = std::max(max_goodput, total_of(summary, phase, "goodput"));
+    was_overloaded |= is_overloaded(summary, phase);
+    const Json& projected =
+        member_at(summary["workloads"].front(), {"phases", phase, "capacity", "value"});
+    if (projected.is_number()) capacity = projected.get<double>();
+    if (was_overloaded) capacity = max_goodput;
+  }
+};
+
 int raise_load(std::vector<PlotPoint>& points, const PlotOptions& options) {
-  std::vector<PlotPoint> latest = points;
-  std::map<std::pair<std::string, std::string>, double> capacities;  // by line
-  for (const double share : {0.4, 0.7, 0.9, 1.1, 1.5, 2.5}) {
+  const std::string& phase = options.phase.empty() ? options.phase_of_shares : options.phase;
+  std::vector<LoadRamp> ramps;
+  while (ramps.size() < points.size()) ramps.push_back({ramps.size()});
+  for (const double share : {0.25, 0.5, 0.7, 0.85, 0.97, 1.1, 1.5, 2.5}) {
     std::vector<PlotPoint> next;
-    for (const PlotPoint& point : latest) {
-      double& capacity = capacities[{point.word, point.series}];
-      const std::string phase = phase_of(point, options.phase + options.phase_of_shares);
-      const Json& projected =
-          member_at(point.summary["workloads"].front(), {"phases", phase, "capacity", "value"});
-      if (projected.is_number()) capacity = projected.get<double>();
-      if (capacity == 0)
+    for (LoadRamp& ramp : ramps) {
+      const PlotPoint& point = points[ramp.latest];
+      ramp.learn_from(point.summary, phase_of(point, phase));
+      if (ramp.capacity == 0)
         refuse(point.source, "has no capacity to aim at (lower --load, or use --x load=1k,5k,20k)");
-      if (!is_overloaded(point, phase)) next.push_back(at_load(point, share * capacity));
+      if (ramp.was_overloaded && share > 1) continue;
+      ramp.latest = points.size() + next.size();
+      next.push_back(at_load(point, share * ramp.capacity));
     }
     if (next.empty()) break;
     if (const int status = simulate_points(next, options); status != exit_ok) return status;
     points.insert(points.end(), next.begin(), next.end());
-    latest = std::move(next);
   }
   for (PlotPoint& point : points)
-    point.x = total_of(point, phase_of(point, options.phase + options.phase_of_shares), "goodput");
+    point.x = total_of(point.summary, phase_of(point, phase), "goodput");
   return exit_ok;
 }
 

@@ -93,7 +93,7 @@ export function plotChart(chart, drawn) {
       padding: 16,
       title: {...config.title, fontSize: 17, subtitleFontSize: 10},
       axis: {...config.axis, labelFontSize: 12, titleFontSize: 13},
-      legend: {...config.legend, labelFontSize: 13, offset: 8, columns: all[0].metric ? Math.floor((width - 70) / (7.5 * longest + 40)) : 6},
+      legend: {...config.legend, labelFontSize: 13, offset: 8, columns: all[0].metric ? Math.floor((width - 70) / (6.5 * longest + 45)) : 6},
     },
     title: {text: inPhrases(chart.title || title, (width - 32) / 9.4), subtitle},
   });

@@ -5,7 +5,7 @@ import {parameterTitle} from '../../parameters.mjs';
 import {numberOf, written} from '../../sweep.mjs';
 import {bySeries, palette} from '../../theme.mjs';
 import {roughPercent} from '../../words.mjs';
-import {bands, steps} from '../common.mjs';
+import {bands, steps, withGaps} from '../common.mjs';
 import {byShape, onWhite, scaleOf} from '../intervals.mjs';
 import {failureLabel, isFailing, lineLayers} from '../lines.mjs';
 import {parameterAxis} from '../sweep_lines.mjs';
@@ -36,6 +36,7 @@ function rowsOf(parts, peers) {
       text: row.value === null ? 'none' : quantity.label(row.value),
       failed: failedShare(part),
       overloaded: part.overloaded,
+      load: part.limits?.[0]?.load,
       remark: remarkOn(part),
     })),
   );
@@ -44,10 +45,8 @@ function rowsOf(parts, peers) {
 /** @param {Chart} chart @param {Panel} panel @param {boolean} mayBeLog without --log */
 function valueAxis(chart, panel, mayBeLog) {
   const {peers} = panel;
-  const measured = rowsOf(peers, peers)
-    .filter(({value}) => value !== null)
-    .map(({value, high}) => ({value, high}));
-  const least = Math.min(...measured.map(({value}) => value));
+  const measured = rowsOf(peers, peers).map(({value, high, failed}) => ({value, high, failed}));
+  const least = Math.min(...measured.flatMap(({value}) => value ?? []));
   const [{metric}] = peers;
   const isCdf = chart.kind === 'cdf';
   const logarithmic = mayBeLog && chart.log === '' && (isCdf || /latency/.test(metric)) && least > 0;
@@ -81,7 +80,7 @@ function settingLayers(chart, panel, rows) {
 function throughputLayers(chart, panel, rows) {
   const scale = scaleOf(rows.map(({x}) => ({value: x, high: 1.03 * x})), {logarithmic: chart.log.includes('x')});
   const x = titledAxis('x', 'throughput (answered requests/s)', scale, panel.width);
-  return lineLayers(rows, {x, y: valueAxis(chart, panel, true), names: panel.names});
+  return lineLayers(rows.sort((a, b) => a.load - b.load), {x, y: valueAxis(chart, panel, true), names: panel.names});
 }
 
 /** @type {Layers} */
@@ -128,13 +127,14 @@ function curves(values, axes, names, interpolate = 'linear') {
 
 /** @type {Layers} */
 function timeLayers(chart, panel) {
-  const values = panel.parts.flatMap((part) =>
-    steps(
-      rowsOf([part], panel.peers).map(({x, series, value, low, high}) => ({time: x, series, value, low, high})),
-      {result: part, series: [{time: 0}, {time: part.interval}]},
-    ),
-  );
-  return [...timeMarks(panel), ...curves(values, {x: timeAxis(panel, 'time'), y: valueAxis(chart, panel, true)}, panel.names, 'step-after')];
+  // These are sampled at the end of each interval, and the others are counted within it.
+  const isSampled = /lag|diverged/.test(panel.peers[0].metric);
+  const values = panel.parts.flatMap((part) => {
+    const points = rowsOf([part], panel.peers).map(({x, series, value, low, high}) => ({time: x + (isSampled ? part.interval : 0), series, value, low, high}));
+    return isSampled ? withGaps(points, part.interval) : steps(points, {result: part, series: [{time: 0}, {time: part.interval}]});
+  });
+  const axes = {x: timeAxis(panel, 'time'), y: valueAxis(chart, panel, true)};
+  return [...timeMarks(panel), ...curves(values, axes, panel.names, isSampled ? 'linear' : 'step-after')];
 }
 
 /** A curve ends below 100 % by the share that failed, and says so. @type {Layers} */

@@ -111,7 +111,7 @@ function faultPhrase(parts) {
 
 /** Says what is drawn. @param {Chart} chart */
 export function titleOf({kind, parts, parameter}) {
-  const metrics = listed(distinct(parts.map(({metric = ''}) => metricName(metric))));
+  const metrics = listed(distinct(parts.map(({metric}) => metricName(metric ?? kind))));
   const fault = faultPhrase(parts);
   const overTime = fault || 'over time';
   const when = parts.every(({phase}) => /^(all|during)/.test(phase)) ? fault : '';
@@ -123,7 +123,7 @@ export function titleOf({kind, parts, parameter}) {
     cdf: `distribution of ${metrics} ${when}`,
     since_write: `the chance of a fresh read after a write ${when}`,
     throughput: `${metrics} against throughput ${when}`,
-    setting: `${metrics} by ${parameterName(parameter)}`,
+    setting: `${metrics} by ${parameterName(parameter).replace(/^(shards|regions|keys|(\w+ )?nodes)$/, parts[0].rows?.[0]?.x >= 0 ? 'the number of $&' : '$&')}`,
     scenario: `${metrics} ${when}`,
   };
   const title = (titles[kind] ?? `${metrics} by ${kind}`).trim();
@@ -159,6 +159,7 @@ export function captionOf(chart) {
     ['setting', 'scenario'].includes(kind) &&
       parts.some(({metric, rows}) => /stale|lost/.test(metric) && rows[0]?.value === 0) &&
       '0 means none in these runs, and is no guarantee',
+    kind === 'since_write' && '100 % in these runs is no guarantee',
     parts.some((part) => part.cut_short) && 'some runs were cut short',
     parts.some((part) => part.scaled) && 'extrapolated from a smaller scale',
   ];
