@@ -1,7 +1,7 @@
 // The lab without a browser: its server starts, serves the page and runs a scenario.
 import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {test} from 'node:test';
@@ -19,6 +19,16 @@ test('a bad lesson comment is reported with its place, and the course is still r
   assert.equal(lessons[0].title, 'A');
   assert.match(problems[0], /a\/README.md:5: /);
   assert.deepEqual(readCourse().problems, []);
+});
+
+test('a what-if opens, also beside the file of another', async (t) => {
+  const lab = await startLab({files: {'postgres.json': '{}'}, args: ['postgres', '--crash', 'leader']});
+  t.after(lab.stop);
+  const get = async (path) => (await fetch(`${lab.url}api/${path}`)).json();
+  const {name, text} = await get(`file?id=${(await get('catalog')).initial}`);
+  assert.equal(name, 'postgres-2.json');
+  assert.deepEqual(JSON.parse(text).faults[0].crash, ['db/leader']);
+  assert.equal(readFileSync(join(lab.folder, 'postgres.json'), 'utf8'), '{}');
 });
 
 test('serves its page, and gives the numbers of faultline run', async (t) => {

@@ -122,14 +122,15 @@ void write_model_starter(const std::filesystem::path& path) {
 }  // namespace
 
 std::string provide_scenario(const InitOptions& options) {
-  std::string path = what_if::stem_of(options.name) + ".json";
+  const std::string stem = what_if::stem_of(options.name);
   const std::string text =
       readable_json(scenario_named(options.name, options.overrides, options.seed).root());
-  if (create_new_file(path, text)) {
-    fmt::print(stderr, "wrote {}\n", path);
-  } else if (!has_text(path, text)) {
-    refuse(path, "already exists with another scenario (name that file instead, or move it away)");
+  std::string path = stem + ".json";
+  for (int number = 2; !create_new_file(path, text); ++number) {
+    if (has_text(path, text)) return path;
+    path = fmt::format("{}-{}.json", stem, number);
   }
+  fmt::print(stderr, "wrote {}\n", path);
   return path;
 }
 

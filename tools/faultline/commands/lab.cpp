@@ -23,6 +23,7 @@ CLI::App* add_lab_command(CLI::App& app, LabOptions& options) {
   command->footer(
       "The lab runs until Ctrl-C.\n"
       "example: faultline lab\n"
+      "example: faultline lab postgres --crash leader\n"
       "example: faultline lab scenarios/cap/quorum-cp.json --port 8080 --no-open");
   return command;
 }
