@@ -50,7 +50,7 @@ const labKeys = {
   open: [/\.json\b/, 'SCENARIO [SCENARIO] [/POINTER=VALUE...]'],
   metrics: [/^\d+(,\d+)*$/, '1,3'],
   charts: [/^\w+\.\w+( of [^,]+)?(, \w+\.\w+( of [^,]+)?){0,2}$/, 'SCOPE.METRIC [of NAME], ...'],
-  view: [/^(key|shards|spacetime) of .+$/, 'key|shards|spacetime of SERVICE'],
+  view: [/^(key|shards|spacetime|messages) of .+$/, 'key|shards|spacetime|messages of SERVICE'],
   at: [/^\d+(\.\d+)?s$/, '12.5s'],
 };
 

@@ -9,6 +9,7 @@ import {after, before, describe, it, test} from 'node:test';
 import {readSections} from '../../../tools/course/sections.mjs';
 import {withAssignments} from '../../../tools/lab/page/panels/edits.mjs';
 import {readCourse} from '../../../tools/lab/server/course.mjs';
+import {assertFits} from './clipping.mjs';
 import {closeBrowser, openPage, program, root, startLab} from './lab.mjs';
 
 const course = readCourse();
@@ -92,6 +93,7 @@ describe('in the browser', () => {
 
   it("an entry's run gives the lesson's values, and its button those of R = W = 2", async () => {
     await page.getByRole('heading', {name: question}).waitFor();
+    await click('Notes and controls');
     await page.getByRole('tab', {name: 'One key', selected: true}).waitFor();
     assert.deepEqual(await row(cases[0].label), printed(0));
     await click(/Read from two and write to two/);
@@ -197,5 +199,33 @@ describe('in the browser', () => {
     await page.mouse.move(500, 320);
     await page.mouse.up({button: 'middle'});
     assert.equal(await room.evaluate(({scrollTop}) => scrollTop), top + 30);
+  });
+
+  /** What the first picture of a lesson must show. */
+  const contents = {
+    'quorum#read-repair-and-anti-entropy': /A read found \S+ behind, and repaired it/,
+    'raft#leader-election-needs-random-timeouts': /crash at 5 s.*leader elected.*request vote/,
+    'atomic_commit#2pc-blocks-when-the-coordinator-crashes': /coordinator.*crash at 10 s.*prepare.*vote.*inquire/,
+  };
+  const core = course.start.flatMap(({ids}) => ids);
+  for (const open of new Set([...core, ...Object.keys(contents)])) {
+    it(`${open} opens on a whole picture and few controls`, async () => {
+      await visit(open);
+      await page.locator('[aria-busy=true]').waitFor({state: 'detached'});
+      await assertFits(page, open.split('#')[1]);
+      const controls = await page.locator(':is(button, input, select, summary):not(.cases *):visible').count();
+      assert.ok(controls <= 10, `${controls} controls outside the table`);
+      if (contents[open]) assert.match(await page.locator('.mechanism').textContent(), contents[open]);
+    });
+  }
+
+  it('"Cut off only Europe" shows Europe, and a click on a node brings the controls', async () => {
+    await visit('cap#cap-availability-or-consistency');
+    await click('Cut off only Europe');
+    await done();
+    await assertFits(page, 'europe');
+    assert.equal(await page.locator('.stage text:visible', {hasText: /^eu-west-1$/}).count(), 4);
+    await page.locator('[data-kind=node]').first().click();
+    await page.getByRole('tab', {name: 'Settings', selected: true}).waitFor();
   });
 });

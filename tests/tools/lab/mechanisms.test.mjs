@@ -78,6 +78,8 @@ test('at 1280 x 600 a lesson opens on its hint, whole, and a readout has its col
   page = await openPage(`${lab.url}#${new URLSearchParams({open: 'quorum#hinted-handoff'})}`);
   await page.setViewportSize({width: 1280, height: 600});
   await picture(/kept v\d+ as a hint, and handed it to sloppy\/[01]/).waitFor();
+  await page.getByRole('button', {name: 'Notes and controls'}).click();
+  await page.evaluate('new Promise((go) => requestAnimationFrame(() => requestAnimationFrame(go)))');
   for (const selector of ['html', '.mechanism-picture']) {
     const hidden = await page.locator(selector).evaluate((e) => e.scrollHeight - e.clientHeight);
     assert.equal(hidden, 0, selector);

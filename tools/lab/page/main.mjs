@@ -5,6 +5,7 @@ import {html, render} from 'htm/preact';
 import {getCatalog} from './api.mjs';
 import {Board} from './lesson/board.mjs';
 import {course} from './lesson/entry.mjs';
+import {Suggestions} from './lesson/notes.mjs';
 import {Dialogs} from './panels/dialogs.mjs';
 import {Gallery} from './panels/gallery.mjs';
 import {restorePlace} from './place.mjs';
@@ -19,7 +20,7 @@ import {Timeline, togglePlaying} from './screen/timeline.mjs';
 import * as state from './state.mjs';
 
 const Screen = () => html`
-  <div class="screen">
+  <div class="screen ${state.isFocused.value ? 'focused' : ''}">
     <${Header} />
     ${state.lesson.value
       ? html`<${Board} section=${state.lesson.value.section} />`
@@ -27,8 +28,10 @@ const Screen = () => html`
           <${LoadSlider} /><${Metrics} />
         </section>`}
     <${Stage} />
-    <section class="history" aria-label="Timeline and charts"><${Timeline} /><${Charts} /></section>
-    <${Sidebar} />
+    <section class="history" aria-label="Timeline and charts">
+      <${Timeline} />${!state.isFocused.value && html`<${Charts} />`}
+    </section>
+    <${state.isFocused.value ? Suggestions : Sidebar} />
   </div>
   <${Dialogs} /><${SaveAs} />`;
 

@@ -8,9 +8,9 @@ import {openScenario, query} from './panels/gallery.mjs';
 import {chosenCharts} from './screen/charts.mjs';
 import * as state from './state.mjs';
 
-const {tab, selection, comparison, suggestedText} = state;
+const {tab, selection, comparison, suggestedText, wantsControls} = state;
 const kept = {
-  ...{tab, selection, comparison, suggestedText},
+  ...{tab, selection, comparison, suggestedText, wantsControls},
   ...{mechanismView, anomalyKind, chosenCharts, query, solvedIds},
 };
 const gallery = 'gallery';

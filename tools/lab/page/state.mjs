@@ -34,6 +34,9 @@ export const scenario = signal(/** @type {any} */ ({}));
 export const selection = signal(/** @type {Selection | null} */ (null));
 export const dialog = signal(/** @type {any} */ (null));
 export const tab = signal('Settings');
+export const wantsControls = signal(false);
+/** A lesson shows only its question, table, picture and buttons, until the user asks for more. */
+export const isFocused = computed(() => tab.value === 'Lesson' && !wantsControls.value);
 export const notice = signal('');
 export const comparison = signal(/** @type {import('./variants.mjs').Comparison | null} */ (null));
 export const variants = computed(() => variantsOf(text.value, comparison.value));

@@ -5,8 +5,9 @@ import {InputError} from '../../../course/errors.mjs';
 import {fillTemplate, subjectOf} from '../../../course/metrics.mjs';
 import {palette} from '../../../report/theme.mjs';
 import {Metrics, showAnomaly} from '../screen/metrics.mjs';
-import {comparison, isEdited, lanes, lesson} from '../state.mjs';
-import {laneOf, showCell} from './entry.mjs';
+import {comparison, isEdited, isFocused, lanes, lesson} from '../state.mjs';
+import {isApplied, laneOf, showCell} from './entry.mjs';
+import {withCode} from './notes.mjs';
 
 /**
  * @typedef {import('./entry.mjs').Section} Section
@@ -123,10 +124,16 @@ function Cases({section}) {
 const fitsTable = ({cases}) =>
   cases.some(({cells}) => !isEdited.value || cells.some((cell) => cell && laneOf(cell.run) === 0));
 
+/** Without the Lesson tab, the note of a pressed button is shown here. @param {Section} section */
+function answerOf({answer, changes}) {
+  const note = isFocused.value && changes.find(isApplied)?.note;
+  return note ? withCode(note.replace(/^./, (first) => first.toUpperCase())) : answer;
+}
+
 /** @param {{section: Section}} props */
 export const Board = ({section}) => html`
   <section class="scoreboard board" aria-label="Question and results">
-    <div class="question"><h2>${section.question || section.title}</h2><p>${section.answer}</p></div>
+    <div class="question"><h2>${section.question || section.title}</h2><p>${answerOf(section)}</p></div>
     <${fitsTable(section) && !('store' in (comparison.value ?? {})) ? Cases : Metrics}
       section=${section} />
   </section>`;

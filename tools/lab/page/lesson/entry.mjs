@@ -50,11 +50,13 @@ export const openSection = (section, runs = section.runs) =>
         section.cases.find(({cells}) => cells.some((c) => c && keyOf(c.run) === keyOf(run)))
           ?.label ?? run[0],
     );
+    const keepsControls = state.lesson.value?.section === section && !state.isFocused.value;
     await state.openFile(own[0], {
       rewrite: (text) => withAssignments(text, assignmentsOf(own)),
       prepare() {
         state.lesson.value = {section, runs};
         state.tab.value = 'Lesson';
+        state.wantsControls.value = keepsControls;
         state.startTime.value = section.time ?? null;
         if (pinned) state.comparison.value = {pinned, labels};
         if (section.service) state.selection.value = {kind: 'service', name: section.service};

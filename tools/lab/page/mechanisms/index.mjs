@@ -24,7 +24,7 @@ export const anomalyKind = signal('stale');
 const chosenEvent = signal('');
 state.openings.subscribe(() => (chosenEvent.value = ''));
 
-const laneNumber = computed(() =>
+export const laneNumber = computed(() =>
   Math.min(state.selection.value?.lane ?? 0, state.variants.value.length - 1),
 );
 /** The playhead in steps, which spares most redraws. */
@@ -33,7 +33,13 @@ const time = computed(() => {
   return state.time.value - (step && state.time.value % step);
 });
 
-/** @type {Record<string, {label: string, absent: string, applies: (run: Json, name: string) => boolean}>} */
+/** @type {(run: Json, name: string) => boolean} whether it is a store of several nodes */
+export function hasPeers({architecture, result}, name) {
+  const {nodes, groups} = architecture.services[name];
+  return nodes.length > groups && Boolean(result.services[name]?.claims);
+}
+
+/** @type {Record<string, {label: string, absent?: string, applies: (run: Json, name: string) => boolean}>} */
 const views = {
   key: {
     label: 'One key',
@@ -59,6 +65,7 @@ const views = {
       result.services[name]?.phases.all.lost_writes > 0 ||
       Object.values(result.workloads).some(({phases}) => phases.all.stale_reads > 0),
   },
+  messages: {label: 'Messages', applies: hasPeers},
 };
 
 /** @returns {{id: string, label: string}[]} those that a variant's run has */
@@ -95,7 +102,7 @@ function chosenOf(stores, run) {
 }
 
 /** @param {{names: string[], chosen: string, choose: (index: number) => void}} props */
-const Choice = ({names, chosen, choose}) =>
+export const Choice = ({names, chosen, choose}) =>
   names.length > 1 &&
   html`<div class="segments">${names.map(
     (name, i) =>
@@ -167,19 +174,21 @@ export function Mechanism({view}) {
       ? keyScene(key, data, time.value, size, closeUpOf(key, kind, time.value))
       : shardScene(store ?? {}, time.value, size);
   };
+  const hasAll = !state.isFocused.value;
+  const hasSliders = hasAll || (stores.length === 1 && variants.length === 1);
   const note = error?.message ?? (isBusy ? 'Replaying the run…' : views[view].absent);
   return html`<div class="mechanism" aria-busy=${isBusy}>
     <header>
       <${Choice} names=${variants.map(({label}) => label)} chosen=${variants[lane.slot].label}
         choose=${(/** @type {number} */ slot) => select(store?.service, slot)} />
-      <${Choice} names=${stores.map(({service}) => service)} chosen=${store?.service}
-        choose=${(/** @type {number} */ i) => select(stores[i].service, lane.slot)} />
-      ${key && html`<select aria-label="Event" title="The one nearest to the playhead" value=${kind}
+      ${hasAll && html`<${Choice} names=${stores.map(({service}) => service)} chosen=${store?.service}
+        choose=${(/** @type {number} */ i) => select(stores[i].service, lane.slot)} />`}
+      ${hasAll && key && html`<select aria-label="Event" title="The one nearest to the playhead" value=${kind}
         onChange=${(/** @type {any} */ event) => (chosenEvent.value = event.target.value)}>
         ${kinds.map((each) => html`<option>${each}</option>`)}</select>`}
-      ${isEditable && view === 'key' && html`<${Quorums} run=${run} service=${store.service} />`}
+      ${hasSliders && isEditable && view === 'key' && html`<${Quorums} run=${run} service=${store.service} />`}
       ${isEditable && view === 'shards' && html`<${AddShard} ...${{run, store}} warmup=${data.warmup} disabled=${isBusy} />`}
-      ${store && html`<${Examples} store=${store} shown=${example} />`}
+      ${hasAll && store && html`<${Examples} store=${store} shown=${example} />`}
     </header>
     ${store ? html`<${Picture} draw=${draw} />` : html`<p class="mechanism-note dim">${note}</p>`}
   </div>`;

@@ -7,10 +7,13 @@ import {useLayoutEffect, useRef, useState} from 'preact/hooks';
 /** @type {Record<string, string>} */
 const anchors = {left: 'start', center: 'middle', right: 'end'};
 const minWidth = 720;
+/** A container that is larger than this magnifies the scene. */
+const ample = {width: 900, height: 290};
 
-/** @param {Scene} scene */
-const svgOf = ({title, width, height, shapes: {boxes, lines, dots, texts}}) =>
-  html`<svg width=${width} height=${height} role="img" aria-label=${title}>
+/** @param {Scene} scene @param {number} zoom */
+const svgOf = ({title, width, height, shapes: {boxes, lines, dots, texts}}, zoom) =>
+  html`<svg width=${width * zoom} height=${height * zoom} viewBox="0 0 ${width} ${height}"
+    role="img" aria-label=${title}>
     <g>${boxes.map(({x, y, x2, y2, fill}) => html`<rect ...${{x, y, fill}} width=${x2 - x} height=${y2 - y} />`)}</g>
     <g>${lines.map(
       ({x, y, x2, y2, stroke, weight, dashed}) => html`<line x1=${x} y1=${y}
@@ -40,8 +43,10 @@ export function Picture({draw}) {
     measure();
     return () => observer.disconnect();
   }, []);
-  const scene = draw(size);
+  const wanted = Math.max(1, Math.min(size.width / ample.width, size.height / ample.height));
+  const scene = draw({width: size.width / wanted, height: size.height / wanted});
+  const zoom = Math.max(1, Math.min(wanted, size.height / scene.height));
   return html`<h2>${scene.title}</h2>
     <p class="dim">${scene.subtitle}</p>
-    <div class="mechanism-picture" ref=${element}>${svgOf(scene)}</div>`;
+    <div class="mechanism-picture" ref=${element}>${svgOf(scene, zoom)}</div>`;
 }

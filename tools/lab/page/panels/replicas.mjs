@@ -5,9 +5,10 @@ import {useState} from 'preact/hooks';
 import {palette} from '../../../report/theme.mjs';
 import {counted, lostWritesText, span} from '../../../report/words.mjs';
 import {trace} from '../api.mjs';
+import {exchangeScene, messagesAmong} from '../mechanisms/exchange.mjs';
+import {Picture} from '../mechanisms/picture.mjs';
 import {seek, time} from '../state.mjs';
 import {jobOf, Pending, truncationNote, useTask} from './task.mjs';
-import {Votes} from './votes.mjs';
 
 /** @typedef {Record<string, any>} Json */
 
@@ -15,6 +16,8 @@ const windowLengths = [0.02, 0.2, 2, 10];
 const stepsInWindow = 40;
 const logColumns = 12;
 const maxElections = 12;
+const maxVotes = 40;
+const voteNames = ['request vote', 'vote request', 'prepare', 'vote', 'promise'];
 const termColours = [2, 0, 3, 4].map((i) => palette[i]);
 
 /** The higher bits of a key number its table. @param {number} key */
@@ -82,6 +85,17 @@ function Logs({states, lost}) {
         ? 'Log entries by index. Filled: committed. Dashed: not yet. k7 writes key 7.'
         : 'No running node has a log to show.'}
     </p>`;
+}
+
+/** @param {{messages: import('../mechanisms/exchange.mjs').Message[], nodes: string[]}} props */
+function Votes({messages, nodes}) {
+  const all = messagesAmong(messages, nodes).filter(({name}) => voteNames.includes(name));
+  if (all.length === 0) return null;
+  const cut = all.length > maxVotes ? ` (the last ${maxVotes} messages)` : '';
+  const title = `Votes, with any pre-votes and refusals${cut}`;
+  return html`<div class="votes" style=${{height: `${110 + 32 * nodes.length}px`}}>
+    <${Picture} draw=${exchangeScene.bind(null, {title, nodes, messages: all.slice(-maxVotes)})} />
+  </div>`;
 }
 
 /** @param {{nodes: Json[], messages: Json[], focus: Json, lost: Json[]}} props */

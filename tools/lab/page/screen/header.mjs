@@ -2,6 +2,7 @@
 import {html} from 'htm/preact';
 
 import {exportReport} from '../api.mjs';
+import {allSections, openSection} from '../lesson/entry.mjs';
 import * as state from '../state.mjs';
 import {Menu} from './menu.mjs';
 import {download, save} from './saving.mjs';
@@ -84,14 +85,9 @@ const exports = () =>
     }),
   );
 
-export function Header() {
-  const {name = state.file.value?.name, description} = state.scenario.value;
+function Tools() {
   const cannotRun = !state.run.value || state.lanes[0].failed;
-  return html`<header class="header">
-    <button class="quiet home" onClick=${() => state.openFile(null)}>
-      <img src="lab/page/icon.svg" alt="" />Gallery
-    </button>
-    <h1 title=${description}>${state.lesson.value?.section.title ?? name}</h1>
+  return html`
     <div class="segments">
       <button onClick=${state.undo} disabled=${!state.past.value.length} title="Ctrl+Z">Undo</button>
       <button onClick=${state.redo} disabled=${!state.future.value.length}>Redo</button>
@@ -104,6 +100,30 @@ export function Header() {
       )}
     </div>
     ${state.run.value && html`<${Menu} label="Export" items=${exports()} />`}
-    <button class=${state.isEdited.value ? 'primary' : ''} onClick=${save} title="Ctrl+S">Save</button>
+    <button class=${state.isEdited.value ? 'primary' : ''} onClick=${save} title="Ctrl+S">Save</button>`;
+}
+
+/** @param {{section: import('../lesson/entry.mjs').Section}} props */
+function LessonButtons({section}) {
+  const all = allSections();
+  const next = all[all.indexOf(section) + 1];
+  const toggle = () => {
+    state.wantsControls.value = state.isFocused.value;
+    state.tab.value = 'Lesson';
+  };
+  return html`
+    <button aria-pressed=${!state.isFocused.value} onClick=${toggle}>Notes and controls</button>
+    ${next && html`<button title=${next.title} onClick=${() => openSection(next)}>Next</button>`}`;
+}
+
+export function Header() {
+  const {name = state.file.value?.name, description} = state.scenario.value;
+  return html`<header class="header">
+    <button class="quiet home" onClick=${() => state.openFile(null)}>
+      <img src="lab/page/icon.svg" alt="" />Gallery
+    </button>
+    <h1 title=${description}>${state.lesson.value?.section.title ?? name}</h1>
+    ${(!state.isFocused.value || state.hasOwnEdits.value) && html`<${Tools} />`}
+    ${state.lesson.value && html`<${LessonButtons} section=${state.lesson.value.section} />`}
   </header>`;
 }

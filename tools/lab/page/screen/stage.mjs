@@ -6,6 +6,7 @@ import {useLayoutEffect, useRef} from 'preact/hooks';
 import {mountDiagram} from '../../../report/architecture/live.mjs';
 import {unbroken} from '../../../report/words.mjs';
 import {Mechanism, mechanismView, mechanismViews} from '../mechanisms/index.mjs';
+import {Messages} from '../mechanisms/messages.mjs';
 import * as state from '../state.mjs';
 import {gestures, line} from './gestures.mjs';
 
@@ -109,15 +110,20 @@ export function Stage() {
   const isOffered = views.some(({id}) => id === mechanismView.value) && !state.lanes[0].failed;
   const shown = isOffered ? mechanismView.value : null;
   const isLarge = wantsLarge.value ?? (isLowWindow.value && Boolean(shown || state.lesson.value));
+  // The tabs lead back from a view that a number of the table has opened.
+  const hasTabs =
+    !state.isFocused.value || mechanismView.value !== (state.lesson.value?.section.view ?? null);
   // The diagrams stay under a mechanism, for Export.
   return html`<main class="stage">
-    <nav>
+    ${hasTabs && html`<nav>
       <${ViewTabs} views=${views} shown=${shown} />
       ${!shown && html`<${Zoom} />`}
-      <button class="enlarge" aria-pressed=${isLarge}
-        onClick=${() => (wantsLarge.value = !isLarge)}>${isLarge ? 'Show charts' : 'Larger'}</button>
-    </nav>
-    ${shown && html`<section class="view cover"><${Mechanism} view=${shown} /></section>`}
+      ${!state.isFocused.value && html`<button class="enlarge" aria-pressed=${isLarge}
+        onClick=${() => (wantsLarge.value = !isLarge)}>${isLarge ? 'Show charts' : 'Larger'}</button>`}
+    </nav>`}
+    ${shown && html`<section class="view cover">
+      <${shown === 'messages' ? Messages : Mechanism} view=${shown} />
+    </section>`}
     ${variants.map(({label, detail}, i) => {
       const lane = state.lanes[i];
       return html`<section class="view" aria-label=${label} data-lane=${i}>

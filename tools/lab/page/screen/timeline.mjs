@@ -108,8 +108,9 @@ function FaultBar({bar}) {
   };
   const {from, length} = dragged.value ?? bar;
   const width = length ? share(Math.min(length, duration.value - from)) : 'auto';
-  return html`<button class="event ${kind}" title="${label} at ${timeText(from)}"
-    style=${{left: share(from), width, top: `${20 * row}px`}}
+  const style = {left: share(from), width, top: `${20 * row}px`};
+  if (state.isFocused.value) return html`<span class="event ${kind}" title=${label} style=${style}>${label}</span>`;
+  return html`<button class="event ${kind}" title="${label} at ${timeText(from)}" style=${style}
     aria-pressed=${selection.value?.kind === kind && selection.value.index === index}
     onClick=${() => (selection.value = {kind, index})} ...${{onPointerDown, onKeyDown}}>
     ${label}${stretches && html`<span class="handle" />`}
