@@ -173,7 +173,7 @@ class Charts(ProgramCase):
                      "--y stale_reads")
         self.assertEqual([float(row["value"]) > 0 for row in rows], [True, False, True, False])
         call(*f"plot quorum --x R=2,3 {LIGHT} --y stale_reads --out a.json".split())
-        self.assertIn("none seen", read_json("a.json")["title"]["text"][0])
+        self.assertIn("no guarantee", " ".join(read_json("a.json")["title"]["subtitle"]))
 
     def test_availability_is_that_during_the_fault(self):
         rows = table(f"quorum --x crash=0..2 --y availability {LIGHT}")
@@ -186,7 +186,7 @@ class Charts(ProgramCase):
         self.assertEqual(rows, table("s --x load --y p99"))
         self.assertLess(float(rows[0]["low"]), float(rows[0]["high"]))
         call(*"plot s --x load --y p99 --log xy --out a.svg".split())
-        self.assertEqual(Path("a.svg").read_text().count("log scale"), 2)
+        self.assertEqual(Path("a.svg").read_text().replace("\u00a0", " ").count("log scale"), 2)
 
     def test_stored_results_do_not_hide_their_preset(self):
         call(*f"run etcd {LIGHT} --no-report --out etcd".split())

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Charts of load, capacity and quorums, against values worked out by hand.
+"""The charts of plot, against values worked out by hand.
 
     tests/tools/faultline/commands/plot/plot.py FAULTLINE
 """
@@ -7,6 +7,7 @@ import csv
 import sys
 import unittest
 from pathlib import Path
+from statistics import mean, median
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "support"))
 from program import ProgramCase, call, output, read_json  # noqa: E402
@@ -14,9 +15,27 @@ from program import ProgramCase, call, output, read_json  # noqa: E402
 LIGHT = "--load 200/s --duration 5s"
 
 
-def values(line):
+def table(line):
     call("plot", *line.split(), "--out", "t.csv")
-    return [float(row["value"]) for row in csv.DictReader(Path("t.csv").read_text().splitlines())]
+    return list(csv.DictReader(Path("t.csv").read_text().splitlines()))
+
+
+def values(line):
+    return [float(row["value"]) for row in table(line)]
+
+
+def between(rows, start, end, **columns):
+    return [float(row["value"]) for row in rows
+            if start <= float(row["x"]) < end and columns.items() <= row.items()]
+
+
+def chart(line):
+    call("plot", *line.split(), "--out", "a.json")
+    return read_json("a.json")
+
+
+def marks(view, field):
+    return [row for layer in view["layer"] for row in layer["data"]["values"] if field in row]
 
 
 class Charts(ProgramCase):
@@ -42,10 +61,69 @@ class Charts(ProgramCase):
                           if row["remark"]], [("1", "W = 1"), ("1", "W = 2")])
         self.assertTrue(spec["title"]["subtitle"][0].endswith(";"))
 
+    def test_the_minority_reads_from_one_replica_but_cannot_write_to_two(self):
+        rows = table("quorum:R=1,W=2 --regions 3 --partition minority@3s+6s --duration 12s "
+                     "--load 300/s --y read_availability,write_availability --series side")
+        self.assertEqual(
+            [set(between(rows, 4, 6, series=side, metric=f"kinds.{kind}.availability"))
+             for side in ("the majority", "the minority") for kind in ("get", "put")],
+            [{1}, {1}, {1}, {0}])
+
+    def test_parts_add_up_to_the_whole(self):
+        words = ("quorum:ap --partition minority@3s+3s --load 200/s --duration 9s --keys 10 "
+                 "--set /interval=1s --set /warmup=1s")
+        [lost] = values(f"{words} --y lost_writes")
+        self.assertGreater(lost, 0)
+        for split in ("--x time", "--series side", "--series side --x scenario"):
+            self.assertEqual(sum(values(f"{words} --y lost_writes {split}")), lost, split)
+        for whole, parts in (("goodput", "read_goodput,write_goodput --x time"),
+                             ("messages", "messages --x time"), ("load", "load --series node")):
+            self.assertAlmostEqual(sum(values(f"{words} --y {parts}")),
+                                   sum(values(f"{words} --y {whole}")), msg=whole)
+
+    def test_a_write_is_seen_in_one_of_three_regions_until_it_travels(self):
+        rows = table("quorum:ap --regions 3 --keys 100 --duration 10s --y fresh_reads")
+        self.assertAlmostEqual(mean(between(rows, 0.002, 0.025)), 1 / 3, delta=0.05)
+        self.assertGreater(mean(between(rows, 0.1, 10)), 0.999)
+
+    def test_the_first_of_two_timeouts_starts_the_election(self):
+        # The lesser of two draws from 1 to 2 s has a median of 2 - sqrt(1/2) s. Both began up to
+        # a heartbeat of 0.1 s before the crash.
+        times = values("raft --crash leader@2s+6s --duration 8s --cdf election_time")
+        self.assertEqual(len(times), 40)
+        self.assertGreater(min(times), 0.9)
+        self.assertAlmostEqual(median(times), 1.24, delta=0.15)
+
+    def test_throughput_ends_in_overload_at_cores_over_cpu_time(self):
+        spec = chart("raft:cores=2,work=1ms --nodes 1 --x throughput --y p99")
+        self.assertAlmostEqual(max(row["x"] for row in marks(spec, "x")), 2000, delta=60)
+        self.assertIn("overloaded", marks(spec, "label")[0]["label"])
+
+    def test_every_latency_chart_shows_failures(self):
+        words = "quorum --crash all@2s+2s --load 200/s --duration 6s"
+        [_, failed] = chart(f"{words} --y p99")["concat"]
+        self.assertEqual(max(row["value"] for row in marks(failed, "value")), 100)
+        spec = chart(f"{words} --set /warmup=0s --cdf latency --phase all")
+        self.assertAlmostEqual(max(row["share"] for row in marks(spec, "share")), 67, delta=5)
+        dots = marks(chart(f"{words} --show operations"), "outcome")
+        self.assertEqual({dot["outcome"] == "ok" for dot in dots if 2.1 < dot["x"] < 2.9}, {False})
+
+    def test_roles_and_terms(self):
+        rows = marks(chart("raft --crash leader@2s+4s --load 20/s --duration 8s --show roles"), "to")
+        [first, second] = sorted({(row["x"], row["to"], row["term"]) for row in rows
+                                  if row.get("role") == "leader"})
+        self.assertEqual((round(first[1], 2), first[2], second[2]), (2, 1, 2))
+        self.assertTrue(2.9 < second[0] < 4.1)
+
     def test_refusals(self):
         sweep = f"sweep quorum {LIGHT} --trials 1 --no-report --out s --vary R=1,2"
         call(*sweep.split())
         for line, text in (("plot etcd --x shard", "--shards"),
+                           ("plot etcd --y availability --series side", "--partition"),
+                           ("plot etcd --y outage --x time", "--x scenario"),
+                           ("plot etcd --cdf election_time", "--crash"),
+                           ("plot raft --x throughput --y p99", "work="),
+                           ("plot s --x R --y stale_reads --series region", "name the scenario"),
                            ("plot etcd --x node --y p99", "--y load"),
                            (f"{sweep},3 --resume", "was [1,2], now [1,2,3]")):
             self.assertIn(text, output(*line.split(), status=2))
