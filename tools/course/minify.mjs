@@ -35,9 +35,20 @@ function ungrouped(svg) {
   });
 }
 
+/** A hundred or more equal dots in a row, as in a scatter plot. */
+const dots = /<path transform="translate\([\d.,]+\)"( d="M([\d.]+),0A[^"]*" fill="([^"]*)"[^>]*>)(?:<path transform="translate\([\d.,]+\)"\1){99,}/g;
+
+/** @type {(run: string, shape: string, radius: string, colour: string) => string} */
+function joinedDots(run, _, radius, colour) {
+  const points = [...run.matchAll(/translate\((.*?),(.*?)\)/g)].map((found) => found.slice(1).map((each) => Math.round(Number(each))));
+  const moves = points.map(([x, y], i) => `m${x - (points[i - 1]?.[0] ?? 0)} ${y - (points[i - 1]?.[1] ?? 0)}h0`);
+  return `<path d="${moves.join('')}" stroke="${colour}" stroke-width="${2 * Number(radius)}" stroke-linecap="round"/>`;
+}
+
 /** @type {(svg: string) => string} */
 export function minified(svg) {
   const text = svg
+    .replace(dots, joinedDots)
     .replace(/<\w[^>]*>/g, (tag) =>
       tag
         .replace(geometry, rounded)

@@ -57,7 +57,7 @@ const quantiles = {p50: 0.5, p90: 0.9, p99: 0.99, p999: 0.999};
  * @param {object} figures of a phase, plain or estimates
  * @param {string} path
  */
-export function hidesFailures(figures, path) {
+function hidesFailures(figures, path) {
   const quantile = quantiles[/^latency\.(\w+)$/.exec(path)?.[1]];
   const availability = estimated(figures?.ok_fraction ?? figures?.availability)?.value;
   return typeof availability === 'number' && availability < quantile - 1e-12;

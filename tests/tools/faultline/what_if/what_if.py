@@ -155,7 +155,7 @@ class Questions(ProgramCase):
                            ("run shop.json --crash leader", "as in db/leader"),
                            ("run kafka --writes 1%", "get and put"),
                            ("plot etcd --y p98 --duration 1h", "p99"),
-                           ("plot etcd --y p99,availability", "different units"),
+                           ("plot etcd --y election_time", "--cdf"),
                            ("plot etcd --y p99 --phase during", "no such phase"),
                            ("plot etcd --y p99 --x nodes", "values"),
                            ("plot etcd --y p99 --out a.gif", ".png"),
@@ -208,7 +208,7 @@ class Charts(ProgramCase):
         self.assertIn(">availability (%)<", Path("a.svg").read_text().replace("\u00a0", " "))
         spec = read_json("a.json")
         self.assertEqual(spec["title"]["text"], ["Mine"])
-        self.assertEqual(spec["layer"][-1]["encoding"]["y"]["scale"]["type"], "log")
+        self.assertEqual(spec["concat"][0]["layer"][-1]["encoding"]["y"]["scale"]["type"], "log")
 
 
 if __name__ == "__main__":

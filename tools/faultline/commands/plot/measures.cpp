@@ -176,7 +176,7 @@ PlotOptions options_for(const PlotMeasure& measure, PlotOptions options) {
   const bool is_share = measure.unit == Unit::fraction || measure.unit == Unit::rate ||
                         measure.path.find("latency.") != std::string::npos ||
                         measure.path.ends_with("_mean");
-  if (is_share && options.phase.empty()) options.phase = options.phase_of_shares;
+  if (is_share) options.phase = options.phase_of_shares;
   return options;
 }
 
@@ -214,7 +214,8 @@ void check_measure(const PlotPoint& point, const PlotMeasure& measure, const std
           "is a distribution (use --cdf " + name + ")");
   require(metric != "election_time" || !point.scenario.faults.empty(),
           "needs a fault (add --crash leader)");
-  require(!is_cdf || metric != "capacity", "has no distribution (use --y capacity)");
+  require(!is_cdf || (metric != "capacity" && !measure.path.ends_with(".goodput")),
+          "has no distribution (use --y " + name + ")");
   if (options.splits_clients()) {
     require(is_cdf ? is_one_of(metric, {"latency.mean", "staleness"})
                    : of_operations || metric == "fresh_reads" || !needs_probe(measure, options),

@@ -228,8 +228,7 @@ Json SelectedOperations::scatter() const {
     for (const auto& [place, spot] : spots)
       json[group].push_back({{"x", seconds(spot.at)},
                              {"value", seconds(spot.latency)},
-                             {"outcome", std::string(std::get<2>(place))},
-                             {"count", spot.count}});
+                             {"outcome", std::string(std::get<2>(place))}});
   }
   return json;
 }

@@ -56,6 +56,8 @@ void check_options(const PlotOptions& options) {
   check_range("--trials", options.run.trials.value_or(1), 1'000);
   if (options.y.empty() && options.show.empty())
     refuse("plot", "needs a metric (such as --y availability, --cdf latency or --show roles)");
+  if (options.x == "throughput" && options.series.starts_with("load="))
+    refuse("--series " + options.series, "--x throughput varies the load already (remove one)");
   const std::filesystem::path out = options.run.out;
   if (!is_one_of(out.extension().string(), {".svg", ".png", ".pdf", ".csv", ".json"}))
     refuse("--out " + options.run.out,
@@ -137,6 +139,7 @@ void settle_axes(PlotOptions& options, const PlotPoints& points) {
   if (!options.phase.empty() && options.phase != "all" && lacks(options.phase))
     refuse("--phase " + options.phase,
            "no such phase (write all or, with a fault, before, during or after)");
+  options.phase_of_shares = options.phase;
   const bool one_fault = std::ranges::all_of(
       points.all, [](const auto& each) { return each.scenario.faults.size() < 2; });
   if (options.phase.empty() && options.x != "time" && points.adds_faults && one_fault &&
@@ -174,11 +177,16 @@ Json part_of(const PlotPoint& point, const std::string& phase) {
           {"events", member_at(point.probed.size() == 1 ? point.probed.front() : run, {"events"})},
           {"setup", point.assumptions},
           {"limits", member_at(run, {"bottlenecks", phase})},
+          {"resources", point.probed.empty()
+                            ? Json()
+                            : member_at(point.probed.front(), {"result", "resources", phase})},
           {"capacity_caveat", point.capacity_caveat}};
 }
 
 void add_parts(Json& parts, const PlotPoint& point, const std::string& name,
                const PlotMeasure& measure, const PlotOptions& options) {
+  if (measure.path == "staleness" && first_run(point.summary).contains("sampling"))
+    refuse("--cdf staleness", "needs every operation (lower --load, or raise /exact_operations)");
   const PlotMeasure recorded = as_recorded(point, measure);
   const bool by_column =
       options.x == "time" && !measure.column.empty() && measure.path.find('.') == std::string::npos;
@@ -228,9 +236,9 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
     }
   }
   const auto has_values = [](const Json& part) {
-    return !part["served"].empty() || std::ranges::any_of(part["rows"], [](const Json& row) {
-      return row["value"].is_number();
-    });
+    const auto is_number = [](const Json& row) { return row["value"].is_number(); };
+    return std::ranges::any_of(part["rows"], is_number) ||
+           std::ranges::any_of(part["served"], is_number);
   };
   if (options.show.empty() ? std::ranges::none_of(parts, has_values) : parts.empty()) {
     const std::string& name = options.show.empty() ? options.y.front() : options.show;
@@ -264,17 +272,31 @@ void write_csv(const Json& chart, const PlotOptions& options, std::ostream& out)
   }
 }
 
+/// After `run etcd --out etcd`, the word means the stored results only if they can answer.
+PlotPoints checked_points(PlotOptions& options) {
+  const auto checked = [&](bool prefers_stored) {
+    PlotPoints points = points_of(options, prefers_stored);
+    for (const PlotPoint& point : points.all) check_scenario(point, options);
+    if (options.show.empty()) {
+      settle_axes(options, points);
+    } else {
+      check_show(options, points);
+    }
+    return points;
+  };
+  if (!std::ranges::all_of(options.run.scenarios, holds_results)) return checked(false);
+  try {
+    return checked(true);
+  } catch (const BadInput&) {
+    return checked(false);
+  }
+}
+
 int draw(PlotOptions& options) {
   check_options(options);
   const Json size = pixels_of(options.size);
   const std::string& out = options.run.out;
-  PlotPoints points = points_of(options);
-  for (const PlotPoint& point : points.all) check_scenario(point, options);
-  if (options.show.empty()) {
-    settle_axes(options, points);
-  } else {
-    check_show(options, points);
-  }
+  PlotPoints points = checked_points(options);
   check_output_file(out, points.inputs, is_plot);
   console().warn(fmt::format("the chart assumes: {}", fmt::join(shared_assumptions(points), "; ")));
   if (const int status = run_points(points.all, options); status != exit_ok) return status;

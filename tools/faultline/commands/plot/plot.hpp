@@ -20,7 +20,7 @@ struct PlotOptions {
   std::string show;
   std::string of;
   std::string phase;
-  std::string phase_of_shares;  ///< without --phase: see options_for()
+  std::string phase_of_shares;  ///< --phase, or its default for them: see options_for()
   std::string log;
   std::string title;
   std::string size = "1920x1080";

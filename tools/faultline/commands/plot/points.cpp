@@ -184,13 +184,6 @@ void add_stored_sweep(PlotPoints& points, const std::string& folder, const PlotO
   }
 }
 
-bool holds_results(const std::string& word) {
-  std::error_code error;
-  return std::ranges::any_of(
-      std::array{"/result.json", "/comparison.json", "/sweep.sqlite"},
-      [&](const char* file) { return std::filesystem::exists(word + file, error); });
-}
-
 bool needs_runs(const PlotOptions& options) {
   return !options.run.overrides.empty() || options.run.seed || options.run.trials ||
          options.varies_series() || options.x == "throughput" ||
@@ -210,17 +203,21 @@ void add_stored(PlotPoints& points, const std::string& folder, const PlotOptions
 
 }  // namespace
 
-PlotPoints points_of(const PlotOptions& options) {
+bool holds_results(const std::string& word) {
+  std::error_code error;
+  return std::ranges::any_of(
+      std::array{"/result.json", "/comparison.json", "/sweep.sqlite"},
+      [&](const char* file) { return std::filesystem::exists(word + file, error); });
+}
+
+PlotPoints points_of(const PlotOptions& options, bool prefers_stored) {
   PlotPoints points;
   const std::vector<std::string>& words = options.run.scenarios;
   for (const std::string& word : words) {
     if (std::ranges::count(words, word) > 1)
       refuse(word, "is named twice (use --series to vary it)");
   }
-  // After `run etcd --out etcd`, the word means the results only if they can answer.
-  const bool can_answer = std::ranges::all_of(words, holds_results) && !needs_runs(options) &&
-                          options.x.find('=') == std::string::npos;
-  if (can_answer || std::ranges::any_of(words, [](const auto& word) {
+  if (prefers_stored || std::ranges::any_of(words, [](const auto& word) {
         return holds_results(word) && what_if::names_file(word);
       })) {
     for (const std::string& folder : words) add_stored(points, folder, options);

@@ -30,7 +30,9 @@ struct PlotPoints {
 };
 
 /// Validates all, and runs none. Throws BadInput.
-PlotPoints points_of(const PlotOptions& options);
+PlotPoints points_of(const PlotOptions& options, bool prefers_stored);
+
+bool holds_results(const std::string& word);
 
 /// The full name of the point's first phase that begins with `start`; empty if there is none.
 std::string phase_of(const PlotPoint& point, const std::string& start);

@@ -7,7 +7,6 @@
 #include "sim/core/csv.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/trials.hpp"
-#include "sim/run/result/caveats.hpp"
 #include "sim/summary/look_up.hpp"
 
 namespace faultline::plot {
@@ -49,9 +48,10 @@ Json rows_of_result(const PlotPoint& point, const PlotMeasure& measure, const Pl
   if (options.x == "time") return rows_over_time(point, measure, region);
   Json rows = Json::array();
   if (!options.cdf.empty()) {
-    const std::string kind = measure.path.starts_with("kinds.") ? measure.path.substr(6, 3) : "all";
-    for (const Json& each :
-         member_at(point.summary, {"workloads", measure.subject, "latency_distribution", kind}))
+    const std::string kind = measure.kind_and_metric().first;
+    for (const Json& each : member_at(
+             point.summary,
+             {"workloads", measure.subject, "latency_distribution", kind.empty() ? "all" : kind}))
       rows.push_back(row_at(each.at(0), each.at(1)));
     return rows;
   }
@@ -61,16 +61,9 @@ Json rows_of_result(const PlotPoint& point, const PlotMeasure& measure, const Pl
     for (const auto& [member, load] : loads.items()) rows.push_back(row_at(member, load));
     return rows;
   }
-  const auto row = [&](const Json::json_pointer& at) {
-    return row_at(point.x, point.summary.contains(at) ? point.summary[at] : Json());
-  };
-  const Json::json_pointer at = measure.pointer(phase_of(point, options.phase), region);
-  rows.push_back(row(at));
-  if (const auto quantile = quantile_named(at)) {
-    const Json availability = row(availability_beside(at))["value"];
-    rows[0]["understated"] =
-        availability.is_number() && failures_exceed_tail(availability.get<double>(), *quantile);
-  }
+  rows.push_back(
+      row_at(point.x,
+             point.summary.value(measure.pointer(phase_of(point, options.phase), region), Json())));
   return rows;
 }
 
@@ -96,15 +89,12 @@ Json quantile_rows(const Pooled& weights) {
 
 /// The values are pairs of fresh reads and all reads. Joins neighbours until they have enough.
 Json freshness_rows(const Pooled& counts) {
-  double min_reads = 50;
-  double so_far = 0;
+  constexpr double min_reads = 50;
+  double min_width = 0;  // 30 points cover the time in which stale reads are common
   for (const auto& [x, pairs] : counts) {
-    for (std::size_t i = 0; i < pairs.size(); i += 2) {
-      so_far += pairs[i + 1];
-      // About 25 points cover the time in which stale reads are common.
-      if (pairs[i] < 0.95 * pairs[i + 1]) min_reads = std::max(min_reads, so_far / 25);
-    }
+    if (pairs[0] + 2 < 0.9 * pairs[1]) min_width = x / 30;
   }
+  double from = 0;
   Json rows = Json::array();
   double fresh = 0;
   double reads = 0;
@@ -115,7 +105,8 @@ Json freshness_rows(const Pooled& counts) {
       reads += pairs[i + 1];
       time += pairs[i + 1] * x;
     }
-    if (reads < min_reads && x < counts.rbegin()->first) continue;
+    if ((reads < min_reads || x - from < min_width) && x < counts.rbegin()->first) continue;
+    from = x;
     rows.push_back(row_at(time / reads,
                           estimate_json(proportion_interval(static_cast<std::uint64_t>(fresh),
                                                             static_cast<std::uint64_t>(reads)))));
@@ -148,6 +139,10 @@ Json rows_of_probes(const PlotPoint& point, const PlotMeasure& measure,
           row_at(options.x == "time" ? Json(x) : point.x,
                  estimate_json(within_range(estimate, measure.kind_and_metric().second))));
     }
+  }
+  for (Json& rows : groups) {
+    if (rows.empty() && options.x != "time" && options.cdf.empty())
+      rows.push_back(row_at(point.x, {}));
   }
   return groups;
 }

@@ -85,8 +85,7 @@ int simulate_points(std::vector<PlotPoint>& points, const PlotOptions& options) 
     points[i].summary = summarise_trials(scenarios[i], trials);
     if (std::ranges::any_of(options.cdf,
                             [](const auto& name) { return name.ends_with("latency"); }))
-      add_distributions(points[i], trials,
-                        phase_of(points[i], options.phase + options.phase_of_shares));
+      add_distributions(points[i], trials, phase_of(points[i], options.phase_of_shares));
     std::ostringstream text;
     series.write(text);
     points[i].over_time = text.str();
@@ -139,7 +138,7 @@ struct LoadRamp {
 };
 
 int raise_load(std::vector<PlotPoint>& points, const PlotOptions& options) {
-  const std::string& phase = options.phase.empty() ? options.phase_of_shares : options.phase;
+  const std::string& phase = options.phase_of_shares;
   std::vector<LoadRamp> ramps;
   while (ramps.size() < points.size()) ramps.push_back({ramps.size()});
   for (const double share : {0.25, 0.5, 0.7, 0.85, 0.97, 1.1, 1.5, 2.5}) {

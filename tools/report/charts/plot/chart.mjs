@@ -16,7 +16,8 @@ import {captionOf, distinct, groupName, lineNames, titleOf} from './words.mjs';
  *   phase: string, unit: string, per_second: boolean, population: string, trials: number,
  *   cut_short: boolean, overloaded: boolean, scaled: boolean, duration: number, interval: number,
  *   faults: any[] | null, events: any[] | null, rows: Row[], served: Row[] | null, setup: string[],
- *   limits: any[] | null, capacity_caveat: string, line: string, nodes?: number,
+ *   limits: any[] | null, resources: any[] | null,
+ *   capacity_caveat: string, line: string, nodes?: number,
  *   mechanisms?: any}} Part
  */
 /**
@@ -33,8 +34,8 @@ import {captionOf, distinct, groupName, lineNames, titleOf} from './words.mjs';
 
 /** Latency over time gets a panel of the failed requests, unless one shows them. @param {Part[]} parts */
 function withFailures(parts) {
-  const latencies = parts.filter(({served}) => served);
-  if (parts.some(({metric}) => metric.endsWith('availability'))) return parts;
+  const isShown = (/** @type {Part} */ latency) => parts.some(({metric}) => metric === latency.metric.replace(/latency.*/, 'availability'));
+  const latencies = parts.filter((part) => part.served && !isShown(part));
   const failures = latencies.map((part) => ({
     ...part,
     metric: `failed ${{get: 'reads', put: 'writes'}[part.metric.split('.')[1]] ?? 'requests'}`,

@@ -139,8 +139,8 @@ function timeLayers(chart, panel) {
 
 /** A curve ends below 100 % by the share that failed, and says so. @type {Layers} */
 function distributionLayers(chart, panel, rows) {
-  const values = rows.map((row) => ({...row, share: 100 * row.x * (1 - row.failed)}));
   const [{population, metric}] = panel.peers;
+  const values = rows.map((row) => ({...row, share: 100 * row.x * (population === 'requests' ? 1 - row.failed : 1)}));
   const ends = panel.parts.flatMap((part) => {
     const share = values.findLast(({series}) => series === part.line)?.share ?? 0;
     const point = {failed: failedShare(part), overloaded: part.overloaded};
@@ -167,11 +167,15 @@ function distributionLayers(chart, panel, rows) {
 
 /** The axis ends soon after the last stale read. @type {Layers} */
 function freshnessLayers(chart, panel, rows) {
-  const stale = panel.peers.flatMap((part) => part.rows.filter(({value}) => value < 1));
-  const first = Math.max(...panel.peers.map((part) => part.rows[3]?.x ?? 0));
-  const end = Math.max(first, ...stale.map(({x}) => 1.6 * x));
-  const values = rows.filter(({x}) => x <= end || end === 0).map((row) => ({...row, x: 1e3 * row.x}));
-  const scale = scaleOf(values.map(({x}) => ({value: x})), {logarithmic: chart.log.includes('x')});
+  const all = panel.peers.flatMap((part) => part.rows);
+  const stale = all.filter(({value}) => value < 1);
+  const end = Math.max(...stale.map(({x}) => 1.3 * x), ...panel.peers.map((part) => part.rows[stale.length > 0 ? 3 : part.rows.length >> 1]?.x ?? 0));
+  const times = [...all.map(({x}) => x).filter((x) => x < end), end];
+  const scale = scaleOf(times.map((x) => ({value: 1e3 * x})), {logarithmic: chart.log.includes('x')});
+  // Each line runs to the edge. A band below 100 % would only show how few reads there were.
+  const values = rows
+    .filter((row, i) => rows[i - 1]?.series !== row.series || 1e3 * rows[i - 1].x < scale.domain[1])
+    .map((row) => ({...row, x: 1e3 * row.x, low: row.value === 100 ? 100 : row.low}));
   const x = titledAxis('x', 'time since the write was acknowledged (ms)', scale, panel.width);
   return curves(values, {x, y: valueAxis(chart, panel, true)}, panel.names);
 }

@@ -96,7 +96,7 @@ const faultPhrases = {
   partition: 'in a network partition',
   crash: 'after a crash',
   pause: 'during a pause',
-  loss: 'with packet loss',
+  clock: 'with clock skew',
   change: 'during a change',
 };
 
@@ -106,7 +106,7 @@ function faultPhrase(parts) {
   if (distinct(faults.map(({kind}) => kind)).length !== 1) return '';
   if (faults.every(({kind, what}) => kind === 'crash' && what.endsWith('/leader'))) return 'when the leader crashes';
   if (faults.every(({label}) => label.startsWith('change load'))) return 'when the load changes';
-  return faultPhrases[faults[0].kind] ?? '';
+  return faultPhrases[faults[0].kind] ?? `with ${faults[0].label.replace(/^slow (\w+\/(?=\D))?/, 'a slow ')}`;
 }
 
 /** Says what is drawn. @param {Chart} chart */
@@ -141,6 +141,14 @@ function phaseNote({parts, kind}) {
   return `${some.length < all.length ? `${listed(some)} ` : ''}measured ${when}`;
 }
 
+/** Stores differ in their hardware, which decides where their lines end. @param {Part[]} parts */
+function limitNotes(parts) {
+  const names = lineNames(parts.map((part) => ({...part, group: '', of: ''})));
+  const limits = new Map(parts.flatMap(({overloaded, resources}, i) => (overloaded && resources?.[0] ? [[names[i], resources[0]]] : [])));
+  return [...limits].map(([name, {resource, noun, capacity, on, out_of: nodes}]) =>
+    `${name} is limited by ${resource === 'cpu' ? counted(capacity, 'core') : `the ${noun}`} on ${on} of ${counted(nodes, 'node')}`);
+}
+
 /** What was simulated, and then how to read the marks. @param {Chart} chart */
 export function captionOf(chart) {
   const {parts, assumptions, kind} = chart;
@@ -151,6 +159,7 @@ export function captionOf(chart) {
   const notes = [
     limits.length > 0 && `projected as load / utilisation of the busiest resource${distinct(parts.map((part) => part.capacity_caveat)).join('')}`,
     limits.some(({utilisation}) => utilisation < 0.05) && 'rough, since some runs were under 5 % busy',
+    ...(kind === 'throughput' ? limitNotes(parts) : []),
     kind === 'node' && 'requests from clients, without the traffic between replicas',
     kind === 'operations' && 'overlapping dots are thinned',
     phaseNote(chart),
@@ -165,5 +174,5 @@ export function captionOf(chart) {
   ];
   const setup = assumptions.filter((each) => !/^("expect"|the file's)/.test(each) && (kind === 'throughput' || !each.startsWith('a run of')));
   const all = [...(scenarios.length === 1 ? scenarios : []), ...setup, ...notes.filter(Boolean)];
-  return all.join('; ').replace(' (work)', '').replace(/(?<=\d) /g, '\u00a0');
+  return all.join('; ').replace(' (work)', '').replace('; timeout', '; client timeout').replace(/(?<=\d) /g, '\u00a0');
 }

@@ -63,6 +63,7 @@ class Charts(ProgramCase):
 
     def test_the_minority_reads_from_one_replica_but_cannot_write_to_two(self):
         rows = table("quorum:R=1,W=2 --regions 3 --partition minority@3s+6s --duration 12s "
+                     "--set /workloads/clients/client=naive "  # stays with its own replica
                      "--load 300/s --y read_availability,write_availability --series side")
         self.assertEqual(
             [set(between(rows, 4, 6, series=side, metric=f"kinds.{kind}.availability"))
@@ -105,6 +106,10 @@ class Charts(ProgramCase):
         self.assertEqual(max(row["value"] for row in marks(failed, "value")), 100)
         spec = chart(f"{words} --set /warmup=0s --cdf latency --phase all")
         self.assertAlmostEqual(max(row["share"] for row in marks(spec, "share")), 67, delta=5)
+        bars = chart(f"quorum:cp --regions 3 --partition minority@2s+5s {LIGHT} --y p99 "
+                     "--series side --x scenario")
+        self.assertIn(("minority side", "100\u00a0% failed"),
+                      [(bar["x"], bar["remark"]) for bar in marks(bars, "remark")])
         dots = marks(chart(f"{words} --show operations"), "outcome")
         self.assertEqual({dot["outcome"] == "ok" for dot in dots if 2.1 < dot["x"] < 2.9}, {False})
 
