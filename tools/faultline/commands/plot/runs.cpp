@@ -1,6 +1,7 @@
 #include "tools/faultline/commands/plot/runs.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -119,21 +120,26 @@ int trace_anomaly(PlotPoint& point, const PlotOptions& options) {
          "operations)");
 }
 
-/// One line of --x throughput. It aims at shares of the capacity that its latest point projects
-/// and, once a point was overloaded, at shares of the highest goodput.
+/// One line of --x throughput. It aims at shares of the capacity that its latest point projects.
+/// If that was too high, it fills in the bend below the highest goodput.
 struct LoadRamp {
   std::size_t latest = 0;
+  std::deque<double> shares{0.3, 0.6, 0.85, 0.97, 1.1, 1.5, 2.5};
   double capacity = 0;
   double max_goodput = 0;
   bool was_overloaded = false;
 
   void learn_from(const Json& summary, const std::string& phase) {
+    if (was_overloaded) return;
     max_goodput = std::max(max_goodput, total_of(summary, phase, "goodput"));
-    was_overloaded |= is_overloaded(summary, phase);
     const Json& projected =
         member_at(summary["workloads"].front(), {"phases", phase, "capacity", "value"});
     if (projected.is_number()) capacity = projected.get<double>();
-    if (was_overloaded) capacity = max_goodput;
+    was_overloaded = is_overloaded(summary, phase);
+    if (!was_overloaded) return;
+    shares.clear();
+    if (capacity == 0 || max_goodput < 0.85 * capacity) shares = {0.4, 0.75, 0.9};
+    capacity = max_goodput;
   }
 };
 
@@ -141,16 +147,17 @@ int raise_load(std::vector<PlotPoint>& points, const PlotOptions& options) {
   const std::string& phase = options.phase_of_shares;
   std::vector<LoadRamp> ramps;
   while (ramps.size() < points.size()) ramps.push_back({ramps.size()});
-  for (const double share : {0.25, 0.5, 0.7, 0.85, 0.97, 1.1, 1.5, 2.5}) {
+  while (true) {
     std::vector<PlotPoint> next;
     for (LoadRamp& ramp : ramps) {
       const PlotPoint& point = points[ramp.latest];
       ramp.learn_from(point.summary, phase_of(point, phase));
       if (ramp.capacity == 0)
         refuse(point.source, "has no capacity to aim at (lower --load, or use --x load=1k,5k,20k)");
-      if (ramp.was_overloaded && share > 1) continue;
+      if (ramp.shares.empty()) continue;
       ramp.latest = points.size() + next.size();
-      next.push_back(at_load(point, share * ramp.capacity));
+      next.push_back(at_load(point, ramp.shares.front() * ramp.capacity));
+      ramp.shares.pop_front();
     }
     if (next.empty()) break;
     if (const int status = simulate_points(next, options); status != exit_ok) return status;

@@ -25,7 +25,7 @@ const maxBars = 25;
 /** @param {Part} part of a latency */
 const failedShare = ({served}) => 1 - (served?.[0]?.value ?? 1);
 
-/** In the unit of the axis. @param {Part[]} parts @param {Part[]} peers */
+/** In the unit of the axis. @param {Part[]} parts @param {Part[]} peers @returns {any[]} */
 function rowsOf(parts, peers) {
   const quantity = quantityOf(peers);
   return parts.flatMap((part) =>

@@ -62,8 +62,7 @@ class Charts(ProgramCase):
         self.assertTrue(spec["title"]["subtitle"][0].endswith(";"))
 
     def test_the_minority_reads_from_one_replica_but_cannot_write_to_two(self):
-        rows = table("quorum:R=1,W=2 --regions 3 --partition minority@3s+6s --duration 12s "
-                     "--set /workloads/clients/client=naive "  # stays with its own replica
+        rows = table("quorum:ap,W=2 --regions 3 --partition minority@3s+6s --duration 12s "
                      "--load 300/s --y read_availability,write_availability --series side")
         self.assertEqual(
             [set(between(rows, 4, 6, series=side, metric=f"kinds.{kind}.availability"))
@@ -114,7 +113,7 @@ class Charts(ProgramCase):
         self.assertEqual({dot["outcome"] == "ok" for dot in dots if 2.1 < dot["x"] < 2.9}, {False})
 
     def test_roles_and_terms(self):
-        rows = marks(chart("raft --crash leader@2s+4s --load 20/s --duration 8s --show roles"), "to")
+        rows = marks(chart("raft --crash leader@2s+4s --load 9/s --duration 8s --show roles"), "to")
         [first, second] = sorted({(row["x"], row["to"], row["term"]) for row in rows
                                   if row.get("role") == "leader"})
         self.assertEqual((round(first[1], 2), first[2], second[2]), (2, 1, 2))
