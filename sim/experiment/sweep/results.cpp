@@ -108,7 +108,11 @@ const Json& first_run(const Json& summary) {
 
 bool is_overloaded(const Json& summary, const std::string& phase) {
   const Json& limits = member_at(first_run(summary), {"bottlenecks", phase});
-  return !limits.empty() && member_at(limits[0], {"saturated"}) == true &&
+  // Only the diagnosis knows of limits without a utilisation, such as row locks.
+  const bool is_diagnosed =
+      member_at(first_run(summary), {"faults"}).empty() &&
+      member_at(first_run(summary), {"diagnosis", "bottleneck", "saturated"}) == true;
+  return !limits.empty() && (is_diagnosed || member_at(limits[0], {"saturated"}) == true) &&
          member_at(limits[0], {"load"}) > 1.02 * total_of(summary, phase, "goodput");
 }
 

@@ -177,9 +177,7 @@ Json part_of(const PlotPoint& point, const std::string& phase) {
           {"events", member_at(point.probed.size() == 1 ? point.probed.front() : run, {"events"})},
           {"setup", point.assumptions},
           {"limits", member_at(run, {"bottlenecks", phase})},
-          {"resources", point.probed.empty()
-                            ? Json()
-                            : member_at(point.probed.front(), {"result", "resources", phase})},
+          {"bottleneck", member_at(run, {"diagnosis", "bottleneck"})},
           {"capacity_caveat", point.capacity_caveat}};
 }
 

@@ -16,7 +16,7 @@ import {captionOf, distinct, groupName, lineNames, titleOf} from './words.mjs';
  *   phase: string, unit: string, per_second: boolean, population: string, trials: number,
  *   cut_short: boolean, overloaded: boolean, scaled: boolean, duration: number, interval: number,
  *   faults: any[] | null, events: any[] | null, rows: Row[], served: Row[] | null, setup: string[],
- *   limits: any[] | null, resources: any[] | null,
+ *   limits: any[] | null, bottleneck: any,
  *   capacity_caveat: string, line: string, nodes?: number,
  *   mechanisms?: any}} Part
  */

@@ -144,7 +144,7 @@ function phaseNote({parts, kind}) {
 /** Stores differ in their hardware, which decides where their lines end. @param {Part[]} parts */
 function limitNotes(parts) {
   const names = lineNames(parts.map((part) => ({...part, group: '', of: ''})));
-  const limits = new Map(parts.flatMap(({overloaded, resources}, i) => (overloaded && resources?.[0] ? [[names[i], resources[0]]] : [])));
+  const limits = new Map(parts.flatMap(({overloaded, bottleneck}, i) => (overloaded && bottleneck ? [[names[i], bottleneck]] : [])));
   return [...limits].map(([name, {resource, noun, capacity, on, out_of: nodes}]) =>
     `${name} is limited by ${resource === 'cpu' ? counted(capacity, 'core') : `the ${noun}`} on ${on} of ${counted(nodes, 'node')}`);
 }

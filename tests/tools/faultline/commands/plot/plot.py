@@ -99,6 +99,10 @@ class Charts(ProgramCase):
         self.assertAlmostEqual(max(row["x"] for row in marks(spec, "x")), 2000, delta=60)
         self.assertIn("overloaded", marks(spec, "label")[0]["label"])
 
+    def test_the_limit_is_the_one_that_run_names(self):
+        spec = chart("postgres --keys 1 --writes 100% --load 2000/s --x throughput --y p99")
+        self.assertIn("limited by the row locks", " ".join(spec["title"]["subtitle"]))
+
     def test_every_latency_chart_shows_failures(self):
         words = "quorum --crash all@2s+2s --load 200/s --duration 6s"
         [_, failed] = chart(f"{words} --y p99")["concat"]
