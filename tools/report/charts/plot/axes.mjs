@@ -46,7 +46,7 @@ function electionsOf(runs, panel) {
 }
 
 /** Faults and elections. Only the first of the panels that show them has their names. @param {Panel} panel */
-export function timeMarks(panel, withElections = true) {
+export function timeMarks(panel, withElections = panel.parts.some(({group}) => group !== 'the minority')) {
   const all = panel.parts.flatMap((part) => part.faults ?? []);
   // The lines share one band where their faults differ only in whom they hit.
   const keyOf = (/** @type {any} */ {kind, from, to}) => `${kind} ${from} ${to}`;

@@ -161,6 +161,7 @@ export function captionOf(chart) {
     limits.some(({utilisation}) => utilisation < 0.05) && 'rough, since some runs were under 5 % busy',
     ...(kind === 'throughput' ? limitNotes(parts) : []),
     kind === 'node' && 'requests from clients, without the traffic between replicas',
+    kind === 'time' && parts.some(({metric, served}) => served || metric.endsWith('availability')) && 'a request counts when it was sent',
     kind === 'operations' && 'overlapping dots are thinned',
     phaseNote(chart),
     trials.length > 0 && `${trials.join(' or ')} trials`,
