@@ -17,7 +17,7 @@ from typing import Any, NoReturn
 
 import _faultline as native  # type: ignore[import]
 
-from . import Node, Table, _Parameter
+from .model import Node, Table, _Parameter
 
 PROVIDED = ("id", "nodes", "peers", "majority", "data", "disk")
 SERVICE_KEYS = ("model preset upstream on copies shards instance_type startup_time drain cold_for "
