@@ -62,6 +62,7 @@ faultline_script(project/style.sh)
 faultline_script(project/tools.sh)
 faultline_script(project/package.sh ${CMAKE_BINARY_DIR})
 faultline_script(project/package_archive.sh ${CMAKE_BINARY_DIR})
+faultline_script(project/wheel.sh ${CMAKE_BINARY_DIR})
 faultline_script(release/release.sh ${program})
 
 # Plug-ins are built by g++, as most users' are. The sanitizers of two compilers do not mix.
@@ -89,5 +90,5 @@ set_tests_properties(sim/experiment/sweep/sweep.sh sim/experiment/sweep/executor
 # For ctest by hand: nobody packages a sanitized build, and it cannot start under ulimit -v.
 if(FAULTLINE_SANITIZE)
   set_tests_properties(tools/faultline/large_runs.sh tools/faultline/limits.sh project/package.sh
-                       project/package_archive.sh PROPERTIES DISABLED ON)
+                       project/package_archive.sh project/wheel.sh PROPERTIES DISABLED ON)
 endif()

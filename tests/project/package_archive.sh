@@ -53,6 +53,9 @@ as_user "${plot[@]}" /home/plot.png
 as_user "${plot[@]}" /home/plot.pdf
 PATH=$build/tools/faultline:$PATH "${plot[@]}" built.pdf
 cmp built.pdf root/home/plot.pdf  # the same numbers in the same fonts
+cp "$tests/project/one_copy.py" root/home
+as_user faultline run one_copy --plugin /home/one_copy.py --load 20/s --no-report > log
+grep -qi linearizable log
 as_user "$top/libexec/path/node" /home/installed.mjs
 
 for text in libc6 nodejs librsvg2-bin fonts-liberation robin-map-dev common-licenses/LGPL-2.1; do

@@ -1,0 +1,47 @@
+#!/bin/bash
+# The wheel of tools/package in a fresh virtual environment: the command, a model and the notebook.
+#
+#   tests/project/wheel.sh BUILD-FOLDER
+set -Eeuo pipefail
+trap 'echo "wheel: failed at line $LINENO: $BASH_COMMAND"' ERR
+build=$(readlink -f "${1:?usage: tests/project/wheel.sh BUILD-FOLDER}")
+tree=$(dirname "$(readlink -f "$0")")/../..
+if [[ $(ldd "$(node -p process.execPath)") == *libnode* ]]; then
+  echo "wheel: skipped: needs a self-contained Node.js (docs/start/install.md)"
+  exit 77
+fi
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+wheel=$("$tree/tools/package" --wheel "$build" .)
+(( $(stat -c %s "$wheel") < 100000000 ))
+
+/usr/bin/python3 -m venv venv
+venv/bin/pip install -q --no-index "$wheel"
+export HOME=$work
+
+# A model uses the wheel's standard library and the environment's packages.
+cat "$tree/tests/project/one_copy.py" - > mine.py <<'END'
+import pip
+assert "/venv/" in pip.__file__ and "/_bundle/" in hashlib.__file__
+END
+venv/bin/faultline run mine --plugin mine.py --load 20/s --no-report > log
+grep -qi linearizable log
+venv/bin/faultline plot etcd --load 20/s --y p99 > log 2>&1
+[[ $(file plot.png) == *"PNG image data"* ]]
+venv/bin/python -c 'import faultline
+faultline.run("etcd", load=20, no_report=True).timeseries' 2> log && exit 1
+grep -q 'pip install pandas' log
+
+# Debian's pandas and Jupyter join the environment.
+/usr/bin/python3 -m venv --without-pip --system-site-packages venv
+venv/bin/python -m ipykernel install --sys-prefix --name wheel > log 2>&1
+venv/bin/python - "$tree/docs/guides/cp-or-ap.ipynb" <<'END'
+import sys, nbclient, nbformat
+notebook = nbclient.execute(nbformat.read(sys.argv[1], 4), kernel_name="wheel")
+shown = [output["data"].get("text/html", "") for cell in notebook.cells
+         for output in cell.get("outputs", []) if "data" in output]
+assert ["<img" in each for each in shown] == [True, True, False, False], len(shown)
+assert ["<table" in each for each in shown] == [False, False, True, True]
+END
+echo "wheel: no problems"

@@ -1,0 +1,101 @@
+#!/usr/bin/python3
+"""The package for notebooks, on the program of the build.
+
+usage: tests/tools/python/package.py FAULTLINE
+"""
+import os
+import signal
+import subprocess
+import sys
+import tarfile
+import time
+import unittest
+from pathlib import Path
+
+TESTS = Path(__file__).resolve().parents[2]
+os.environ["PATH"] = f"{Path(sys.argv[1]).resolve().parent}:{os.environ['PATH']}"
+os.environ["PYTHONPATH"] = str(TESTS.parent / "tools/python")
+sys.path[:0] = [str(TESTS / "support"), os.environ["PYTHONPATH"]]
+import faultline  # noqa: E402
+from program import ProgramCase, read_json  # noqa: E402
+
+LIGHT = {"load": "100/s", "duration": "6s"}
+
+
+class Package(ProgramCase):
+    def test_tables_agree_with_the_result(self):
+        run = faultline.run("quorum", crash=["db/0@2s+2s", "db/1@2s+2s"], set={"/warmup": "0s"},
+                            **LIGHT)
+        whole = run.data["workloads"]["clients"]["phases"]["all"]
+        self.assertEqual((run.operations.outcome == "ok").sum(), whole["ok"])
+        self.assertAlmostEqual(run.operations.invoked.max(), 6, delta=0.1)
+        served = run.timeseries.query("scope == 'workload' and metric == 'served_fraction'")
+        self.assertEqual(list(served.set_index("time").value[[1, 2.5, 5]]), [1, 0, 1])
+        self.assertEqual(run.findings[0]["id"], "episode")
+        self.assertIn('<img alt="availability.svg"', run._repr_html_())
+        folder = run.folder
+        del run
+        self.assertFalse(folder.exists())
+
+    def test_a_dict_with_expectations(self):
+        faultline.run("quorum", out="kept", no_report=True, **LIGHT)
+        for bound, trials, passes in ((50, None, True), (500, None, False), (500, 2, False)):
+            scenario = {**read_json("kept/scenario.json"),
+                        "expect": [{"metric": "goodput", "above": bound}]}
+            self.assertEqual(faultline.run(scenario, trials=trials, no_report=True).passed, passes)
+
+    def test_a_read_of_all_replicas_is_never_stale(self):
+        options = {"regions": 3, "keys": 10, **LIGHT}
+        table = faultline.sweep("quorum:ap", vary={"R": range(1, 4, 2)}, trials=1, no_report=True,
+                                **options).table
+        self.assertEqual(list(zip(table.read_quorum, table.stale_fraction > 0)),
+                         [(1, True), (3, False)])
+        chart = faultline.plot("quorum:ap", x={"R": [1, 3]}, y=["stale_reads", "p50"], out="a.csv",
+                               **options)
+        self.assertAlmostEqual(float(chart.content.splitlines()[1].split(b",")[7]),
+                               table.stale_fraction[1])
+
+    def test_a_hunt_gives_a_scenario_that_fails(self):
+        self.assertTrue(faultline.hunt("raft", seeds=2, **LIGHT).passed)
+        hunt = faultline.hunt("quorum:ap", check="linearizable", regions=3, keys=1, shrinking=1,
+                              **LIGHT)
+        self.assertFalse(hunt)
+        checks = faultline.run(hunt.scenario, no_report=True).data["checks"]
+        self.assertGreater(checks["linearizable"]["violations"], 0)
+
+    def test_cap(self):
+        [first, *_] = faultline.cap("quorum:ap", seeds=1, no_report=True).findings
+        self.assertEqual(first["fields"]["cap"], "AP")
+        self.assertIn("AP", first["text"])
+
+    def test_folders_of_the_first_release(self):
+        with tarfile.open(TESTS / "release/5dcfb85/results.tar.xz") as archive:
+            archive.extractall()
+        self.assertGreater(len(faultline.load("web").operations), 0)
+        self.assertGreater(len(faultline.load("sweep").table.goodput), 1)
+        self.assertEqual(len(faultline.load("comparison").runs), 2)
+
+    def test_bad_input(self):
+        for mistake, text in ((lambda: faultline.run("postgress"), "postgres"),
+                              (lambda: faultline.run("etcd", crush="leader"), "--crush"),
+                              (lambda: faultline.run({"duration": "soon"}), "/duration"),
+                              (lambda: faultline.load("."), "holds no result")):
+            self.assertRaisesRegex(faultline.BadInput, text, mistake)
+
+    def test_long_work_shows_progress_and_an_interrupt_ends_it(self):
+        script = ("import faultline, signal; signal.signal(2, signal.default_int_handler); "
+                  "faultline.sweep('etcd', vary={'nodes': [3, 5]}, trials=1000, jobs=2)")
+        with subprocess.Popen([sys.executable, "-c", script], stderr=subprocess.PIPE, text=True,
+                              start_new_session=True) as python:
+            self.assertIn("etcd", python.stderr.readline())
+            python.send_signal(signal.SIGINT)
+            self.assertIn("KeyboardInterrupt", python.stderr.read())
+        for _ in range(50):
+            if subprocess.call(["pgrep", "-r", "R,S,D", "-s", str(python.pid)]) == 1:
+                return
+            time.sleep(0.1)
+        self.fail("a process is left")
+
+
+if __name__ == "__main__":
+    unittest.main()

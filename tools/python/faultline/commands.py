@@ -1,0 +1,102 @@
+"""The program's commands as functions. A keyword is an option: clock_skew="2s" is --clock-skew 2s.
+
+A dict gives NAME=VALUE pairs, as in set={"R": 2}. A list gives several values, and True a flag.
+"""
+
+import json
+import shutil
+import tempfile
+import weakref
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import TypeVar
+
+from .program import BadInput, Error, call, plain
+from .results import Cap, Chart, Comparison, Hunt, Result, Run, Sweep
+
+__all__ = ["cap", "compare", "hunt", "load", "plot", "run", "sweep"]
+
+Scenario = str | Path | Mapping[str, object]
+Place = str | Path | None
+ResultType = TypeVar("ResultType", bound=Result)
+
+
+class Scratch:
+    """A temporary folder that lasts as long as this object."""
+
+    def __init__(self) -> None:
+        self.path = Path(tempfile.mkdtemp(prefix="faultline-"))
+        weakref.finalize(self, shutil.rmtree, self.path, ignore_errors=True)
+
+    def place(self, out: Place, name: str) -> Path:
+        return self.path / name if out is None else Path(out)
+
+    def arguments(self, scenarios: Iterable[Scenario | Result]) -> list[str]:
+        words = []
+        for number, scenario in enumerate(scenarios, 1):
+            if isinstance(scenario, Mapping):
+                file = self.path / f"scenario-{number}.json"
+                file.write_text(json.dumps(scenario, indent=1, default=plain))
+                scenario = file
+            words.append(str(scenario.folder if isinstance(scenario, Result) else scenario))
+        return words
+
+
+def result_of(kind: type[ResultType], command: str, scenarios: Iterable[Scenario], out: Place,
+              options: Mapping[str, object]) -> ResultType:
+    scratch = Scratch()
+    folder = scratch.place(out, command)
+    output = call(command, scratch.arguments(scenarios), {**options, "out": folder})
+    return kind(folder.absolute(), output.text, scratch)
+
+
+def run(scenario: Scenario, *, out: Place = None, **options: object) -> Run:
+    """Simulates a preset, a model, a file or a dict, as in run("postgres", crash="leader")."""
+    return result_of(Run, "run", [scenario], out, options)
+
+
+def compare(*scenarios: Scenario, out: Place = None, **options: object) -> Comparison:
+    """Runs several scenarios with the same requests and faults."""
+    return result_of(Comparison, "compare", scenarios, out, options)
+
+
+def cap(*stores: Scenario, out: Place = None, **options: object) -> Cap:
+    """Puts stores through each kind of network partition."""
+    return result_of(Cap, "cap", stores, out, options)
+
+
+def sweep(scenario: Scenario, *, vary: Mapping[str, Iterable[object]] | None = None,
+          out: Place = None, **options: object) -> Sweep:
+    """Runs every combination of values, as in sweep("quorum:ap", vary={"R": [1, 2, 3]})."""
+    return result_of(Sweep, "sweep", [scenario], out, {"vary": vary, **options})
+
+
+def plot(*scenarios: Scenario | Result, out: Place = None, **options: object) -> Chart:
+    """Draws one chart, as in plot("quorum:ap", x={"R": [1, 2, 3]}, y="stale_reads")."""
+    scratch = Scratch()
+    file = scratch.place(out, "plot.svg")
+    call("plot", scratch.arguments(scenarios), {**options, "out": file})
+    return Chart.read(file)
+
+
+def hunt(scenario: Scenario, *, out: Place = None, **options: object) -> Hunt:
+    """Searches random schedules of faults for a violation of what the model claims."""
+    scratch = Scratch()
+    output = call("hunt", scratch.arguments([scenario]),
+                  {**options, "json": True, "out": scratch.place(out, "broken.json")})
+    if not output.text:
+        raise Error(f"faultline hunt ended with status {output.status}")
+    data = json.loads(output.text)
+    return Hunt(data, data["scenario"] and json.loads(Path(data["scenario"]).read_bytes()),
+                data["diagram"] and Chart.read(Path(data["diagram"])))
+
+
+def load(folder: str | Path) -> Run | Comparison | Cap | Sweep:
+    """Opens a folder that run, compare, cap or sweep has written."""
+    path = Path(folder).absolute()
+    results: list[Run | Comparison | Cap | Sweep] = [
+        Sweep(path), Comparison(path), Cap(path), Run(path)]
+    for result in results:
+        if (path / result._file).is_file():
+            return result
+    raise BadInput(f"{folder}: holds no result (name the folder of run, compare, cap or sweep)")

@@ -1,0 +1,213 @@
+"""Reads the files that the program writes (docs/reference/output/results.md)."""
+
+import base64
+import html
+import importlib
+import json
+import re
+from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import zip_longest
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from .program import BadInput
+
+if TYPE_CHECKING:
+    from pandas import DataFrame  # type: ignore[import]
+
+__all__ = ["Cap", "Chart", "Comparison", "Hunt", "Result", "Run", "Sweep"]
+
+Json = dict[str, Any]
+
+
+def pandas() -> Any:
+    try:
+        return importlib.import_module("pandas")
+    except ModuleNotFoundError:
+        raise ImportError("tables need pandas (pip install pandas)") from None
+
+
+@dataclass(frozen=True)
+class Chart:
+    """A file that the program has drawn. A notebook shows it if it is an SVG or a PNG."""
+
+    name: str
+    content: bytes = field(repr=False)
+
+    @classmethod
+    def read(cls, path: Path) -> "Chart":
+        return cls(path.name, path.read_bytes())
+
+    def _repr_html_(self) -> str:
+        kind = {".svg": "svg+xml", ".png": "png"}.get(Path(self.name).suffix)
+        if kind is None:
+            return html.escape(self.name)
+        return (f'<img alt="{html.escape(self.name)}" style="max-width: min(100%, 860px)" '
+                f'src="data:image/{kind};base64,{base64.b64encode(self.content).decode()}">')
+
+
+@dataclass(repr=False)
+class Result:
+    """A folder of results. A temporary folder is removed with the last object that reads it."""
+
+    folder: Path
+    text: str = ""  # what the command printed; empty after load()
+    _keeps_folder: object = None
+    _file = "result.json"
+    _report = "report.html"
+
+    @cached_property
+    def data(self) -> Json:
+        """The content of the command's main JSON file."""
+        return self._json(self._file)
+
+    @property
+    def findings(self) -> list[Json]:
+        """Each has an "id", "fields" and a "text"."""
+        found = self._json("findings.json", "faultline report writes it")
+        return list(found.get("sweep", found)["findings"])
+
+    @property
+    def charts(self) -> dict[str, Chart]:
+        return {path.stem: Chart.read(path) for path in sorted(self.folder.glob("*.svg"))}
+
+    def _path(self, name: str, remedy: str = "run the scenario again") -> Path:
+        if not (self.folder / name).is_file():
+            raise BadInput(f"{self.folder / name}: is missing ({remedy})")
+        return self.folder / name
+
+    def _json(self, name: str, remedy: str = "run the scenario again") -> Json:
+        path = self._path(name, remedy)
+        try:
+            return dict(json.loads(path.read_bytes()))
+        except (TypeError, ValueError) as error:
+            raise BadInput(f"{path}: is damaged: {error} ({remedy})") from None
+
+    def _sentences(self) -> list[str]:
+        findings = self.findings if (self.folder / "findings.json").exists() else []
+        return [each["text"] for each in findings if not each.get("detail")]
+
+    def _main_charts(self) -> list[Chart]:
+        """The first chart of the report."""
+        report, charts = self.folder / self._report, self.charts
+        page = report.read_text("utf-8") if report.exists() else ""
+        return [charts[name] for name in re.findall('<figure id="(.*?)"', page)
+                if name in charts][:1]
+
+    def __repr__(self) -> str:
+        return self.text.rstrip() or "\n".join([str(self.folder), *self._sentences()])
+
+    def _repr_html_(self) -> str:
+        charts = "".join(chart._repr_html_() for chart in self._main_charts())
+        return f'<pre style="white-space: pre-wrap">{html.escape(repr(self))}</pre>{charts}'
+
+
+class Run(Result):
+    """With trials, `data`, `timeseries` and `operations` are those of the first trial."""
+
+    @property
+    def trials(self) -> Json:
+        """Every metric with its confidence interval."""
+        return self._json("trials.json", "run with trials=5")
+
+    @property
+    def passed(self) -> bool:
+        """Whether the scenario's expectations were met, in every trial."""
+        if (self.folder / "trials.json").exists():
+            return all(each["met"]["value"] == 1 for each in self.trials["expectations"])
+        return all(each["met"] for each in self.data["expectations"])
+
+    @cached_property
+    def timeseries(self) -> "DataFrame":
+        """time, scope, name, metric and value, for as long as clients sent requests."""
+        rows = pandas().read_csv(self._path("timeseries.csv"), dtype={"name": str})
+        return rows[rows.time < self.data["duration"]]
+
+    @cached_property
+    def operations(self) -> "DataFrame":
+        """A row for each operation. Its times are in seconds, as all others are."""
+        path = self._path("history.jsonl", "run without no_history")
+        rows = pandas().read_json(path, lines=True, convert_dates=False)
+        for column in rows.columns.intersection(["intended", "invoked", "completed"]):
+            rows[column] = rows[column] / 1e9
+        return rows
+
+
+class Comparison(Result):
+    _file = "comparison.json"
+
+    @cached_property
+    def runs(self) -> dict[str, Run]:
+        folders = self.data["folders"]
+        return {name: Run(self.folder / folder, "", self._keeps_folder)
+                for name, folder in zip(self.data.get("names", folders), folders)}
+
+    @property
+    def table(self) -> "DataFrame":
+        """The table of the command, as text. The numbers are in the `data` of each run."""
+        found = self._json("findings.json", "faultline report writes it")
+        return pandas().DataFrame([row["cells"] for row in found["table"]], columns=found["names"],
+                                  index=[row["title"] for row in found["table"]])
+
+
+class Cap(Result):
+    _file = "cap.json"
+
+    @property
+    def findings(self) -> list[Json]:
+        return [{**(fields or {}), "text": text} for store in self.data["stores"]
+                for text, fields in zip_longest(store["findings"], store.get("finding_fields", []))]
+
+    def _sentences(self) -> list[str]:
+        return [each["text"] for each in self.findings]
+
+    def _main_charts(self) -> list[Chart]:
+        return [chart for name, chart in self.charts.items() if name.startswith("cap-timeline")]
+
+
+class Sweep(Result):
+    _file = "sweep.json"
+    _report = "sweep.html"
+
+    @cached_property
+    def metrics(self) -> "DataFrame":
+        """A row for each point, phase and metric, with its confidence interval."""
+        return pandas().read_csv(self._path("sweep.csv"), dtype={"subject": str})
+
+    @cached_property
+    def table(self) -> "DataFrame":
+        """A row for each point, with its settings and the metrics of the whole run.
+
+        A metric that several workloads or services have is prefixed with their names.
+        """
+        points = self.metrics.loc[:, :"status"].drop_duplicates("point").set_index("point")
+        rows = self.metrics[self.metrics.phase == "all"]
+        is_unique = rows.groupby("metric").subject.transform("nunique") == 1
+        names = rows.metric.where(is_unique & ~rows.metric.isin(points.columns),
+                                  rows.subject + "." + rows.metric)
+        return points.join(rows.assign(metric=names).pivot_table("value", "point", "metric"))
+
+
+@dataclass(repr=False)
+class Hunt:
+    """`scenario` is the smallest that violates the check, if there is one. run() takes it."""
+
+    data: Json
+    scenario: Json | None
+    diagram: Chart | None
+
+    @property
+    def passed(self) -> bool:
+        """False if the check was violated, and also if its verdict is unknown."""
+        return bool(self.data["verdict"] == "not_violated")
+
+    def __bool__(self) -> bool:
+        return self.passed
+
+    def __repr__(self) -> str:
+        return str(self.data["text"]).rstrip()
+
+    def _repr_html_(self) -> str:
+        diagram = self.diagram._repr_html_() if self.diagram else ""
+        return f"<pre>{html.escape(repr(self))}</pre>{diagram}"
