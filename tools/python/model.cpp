@@ -1,5 +1,8 @@
 // Starts the interpreter, and turns a script into an entry of the catalog.
 #include <csignal>
+#include <filesystem>
+
+#include <dlfcn.h>
 
 #include "sim/model/plugin.hpp"
 #include "sim/model/scripted_model.hpp"
@@ -99,17 +102,31 @@ class ScriptModel final : public ScriptedModel {
   bool has_leader_ = script_.attr("has_leader").cast<bool>();
 };
 
+/// The prefix of the installation if the standard library is bundled there, else that of the build.
+std::string python_home() {
+  Dl_info bridge{};
+  dladdr(stamp, &bridge);
+  const auto lib = std::filesystem::path(bridge.dli_fname).parent_path().parent_path();
+  const char* const landmark =
+      "python" Py_STRINGIFY(PY_MAJOR_VERSION) "." Py_STRINGIFY(PY_MINOR_VERSION) "/os.py";
+  return exists(lib / landmark) ? lib.parent_path().string() : FAULTLINE_PYTHON_HOME;
+}
+
 /// The interpreter starts before runs are forked, because scenarios are validated against the
 /// script's parameters. It has no threads, so every run inherits the same state.
 void start_interpreter(const std::string& api_folder) {
   // Python 3.11 hashes None by its address, which would change the order of sets between runs.
   Py_TYPE(Py_None)->tp_hash = [](PyObject*) -> Py_hash_t { return 1; };
+  PyPreConfig encoding;
+  PyPreConfig_InitIsolatedConfig(&encoding);
+  encoding.utf8_mode = 1;
+  Py_PreInitialize(&encoding);
   PyConfig config;
   PyConfig_InitIsolatedConfig(&config);
   config.use_hash_seed = 1;
   config.hash_seed = 0;
   config.site_import = config.write_bytecode = config.buffered_stdio = 0;
-  PyConfig_SetBytesString(&config, &config.home, FAULTLINE_PYTHON_HOME);
+  PyConfig_SetBytesString(&config, &config.home, python_home().c_str());
   const PyStatus status = Py_InitializeFromConfig(&config);
   PyConfig_Clear(&config);
   if (PyStatus_Exception(status) != 0)
@@ -122,7 +139,7 @@ void start_interpreter(const std::string& api_folder) {
   sigaction(SIGINT, nullptr, &interrupt);
   runtime = py::module_::import("faultline._runtime").release();
   sigaction(SIGINT, &interrupt, nullptr);
-  const py::module_ api = py::module_::import("faultline");
+  const py::module_ api = py::module_::import("faultline.model");
   value_class = api.attr("Value");
   request_class = api.attr("Request");
   response_class = api.attr("Response");

@@ -17,6 +17,7 @@ from typing import Any, NoReturn
 
 import _faultline as native  # type: ignore[import]
 
+from ._imports import VERSION, Finder
 from .model import Node, Table, _Parameter
 
 PROVIDED = ("id", "nodes", "peers", "majority", "data", "disk")
@@ -28,7 +29,8 @@ REMEDIES = {
     "used in 'await'": "remove the await",
     "'await' outside": "declare the function with async def",
     r"on_\w+\(\) (takes|missing)": "a handler takes self, the sender and the message's fields",
-    "No module named": "a model is one file, and can import only the standard library",
+    "No module named": "put the module beside the model, or install it with pip",
+    "undefined symbol": f"{VERSION}: install the package for that version",
     "'Table' object cannot": "copy it with dict()",
     "'_Parameter'": "declare parameters in the class, and read them through self",
     "null bytes|unicode error": "save the file as UTF-8",
@@ -198,6 +200,7 @@ def on_alarm(_: int, top: FrameType | None) -> None:
         raise SystemExit(text)  # no node runs while the script is loaded
 
 
+sys.meta_path.insert(-1, Finder)
 for attribute in PROVIDED:
     setattr(Node, attribute, Provided())
 generator = NodeRandom(0)

@@ -3,9 +3,22 @@
 from collections import UserDict
 from collections.abc import Callable, Coroutine, Generator, Iterable
 from types import coroutine
-from typing import Any, Literal, NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeVar, cast
 
-import _faultline as _native  # type: ignore[import]
+__all__ = ["Node", "Request", "Response", "Table", "Value", "duration", "ok", "parameter",
+           "refused", "unknown"]
+
+
+class _NoSimulation:
+    def __getattr__(self, name: str) -> Any:
+        raise AttributeError("a node runs only in a simulation (save its class in mine.py, and "
+                             'call faultline.run("mine", plugin="mine.py"))')
+
+
+try:
+    import _faultline as _native  # type: ignore[import]
+except ModuleNotFoundError:
+    _native = _NoSimulation()
 
 _T = TypeVar("_T", bool, int, float, str)
 _SLEEP, _SYNC, _UNTIL, _ASK, _FORWARD = range(5)  # Wait, in node.cpp
@@ -94,6 +107,7 @@ class Table(UserDict[Any, Any]):
 def _wait(kind: int, seconds: float, *details: Any) -> Generator[Any, Any, Any]:
     if type(seconds) not in (float, int) or not seconds >= 0:
         raise ValueError(f"cannot wait for {seconds!r} (give 0 or more seconds)")
+    _native.elapsed  # raises outside a simulation
     return (yield (kind, seconds, *details))
 
 
@@ -108,6 +122,9 @@ class Node:
     data: Table  # by request.key: the client's value, or a row that contains it
     disk: Table  # all other durable state
     _messages: dict[str, Any]
+
+    if not TYPE_CHECKING and isinstance(_native, _NoSimulation):
+        __getattr__ = _NoSimulation.__getattr__
 
     async def start(self) -> None:
         """Runs when the node starts, and after every restart."""
