@@ -16,7 +16,7 @@ tools/bundle build "$0"
 """
 
 
-class BundleHook(BuildHookInterface):
+class BundleHook(BuildHookInterface):  # type: ignore[type-arg]
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         if version == "editable":
             raise SystemExit("faultline: no editable install (add tools/python to PYTHONPATH)")

@@ -10,7 +10,10 @@ import {rounded} from '../report/rounding.mjs';
 function straightened(path) {
   /** @type {number[][]} */
   const kept = [];
-  for (const point of path.slice(1).split('L').map((pair) => pair.split(',').map(Number))) {
+  for (const point of path
+    .slice(1)
+    .split('L')
+    .map((pair) => pair.split(',').map(Number))) {
     const [a, b] = kept.slice(-2);
     /** @type {(axis: number) => boolean} */
     const between = (axis) => (b[axis] - a[axis]) * (point[axis] - b[axis]) >= 0;
@@ -36,12 +39,17 @@ function ungrouped(svg) {
 }
 
 /** A hundred or more equal dots in a row, as in a scatter plot. */
-const dots = /<path transform="translate\([\d.,]+\)"( d="M([\d.]+),0A[^"]*" fill="([^"]*)"[^>]*>)(?:<path transform="translate\([\d.,]+\)"\1){99,}/g;
+const dots =
+  /<path transform="translate\([\d.,]+\)"( d="M([\d.]+),0A[^"]*" fill="([^"]*)"[^>]*>)(?:<path transform="translate\([\d.,]+\)"\1){99,}/g;
 
 /** @type {(run: string, shape: string, radius: string, colour: string) => string} */
 function joinedDots(run, _, radius, colour) {
-  const points = [...run.matchAll(/translate\((.*?),(.*?)\)/g)].map((found) => found.slice(1).map((each) => Math.round(Number(each))));
-  const moves = points.map(([x, y], i) => `m${x - (points[i - 1]?.[0] ?? 0)} ${y - (points[i - 1]?.[1] ?? 0)}h0`);
+  const points = [...run.matchAll(/translate\((.*?),(.*?)\)/g)].map((found) =>
+    found.slice(1).map((each) => Math.round(Number(each))),
+  );
+  const moves = points.map(
+    ([x, y], i) => `m${x - (points[i - 1]?.[0] ?? 0)} ${y - (points[i - 1]?.[1] ?? 0)}h0`,
+  );
   return `<path d="${moves.join('')}" stroke="${colour}" stroke-width="${2 * Number(radius)}" stroke-linecap="round"/>`;
 }
 

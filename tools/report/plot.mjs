@@ -14,7 +14,8 @@ import {printError, writeAll} from './write.mjs';
 /** @param {object} spec @param {number[]} size in pixels @param {string} path */
 async function contentOf(spec, [width, height], path) {
   const format = extname(path).slice(1);
-  if (format === 'json') return `${JSON.stringify({description: imageSignature, ...spec}, null, 1)}\n`;
+  if (format === 'json')
+    return `${JSON.stringify({description: imageSignature, ...spec}, null, 1)}\n`;
   // convert() enlarges a PNG three times, and rounds up.
   const side = (/** @type {number} */ pixels) => (format === 'png' ? (pixels - 0.01) / 3 : pixels);
   const svg = (await pictured({name: 'plot', spec})).replace(
@@ -31,7 +32,10 @@ async function contentOf(spec, [width, height], path) {
 async function fitted(chart) {
   const draft = plotChart(chart);
   if (!draft.concat) return draft;
-  const [, ...size] = / width="([\d.]+)" height="([\d.]+)"/.exec(await pictured({name: 'plot', spec: {...draft, title: {...draft.title, limit: 100}}})) ?? [];
+  const [, ...size] =
+    / width="([\d.]+)" height="([\d.]+)"/.exec(
+      await pictured({name: 'plot', spec: {...draft, title: {...draft.title, limit: 100}}}),
+    ) ?? [];
   return plotChart(chart, size.map(Number));
 }
 

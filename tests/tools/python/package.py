@@ -41,7 +41,7 @@ class Package(ProgramCase):
         faultline.run("quorum", out="kept", no_report=True, **LIGHT)
         for bound, trials, passes in ((50, None, True), (500, None, False), (500, 2, False)):
             scenario = {**read_json("kept/scenario.json"),
-                        "expect": [{"metric": "goodput", "above": bound}]}
+                        "expect": [{"metric": "goodput", "above": f"{bound}/s"}]}
             self.assertEqual(faultline.run(scenario, trials=trials, no_report=True).passed, passes)
 
     def test_a_read_of_all_replicas_is_never_stale(self):

@@ -181,7 +181,8 @@ class Sweep(Result):
 
         A metric that several workloads or services have is prefixed with their names.
         """
-        points = self.metrics.loc[:, :"status"].drop_duplicates("point").set_index("point")
+        settings = self.metrics.iloc[:, :self.metrics.columns.get_loc("status") + 1]
+        points = settings.drop_duplicates("point").set_index("point")
         rows = self.metrics[self.metrics.phase == "all"]
         is_unique = rows.groupby("metric").subject.transform("nunique") == 1
         names = rows.metric.where(is_unique & ~rows.metric.isin(points.columns),

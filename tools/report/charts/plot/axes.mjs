@@ -15,9 +15,17 @@ export function titledAxis(field, title, scale, length) {
   const isLog = scale.type === 'log';
   const lines = wrapped(title + (isLog ? ', log\u00a0scale' : ''), Math.max(12, length / 6.5));
   /** @type {any} */
-  const ticks = isLog ? {...ticksOf(scale), format: ',~r'} : {tickCount: Math.min(6, Math.ceil(length / 45))};
+  const ticks = isLog
+    ? {...ticksOf(scale), format: ',~r'}
+    : {tickCount: Math.min(6, Math.ceil(length / 45))};
   if (ticks.values?.[0] >= 2 * scale.domain[0]) ticks.values.unshift(scale.domain[0]);
-  return {field, type: 'quantitative', title: title ? lines : null, scale: {...scale, clamp: true}, axis: {...ticks, labelOverlap: true, labelSeparation: 2}};
+  return {
+    field,
+    type: 'quantitative',
+    title: title ? lines : null,
+    scale: {...scale, clamp: true},
+    axis: {...ticks, labelOverlap: true, labelSeparation: 2},
+  };
 }
 
 /** @param {Panel} panel */
@@ -32,30 +40,62 @@ export const timeAxis = (panel, field) => ({
   axis: {tickCount: Math.ceil(panel.width / 70), labels: panel.bottom},
 });
 
-/** Triangles on the top edge, in the colours of their stores. @param {Panel['parts']} runs @param {Panel} panel */
+/**
+ * Triangles on the top edge, in the colours of their stores.
+ * @param {Panel['parts']} runs @param {Panel} panel
+ */
 function electionsOf(runs, panel) {
   const triangles = runs
     .map((part) => ({
       data: {values: marksOf(part).filter(({at}) => panel.top && at < endOf(panel))},
-      mark: {type: 'point', shape: 'triangle-up', filled: true, size: 70, opacity: 1, y: 7, color: palette[panel.names.indexOf(part.line) % palette.length]},
+      mark: {
+        type: 'point',
+        shape: 'triangle-up',
+        filled: true,
+        size: 70,
+        opacity: 1,
+        y: 7,
+        color: palette[panel.names.indexOf(part.line) % palette.length],
+      },
       encoding: {x: {field: 'at', type: 'quantitative'}},
     }))
     .filter(({data}) => data.values.length > 0);
-  const key = {data: {values: [{}]}, mark: {type: 'text', text: '▲ leader elected', x: 'width', y: -8, align: 'right', color: '#444444'}};
+  const key = {
+    data: {values: [{}]},
+    mark: {
+      type: 'text',
+      text: '▲ leader elected',
+      x: 'width',
+      y: -8,
+      align: 'right',
+      color: '#444444',
+    },
+  };
   return triangles.length > 0 ? [...triangles, key] : [];
 }
 
-/** Faults and elections. Only the first of the panels that show them has their names. @param {Panel} panel */
-export function timeMarks(panel, withElections = panel.parts.some(({group}) => group !== 'the minority')) {
+/**
+ * Faults and elections. Only the first of the panels that show them has their names.
+ * @param {Panel} panel
+ */
+export function timeMarks(
+  panel,
+  withElections = panel.parts.some(({group}) => group !== 'the minority'),
+) {
   const all = panel.parts.flatMap((part) => part.faults ?? []);
   // The lines share one band where their faults differ only in whom they hit.
   const keyOf = (/** @type {any} */ {kind, from, to}) => `${kind} ${from} ${to}`;
   const faults = distinct(all.map(keyOf)).map((key) => {
     const [first, ...alike] = all.filter((each) => keyOf(each) === key);
-    return alike.every(({label}) => label === first.label) ? first : {...first, label: valueText(first.kind)};
+    return alike.every(({label}) => label === first.label)
+      ? first
+      : {...first, label: valueText(first.kind)};
   });
-  const runs = [...new Map(panel.parts.map((part) => [part.scenario + part.series, part])).values()];
-  const elections = runs.length > 1 ? electionsOf(runs, panel) : eventLayers(runs.flatMap(marksOf), endOf(panel));
+  const runs = [
+    ...new Map(panel.parts.map((part) => [part.scenario + part.series, part])).values(),
+  ];
+  const elections =
+    runs.length > 1 ? electionsOf(runs, panel) : eventLayers(runs.flatMap(marksOf), endOf(panel));
   const layers = [...faultLayers(faults, endOf(panel)), ...(withElections ? elections : [])];
   return layers.filter(({mark}) => panel.top || mark.type !== 'text');
 }

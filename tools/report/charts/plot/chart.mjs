@@ -32,9 +32,13 @@ import {captionOf, distinct, groupName, lineNames, titleOf} from './words.mjs';
  *   names: string[], all: Part[]}} Panel
  */
 
-/** Latency over time gets a panel of the failed requests, unless one shows them. @param {Part[]} parts */
+/**
+ * Latency over time gets a panel of the failed requests, unless one shows them.
+ * @param {Part[]} parts
+ */
 function withFailures(parts) {
-  const isShown = (/** @type {Part} */ latency) => parts.some(({metric}) => metric === latency.metric.replace(/latency.*/, 'availability'));
+  const isShown = (/** @type {Part} */ latency) =>
+    parts.some(({metric}) => metric === latency.metric.replace(/latency.*/, 'availability'));
   const latencies = parts.filter((part) => part.served && !isShown(part));
   const failures = latencies.map((part) => ({
     ...part,
@@ -42,35 +46,64 @@ function withFailures(parts) {
     unit: 'fraction',
     rows: (part.served ?? []).map(({x, value}) => ({x, value: 1 - value})),
   }));
-  const unique = new Map(failures.map((part) => [[part.metric, part.scenario, part.series, part.of, part.group].join(), part]));
-  const failing = failures.filter(({rows}) => rows.some(({value}) => value > 0)).map(({metric}) => metric);
+  const unique = new Map(
+    failures.map((part) => [
+      [part.metric, part.scenario, part.series, part.of, part.group].join(),
+      part,
+    ]),
+  );
+  const failing = failures
+    .filter(({rows}) => rows.some(({value}) => value > 0))
+    .map(({metric}) => metric);
   return [...parts, ...[...unique.values()].filter(({metric}) => failing.includes(metric))];
 }
 
 /** @type {<T>(all: T[], columns: number) => T[][]} */
 const inRows = (all, columns) =>
-  Array.from({length: Math.ceil(all.length / columns)}, (_, i) => all.slice(i * columns, (i + 1) * columns));
+  Array.from({length: Math.ceil(all.length / columns)}, (_, i) =>
+    all.slice(i * columns, (i + 1) * columns),
+  );
 
-/** The panels, in rows. A store keeps its colour, so its groups of clients stand side by side. @param {Chart} chart @returns {Cell[][]} */
+/**
+ * The panels, in rows. A store keeps its colour, so its groups of clients stand side by side.
+ * @param {Chart} chart @returns {Cell[][]}
+ */
 function gridOf({kind, parts: given}) {
   const all = kind === 'time' ? withFailures(given) : given;
   const groups = distinct(all.map(({group}) => group));
   const ofStores = lineNames(all.map((part) => ({...part, group: ''})));
-  const hasColumns = groups.length > 1 && groups.length <= 5 && distinct(ofStores).length > 1 && kind !== 'scenario';
+  const hasColumns =
+    groups.length > 1 && groups.length <= 5 && distinct(ofStores).length > 1 && kind !== 'scenario';
   const lines = hasColumns && all[0].metric ? ofStores : lineNames(all);
   const parts = all.map((part, i) => ({...part, line: lines[i]}));
   if (!parts[0].metric) {
-    const cells = parts.map((part) => ({parts: [part], peers: parts, heading: parts.length > 1 ? part.line : ''}));
-    return inRows(cells, kind === 'roles' ? 1 : hasColumns ? groups.length : cells.length === 4 ? 2 : 3);
+    const cells = parts.map((part) => ({
+      parts: [part],
+      peers: parts,
+      heading: parts.length > 1 ? part.line : '',
+    }));
+    return inRows(
+      cells,
+      kind === 'roles' ? 1 : hasColumns ? groups.length : cells.length === 4 ? 2 : 3,
+    );
   }
-  const metrics = distinct(parts.map(({metric}) => metric)).map((name) => parts.filter(({metric}) => metric === name));
+  const metrics = distinct(parts.map(({metric}) => metric)).map((name) =>
+    parts.filter(({metric}) => metric === name),
+  );
   if (hasColumns) {
     return metrics.map((peers, i) =>
-      groups.map((name) => ({parts: peers.filter(({group}) => group === name), peers, heading: i === 0 ? groupName(name) : ''})),
+      groups.map((name) => ({
+        parts: peers.filter(({group}) => group === name),
+        peers,
+        heading: i === 0 ? groupName(name) : '',
+      })),
     );
   }
   const columns = kind === 'time' ? Math.ceil(metrics.length / 3) : metrics.length === 4 ? 2 : 3;
-  return inRows(metrics.map((peers) => ({parts: peers, peers})), columns);
+  return inRows(
+    metrics.map((peers) => ({parts: peers, peers})),
+    columns,
+  );
 }
 
 /**
@@ -94,7 +127,12 @@ export function plotChart(chart, drawn) {
       padding: 16,
       title: {...config.title, fontSize: 17, subtitleFontSize: 10},
       axis: {...config.axis, labelFontSize: 12, titleFontSize: 13},
-      legend: {...config.legend, labelFontSize: 13, offset: 8, columns: all[0].metric ? Math.floor((width - 70) / (6.5 * longest + 45)) : 6},
+      legend: {
+        ...config.legend,
+        labelFontSize: 13,
+        offset: 8,
+        columns: all[0].metric ? Math.floor((width - 70) / (6.5 * longest + 45)) : 6,
+      },
     },
     title: {text: inPhrases(chart.title || title, (width - 32) / 9.4), subtitle},
   });
@@ -111,11 +149,25 @@ export function plotChart(chart, drawn) {
   };
   const views = grid.map((cells, row) =>
     cells.map((cell, column) => {
-      const place = {top: row === 0, bottom: !grid[row + 1]?.[column], left: cells[column - 1]?.peers !== cell.peers};
+      const place = {
+        top: row === 0,
+        bottom: !grid[row + 1]?.[column],
+        left: cells[column - 1]?.peers !== cell.peers,
+      };
       const title = {text: cell.heading, fontSize: 13, anchor: 'middle', frame: 'group', offset: 2};
-      return {...(cell.heading && {title}), ...size, layer: layersOf(chart, {...cell, ...size, ...place, names, all})};
+      return {
+        ...(cell.heading && {title}),
+        ...size,
+        layer: layersOf(chart, {...cell, ...size, ...place, names, all}),
+      };
     }),
   );
   if (views.flat().length === 1) return {...frame(), ...whole, layer: views[0][0].layer};
-  return {...frame(), columns: views[0].length, spacing: {row: 10, column: 18}, align: 'each', concat: views.flat()};
+  return {
+    ...frame(),
+    columns: views[0].length,
+    spacing: {row: 10, column: 18},
+    align: 'each',
+    concat: views.flat(),
+  };
 }

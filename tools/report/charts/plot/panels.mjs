@@ -49,38 +49,63 @@ function valueAxis(chart, panel, mayBeLog) {
   const least = Math.min(...measured.flatMap(({value}) => value ?? []));
   const [{metric}] = peers;
   const isCdf = chart.kind === 'cdf';
-  const logarithmic = mayBeLog && chart.log === '' && (isCdf || /latency/.test(metric)) && least > 0;
+  const logarithmic =
+    mayBeLog && chart.log === '' && (isCdf || /latency/.test(metric)) && least > 0;
   /** @type {any} */
-  const kind = {logarithmic, full: mayBeLog && /(availability|fresh_reads)$/.test(metric) ? 100 : undefined};
+  const kind = {
+    logarithmic,
+    full: mayBeLog && /(availability|fresh_reads)$/.test(metric) ? 100 : undefined,
+  };
   let scale = scaleOf(measured, kind);
   if (chart.log.includes(isCdf ? 'x' : 'y')) {
     const positive = measured.filter(({value}) => value > 0);
-    if (positive.length === 0) throw new BadInput(`--log ${chart.log}: all values are 0 (remove it)`);
+    if (positive.length === 0)
+      throw new BadInput(`--log ${chart.log}: all values are 0 (remove it)`);
     const low = Math.min(...positive.map(({value}) => value)) / (least > 0 ? 1 : 3);
     scale = scaleOf([...positive, {value: low, high: 9 * low}], {logarithmic: true});
   }
-  const title = quantityOf(peers).title + (scale.type === 'log' && least <= 0 ? ', 0 at the edge' : '');
-  return titledAxis('value', isCdf || panel.left ? title : '', scale, isCdf ? panel.width : panel.height);
+  const title =
+    quantityOf(peers).title + (scale.type === 'log' && least <= 0 ? ', 0 at the edge' : '');
+  return titledAxis(
+    'value',
+    isCdf || panel.left ? title : '',
+    scale,
+    isCdf ? panel.width : panel.height,
+  );
 }
 
 /** @type {Layers} */
 function settingLayers(chart, panel, rows) {
   const {parameter, log} = chart;
   const y = valueAxis(chart, panel, true);
-  const values = rows.map((row) => ({...row, x: numberOf(parameter, row.x), value: row.value === 0 ? y.scale.domain[0] : row.value}));
+  const values = rows.map((row) => ({
+    ...row,
+    x: numberOf(parameter, row.x),
+    value: row.value === 0 ? y.scale.domain[0] : row.value,
+  }));
   const points = rows.map((row) => ({status: 'done', values: {[parameter.pointer]: row.x}}));
   /** @type {any} */
   const x = {field: 'x', ...parameterAxis({points, parameters: [parameter]}, parameter)};
-  if (log !== '') x.scale = {...(log.includes('x') ? {type: 'log'} : {zero: false}), nice: false, padding: 16};
+  if (log !== '')
+    x.scale = {...(log.includes('x') ? {type: 'log'} : {zero: false}), nice: false, padding: 16};
   x.title = parameterTitle(parameter) + (x.scale.type === 'log' ? ', log scale' : '');
-  return lineLayers(values.sort((a, b) => a.x - b.x), {x, y, names: panel.names});
+  return lineLayers(
+    values.sort((a, b) => a.x - b.x),
+    {x, y, names: panel.names},
+  );
 }
 
 /** @type {Layers} */
 function throughputLayers(chart, panel, rows) {
-  const scale = scaleOf(rows.map(({x}) => ({value: x, high: 1.03 * x})), {logarithmic: chart.log.includes('x')});
+  const scale = scaleOf(
+    rows.map(({x}) => ({value: x, high: 1.03 * x})),
+    {logarithmic: chart.log.includes('x')},
+  );
   const x = titledAxis('x', 'throughput (answered requests/s)', scale, panel.width);
-  return lineLayers(rows.sort((a, b) => a.load - b.load), {x, y: valueAxis(chart, panel, true), names: panel.names});
+  return lineLayers(
+    rows.sort((a, b) => a.load - b.load),
+    {x, y: valueAxis(chart, panel, true), names: panel.names},
+  );
 }
 
 /** @type {Layers} */
@@ -90,13 +115,16 @@ function barLayers(chart, panel, rows) {
   const groupOf = (/** @type {string[]} */ [x, ...rest]) => ({x, series: rest.join(', ') || x});
   const values = rows.map((row) => ({
     ...row,
-    ...(chart.kind === 'scenario' ? groupOf(row.series.split(', ')) : {x: valueText(written(row.x))}),
+    ...(chart.kind === 'scenario'
+      ? groupOf(row.series.split(', '))
+      : {x: valueText(written(row.x))}),
     ...(isFailing(row) && {remark: failureLabel(row)}),
     base: y.scale.domain[0],
     top: row.high ?? row.value ?? 0,
   }));
   const byMember = chart.kind === 'shard' || chart.kind === 'node';
-  const title = chart.kind === 'setting' ? parameterTitle(chart.parameter) : byMember ? chart.kind : null;
+  const title =
+    chart.kind === 'setting' ? parameterTitle(chart.parameter) : byMember ? chart.kind : null;
   const labels = distinct(values.map(({x}) => x));
   const fits = byMember || labels.every(({length}) => 7 * length < panel.width / labels.length);
   const axis = {labelAngle: fits ? 0 : -25, labelOverlap: byMember};
@@ -105,7 +133,10 @@ function barLayers(chart, panel, rows) {
     x: {field: 'x', type: 'nominal', sort: null, title, axis, scale: {paddingInner: 0.2}},
     ...(isGrouped && {xOffset: {field: 'series', sort: null, scale: {paddingInner: 0.08}}}),
   };
-  const {color} = byShape(chart.kind === 'scenario' ? distinct(values.map(({series}) => series)) : panel.names, {explained: isGrouped});
+  const {color} = byShape(
+    chart.kind === 'scenario' ? distinct(values.map(({series}) => series)) : panel.names,
+    {explained: isGrouped},
+  );
   const label = (/** @type {string} */ field, /** @type {number} */ dy) => ({
     transform: [{filter: `datum.${field}`}],
     mark: {type: 'text', dy, fontSize: Math.min(13, panel.width / 4 / rows.length)},
@@ -113,7 +144,10 @@ function barLayers(chart, panel, rows) {
   });
   return [
     // The outline shows the colour of a bar at 0.
-    {mark: {type: 'bar', strokeWidth: 2}, encoding: {...place, y, y2: {field: 'base'}, color, stroke: color}},
+    {
+      mark: {type: 'bar', strokeWidth: 2},
+      encoding: {...place, y, y2: {field: 'base'}, color, stroke: color},
+    },
     {mark: 'rule', encoding: {...place, y: {...y, field: 'low'}, y2: {field: 'high'}}},
     ...(rows.length > maxBars ? [] : [label('text', -9), label('remark', -23)]),
   ].map((layer) => ({data: {values}, ...layer}));
@@ -122,7 +156,10 @@ function barLayers(chart, panel, rows) {
 /** @param {any[]} values @param {{x: any, y: any}} axes @param {string[]} names */
 function curves(values, axes, names, interpolate = 'linear') {
   const encoding = {...axes, ...bySeries(names)};
-  return [...bands(values, encoding, interpolate), {data: {values}, mark: {type: 'line', interpolate, strokeJoin: 'round'}, encoding}];
+  return [
+    ...bands(values, encoding, interpolate),
+    {data: {values}, mark: {type: 'line', interpolate, strokeJoin: 'round'}, encoding},
+  ];
 }
 
 /** @type {Layers} */
@@ -130,48 +167,87 @@ function timeLayers(chart, panel) {
   // These are sampled at the end of each interval, and the others are counted within it.
   const isSampled = /lag|diverged/.test(panel.peers[0].metric);
   const values = panel.parts.flatMap((part) => {
-    const points = rowsOf([part], panel.peers).map(({x, series, value, low, high}) => ({time: x + (isSampled ? part.interval : 0), series, value, low, high}));
-    return isSampled ? withGaps(points, part.interval) : steps(points, {result: part, series: [{time: 0}, {time: part.interval}]});
+    const points = rowsOf([part], panel.peers).map(({x, series, value, low, high}) => ({
+      time: x + (isSampled ? part.interval : 0),
+      series,
+      value,
+      low,
+      high,
+    }));
+    return isSampled
+      ? withGaps(points, part.interval)
+      : steps(points, {result: part, series: [{time: 0}, {time: part.interval}]});
   });
   const axes = {x: timeAxis(panel, 'time'), y: valueAxis(chart, panel, true)};
-  return [...timeMarks(panel), ...curves(values, axes, panel.names, isSampled ? 'linear' : 'step-after')];
+  return [
+    ...timeMarks(panel),
+    ...curves(values, axes, panel.names, isSampled ? 'linear' : 'step-after'),
+  ];
 }
 
 /** A curve ends below 100 % by the share that failed, and says so. @type {Layers} */
 function distributionLayers(chart, panel, rows) {
   const [{population, metric}] = panel.peers;
-  const values = rows.map((row) => ({...row, share: 100 * row.x * (population === 'requests' ? 1 - row.failed : 1)}));
+  const values = rows.map((row) => ({
+    ...row,
+    share: 100 * row.x * (population === 'requests' ? 1 - row.failed : 1),
+  }));
   const ends = panel.parts.flatMap((part) => {
     const share = values.findLast(({series}) => series === part.line)?.share ?? 0;
     const point = {failed: failedShare(part), overloaded: part.overloaded};
     if (isFailing(point)) return {series: part.line, share, label: failureLabel(point)};
     if (part.rows.length === 0) return {series: part.line, share, label: `${part.line}: none`};
-    return metric === 'election_time' && share < 99.9 ? {series: part.line, share, label: `${roughPercent(1 - share / 100)} without a new leader`} : [];
+    return metric === 'election_time' && share < 99.9
+      ? {series: part.line, share, label: `${roughPercent(1 - share / 100)} without a new leader`}
+      : [];
   });
   const x = valueAxis(chart, panel, true);
   const whose = {election_time: 'elections', staleness: 'stale reads'}[metric] ?? population;
-  const y = titledAxis('share', panel.left ? `cumulative share of ${whose} (%)` : '', {domain: [0, 100]}, panel.height);
-  const line = (/** @type {any[]} */ own) => (own.length > 0 ? [{...own[0], share: 0}, ...own, {...own.at(-1), value: x.scale.domain[1]}] : []);
+  const y = titledAxis(
+    'share',
+    panel.left ? `cumulative share of ${whose} (%)` : '',
+    {domain: [0, 100]},
+    panel.height,
+  );
+  const line = (/** @type {any[]} */ own) =>
+    own.length > 0
+      ? [{...own[0], share: 0}, ...own, {...own.at(-1), value: x.scale.domain[1]}]
+      : [];
   const labels = ends.flatMap((end, i) => {
     const near = ends.slice(0, i).filter(({share}) => Math.abs(share - end.share) < 8).length;
     const color = palette[panel.names.indexOf(end.series) % palette.length];
     return onWhite({
       data: {values: [{...end, value: x.scale.domain[1]}]},
-      mark: {align: 'right', dx: -4, dy: (end.share > 50 ? 1 : -1) * (11 + 15 * near), fontSize: 13, color},
+      mark: {
+        align: 'right',
+        dx: -4,
+        dy: (end.share > 50 ? 1 : -1) * (11 + 15 * near),
+        fontSize: 13,
+        color,
+      },
       encoding: {x, y, text: {field: 'label'}},
     });
   });
   const lines = panel.names.flatMap((name) => line(values.filter(({series}) => series === name)));
-  return [...curves(lines, {x, y}, panel.names, population === 'trials' ? 'step-after' : 'linear'), ...labels];
+  return [
+    ...curves(lines, {x, y}, panel.names, population === 'trials' ? 'step-after' : 'linear'),
+    ...labels,
+  ];
 }
 
 /** The axis ends soon after the last stale read. @type {Layers} */
 function freshnessLayers(chart, panel, rows) {
   const all = panel.peers.flatMap((part) => part.rows);
   const stale = all.filter(({value}) => value < 1);
-  const end = Math.max(...stale.map(({x}) => 1.3 * x), ...panel.peers.map((part) => part.rows[stale.length > 0 ? 3 : part.rows.length >> 1]?.x ?? 0));
+  const end = Math.max(
+    ...stale.map(({x}) => 1.3 * x),
+    ...panel.peers.map((part) => part.rows[stale.length > 0 ? 3 : part.rows.length >> 1]?.x ?? 0),
+  );
   const times = [...all.map(({x}) => x).filter((x) => x < end), end];
-  const scale = scaleOf(times.map((x) => ({value: 1e3 * x})), {logarithmic: chart.log.includes('x')});
+  const scale = scaleOf(
+    times.map((x) => ({value: 1e3 * x})),
+    {logarithmic: chart.log.includes('x')},
+  );
   // Each line runs to the edge. A band below 100 % would only show how few reads there were.
   const values = rows
     .filter((row, i) => rows[i - 1]?.series !== row.series || 1e3 * rows[i - 1].x < scale.domain[1])
@@ -180,14 +256,20 @@ function freshnessLayers(chart, panel, rows) {
   return curves(values, {x, y: valueAxis(chart, panel, true)}, panel.names);
 }
 
-/** Whether lines would hide each other, or have no axis of numbers. @param {Chart} chart @param {Panel} panel */
+/**
+ * Whether lines would hide each other, or have no axis of numbers.
+ * @param {Chart} chart @param {Panel} panel
+ */
 function needsBars({kind, parameter, log}, {all}) {
-  const rows = all.flatMap(({metric, group, rows: own}) => own.map((row) => ({...row, at: `${metric} ${group} ${row.x}`})));
+  const rows = all.flatMap(({metric, group, rows: own}) =>
+    own.map((row) => ({...row, at: `${metric} ${group} ${row.x}`})),
+  );
   if (kind !== 'setting' || rows.some(({x}) => numberOf(parameter, x) === null)) return true;
   // Curves over a continuous setting often start together, and stay lines.
-  const hidden = rows.filter((a) =>
-    (Number.isInteger(a.x) || a.value === 0) &&
-    rows.some((b) => a !== b && a.at === b.at && Math.abs(a.value - b.value) <= 0.02 * a.value),
+  const hidden = rows.filter(
+    (a) =>
+      (Number.isInteger(a.x) || a.value === 0) &&
+      rows.some((b) => a !== b && a.at === b.at && Math.abs(a.value - b.value) <= 0.02 * a.value),
   );
   return 3 * hidden.length >= rows.length && rows.length <= maxBars && !log.includes('x');
 }
@@ -195,7 +277,12 @@ function needsBars({kind, parameter, log}, {all}) {
 /** @param {Chart} chart @param {Panel} panel */
 export function metricLayers(chart, panel) {
   /** @type {Record<string, Layers>} */
-  const byKind = {time: timeLayers, cdf: distributionLayers, since_write: freshnessLayers, throughput: throughputLayers};
+  const byKind = {
+    time: timeLayers,
+    cdf: distributionLayers,
+    since_write: freshnessLayers,
+    throughput: throughputLayers,
+  };
   const layers = byKind[chart.kind] ?? (needsBars(chart, panel) ? barLayers : settingLayers);
   return layers(chart, panel, rowsOf(panel.parts, panel.peers));
 }

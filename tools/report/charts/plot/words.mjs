@@ -33,7 +33,10 @@ function metricName(path) {
   return kind ? name.replace(/\w+$/, kind === 'get' ? 'read $&' : 'write $&') : name;
 }
 
-/** What the axis of one metric shows. `factor` turns a value into its unit. @param {Part[]} parts */
+/**
+ * What the axis of one metric shows. `factor` turns a value into its unit.
+ * @param {Part[]} parts
+ */
 export function quantityOf(parts) {
   const name = metricName(parts[0].metric);
   const reaches = (/** @type {number} */ least) =>
@@ -50,20 +53,24 @@ export function quantityOf(parts) {
   const digits = parts[0].metric === 'capacity' ? 2 : 15;
   const number = (/** @type {number} */ value) =>
     amount(Number((value * factor).toPrecision(digits)));
-  const label = (/** @type {number} */ value) => (unit === '%' && format ? format(value).replace(/\s%/, '') : number(value));
+  const label = (/** @type {number} */ value) =>
+    unit === '%' && format ? format(value).replace(/\s%/, '') : number(value);
   return {title: unit ? `${name} (${unit})` : name, factor, label};
 }
 
 /** "3 nodes", "W = 2", "replication delay 10 ms" @param {string} setting @param {string} value */
 function setTo(setting, value) {
-  if (setting.endsWith('s') && /^\d+$/.test(value)) return counted(Number(value), setting.slice(0, -1));
-  if (setting === 'partitioner') return `${value} ${/^(modulo|consistent|rendezvous|jump)$/.test(value) ? 'hashing' : 'partitioning'}`;
+  if (setting.endsWith('s') && /^\d+$/.test(value))
+    return counted(Number(value), setting.slice(0, -1));
+  if (setting === 'partitioner')
+    return `${value} ${/^(modulo|consistent|rendezvous|jump)$/.test(value) ? 'hashing' : 'partitioning'}`;
   const name = {'read quorum': 'R', 'write quorum': 'W'}[setting] ?? setting;
   return `${name}${name.length > 1 && /^\d/.test(value) ? ' ' : ' = '}${valueText(value)}`;
 }
 
 /** @param {string} value of a setting */
-export const valueText = (value) => value.replace(/^([\d.]+)([a-z%]+)$/i, '$1\u00a0$2').replaceAll('_', ' ');
+export const valueText = (value) =>
+  value.replace(/^([\d.]+)([a-z%]+)$/i, '$1\u00a0$2').replaceAll('_', ' ');
 
 /** "minority side" @param {string} [group] */
 export const groupName = (group = '') => group.replace(/^the (m..ority)$/, '$1 side');
@@ -71,7 +78,10 @@ export const groupName = (group = '') => group.replace(/^the (m..ority)$/, '$1 s
 /** The line of each part, named by what sets it apart. @param {Part[]} parts */
 export function lineNames(parts) {
   const hasRivals = (/** @type {Part} */ part) =>
-    parts.some(({scenario, metric, of}) => scenario === part.scenario && metric === part.metric && of !== part.of);
+    parts.some(
+      ({scenario, metric, of}) =>
+        scenario === part.scenario && metric === part.metric && of !== part.of,
+    );
   const traits = parts.map((part) => [
     part.scenario,
     part.series.replace(/(\S+) = ([^,]+)/g, (_, name, value) =>
@@ -81,7 +91,9 @@ export function lineNames(parts) {
     groupName(part.group),
   ]);
   return traits.map(
-    (own) => own.filter((word, i) => word && traits.some((other) => other[i] !== word)).join(', ') || own[0],
+    (own) =>
+      own.filter((word, i) => word && traits.some((other) => other[i] !== word)).join(', ') ||
+      own[0],
   );
 }
 
@@ -104,9 +116,13 @@ const faultPhrases = {
 function faultPhrase(parts) {
   const faults = parts.flatMap((part) => part.faults ?? []);
   if (distinct(faults.map(({kind}) => kind)).length !== 1) return '';
-  if (faults.every(({kind, what}) => kind === 'crash' && what.endsWith('/leader'))) return 'when the leader crashes';
+  if (faults.every(({kind, what}) => kind === 'crash' && what.endsWith('/leader')))
+    return 'when the leader crashes';
   if (faults.every(({label}) => label.startsWith('change load'))) return 'when the load changes';
-  return faultPhrases[faults[0].kind] ?? `with ${faults[0].label.replace(/^slow (\w+\/(?=\D))?/, 'a slow ')}`;
+  return (
+    faultPhrases[faults[0].kind] ??
+    `with ${faults[0].label.replace(/^slow (\w+\/(?=\D))?/, 'a slow ')}`
+  );
 }
 
 /** Says what is drawn. @param {Chart} chart */
@@ -134,19 +150,31 @@ export function titleOf({kind, parts, parameter}) {
 function phaseNote({parts, kind}) {
   if (!parts[0].metric || kind === 'time' || !parts.some(({faults}) => faults?.length)) return '';
   const own = parts.filter(({phase}) => phase !== 'all');
-  if (own.length === 0) return parts[0].metric === 'election_time' ? 'from the fault to the next leader' : 'measured over the whole run';
-  const [some, all] = [own, parts].map((those) => distinct(those.map(({metric}) => metricName(metric))));
+  if (own.length === 0)
+    return parts[0].metric === 'election_time'
+      ? 'from the fault to the next leader'
+      : 'measured over the whole run';
+  const [some, all] = [own, parts].map((those) =>
+    distinct(those.map(({metric}) => metricName(metric))),
+  );
   const event = own[0].faults?.every((fault) => fault.kind === 'change') ? 'change' : 'fault';
-  const when = own[0].faults?.length === 1 ? `${own[0].phase.split(' ')[0]} the ${event}` : own[0].phase;
+  const when =
+    own[0].faults?.length === 1 ? `${own[0].phase.split(' ')[0]} the ${event}` : own[0].phase;
   return `${some.length < all.length ? `${listed(some)} ` : ''}measured ${when}`;
 }
 
 /** Stores differ in their hardware, which decides where their lines end. @param {Part[]} parts */
 function limitNotes(parts) {
   const names = lineNames(parts.map((part) => ({...part, group: '', of: ''})));
-  const limits = new Map(parts.flatMap(({overloaded, bottleneck}, i) => (overloaded && bottleneck ? [[names[i], bottleneck]] : [])));
-  return [...limits].map(([name, {resource, noun, capacity, on, out_of: nodes}]) =>
-    `${name} is limited by ${resource === 'cpu' ? counted(capacity, 'core') : `the ${noun}`} on ${on} of ${counted(nodes, 'node')}`);
+  const limits = new Map(
+    parts.flatMap(({overloaded, bottleneck}, i) =>
+      overloaded && bottleneck ? [[names[i], bottleneck]] : [],
+    ),
+  );
+  return [...limits].map(
+    ([name, {resource, noun, capacity, on, out_of: nodes}]) =>
+      `${name} is limited by ${resource === 'cpu' ? counted(capacity, 'core') : `the ${noun}`} on ${on} of ${counted(nodes, 'node')}`,
+  );
 }
 
 /** What was simulated, and then how to read the marks. @param {Chart} chart */
@@ -157,11 +185,15 @@ export function captionOf(chart) {
   const limits = parts.flatMap((part) => (part.metric === 'capacity' && part.limits?.[0]) || []);
   const hasBands = parts.some(({rows}) => rows?.some(({low}) => typeof low === 'number'));
   const notes = [
-    limits.length > 0 && `projected as load / utilisation of the busiest resource${distinct(parts.map((part) => part.capacity_caveat)).join('')}`,
-    limits.some(({utilisation}) => utilisation < 0.05) && 'rough, since some runs were under 5 % busy',
+    limits.length > 0 &&
+      `projected as load / utilisation of the busiest resource${distinct(parts.map((part) => part.capacity_caveat)).join('')}`,
+    limits.some(({utilisation}) => utilisation < 0.05) &&
+      'rough, since some runs were under 5 % busy',
     ...(kind === 'throughput' ? limitNotes(parts) : []),
     kind === 'node' && 'requests from clients, without the traffic between replicas',
-    kind === 'time' && parts.some(({metric, served}) => served || metric.endsWith('availability')) && 'a request counts when it was sent',
+    kind === 'time' &&
+      parts.some(({metric, served}) => served || metric.endsWith('availability')) &&
+      'a request counts when it was sent',
     kind === 'operations' && 'overlapping dots are thinned',
     phaseNote(chart),
     trials.length > 0 && `${trials.join(' or ')} trials`,
@@ -173,7 +205,15 @@ export function captionOf(chart) {
     parts.some((part) => part.cut_short) && 'some runs were cut short',
     parts.some((part) => part.scaled) && 'extrapolated from a smaller scale',
   ];
-  const setup = assumptions.filter((each) => !/^("expect"|the file's)/.test(each) && (kind === 'throughput' || !each.startsWith('a run of')));
+  const setup = assumptions.filter(
+    (each) =>
+      !/^("expect"|the file's)/.test(each) &&
+      (kind === 'throughput' || !each.startsWith('a run of')),
+  );
   const all = [...(scenarios.length === 1 ? scenarios : []), ...setup, ...notes.filter(Boolean)];
-  return all.join('; ').replace(' (work)', '').replace('; timeout', '; client timeout').replace(/(?<=\d) /g, '\u00a0');
+  return all
+    .join('; ')
+    .replace(' (work)', '')
+    .replace('; timeout', '; client timeout')
+    .replace(/(?<=\d) /g, '\u00a0');
 }
