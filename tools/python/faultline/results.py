@@ -93,7 +93,7 @@ class Result:
         report, charts = self.folder / self._report, self.charts
         page = report.read_text("utf-8") if report.exists() else ""
         return [charts[name] for name in re.findall('<figure id="(.*?)"', page)
-                if name in charts][:1]
+                if name in charts and name != "architecture"][:1]
 
     def __repr__(self) -> str:
         return self.text.rstrip() or "\n".join([str(self.folder), *self._sentences()])
