@@ -46,8 +46,9 @@ Task<Response> PrimaryBackup::read_as_primary(Request request) {
 Task<Response> PrimaryBackup::process_read(Request request) {
   if (rows_ != nullptr) co_await find_rows(request);
   const bool sure = co_await sure_to_be_primary();
-  co_return sure ? answer_from(request, store().clean(request.key))
-                 : refuse(request, Error::unavailable);
+  const bool is_current = sure && has_recovered();
+  co_return is_current ? answer_from(request, store().clean(request.key))
+                       : refuse(request, Error::unavailable);
 }
 
 /// A primary that was replaced does not know it; its backup does.

@@ -47,7 +47,6 @@ Task<Response> Replica<Self>::write(Request request) {
 /// At the first member.
 template <class Self>
 Task<> Replica<Self>::on(EndpointId from, Submit submit) {
-  if (!submitted_.first(submit.number)) co_return;
   co_await executor_.work(submit.request);
   const bool takes_writes = is_first() && holds_data();
   if (!takes_writes || store().last() - store().committed() >= detail::most_pending) {
@@ -115,7 +114,8 @@ void Replica<Self>::link() {
 template <class Self>
 void Replica<Self>::on(EndpointId from, const Link& link) {
   if (!from_predecessor(from, link.view)) return;
-  if (holds_data() && link.hands_over && safe_ >= link.began_with) in_place_ = true;
+  if (holds_data() && link.hands_over && safe_ >= std::max(link.began_with, needed_))
+    in_place_ = true;
   Linked answer;
   answer.view = view_.number;
   answer.last = store().last();
@@ -197,7 +197,10 @@ Task<> Replica<Self>::transfer_state() {
   kept_after_ = store().committed();
   auto image = std::make_shared<const Image>(store().image());
   const Duration patience = terms_.timeout + time_to_send(image->size);
-  const StateTransfer transfer(view, std::move(image));
+  // A successor that has lost its data may have acknowledged updates that the image lacks.
+  if (!covers_) began_with_ = std::max(began_with_, safe_);
+  StateTransfer transfer(view, std::move(image));
+  transfer.needed = covers_ ? 0 : began_with_;
   co_await this->call(*successor(), transfer, patience);
   if (transferring_in_ == view) transferring_in_ = 0;
   link();
@@ -222,6 +225,7 @@ Task<Installed> Replica<Self>::on(EndpointId from, StateTransfer transfer) {
   for (const auto& [key, version] : image.table) this->holds(key, version.value);
   early_.clear();
   safe_ = store().last();
+  needed_ = transfer.needed;
   const std::uint64_t replacement = ++replacements_;
   co_await persist_bytes(image.size);
   if (transfer.view != view_.number || replacement != replacements_) co_return Installed{};

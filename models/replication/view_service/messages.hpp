@@ -75,6 +75,7 @@ struct StateTransfer {
   Bytes bytes() const { return 16 + image->size; }
   ViewNumber view;
   std::shared_ptr<const Image> image;
+  Index needed = 0;  ///< to be in place; an overtaken Link may ask for less
 };
 
 // ---- up the view, from each member to the one before --------------------------------------------
@@ -106,8 +107,9 @@ struct Submit {
   using Reply = void;
   Submit(const Request& of, std::uint64_t serial) : request(of), number(serial), key(of.key) {}
   Bytes bytes() const { return request.bytes() + 8; }
+  static bool once() { return true; }  ///< as Forwarded is
   Request request;
-  std::uint64_t number;  ///< no other message has it: a second copy is not executed
+  std::uint64_t number;  ///< no other message has it
   Key key;
 };
 /// And its answer, from whoever knows that it is done.

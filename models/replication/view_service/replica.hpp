@@ -107,6 +107,8 @@ class Replica : public ModelNode<Self> {
   /// behind, or only one who has just joined and has not got the data yet.
   bool acts_as_last() const { return is_last() || covers_; }
 
+  /// Commits are not synced, so after a restart any update in the log may have been acknowledged.
+  bool has_recovered() const { return replacements_ > 0 || store().committed() >= booted_with_; }
   /// `version`: of the request's key; a query has none.
   Response answer_from(const Request& request, const Version& version) const;
   /// Has the storage engine find what the request reads.
@@ -180,6 +182,8 @@ class Replica : public ModelNode<Self> {
   Time confirmed_ = Time::min();      ///< when the latest report was sent that was answered
   ViewNumber known_before_boot_ = 0;
   Index began_with_ = 0;            ///< all that was answered in earlier views is up to here
+  Index booted_with_ = 0;           ///< the end of the log at the restart
+  Index needed_ = 0;                ///< see StateTransfer
   Index safe_ = 0;                  ///< as durable as the terms ask up to here
   std::uint64_t replacements_ = 0;  ///< of all the data
   bool writing_back_ = false;
@@ -196,7 +200,6 @@ class Replica : public ModelNode<Self> {
   // As the node that a client asked.
   Expected<Answered> answers_;
   Entrusted entrusted_;
-  Seen submitted_;
 
   // As the view service.
   std::optional<ViewService> service_;
@@ -217,13 +220,14 @@ void Replica<Self>::start() {
   // An operator brings a new service up on empty disks at the start of the run; from then on an
   // empty disk is a lost one.
   const bool first_boot = this->context_.endpoint().queue().now() == Time{};
-  if (terms_.durability == Durability::memory && !first_boot) {
+  // The view service keeps its views on disk, or an evicted replica could revive an old one.
+  if (terms_.durability == Durability::memory && !first_boot && service_node() != this->self()) {
     for (const Key key : store().keys()) this->holds(key, nil);
     durable_.disk = std::make_unique<Durable::Disk>(durable_);
   }
   disk().store.index_anew();
   for (const Key key : store().keys()) this->holds(key, store().clean(key).value);
-  safe_ = store().last();
+  safe_ = booted_with_ = store().last();
   known_before_boot_ = disk().known.get().number;
   if (durable_.journaled() && terms_.durability == Durability::write) {
     this->spawn(this->flush_now_and_then(durable_));
@@ -300,7 +304,8 @@ Task<Pong> Replica<Self>::on(EndpointId from, Ping ping) {
     if (!publishing_) co_await publish();
   }
   // While the next view is being written down, nobody may rely on the old one.
-  co_return Pong{view_, service_->knows() && view_.number == service_->view().number};
+  co_return Pong{view_, service_->knows() && view_.number == service_->view().number &&
+                            !service_->is_evicting(this->context_.number_of(from))};
 }
 
 // ---- reports ------------------------------------------------------------------------------------
@@ -329,11 +334,13 @@ bool Replica<Self>::takes_part() const {
 template <class Self>
 Task<bool> Replica<Self>::confirm_view() {
   const Time asked = this->now();
+  const ViewNumber held = disk().holds.get();
   const auto pong = co_await this->call(service_node(), Ping{report()}, terms_.dead_after);
   if (!pong || !pong->knows) co_return false;
   if (pong->view.number > view_.number) co_await adopt(pong->view);
   if (pong->view.number != view_.number) co_return false;
-  confirmed_ = std::max(confirmed_, asked);
+  // A member that reports no data can be evicted at once, so that report earns no lease.
+  if (place_ && held == self_in_view()->since) confirmed_ = std::max(confirmed_, asked);
   co_return true;
 }
 
@@ -364,6 +371,7 @@ void Replica<Self>::begin_view(const View& view) {
   if (style_.impatient && is_first()) disk().holds.set(self_in_view()->since);
   in_place_ = holds_data() && (was_in_place || is_first());
   began_with_ = store().last();
+  needed_ = 0;
   covers_ = holds_data() && has_to_cover(covered);
   if (!covers_) kept_after_.reset();
   early_.clear();

@@ -78,6 +78,9 @@ class ViewService {
   void heard(NodeNumber node, const Report& report, Time now);
   /// Forms the next view if there is a reason and the rules allow it; whether it did.
   bool form_next(Time now);
+  /// Whether this member has lost its data. It leaves the view without a wait for its lease to
+  /// expire, so it must get no lease.
+  bool is_evicting(NodeNumber node) { return view().place_of(node) && find(node)->lost_data; }
 
   const View& view() const { return memory_.view; }
   const Memory& memory() const { return memory_; }

@@ -74,6 +74,9 @@ struct Forwarded {
   static constexpr Duration forgotten_after = std::chrono::minutes(1);
   Forwarded(const Request& of, std::uint64_t serial) : request(of), number(serial), key(of.key) {}
   Bytes bytes() const { return request.bytes() + 8; }
+  /// It goes through a connection. A restarted node could not recognise a duplicate, and would
+  /// refuse a write that it has already proposed.
+  static bool once() { return true; }
   Request request;
   std::uint64_t number;  ///< no other message has it: a second copy is not executed
   Key key;

@@ -6,17 +6,17 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
-from program import ProgramCase, simulate, write  # noqa: E402
+from program import ProgramCase, call, simulate, write  # noqa: E402
 
 
-def run(db, duration, rate, faults, seed=1):
+def run(db, duration, rate, faults, seed=1, **clients):
     """Fails unless the run is linearizable."""
     return simulate(write("case.json", {
         "duration": duration, "seed": seed, "services": {"db": db}, "faults": faults,
         "topology": {"between_zones": {"latency": "1ms"}},
         "workloads": {"users": {"target": "db", "keys": {"count": 1}, "mix": {"get": 1, "put": 1},
                                 "from": [f"us-east-1/{zone}" for zone in "abc"],
-                                "arrivals": {"constant": rate}}},
+                                "arrivals": {"constant": rate}, **clients}},
         "expect": [{"check": "linearizable", "of": "users"}]}), "--no-reruns")[1]
 
 
@@ -36,6 +36,40 @@ class Races(ProgramCase):
                 result = run({"model": "chain_replication", "dead_after": "1s"}, "6s", "100/s",
                              faults, seed)
                 self.assertEqual(len(events(result, "caught up")), 1)
+
+    def test_a_restarted_leader_refuses_no_duplicate_of_a_write_that_it_took(self):
+        faults = [{"at": "0s", "for": "12s",
+                   "link": {"between": [["db/0"], ["db/1", "db/2"]], "duplication": 1,
+                            "reordering": 0.5, "latency_factor": 20}},
+                  {"at": "1s", "for": "1ms", "every": "2500ms", "crash": "db/leader"}]
+        for model in "multi_paxos", "raft", "leader_follower", "primary_backup":
+            with self.subTest(model):
+                run({"model": model, "durability": "fsync"}, "12s", "400/s", faults,
+                    keys={"count": 200, "uniform": True}, contact="random", client="naive")
+
+    def test_a_tail_that_is_to_be_evicted_gets_no_lease(self):
+        """db/2 restarts empty, but stays in the view until the head reaches db/0 again."""
+        faults = [{"at": "1s", "for": "2050ms", "partition": [["db/1"], ["db/0"]]},
+                  {"at": "1050ms", "for": "900ms", "crash": "db/2"},
+                  {"at": "2950ms", "for": "1s", "partition": [["db/2"], ["db/0"]]}]
+        run({"model": "chain_replication"}, "4s", "300/s", faults, contact="random", client="naive")
+
+    def test_a_restarted_view_service_does_not_revive_an_evicted_head(self):
+        faults = [{"at": "1s", "for": "3s", "partition": [["db/1"], ["db/0", "db/2"]]},
+                  {"at": "3s", "for": "1ms", "crash": "db/0"},
+                  {"at": "3s", "for": "1ms", "crash": "db/2"}]
+        run({"model": "chain_replication"}, "6s", "200/s", faults,
+            keys={"count": 100, "uniform": True})
+
+    def test_a_tail_that_is_refilled_waits_for_the_writes_that_it_had_acknowledged(self):
+        """db/1 joins, and crashes before its predecessor or the view service hears of a commit."""
+        call("hunt", "chain_replication", "--seed", "193", "--seeds", "1", "--max-shrink-runs", "0")
+
+    def test_a_primary_that_lost_power_commits_its_log_before_it_reads(self):
+        faults = [{"at": "1s", "for": "1ms", "every": "107ms",
+                   "crash": {"target": "db/1", "disk": "unsynced_lost"}}]
+        run({"model": "primary_backup", "durability": "fsync", "lease": "500ms"}, "3s", "1000/s",
+            faults, mix={"get": 50, "put": 1}, contact="random", client="naive")
 
     def test_a_standby_that_loses_power_at_its_promotion_leads_after_its_restart(self):
         """The old primary has a longer log, whether it comes back or not."""

@@ -118,7 +118,7 @@ TEST_CASE("the view service dies, and then the primary") {
   Scene scene(quick());
   Talk& talk = scene.talk;
   talk.note("Primary and backup need the view service for nothing but changes.");
-  talk.crash(0);
+  talk.crash(0, DiskFate::lost);
   talk.run_for(300ms);
   talk.put(1, 7, 1);
   talk.get(1, 7);
