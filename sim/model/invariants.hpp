@@ -23,6 +23,10 @@ class Invariants {
   /// the same model. It must not change what the nodes do: no messages, and no random numbers.
   virtual std::optional<BrokenInvariant> check_invariants(
       std::span<const Node* const> group) const = 0;
+  /// False if check_invariants() has nothing to check, so that no result says that it did.
+  virtual bool has_invariants() const { return true; }
+  /// False if two nodes may rightly be elected with one number, as in a round of Paxos.
+  virtual bool has_one_leader_per_term() const { return true; }
 };
 
 }  // namespace faultline

@@ -11,12 +11,13 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from program import PROGRAM, ROOT, output, read_json, scratch, unwrapped, write  # noqa: E402
+from program import PROGRAM, ROOT, call, output, read_json, scratch, unwrapped, write  # noqa: E402
 
 COMPILER = sys.argv[1:]
 RAFT = {"duration": "6s", "services": {"db": {"model": "raft", "durability": "write"}},
         "workloads": {"c": {"target": "db", "arrivals": {"poisson": "60/s"},
                             "keys": {"count": 10}}}}
+HASTY_RAFT = "raft:pre_vote=false,election_timeout_min=300ms,election_timeout_max=302ms"
 
 
 def setUpModule():
@@ -27,6 +28,10 @@ def setUpModule():
 
 def ask(line, bug="", status=0):
     return unwrapped(output(*line.split(), status=status, env={**os.environ, "PLANTED_BUG": bug}))
+
+
+def hunt_json(line: str, status: int = 0) -> dict:
+    return json.loads(call("hunt", *line.split(), "--json", status=status).stdout)
 
 
 class Hunting(unittest.TestCase):
@@ -47,6 +52,44 @@ class Hunting(unittest.TestCase):
                     self.assertNotIn("No acknowledged write was lost", text)
                 ask(command)
 
+    def test_each_invariant_catches_a_bug_and_the_saved_scenario_repeats_it(self):
+        for protocol, bug, seed, name in [
+                ("raft", "votes_for_any_log", 11, "leader completeness"),
+                ("raft", "skips_the_check", 35, "state machine safety"),
+                ("raft", "skips_the_check", 40, "log matching"),
+                ("multi_paxos", "proposes_its_own", 1, "leaders keep chosen values"),
+                ("multi_paxos", "learns_any_ballot", 11, "agreement"),
+                (HASTY_RAFT, "votes_twice", 6, "one leader in a term")]:
+            with self.subTest(name):
+                hunt = f"hunt {protocol} --seed {seed} --max-shrink-runs 1 --out inside.json"
+                for line in hunt, "run inside.json":
+                    done = call(*line.split(), "--plugin", "./p.so", status=1,
+                                env={**os.environ, "PLANTED_BUG": bug})
+                    self.assertIn(f'"{name}" is violated', done.stdout + done.stderr)
+        ask("run inside.json --no-reruns")
+        events = read_json("inside/failure/spacetime.json")["sequence"]["events"]
+        first, second = (each for each in events if each.get("text", "").startswith("yes"))
+        self.assertEqual((first["lane"], first["text"]), (second["lane"], second["text"]))
+        self.assertNotEqual(first["to"], second["to"])
+        self.assertIn("one leader in a term", Path("inside/failure/spacetime.svg").read_text())
+
+    def test_the_default_check_is_the_claim(self):
+        for store, check in [("atomic_commit", "serializable"), ("multi_leader", "convergence"),
+                             ("percolator", "snapshot_isolation"),
+                             ("raft --shards 3", "linearizable")]:
+            answer = hunt_json(f"{store} --load 20/s --duration 5s --seeds 2")
+            self.assertIn(f"checked: {check}", answer.pop("text"))
+            self.assertEqual(answer, {"verdict": "not_violated", "check": check, "schedules": 2,
+                                      "scenario": None, "diagram": None})
+
+    def test_json_names_the_files_of_a_violation(self):
+        answer = hunt_json("quorum:ap --max-shrink-runs 1", 1)
+        self.assertEqual((answer["verdict"], answer["schedules"]), ("violated", 1))
+        self.assertTrue(Path(answer["scenario"]).exists() and Path(answer["diagram"]).exists())
+
+    def test_a_model_without_invariants_does_not_pass_them(self):
+        self.assertEqual(hunt_json("quorum --check invariants --seeds 1", 4)["verdict"], "unknown")
+
     def test_correct_protocols_are_not_accused(self):
         for protocol in "lease", "caspaxos", "raft", "multi_paxos", "primary_backup":
             self.assertRegex(ask(f"hunt {protocol} --plugin ./p.so --seeds 40"),
@@ -58,7 +101,7 @@ class Hunting(unittest.TestCase):
         ask("hunt raft.json --faults " + text.split("add --faults ")[1].split()[0], status=1)
 
     def test_a_violation_after_wiped_data_has_a_caveat(self):
-        self.assertIn("can wipe a node's data", ask("hunt chain_replication --seed 315 "
+        self.assertIn("can wipe a node's data", ask("hunt redis --check linearizable "
                                                     "--max-shrink-runs 0", status=1))
 
     def test_a_permanent_fault_is_no_failure_to_recover(self):
@@ -66,7 +109,8 @@ class Hunting(unittest.TestCase):
         self.assertIn("but not recovery", ask("hunt down.json --seeds 3"))
 
     def test_the_released_kinds_give_the_released_schedules(self):
-        text = ask("hunt redis --faults crash,partition,pause,loss --max-shrink-runs 0", status=1)
+        text = ask("hunt redis --check linearizable --faults crash,partition,pause,loss "
+                   "--max-shrink-runs 0", status=1)
         self.assertIn("with seed 4 and 5 faults", text)
         self.assertIn("at 3933ms", text)
 

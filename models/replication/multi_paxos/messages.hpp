@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "models/replication/multi_paxos/ledger.hpp"
+#include "sim/model/debug_text.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline::multi_paxos {
@@ -15,6 +16,9 @@ struct Promise {
   static constexpr std::string_view name = "promise";
   Promise(bool given, Ballot bound_by) : granted(given), promised(bound_by) {}
   bool accepted() const { return granted; }
+  std::string traced_fields() const {
+    return debug_text(granted ? "yes," : "no,", "round", promised.round);
+  }
   Bytes bytes() const { return 32 + ledger.bytes(); }
 
   bool granted;
@@ -26,6 +30,7 @@ struct Promise {
 struct Prepare {
   static constexpr std::string_view name = "prepare";
   using Reply = Promise;
+  std::string traced_fields() const { return debug_text("round", ballot.round); }
   Ballot ballot;
   Slot after = 0;
 };
@@ -35,6 +40,7 @@ struct Accept {
   static constexpr std::string_view name = "accept";
   using Reply = void;
   Bytes bytes() const { return 40 + proposal.bytes(); }
+  std::string traced_fields() const { return debug_text("round", ballot.round, "slot", slot); }
   Ballot ballot;
   Slot slot = 0;
   Proposal proposal;
@@ -46,6 +52,7 @@ struct Accept {
 struct Accepted {
   static constexpr std::string_view name = "accepted";
   using Reply = void;
+  std::string traced_fields() const { return debug_text("round", ballot.round, "slot", slot); }
   Ballot ballot;
   Slot slot = 0;
 };
@@ -67,6 +74,9 @@ struct Following {
 struct Heartbeat {
   static constexpr std::string_view name = "heartbeat";
   using Reply = Following;
+  std::string traced_fields() const {
+    return debug_text("round", ballot.round, "chosen up to", chosen_until);
+  }
   Ballot ballot;
   Slot chosen_until = 0;
   Slot proposed_until = 0;

@@ -66,6 +66,7 @@
 #include "sim/components/replication/waiting.hpp"
 #include "sim/components/replication/write_back.hpp"
 #include "sim/model/catalog.hpp"
+#include "sim/model/invariants.hpp"
 #include "sim/model/log_progress.hpp"
 
 namespace faultline::multi_paxos {
@@ -131,7 +132,7 @@ struct Durable : DurableState, LogsWrites {
 inline constexpr ResourceKind slot_window{"slots", "window of open slots", resources::pool,
                                           "window"};
 
-class MultiPaxos : public LedNode<MultiPaxos>, public GroupMember {
+class MultiPaxos : public LedNode<MultiPaxos>, public GroupMember, public Invariants {
  public:
   using Parameters = multi_paxos::Parameters;
   using Durable = multi_paxos::Durable;
@@ -172,6 +173,9 @@ class MultiPaxos : public LedNode<MultiPaxos>, public GroupMember {
   void on(EndpointId from, const Learned& answer);
 
   // For tests and tools.
+  std::optional<BrokenInvariant> check_invariants(
+      std::span<const Node* const> group) const override;
+  bool has_one_leader_per_term() const override { return false; }
   bool leading() const override { return role_ == Role::leader; }
   Ballot promised() const { return disk().promised.get(); }
   const Ledger& ledger() const { return disk().ledger; }
@@ -291,6 +295,10 @@ class MultiPaxos : public LedNode<MultiPaxos>, public GroupMember {
   bool catching_up_ = false;         ///< since a restart
   std::optional<Slot> catch_up_to_;  ///< the end of the leader's ledger when they met again
   std::uint64_t caught_up_ = 0;      ///< slots learned since
+
+  // What check_invariants() has seen already.
+  mutable Slot checked_until_ = 0;
+  mutable bool checked_as_leader_ = false;
 };
 
 }  // namespace faultline::multi_paxos

@@ -8,6 +8,7 @@
 
 #include "models/replication/raft/log.hpp"
 #include "sim/core/pool_containers.hpp"
+#include "sim/model/debug_text.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline::raft {
@@ -17,6 +18,7 @@ struct Vote {
   Term term = 0;
   bool granted = false;
   bool accepted() const { return granted; }
+  std::string traced_fields() const { return debug_text(granted ? "yes," : "no,", "term", term); }
 };
 
 struct RequestVote {
@@ -26,6 +28,9 @@ struct RequestVote {
   Position last_log;         ///< of the candidate
   bool trial = false;        ///< would you vote for me? (pre-vote)
   bool by_transfer = false;  ///< the leader itself has asked the candidate to stand
+  std::string traced_fields() const {
+    return debug_text(trial ? "pre-vote, term" : "term", term, "last entry", last_log.index);
+  }
 };
 
 struct Appended {
@@ -35,6 +40,9 @@ struct Appended {
   bool needs_snapshot = false;  ///< it lacks what no log has
   Index match = 0;              ///< success: the follower has all up to here
   Index conflict = 0;           ///< else: where to try next
+  std::string traced_fields() const {
+    return debug_text(success ? "up to" : "no, try", success ? match : conflict);
+  }
 };
 
 /// Without entries: a heartbeat.
@@ -51,6 +59,9 @@ struct AppendEntries {
   }
   /// Figure 2's "index of last new entry".
   Index last() const { return previous.index + (entries ? entries->size() : 0); }
+  std::string traced_fields() const {
+    return debug_text("term", term, "up to", last(), "commit", leader_commit);
+  }
 
   Term term;
   Position previous;                  ///< the entry before those that follow

@@ -61,6 +61,7 @@
 #include "sim/components/storage/conditional_write.hpp"
 #include "sim/model/catalog.hpp"
 #include "sim/model/inspectable.hpp"
+#include "sim/model/invariants.hpp"
 #include "sim/model/log_progress.hpp"
 #include "sim/model/replica_progress.hpp"
 
@@ -71,6 +72,7 @@ const std::vector<Rows::Row>& written_rows(const Entry& entry);
 
 class Raft : public LedNode<Raft>,
              public Inspectable,
+             public Invariants,
              public Discoverable,
              public LeaseKeeper,
              public GroupMember,
@@ -133,6 +135,8 @@ class Raft : public LedNode<Raft>,
   ServerRole on(EndpointId from, Hello hello) override;
 
   // For tests and tools.
+  std::optional<BrokenInvariant> check_invariants(
+      std::span<const Node* const> group) const override;
   InspectedReplica inspect() const override;
   InspectedEntry inspect_entry(Index index) const override;
   std::vector<EndpointId> acknowledgers(Index index) const override;
@@ -300,6 +304,10 @@ class Raft : public LedNode<Raft>,
   std::unique_ptr<LogWriter> writer_;
   std::unique_ptr<Backend> backend_;         ///< null: applying an entry needs no disk
   std::unique_ptr<IndexReads> index_reads_;  ///< null: followers forward linearizable reads
+
+  // What check_invariants() has seen already.
+  mutable Position checked_end_;
+  mutable Index checked_commit_ = 0;
 };
 
 }  // namespace faultline::raft

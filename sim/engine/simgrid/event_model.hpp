@@ -11,6 +11,7 @@
 #include <simgrid/kernel/resource/Model.hpp>
 
 #include "sim/core/event_queue.hpp"
+#include "sim/engine/after_event.hpp"
 #include "sim/engine/simgrid/transfers.hpp"
 #include "sim/engine/stop.hpp"
 
@@ -29,7 +30,14 @@ class EventModel final : public simgrid::kernel::resource::Model {
     return next > end_ ? -1.0 : std::max(0.0, seconds(next) - clock);
   }
 
-  [[gnu::flatten]] void update_actions_state(double clock, double) override {
+  void update_actions_state(double clock, double) override {
+    if (after_event) return run_events<true>(clock);
+    run_events<false>(clock);
+  }
+
+ private:
+  template <bool Observed>
+  [[gnu::flatten, gnu::noinline]] void run_events(double clock) {
     const Time reached = to_time(clock);
     // The second test is for dates beyond 100 days, where a double falls short of nanoseconds.
     const auto due = [&](Time date) { return date <= reached || seconds(date) <= clock; };
@@ -42,12 +50,12 @@ class EventModel final : public simgrid::kernel::resource::Model {
         if (waits && !due(queue.next_time())) break;
         queue.run_next();
       }
+      if constexpr (Observed) after_event();
       if (stop_requested.load(std::memory_order_relaxed)) [[unlikely]]
         end_ = queue.now();
     }
   }
 
- private:
   EventQueue& queue_;
   const Transfers& transfers_;
   Time end_;

@@ -10,6 +10,7 @@
 #include "sim/experiment/jobs/model_failure.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/run/invariant_watch.hpp"
 #include "sim/run/result/consistency.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/verdicts.hpp"
@@ -58,6 +59,12 @@ HuntFinding hunt_finding_of(const Json& checks) {
 
 }  // namespace
 
+Json expecting_invariants(Json scenario) {
+  const std::string service = scenario["services"].begin().key();
+  scenario["expect"].push_back({{"check", InvariantWatch::check_name}, {"of", service}});
+  return scenario;
+}
+
 Scenario CandidateRunner::read(const Document& document) const {
   Scenario scenario = read_scenario(document, registry_, folder_of_scenario(options_.scenario));
   scenario.detect_warmup = false;  // claims are judged by all that happened, warm-up or not
@@ -83,9 +90,11 @@ std::vector<HuntFinding> CandidateRunner::simulate(const std::vector<Json>& cand
       if (!scenario) return exit_undecided;
       WatchedRun watched(*scenario);
       const Run& run = watched.simulate();
+      const InvariantWatch* invariants = InvariantWatch::of(run);
       prepare_folder(folder(children.size()));
       write_json(folder(children.size()) + "/result.json",
                  {{"checks", only_probes ? Json::array() : results_of_check(run, options_.claim)},
+                  {"invariants", invariants != nullptr && invariants->checked() > 0},
                   {"failing", failing_at_end(run, only_probes)}});
       return exit_ok;
     };
@@ -100,8 +109,12 @@ std::vector<HuntFinding> CandidateRunner::simulate(const std::vector<Json>& cand
       findings[i] =
           only_probes ? HuntFinding{HuntFinding::passed} : hunt_finding_of(result["checks"]);
       findings[i].failing = result["failing"];
+      findings[i].checked_invariants = result["invariants"];
     } catch (const ModelFailure& failure) {
       findings[i] = {HuntFinding::model_failure, failure.sentence(), seconds(failure.at)};
+      findings[i].invariant = failure.invariant;
+      if (!failure.invariant.empty())
+        findings[i].text = fmt::format("at {:.3f} s, {}", seconds(failure.at), failure.text);
     }
   }
   return findings;

@@ -16,8 +16,13 @@ struct HuntFinding {
   Json failing{};            ///< see failing_at_end()
   bool has_refusal = false;  ///< in its counterexample
   bool wrote_nothing = false;
-  int status = exit_ok;  ///< of its process
+  int status = exit_ok;     ///< of its process
+  std::string invariant{};  ///< see ModelFailure
+  bool checked_invariants = false;
 };
+
+/// The scenario, with the expectation that makes a run check invariants.
+Json expecting_invariants(Json scenario);
 
 class CandidateRunner {
  public:

@@ -12,7 +12,10 @@
 #include "sim/experiment/hunt/recovery.hpp"
 #include "sim/experiment/hunt/shrinking.hpp"
 #include "sim/experiment/hunt/swarm.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/experiment/resilience/drill.hpp"
+#include "sim/run/invariant_watch.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/json/overlay.hpp"
@@ -57,21 +60,31 @@ class Hunt {
     if (!broken) {
       // Harsh faults may keep a few runs from writing, and those runs violate nothing.
       if (2 * unwritten_ < options_.seeds) undecided_ -= unwritten_;
-      HuntResult result{std::nullopt, undecided_, {}};
+      HuntResult result{std::nullopt, undecided_, {}, options_.seeds, options_.claim};
       result.notes = limits_of_search();
       return result;
     }
     wanted_ = broken->finding.kind;
-    const std::string claim = wanted_ == HuntFinding::no_recovery ? "recovery" : options_.claim;
+    invariant_ = broken->finding.invariant;
+    const std::size_t schedules = tried_;
+    std::string claim = wanted_ == HuntFinding::no_recovery ? "recovery" : options_.claim;
+    if (!invariant_.empty()) claim = InvariantWatch::check_name;
     const bool fails = wanted_ == HuntFinding::model_failure;
+    // A model may also fail in the code of an invariant.
+    watches_ = watches_ && fails &&
+               (!invariant_.empty() ||
+                runner_.simulate(std::vector(1, broken->scenario)).front().kind != wanted_);
     const auto again = first_broken(1, [&](std::size_t) { return broken->scenario; });
     if (!again || (!fails && again->finding.text != broken->finding.text)) {
       refuse(options_.scenario,
              "the model is not deterministic: a failing run went differently when repeated (draw "
              "random numbers and read the time only through the node)");
     }
-    hear(broken->scenario, fails ? "the model fails" : claim + " is violated");
+    const bool crashes = fails && invariant_.empty();
+    const std::string subject = invariant_.empty() ? claim : "the invariant \"" + invariant_ + "\"";
+    hear(broken->scenario, crashes ? "the model fails" : subject + " is violated");
     auto [smallest, finding] = shrink(*broken);
+    if (watches_) smallest = expecting_invariants(smallest);
     if (wanted_ == HuntFinding::no_recovery) {
       smallest = with_probes(smallest, *runner_.read(smallest));
       const std::string of = finding.failing["of"];
@@ -89,8 +102,8 @@ class Hunt {
         smallest["expect"].push_back({{"check", claim}, {"of", workload.key()}});
     }
     smallest["description"] = "The smallest scenario found by faultline hunt that " +
-                              (fails ? "makes the model fail." : "violates \"" + claim + "\".");
-    HuntResult result{smallest, 0, {}};
+                              (crashes ? "makes the model fail." : "violates \"" + claim + "\".");
+    HuntResult result{smallest, 0, {}, schedules, claim};
     if (!finding.text.empty()) result.notes.push_back("what went wrong: " + finding.text);
     if (const auto saved = runner_.read(smallest); saved && wipes_state(*saved)) {
       result.notes.emplace_back(
@@ -107,6 +120,7 @@ class Hunt {
   };
 
   void read_claim() const {
+    if (options_.claim == InvariantWatch::check_name) return;
     if (options_.claim == "bounded_staleness") {
       refuse("--check bounded_staleness", "always holds for some bound (choose another check)");
     }
@@ -127,10 +141,20 @@ class Hunt {
   Json with_seed(std::uint64_t seed, const Hazards& hazards) const {
     Json json = base_;
     json["seed"] = seed;
-    if (hazards.needs_swarm())
-      return swarm_scenario(json, *scenario_, hazards, options_.drawn, seed);
-    for (Json& fault : random_faults(*scenario_, hazards, seed))
-      json["faults"].push_back(std::move(fault));
+    if (hazards.needs_swarm()) {
+      json = swarm_scenario(json, *scenario_, hazards, options_.drawn, seed);
+    } else {
+      for (Json& fault : random_faults(*scenario_, hazards, seed))
+        json["faults"].push_back(std::move(fault));
+    }
+    if (options_.by_default &&
+        (options_.claim == "convergence" || options_.claim == "strong_eventual")) {
+      // "Eventually" allows for a failover and for TCP's backoff.
+      double timer = 0;
+      for (const ServiceSettings& service : scenario_->services)
+        timer = std::max(timer, resilience::longest_timer(service));
+      json.emplace("settle", milliseconds_text(60 + 4 * timer));
+    }
     return json;
   }
 
@@ -166,19 +190,23 @@ class Hunt {
     for (std::size_t next = 0; next < count;) {
       std::vector<Json> batch;
       while (batch.size() < options_.jobs && next < count) batch.push_back(candidate(next++));
-      std::vector<HuntFinding> findings = runner_.simulate(batch);
+      std::vector<Json> runs = batch;
+      if (watches_) std::ranges::transform(batch, runs.begin(), expecting_invariants);
+      std::vector<HuntFinding> findings = runner_.simulate(runs);
       for (std::size_t i = 0; i < batch.size(); ++i) {
         ++tried_;
         runner_.require_finished(batch[i], findings[i]);
-        // The node that refuses one copy of a forwarded write cannot know the fate of the other.
-        if (findings[i].has_refusal && options_.hazards.empty() &&
+        checked_invariants_ |= findings[i].checked_invariants;
+        // A plug-in that refuses one copy of a forwarded write cannot know the fate of the other.
+        if (findings[i].has_refusal && !named_plugins().empty() && options_.hazards.empty() &&
             batch[i]["faults"].dump().find("\"duplication\"") != std::string::npos) {
           refused_duplicate_ = true;
           continue;
         }
         check_recovery(batch[i], findings[i]);
         const HuntFinding::Kind kind = findings[i].kind;
-        if (wanted_ ? kind == wanted_ : kind >= HuntFinding::violation)
+        if (wanted_ ? kind == wanted_ && findings[i].invariant == invariant_
+                    : kind >= HuntFinding::violation)
           return Broken{batch[i], findings[i]};
         sampled_ |= kind == HuntFinding::passed_in_sample;
         if (kind == HuntFinding::undecided) ++undecided_;
@@ -199,7 +227,8 @@ class Hunt {
   /// For a hunt that found nothing. Tries each unclaimed kind with a tenth of the seeds.
   std::vector<std::string> limits_of_search() {
     std::vector<std::string> notes{fmt::format(
-        "checked: {}{}, {}", options_.claim, sampled_ ? " (in a sample of each run)" : "",
+        "checked: {}{}, {}{}", options_.claim, sampled_ ? " (in a sample of each run)" : "",
+        checked_invariants_ && options_.by_default ? "invariants at every step, " : "",
         can_check_recovery() ? "and recovery after the faults"
                              : "but not recovery, which needs faults that end and ordinary "
                                "requests that succeed without them")};
@@ -211,7 +240,10 @@ class Hunt {
       notes.emplace_back(
           "not counted: a refused write took effect while messages were duplicated. To count it, "
           "name duplicate and other kinds in --faults");
+    if (options_.claim == InvariantWatch::check_name && !checked_invariants_)
+      notes.front() = "not checked: invariants, since no node declared one or reported a term";
     wanted_ = HuntFinding::violation;
+    watches_ = false;
     std::vector<std::string> untried = hazard_names();
     for (const std::string& kind : hazard_names(counted_.hazards)) std::erase(untried, kind);
     for (const auto& [kind, excuse] : counted_.unclaimed) {
@@ -283,6 +315,9 @@ class Hunt {
   std::optional<Scenario> scenario_;
   CountedFaults counted_;
   std::optional<HuntFinding::Kind> wanted_;
+  std::string invariant_;  ///< the wanted one
+  bool watches_ = options_.by_default || options_.claim == InvariantWatch::check_name;
+  bool checked_invariants_ = false;
   std::optional<HuntFinding> calm_probe_;
   bool stuck_without_state_ = false;
   bool refused_duplicate_ = false;
@@ -293,22 +328,6 @@ class Hunt {
 };
 
 }  // namespace
-
-std::string default_check(const Scenario& scenario) {
-  const auto sees_store = [&](const WorkloadSettings& workload) {
-    const auto keeper = keeper_seen_by(scenario, workload.name);
-    if (!keeper) return false;
-    const ServiceSettings& store = scenario.services[*keeper];
-    return has_replicas(*store.model, store.parameters.get());
-  };
-  if (std::ranges::any_of(scenario.workloads, sees_store)) return HuntOptions().claim;
-  for (const ServiceSettings& service : scenario.services) {
-    for (const Checker* checker : service.checkers) {
-      if (checker->check == nullptr) return std::string(checker->name);
-    }
-  }
-  return HuntOptions().claim;
-}
 
 HuntResult hunt_for_violation(const HuntOptions& options, const Registry& registry,
                               Progress& progress, const HuntFound& found) {

@@ -25,6 +25,7 @@ struct HuntOptions {
   std::size_t jobs = 1;              ///< runs at the same time
   std::size_t shrinking = 300;       ///< the most runs spent on making it smaller
   std::vector<std::string> drawn;    ///< the settings that each seed chooses (swarm.hpp)
+  bool by_default = false;           ///< the user named no check, so invariants are checked too
 };
 
 struct HuntResult {
@@ -32,14 +33,12 @@ struct HuntResult {
   std::size_t undecided = 0;     ///< if there is none: the runs that the checker could not decide
   /// What went wrong in the smallest scenario, or else what was and was not tested.
   std::vector<std::string> notes;
+  std::uint64_t schedules = 0;  ///< that were tried, up to the first that failed
+  std::string check{};          ///< the one that was violated, or else the claim
 };
 
 /// Receives the first violating scenario, before it is shrunk, and "linearizable is violated".
 using HuntFound = std::function<void(const Json& scenario, const std::string& headline)>;
-
-/// What a hunt tests unless told otherwise: "linearizable", but where no workload sees a store, the
-/// first check that a monitor reports, if there is one.
-std::string default_check(const Scenario& scenario);
 
 /// The result does not depend on the number of jobs. Precondition: at least one job. Throws
 /// BadInput.

@@ -21,11 +21,14 @@ namespace {
 
 struct FailureRecord {
   FailureRecord() {}  // leaves the pages untouched: a new mapping is zero
-  ModelFailure read() const { return {text.data(), node.data(), at, scenario.data()}; }
+  ModelFailure read() const {
+    return {text.data(), node.data(), at, scenario.data(), invariant.data()};
+  }
 
   pid_t process = 0;  ///< the child that it is for, which may fork in turn
   Time at = never;
   std::array<char, 256> node;
+  std::array<char, 256> invariant;
   std::array<char, 4096> text;
   std::array<char, 1U << 20U> scenario;
 };
@@ -48,10 +51,16 @@ void on_model_crash(int signal, siginfo_t* info, void* /*context*/) {
 }  // namespace
 
 std::string ModelFailure::sentence() const {
+  if (!invariant.empty())
+    return fmt::format("\"{}\" is violated at {:.3f} s: {}", invariant, seconds(at), text);
   return fmt::format("{} failed at {:.3f} s: {}", node, seconds(at), text);
 }
 
 void fail_model(std::string_view text) {
+  if (!named_plugins().empty()) fail_invariant("", text);
+}
+
+void fail_invariant(std::string_view name, std::string_view text) {
   const Run* const run = std::exchange(fallible_run, nullptr);
   if (run == nullptr) return;
   FailureRecord& record = *own_failure_record;
@@ -60,6 +69,7 @@ void fail_model(std::string_view text) {
   const std::string_view node = world.running == no_endpoint ? std::string_view("a plug-in")
                                                              : world.endpoint(world.running).name();
   node.copy(record.node.data(), record.node.size() - 1);
+  name.copy(record.invariant.data(), record.invariant.size() - 1);
   text.copy(record.text.data(), record.text.size() - 1);
   record.at = world.queue.now();
   // The rest allocates, and may crash or hang on a damaged heap. The record is valid without it.
@@ -91,6 +101,7 @@ void fail_model_by_exception() {
 void watch_for_model_failure(const Run* run) {
   if (own_failure_record == nullptr) return;
   fallible_run = run;
+  if (named_plugins().empty()) return;
   static std::array<char, 1U << 18U> spare_stack;  // the model may have used up the real one
   const stack_t stack{.ss_sp = spare_stack.data(), .ss_flags = 0, .ss_size = spare_stack.size()};
   sigaltstack(&stack, nullptr);
@@ -105,7 +116,6 @@ void on_model_failure(std::function<void(const ModelFailure&)> listener) {
 }
 
 int fork_with_failure_record() {
-  if (named_plugins().empty()) return fork();
   auto record = std::make_unique<AmongProcesses<FailureRecord>>();
   const pid_t child = fork();
   if (child == 0) {

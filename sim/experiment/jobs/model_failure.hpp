@@ -1,7 +1,8 @@
 // Turns an exception, a failed assertion or a crash in a run with a plug-in into a finding.
 //
 // The run's process cannot go on. It leaves a record in shared memory and ends, and the parent that
-// waits for it throws ModelFailure. Without a plug-in, such a failure is an internal error.
+// waits for it throws ModelFailure. Without a plug-in, such a failure is an internal error. A
+// broken invariant takes the same path, in any model.
 #pragma once
 
 #include <functional>
@@ -19,7 +20,8 @@ struct ModelFailure {
   std::string text;
   std::string node;  ///< whose code ran last
   Time at{};
-  std::string scenario;  ///< as run, in JSON; empty if it is too large
+  std::string scenario;     ///< as run, in JSON; empty if it is too large
+  std::string invariant{};  ///< its name, if the failure is a broken invariant
 
   /// "db/1 failed at 1.204 s: my invariant broke"
   std::string sentence() const;
@@ -27,6 +29,8 @@ struct ModelFailure {
 
 /// Ends the process with a failure of the running node. Returns if no run with a plug-in simulates.
 void fail_model(std::string_view text);
+/// The same for an invariant that the running node has broken, with or without a plug-in.
+void fail_invariant(std::string_view name, std::string_view text);
 /// The same for the current exception, unless the simulator has a message of its own for it.
 void fail_model_by_exception();
 

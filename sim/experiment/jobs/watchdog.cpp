@@ -26,6 +26,7 @@
 #include "sim/experiment/jobs/process_limits.hpp"
 #include "sim/experiment/jobs/remedies.hpp"
 #include "sim/experiment/jobs/run_status.hpp"
+#include "sim/run/invariant_watch.hpp"
 #include "sim/scenario/settings/max_events.hpp"
 #include "sim/scenario/settings/run_size.hpp"
 #include "sim/scenario/workload/population.hpp"
@@ -322,6 +323,8 @@ WatchedRun::WatchedRun(const Scenario& scenario, std::optional<FilmSettings> fil
   const std::terminate_handler ours = std::get_terminate();
   run_.emplace(scenario, film);
   std::set_terminate(ours);  // SimGrid has installed one that prints a backtrace first
+  InvariantWatch::attach(
+      *run_, [](const BrokenInvariant& broken) { fail_invariant(broken.name, broken.text); });
   watch->steps = &StepMeters::of(run_->services().front()->world());
   watch->memory_advice->follow(*run_, *watch->steps);
 }

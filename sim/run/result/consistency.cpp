@@ -10,6 +10,7 @@
 #include "sim/check/consistency/strong_eventual.hpp"
 #include "sim/check/isolation/isolation_checks.hpp"
 #include "sim/run/history_queries.hpp"
+#include "sim/run/invariant_watch.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/run/sampling/sample.hpp"
@@ -326,6 +327,14 @@ Json run_checkers(const Run& run) {
     return loaded ? *loaded : loaded.emplace(load_history(run.history()));
   };
   Json checks = Json::object();
+  if (const InvariantWatch* watch =
+          InvariantWatch::of(run)) {  // a violation would have ended the run
+    CheckResult result{InvariantWatch::check_name, Verdict::valid, watch->checked(), 0, {}};
+    if (result.checked == 0)
+      leave_unknown(result, "No node declared an invariant or reported a term.");
+    checks[InvariantWatch::check_name] =
+        check_json(run.history(), result, names_of(run.history(), {}));
+  }
   for (std::uint32_t service = 0; service < scenario.services.size(); ++service) {
     CheckOptions options;
     for (std::uint16_t workload = 0; workload < scenario.workloads.size(); ++workload) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/text.hpp"
+#include "sim/run/invariant_watch.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/extrapolation.hpp"
 #include "sim/run/result/verdicts.hpp"
@@ -186,6 +187,8 @@ Json judge_check(const Scenario& scenario, const Expectation& expectation, const
     const std::string own = verdict_of(scenario.services[service].name, expectation, result);
     if (verdict != "invalid" && own != "valid" && (passed(verdict) || !passed(own))) verdict = own;
   }
+  if (expectation.check == InvariantWatch::check_name)
+    verdict = verdict_of("", expectation, result);
   return {{"text", expectation.text},
           {"value", verdict},
           {"bound", expectation.verdict},
@@ -199,7 +202,7 @@ Json judge_expectations(const Scenario& scenario, const Json& result, bool& all_
   for (const Expectation& expectation : scenario.expectations) {
     Json entry = expectation.check.empty() ? judge_metric(expectation, result)
                                            : judge_check(scenario, expectation, result);
-    if (entry["met"].get<bool>()) {
+    if (entry["met"].get<bool>() && expectation.check != InvariantWatch::check_name) {
       if (const std::string why = missing_evidence(scenario, expectation, result); !why.empty()) {
         entry["met"] = false;
         entry["why"] = why;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/result/write.hpp"
 
 namespace faultline {
@@ -18,6 +19,8 @@ constexpr std::size_t max_other_messages = 6;  ///< without their replies
 constexpr std::size_t max_rival_operations = 2;
 constexpr std::size_t max_sequence_lines = 20;
 constexpr std::size_t max_idle_lanes = 7;
+constexpr int max_sequence_elections = 2;
+constexpr int max_hops_back = 2;
 /// A log line that comes more often than this is routine.
 constexpr std::size_t max_rare_lines = 3;
 
@@ -53,14 +56,36 @@ class SequenceBuilder {
 
   Json failure(const std::string& text) {
     failed_ = run_.world().running;
-    end_ = run_.world().queue.now();
     Cause cause = run_.film()->current_cause();
     if (operation_of(cause) != nobody) own_.insert(operation_of(cause));
     for (; cause.is_message(); cause = messages_[cause.number() - 1].cause)
       causes_.insert(cause.number() - 1);
-    events_.insert(
-        {{end_, SIZE_MAX}, {{"type", "failure"}, {"lane", lane(failed_)}, {"text", text}}});
-    return build(text);
+    return end_with(text);
+  }
+
+  /// The messages that led to the last step, and to the latest elections of its replica group.
+  Json invariant(const std::string& text) {
+    const EndpointId node = run_.world().running;
+    const Service& service = *services_.at(node);
+    const auto& group = service.view(service.copy_of(service.number_of(node))).nodes;
+    lanes_.clear();
+    for (std::size_t i = 0; i < std::min(group.size(), max_idle_lanes); ++i)
+      lanes_.insert(group[i]);
+    trace_back(node, run_.world().queue.now());
+    const auto& all = run_.recorder().events();
+    int elections = 0;
+    for (auto each = all.rbegin(); each != all.rend() && elections < max_sequence_elections;
+         ++each) {
+      if (!begins_to_lead(each->kind) || std::ranges::count(group, each->node) == 0) continue;
+      ++elections;
+      trace_back(each->node, each->at);
+      const std::string term = each->number > 0 ? fmt::format(" of term {}", each->number) : "";
+      events_.insert(
+          {{each->at, SIZE_MAX - 1},
+           {{"type", "log"}, {"lane", lane(each->node)}, {"text", "becomes leader" + term}}});
+    }
+    other_messages_ = 0;
+    return end_with(text);
   }
 
  private:
@@ -78,6 +103,39 @@ class SequenceBuilder {
     if (!services_.contains(id)) return "clients";
     lanes_.insert(id);
     return name(id);
+  }
+
+  Json end_with(const std::string& failure) {
+    end_ = run_.world().queue.now();
+    events_.insert(
+        {{end_, SIZE_MAX},
+         {{"type", "failure"}, {"lane", lane(run_.world().running)}, {"text", failure}}});
+    return build(failure);
+  }
+
+  /// Adds the last message that `node` had received by then, and the messages that caused it. A
+  /// message that was broadcast brings the other copies, and the answers that `node` had got.
+  void trace_back(EndpointId node, Time at) {
+    const FilmedMessage* last = nullptr;
+    for (const FilmedMessage& each : messages_) {
+      const bool counts = services_.contains(each.from) ? each.received <= at : each.received == at;
+      if (each.to == node && counts && (last == nullptr || each.received >= last->received))
+        last = &each;
+    }
+    const auto origin = [](const FilmedMessage& each) -> std::uint64_t {
+      return each.answers == 0 && each.cause.is_message() ? each.cause.number() : each.answers;
+    };
+    for (int hop = 0; last != nullptr && hop < max_hops_back; ++hop) {
+      for (std::size_t i = 0; i < messages_.size(); ++i) {
+        const FilmedMessage& each = messages_[i];
+        const bool is_copy =
+            each.sent == last->sent && each.from == last->from && each.name == last->name;
+        if (is_copy ||
+            (each.to == node && each.received <= at && causes_.contains(origin(each) - 1)))
+          causes_.insert(i);
+      }
+      last = origin(*last) == 0 ? nullptr : &messages_[origin(*last) - 1];
+    }
   }
 
   /// A checker's counterexample can omit the write of a value that its reads return.
@@ -251,7 +309,7 @@ class SequenceBuilder {
     for (const auto& [id, own] : by_operation) chosen.insert(own.begin(), own.end());
     std::set<std::size_t> others;
     sample(
-        groups, [&](std::size_t i) { return messages_[i].sent; }, max_other_messages, others);
+        groups, [&](std::size_t i) { return messages_[i].sent; }, other_messages_, others);
     for (std::size_t i = 0; i < count; ++i) {
       if (others.contains(i) || others.contains(messages_[i].answers - 1)) chosen.insert(i);
     }
@@ -316,6 +374,7 @@ class SequenceBuilder {
   std::set<OperationId> rivals_;
   std::set<Key> keys_;
   std::set<std::size_t> causes_;  ///< the chain of messages that led to the failure
+  std::size_t other_messages_ = max_other_messages;
   EndpointId failed_ = no_endpoint;
   std::set<Time> landmarks_;  ///< when faults and own operations began
   Time end_{};
@@ -338,6 +397,12 @@ Json sequence_of_violation(const Run& run, const Json& witness) {
 
 Json sequence_of_failure(const Run& run, const std::string& text) {
   return SequenceBuilder(run).failure(text);
+}
+
+Json sequence_of_invariant(const Run& run, const std::string& name, const std::string& text) {
+  Json sequence = SequenceBuilder(run).invariant(text);
+  sequence["events"].back()["invariant"] = name;
+  return sequence;
 }
 
 }  // namespace faultline

@@ -14,5 +14,7 @@ Json sequence_of_violation(const Run& run, const Json& witness);
 
 /// Of a run in which the running node is failing now.
 Json sequence_of_failure(const Run& run, const std::string& text);
+/// Of a run in which the running node has just broken an invariant.
+Json sequence_of_invariant(const Run& run, const std::string& name, const std::string& text);
 
 }  // namespace faultline

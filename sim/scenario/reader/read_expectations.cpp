@@ -109,9 +109,12 @@ class ExpectationReader {
   }
 
   void read_check(ObjectReader& object, Expectation& expectation) const {
-    static const std::vector<std::string> verdicts{"valid", "invalid", "unknown"};
+    // Invariants are of all services, and a broken one ends the run without a verdict.
+    const bool of_nodes = expectation.check == "invariants";
+    std::vector<std::string> verdicts{"valid", "invalid", "unknown"};
+    if (of_nodes) verdicts.resize(1);
     const std::vector<std::string> checks = all_checks(reading_.registry);
-    if (!expectation.check.empty() &&
+    if (!expectation.check.empty() && !of_nodes &&
         check_known(reading_, "check", expectation.check, checks, object.at("check")) &&
         is_settled(expectation.of) &&
         std::ranges::none_of(reading_.scenario.services, [&](const ServiceSettings& each) {

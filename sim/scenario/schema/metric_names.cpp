@@ -146,6 +146,7 @@ std::vector<std::string> all_checks(const Registry& registry) {
       if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
     }
   }
+  names.emplace_back("invariants");
   for (const Checker* checker : registry.checkers()) names.emplace_back(checker->name);
   return names;
 }

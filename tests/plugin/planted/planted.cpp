@@ -19,6 +19,7 @@ using namespace faultline;
 
 struct BuiltInFlaws final : ScenarioRules {
   void before_settle(const ScenarioDraft&, ServiceSettings& service) const override {
+    PLANT(raft, votes_twice);
     PLANT(raft, votes_for_any_log);
     PLANT(raft, skips_the_check);
     PLANT(raft, reads_unconfirmed);
@@ -27,6 +28,7 @@ struct BuiltInFlaws final : ScenarioRules {
     PLANT(multi_paxos, accepts_any_ballot);
     PLANT(multi_paxos, forgets_promise);
     PLANT(multi_paxos, proposes_its_own);
+    PLANT(multi_paxos, learns_any_ballot);
     PLANT(multi_paxos, chooses_early);
     PLANT(primary_backup, reads_alone);
     PLANT(primary_backup, acknowledges_early);

@@ -704,7 +704,9 @@ says "no violation found in 2 random fault schedules"
 [[ ! -e held.json ]] || complain "a hunt that found nothing leaves a file"
 expect 2 hunt fragile.json --claim consistent
 warns "read_your_writes"
-expect 2 hunt bank.json
+expect 0 hunt bank.json --seeds 2
+says "checked: read_committed"
+expect 2 hunt bank.json --check linearizable
 warns "strict_serializable"
 expect 1 hunt bank.json --claim serializable --seeds 20 --shrinking 1 --out found.json
 expect 2 hunt fragile.json --faults meteor

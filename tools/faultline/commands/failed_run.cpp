@@ -1,14 +1,18 @@
 #include "tools/faultline/commands/failed_run.hpp"
 
+#include <fstream>
+
 #include <fmt/format.h>
 
 #include "models/catalog.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/folders.hpp"
+#include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/run/tracing/sequence.hpp"
+#include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
@@ -31,15 +35,18 @@ void print_end_of_log(const Run& run) {
 }
 
 /// Returns whether the run has failed again. `folder` may be empty.
-bool replay_failure(const Scenario& scenario, Time at, const std::string& folder) {
+bool replay_failure(const Scenario& scenario, Time at, const std::string& folder,
+                    bool prints_log = true) {
   const auto replay = [&] {
     WatchedRun watched(scenario, film_for_sequence(at, at));
     on_model_failure([&](const ModelFailure& again) {
-      print_end_of_log(watched.run());
+      if (prints_log) print_end_of_log(watched.run());
+      const Json sequence = again.invariant.empty()
+                                ? sequence_of_failure(watched.run(), again.text)
+                                : sequence_of_invariant(watched.run(), again.invariant, again.text);
       const auto write = [&] {
         write_json(Manifest(folder).claim("spacetime.json"),
-                   {{"title", again.sentence()},
-                    {"sequence", sequence_of_failure(watched.run(), again.text)}});
+                   {{"title", again.sentence()}, {"sequence", sequence}});
       };
       if (!folder.empty()) try_to_write(write, console());
     });
@@ -55,7 +62,29 @@ bool replay_failure(const Scenario& scenario, Time at, const std::string& folder
   }
 }
 
+std::string prepare_failure_folder(const Scenario& scenario, const std::string& out) {
+  std::string folder = out + "/failure";
+  prepare_folder(folder);
+  for (const char* group : {"report.html", "result.json"}) Manifest(folder).remove(group);
+  write_json(Manifest(folder).claim("scenario.json"), scenario.as_run);
+  return folder;
+}
+
 }  // namespace
+
+std::string draw_failure(const Scenario& scenario, const std::string& out) {
+  const std::string folder = prepare_failure_folder(scenario, out);
+  try {
+    const ScratchFolder scratch;
+    run_into(scenario, scratch.path(), RunFiles::all, console(), false);
+    if (std::ifstream drawn(scratch.path() + "/spacetime.json"); drawn)
+      write_json(Manifest(folder).claim("spacetime.json"), parse_strict(drawn));
+  } catch (const ModelFailure& failure) {
+    replay_failure(scenario, failure.at, folder, false);
+  }
+  const bool drawn = Manifest(folder).owns("spacetime.json") && draw_report({folder}, console());
+  return drawn ? folder + "/spacetime.svg" : "";
+}
 
 int report_failed_run(const ModelFailure& failure, const RunOptions& options) {
   console().warn(failure.sentence());
@@ -69,10 +98,7 @@ int report_failed_run(const ModelFailure& failure, const RunOptions& options) {
     console().warn("With --out DIR, run, compare and cap draw the messages before the failure.");
     return exit_unmet;
   }
-  const std::string folder = options.out + "/failure";
-  prepare_folder(folder);
-  for (const char* group : {"report.html", "result.json"}) Manifest(folder).remove(group);
-  write_json(Manifest(folder).claim("scenario.json"), scenario.as_run);
+  const std::string folder = prepare_failure_folder(scenario, options.out);
   const bool replayed =
       replay_failure(scenario, failure.at, folder) && Manifest(folder).owns("spacetime.json");
   console().warn(fmt::format("to repeat it: faultline run {}{}",

@@ -10,17 +10,20 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
+#include "sim/experiment/hunt/default_check.hpp"
 #include "sim/experiment/hunt/swarm.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/run/invariant_watch.hpp"
 #include "sim/run/result/signatures.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 
+#include "tools/faultline/commands/failed_run.hpp"
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/terminal/console.hpp"
@@ -60,34 +63,67 @@ std::string hunted_fault_text(Json fault) {
   return text.substr(1);
 }
 
-int run_hunt(const HuntCommandOptions& options) {
-  const HuntResult result = hunt_for_violation(
-      options, registry(), console(), [&](const Json& found, const std::string& headline) {
-        fmt::print("{} with seed {} and {}\n", headline, found["seed"].get<std::uint64_t>(),
-                   faults_in_words(found));
-        std::fflush(stdout);  // or each child would print it again
-      });
+std::string hunt_result_text(const HuntResult& result) {
+  std::string text;
   if (result.smallest) {
-    write_json(options.out, *result.smallest);
     const Json& faults = result.smallest->at("faults");
-    fmt::print("the smallest failing scenario has {}{}\n", faults_in_words(*result.smallest),
-               faults.empty() ? "" : ":");
-    for (const Json& fault : faults)
-      fmt::print("{}", layout::wrap("  ", hunted_fault_text(fault), 4));
+    text = fmt::format("the smallest failing scenario has {}{}\n",
+                       faults_in_words(*result.smallest), faults.empty() ? "" : ":");
+    for (const Json& fault : faults) text += layout::wrap("  ", hunted_fault_text(fault), 4);
   } else if (result.undecided > 0) {
-    fmt::print("{} is unknown in {} of {} runs, with no violation found in the others\n",
-               options.claim, result.undecided, options.seeds);
+    text = fmt::format("{} is unknown in {} of {} runs, with no violation found in the others\n",
+                       result.check, result.undecided, result.schedules);
   } else {
-    fmt::print("no violation found in {} random fault schedules (try more with --seeds)\n",
-               options.seeds);
+    text = fmt::format("no violation found in {} random fault schedules (try more with --seeds)\n",
+                       result.schedules);
   }
-  for (const std::string& note : result.notes) fmt::print("{}", layout::wrap("", note, 2));
-  if (!result.smallest) return result.undecided > 0 ? exit_undecided : exit_ok;
-  const std::string folder =
-      options.out.ends_with(".json") ? options.out.substr(0, options.out.size() - 5) : "broken";
-  fmt::print("to see it: faultline run {}{} --out {}\n", shell_word(options.out), plugin_options(),
-             shell_word(folder));
-  return exit_unmet;
+  for (const std::string& note : result.notes) text += layout::wrap("", note, 2);
+  return text;
+}
+
+/// `unclaimed`: see DefaultCheck::note.
+int run_hunt(const HuntCommandOptions& options, const std::string& unclaimed) {
+  std::string screen;
+  const auto say = [&](const std::string& text) {
+    screen += text;
+    if (!options.json) fmt::print("{}", text);
+    std::fflush(stdout);  // or each child would print it again
+  };
+  HuntResult result = hunt_for_violation(
+      options, registry(), console(), [&](const Json& found, const std::string& headline) {
+        say(fmt::format("{} with seed {} and {}\n", headline, found["seed"].get<std::uint64_t>(),
+                        faults_in_words(found)));
+      });
+  if (!unclaimed.empty() && (!result.smallest || result.check == "linearizable"))
+    result.notes.push_back(unclaimed);
+  if (result.smallest) write_json(options.out, *result.smallest);
+  say(hunt_result_text(result));
+  std::string diagram;
+  if (result.smallest) {
+    const std::string folder =
+        options.out.ends_with(".json") ? options.out.substr(0, options.out.size() - 5) : "broken";
+    if (options.json || result.check == InvariantWatch::check_name) {
+      Scenario smallest = read_scenario(Document::parse(result.smallest->dump(), options.out),
+                                        registry(), folder_of_scenario(options.scenario));
+      smallest.detect_warmup = false;
+      diagram = draw_failure(smallest, folder);
+    }
+    if (!diagram.empty()) say(fmt::format("diagram {}\n", diagram));
+    say(fmt::format("to see it: faultline run {}{} --out {}\n", shell_word(options.out),
+                    plugin_options(), shell_word(folder)));
+  }
+  const bool unknown = result.undecided > 0;
+  if (options.json) {
+    print_json({{"verdict", result.smallest ? "violated"
+                            : unknown       ? "unknown"
+                                            : "not_violated"},
+                {"check", result.check},
+                {"schedules", result.schedules},
+                {"scenario", result.smallest ? Json(options.out) : Json()},
+                {"diagram", diagram.empty() ? Json() : Json(diagram)},
+                {"text", screen}});
+  }
+  return result.smallest ? exit_unmet : unknown ? exit_undecided : exit_ok;
 }
 
 /// Whether `name` stands in `text` as a whole word: "retry_writes=true" does not name "writes=".
@@ -150,8 +186,8 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   options.claim.clear();
   complete_with(command
                     .add_option("--check,--claim", options.claim,
-                                "the guarantee to test (default linearizable; no_lost_records for "
-                                "brokers and workers)")
+                                "the only guarantee to test (by default the one that the model "
+                                "claims, and its invariants)")
                     ->type_name("NAME"),
                 all_checks(registry()));
   command
@@ -179,6 +215,7 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
                   "write the smallest failing scenario here (default NAME-broken.json, next to "
                   "the scenario)")
       ->type_name("FILE");
+  command.add_flag("--json", options.json, "print the verdict as JSON, and draw the violation");
   command.footer(
       "exit status: 0 no violation found, 1 violated, 2 bad input, 4 unknown\n"
       "example: faultline hunt scenarios/replication/failover.json --check linearizable -j 2");
@@ -199,13 +236,18 @@ int hunt_command(const HuntCommandOptions& options) {
   settled.document = question.document();
   const Scenario scenario =
       read_scenario(*settled.document, registry(), folder_of_scenario(options.scenario));
-  if (settled.claim.empty()) settled.claim = default_check(scenario);
+  settled.by_default = options.claim.empty();
+  // A design of built-in stores must not pass because a setting has weakened their claims.
+  const bool is_design = what_if::names_file(options.scenario) && loaded_plugins().empty();
+  const DefaultCheck check = settled.by_default ? default_check(scenario, is_design, console())
+                                                : DefaultCheck{options.claim};
+  settled.claim = check.name;
   check_output_file(settled.out, inputs_of(options.scenario, scenario), is_result_of_hunt);
   if (!options.out.empty()) check_hunt_can_write(options.out);
   std::vector<std::string> assumed = question.assumptions();
   leave_to_seeds(settled, scenario, assumed);
   say_assumptions(options.scenario, assumed, "assumes");
-  return run_hunt(settled);
+  return run_hunt(settled, check.note);
 }
 
 }  // namespace faultline

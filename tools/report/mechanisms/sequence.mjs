@@ -36,6 +36,7 @@ function captionOf(event, fate) {
   const {type, kind, lane, to, name, text, cuts, loses, operation, own} = event;
   if (type === 'duplicate') return {text: `duplicate reaches ${to}: ${name} ${text}`, fill: colours.bad};
   if (type === 'log') return {text: `${lane}: ${text}`, fill: colours.repair, bold: true};
+  if (event.invariant) return {text, fill: colours.bad, bold: true};
   if (type === 'failure') return {text: `${lane} fails: ${text}`, fill: colours.bad, bold: true};
   if (type === 'message') {
     const words = [name, text, lane === to && '(to itself)', fate && `(${fate})`];
@@ -91,6 +92,7 @@ export function sequenceScene(sequence) {
   const scene = new Diagram({width: right + 7 * textColumns, height: bottom}, x, 'down');
   const [headline] = sequence.title.split('\n');
   scene.title = failure ? `${failure.lane} failed: ${headline}` : headline.replace(/ \[[^\]]*\]/g, '');
+  if (failure?.invariant) scene.title = `The invariant "${failure.invariant}" is violated`;
   scene.subtitle =
     `Time runs down, not to scale. Blue messages belong to the ${failure ? 'failure' : 'violation'}, ` +
     `purple lines are the log, and shading is a fault.${omissions(sequence)}`;

@@ -1,0 +1,41 @@
+#!/usr/bin/python3
+"""The CPU time of `faultline hunt` with and without invariants. Fails above 1.3 times.
+
+    invariants.py BUILD-FOLDER [MODEL | SCRIPT.py]...
+"""
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from table import print_table
+
+SCHEDULES = 50
+ROUNDS = 3
+
+
+def milliseconds_per_schedule(build: str, model: str, *options: str) -> float:
+    store = [Path(model).stem, "--plugin", model] if model.endswith(".py") else [model]
+    before = sum(os.times()[2:4])
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([f"{build}/tools/faultline/faultline", "hunt", *store, "-j", "1", "--seeds",
+                        str(SCHEDULES), "--out", f"{folder}/broken.json", *options],
+                       capture_output=True, check=True)
+    return 1000 * (sum(os.times()[2:4]) - before) / SCHEDULES
+
+
+def main(build: str, *models: str) -> bool:
+    rows, passed = [], True
+    for model in models or ("raft", "multi_paxos"):
+        rounds = [(milliseconds_per_schedule(build, model, "--check", "linearizable"),
+                   milliseconds_per_schedule(build, model)) for _ in range(ROUNDS)]
+        plain, watched = map(min, zip(*rounds))
+        rows.append([model, f"{plain:.1f}", f"{watched:.1f}", f"{watched / plain:.2f}"])
+        passed &= watched <= 1.3 * plain
+    print_table(["model", "ms per schedule", "with invariants", "ratio"], rows)
+    return passed
+
+
+if __name__ == "__main__":
+    sys.exit(__doc__ if len(sys.argv) < 2 else not main(*sys.argv[1:]))
