@@ -10,7 +10,19 @@ namespace faultline {
 /// A model that a script defines. Results carry a digest of its source.
 class ScriptedModel : public Model {
  public:
-  virtual const std::string& source() const = 0;
+  /// With that of its own modules, as far as this process has imported them.
+  virtual std::string source() const = 0;
+};
+
+/// Whether the model is a script whose data type has this operation.
+inline bool script_serves(const Model& model, OperationKind kind) {
+  return dynamic_cast<const ScriptedModel*>(&model) != nullptr && model.serves(nullptr, kind);
+}
+
+/// The body of the put of a read_modify_write: what its get has returned. A script that serves
+/// compare_and_set answers not_written() if the key holds another value.
+struct ExpectedValue {
+  Value value = nil;
 };
 
 struct ScriptFile {

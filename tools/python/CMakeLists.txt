@@ -2,14 +2,13 @@
 set(Python3_ROOT_DIR /usr CACHE PATH "The prefix of the Python that runs models")
 find_package(Python3 3.11 QUIET COMPONENTS Development.Embed)
 find_path(PYBIND11_HEADERS pybind11/pybind11.h)
-# The interpreter is never shut down, which the leak sanitizer would report.
-if(NOT Python3_FOUND OR NOT PYBIND11_HEADERS OR FAULTLINE_SANITIZE OR FAULTLINE_FUZZ)
-  message(STATUS "No models in Python: they need python3-dev, pybind11-dev and no sanitizer")
+if(NOT Python3_FOUND OR NOT PYBIND11_HEADERS OR FAULTLINE_FUZZ)
+  message(STATUS "No models in Python: they need python3-dev and pybind11-dev")
   add_custom_target(python_bridge)
   return()
 endif()
 
-add_library(python_bridge MODULE model.cpp node.cpp)
+add_library(python_bridge MODULE model.cpp node.cpp watchdog.cpp)
 add_dependencies(python_bridge faultline_plugin_headers)
 list(GET Python3_INCLUDE_DIRS 0 headers)
 get_filename_component(home ${headers}/../.. ABSOLUTE)

@@ -1,9 +1,12 @@
 // Starts the interpreter, and turns a script into an entry of the catalog.
 #include <csignal>
 #include <filesystem>
+#include <set>
 
 #include <dlfcn.h>
 
+#include "sim/experiment/jobs/model_failure.hpp"
+#include "sim/experiment/refuse.hpp"
 #include "sim/model/plugin.hpp"
 #include "sim/model/scripted_model.hpp"
 
@@ -46,13 +49,13 @@ struct ScriptParameters final : detail::AnyTable {
   Values defaults;
 };
 
-/// As with StoreNode, every node is a replica of every key, and clients ask the nearest.
+/// As with StoreNode, clients ask the nearest node.
 class ScriptModel final : public ScriptedModel {
  public:
-  ScriptModel(py::handle script, std::string source)
-      : script_(script), source_(std::move(source)), parameters_(script.attr("parameters")) {}
+  explicit ScriptModel(py::handle script)
+      : script_(script), parameters_(script.attr("parameters")) {}
 
-  const std::string& source() const override { return source_; }
+  std::string source() const override { return py::bytes(script_.attr("all_source")()); }
   std::string_view name() const override { return name_; }
   std::string_view summary() const override { return summary_; }
   const ParameterList& parameters() const override { return parameters_; }
@@ -65,14 +68,27 @@ class ScriptModel final : public ScriptedModel {
   Contact contact(const void*) const override { return Contact::nearest; }
   TokenScope token_scope(const void*) const override { return TokenScope::key; }
   JoinTokens join_tokens(const void*) const override { return nullptr; }
-  DataKind data_kind(const void*) const override { return DataKind::registers; }
+  DataKind data_kind(const void*) const override { return kind_; }
   bool serves(const void*, OperationKind kind) const override {
-    return is_of_registers(kind) && kind != OperationKind::scan;
+    return operations_.contains(name_of(kind));
   }
   bool passes_on(const void*, std::size_t, OperationKind) const override { return false; }
   bool takes_bundles(const void*) const override { return false; }
-  std::vector<EndpointId> replica_nodes(const void*, const ServiceView& view, Key) const override {
-    return view.nodes;
+  std::vector<EndpointId> replica_nodes(const void* values, const ServiceView& view,
+                                        Key key) const override {
+    if (!has_placement_) return view.nodes;
+    const InProcess inside(script_.attr("process"));
+    const bool was_in_script = in_script.exchange(true);
+    const py::object owners =
+        script_.attr("owners")(view.nodes.size(), *static_cast<const Values*>(values), key);
+    in_script = was_in_script;
+    if (py::isinstance<py::str>(owners)) {
+      fail_model(owners.cast<std::string>());
+      refuse(name_, owners.cast<std::string>());  // no run is in progress
+    }
+    std::vector<EndpointId> nodes;
+    for (const py::handle owner : owners) nodes.push_back(view.nodes[owner.cast<std::size_t>()]);
+    return nodes;
   }
   bool answers() const override { return true; }
   bool tells_news() const override { return false; }
@@ -93,12 +109,15 @@ class ScriptModel final : public ScriptedModel {
 
  private:
   py::handle script_;
-  std::string source_;
   ScriptParameters parameters_;
   std::string name_ = py::str(script_.attr("name"));
   std::string summary_ = py::str(script_.attr("summary"));
   Claims claims_{Claims::Partition{script_.attr("claims").contains("PC")},
                  Claims::Else{script_.attr("claims").contains("EC")}};
+  DataKind kind_{script_.attr("data_kind").cast<std::uint8_t>()};
+  using Names = std::set<std::string, std::less<>>;
+  Names operations_ = script_.attr("operations").cast<Names>();
+  bool has_placement_ = py::len(script_.attr("placements")) > 0;
   bool has_leader_ = script_.attr("has_leader").cast<bool>();
 };
 
@@ -120,6 +139,8 @@ void start_interpreter(const std::string& api_folder) {
   PyPreConfig encoding;
   PyPreConfig_InitIsolatedConfig(&encoding);
   encoding.utf8_mode = 1;
+  // The sanitizers cannot see into Python's own pools.
+  if (std::string_view(FAULTLINE_SANITIZER) != "none") encoding.allocator = PYMEM_ALLOCATOR_MALLOC;
   Py_PreInitialize(&encoding);
   PyConfig config;
   PyConfig_InitIsolatedConfig(&config);
@@ -139,6 +160,9 @@ void start_interpreter(const std::string& api_folder) {
   sigaction(SIGINT, nullptr, &interrupt);
   runtime = py::module_::import("faultline._runtime").release();
   sigaction(SIGINT, &interrupt, nullptr);
+  imports = py::module_::import("faultline._imports").release();
+  objects = py::module_::import("faultline._values").release();
+  read_only_classes = objects.attr("read_only_classes");
   const py::module_ api = py::module_::import("faultline.model");
   value_class = api.attr("Value");
   request_class = api.attr("Request");
@@ -151,14 +175,15 @@ void start_interpreter(const std::string& api_folder) {
 const faultline::ScriptedModel* faultline::faultline_load_script(const ScriptFile& file) try {
   using namespace python;
   if (!runtime) start_interpreter(file.api_folder);
-  watch_for_loops();
+  start_watchdog();
+  ticks_in_instant = 0;
   in_script = true;
   const py::handle script = runtime.attr("Script")(py::bytes(file.path)).release();
   const auto [line, problem] =
       script.attr("load")(py::bytes(file.source)).cast<std::pair<std::size_t, std::string>>();
   in_script = false;
   if (!problem.empty()) throw ScriptError{line, problem};
-  return new ScriptModel(script, file.source);
+  return new ScriptModel(script);
 } catch (const std::exception& error) {
   throw ScriptError{0, std::string("cannot be loaded: ") + error.what()};
 }

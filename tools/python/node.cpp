@@ -1,9 +1,12 @@
 #include "tools/python/node.hpp"
 
-#include <csignal>
+#include <cstdio>
 #include <list>
 
+#include "sim/components/storage/conditional_write.hpp"
 #include "sim/experiment/jobs/model_failure.hpp"
+#include "sim/model/invariants.hpp"
+#include "sim/model/scripted_model.hpp"
 
 namespace faultline::python {
 namespace {
@@ -44,35 +47,60 @@ enum class Wait { sleep, sync, until, ask, forward };
 class ScriptNode;
 /// The node whose code runs. Null during a crash, so that a `finally` block has no effect.
 ScriptNode* running = nullptr;
-std::atomic<int> ticks_in_instant = 0;
+/// The same, or the node whose invariants are checked, which may only read its clock.
+const Context* clock_owner = nullptr;
 bool has_data = false;  ///< whether any node has stored a client's value
 int writes_without_data = 0;
 
-class ScriptNode final : public ModelNode<ScriptNode> {
+class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
  public:
   ScriptNode(Context& context, py::handle script, py::dict values, ScriptDisk& disk)
       : ModelNode(context), script_(script), parameters_(std::move(values)), durable_(disk) {}
 
   void start() override {
-    watch_for_loops();
-    for (const auto& [key, row] : durable_.data) holds(key.cast<Key>(), Payload(row).value());
+    start_watchdog();
+    durable_.process = script_.attr("new_process")();
     const py::tuple parts = guarded(script_, [&] {
-      return script_.attr("create")(context_.number(), nodes().size(), parameters_, durable_.disk,
-                                    durable_.data);
+      const py::object model = script_.attr("fresh_class")();
+      for (const py::dict& table : {durable_.disk, durable_.data}) {
+        const py::object rows = Copier{true}.copy(table);
+        PyDict_Clear(table.ptr());
+        PyDict_Update(table.ptr(), rows.ptr());
+      }
+      for (const auto& [key, row] : durable_.data)
+        holds(key.cast<Key>(), has_registers() ? Payload(row).value() : encoded(row));
+      return script_.attr("create")(model, context_.number(), nodes().size(), parameters_,
+                                    durable_.disk, durable_.data);
     });
+    object_ = parts[5];
     std::tie(handlers_, serve_, leads_, term_) = std::tuple(parts[0], parts[1], parts[2], parts[3]);
     spawn(background(parts[4], py::tuple()));
   }
 
   Gauges gauges() const override { return {is_leader_, {}, {}}; }
 
+  std::optional<BrokenInvariant> check_invariants(
+      std::span<const Node* const> group) const override {
+    if (!has_invariants_ || !std::exchange(has_run_, false)) return std::nullopt;
+    py::list all;
+    for (const Node* each : group) {
+      const auto* const node = static_cast<const ScriptNode*>(each);
+      if (node != nullptr && node->object_) all.append(node->object_);
+    }
+    enter(durable_.process);
+    const Scope scope(nullptr);
+    clock_owner = &context_;
+    const py::object broken = script_.attr("check")(object_, all);
+    if (broken.is_none()) return std::nullopt;
+    const auto [name, text] = broken.cast<std::pair<std::string, std::string>>();
+    if (name.empty()) throw std::runtime_error(text);
+    return BrokenInvariant{name, text};
+  }
+
   Task<Response> serve(Request request) override {
-    const bool reads = request.reads();
     const ClientWrite written{request.key, request.size, context_.elapsed()};
-    if (!reads) client_writes.insert({request.value, written});
-    const py::object value = reads ? py::none() : value_class(request.value);
-    const py::tuple arguments = py::make_tuple(
-        request_class(request.key, value, reads, request.operation, request.session));
+    if (!request.reads() && has_registers()) client_writes.insert({request.value, written});
+    const py::tuple arguments = py::make_tuple(request_of(request));
     const py::object result = co_await run(serve_, arguments, &request);
     co_return guarded(serve_, [&] { return response_of(result, request); });
   }
@@ -80,8 +108,8 @@ class ScriptNode final : public ModelNode<ScriptNode> {
   template <class Reply>
   Task<Reply> on(EndpointId from, ScriptMessage<Reply> message) {
     const py::object handler = handlers_[message.title()];
-    const py::object arguments =
-        py::make_tuple(context_.number_of(from)) + Copier().copy(message.content);
+    const py::object arguments = py::make_tuple(context_.number_of(from)) +
+                                 guarded(handler, [&] { return Copier().copy(message.content); });
     const py::object result = co_await run(handler, arguments);
     note_if_passed_over(message.value());
     if constexpr (!std::is_void_v<Reply>) {
@@ -93,8 +121,8 @@ class ScriptNode final : public ModelNode<ScriptNode> {
   }
 
   static void define(py::module_& module) {
-    module.def("now", [] { return running ? seconds(running->now()) : 0; });
-    module.def("elapsed", [] { return running ? seconds(running->context_.elapsed()) : 0; });
+    module.def("now", [] { return clock_owner ? seconds(clock_owner->now()) : 0; });
+    module.def("elapsed", [] { return clock_owner ? seconds(clock_owner->elapsed()) : 0; });
     module.def("random", [] { return running ? running->random().uniform() : -1; });
     module.def("wants_text",
                [] { return running && running->context_.endpoint().world().wants_text(); });
@@ -111,6 +139,17 @@ class ScriptNode final : public ModelNode<ScriptNode> {
     module.def("write", [](py::handle table, const py::object& key, py::handle row) {
       if (running) running->write(table, key, row);
     });
+    module.def("enter", enter);
+    module.def("copy_for", [](py::handle process, py::handle value) {
+      const InProcess inside(process);
+      return Copier().copy(value);
+    });
+    module.def("reset_watchdog", [] { ticks_in_instant = 0; });
+    module.def("write_stderr", [](const std::string& text) {
+      const bool was_in_script = in_script.exchange(false);  // a pager may keep it waiting
+      std::fwrite(text.data(), 1, text.size(), stderr);
+      in_script = was_in_script;
+    });
     module.def("fail", [](const std::string& text) {
       if (running) fail_model(text);
     });
@@ -121,11 +160,16 @@ class ScriptNode final : public ModelNode<ScriptNode> {
   struct Scope {
     explicit Scope(ScriptNode* node) : outer(std::exchange(running, node)) {
       in_script = true;
+      clock_owner = node ? &node->context_ : nullptr;
+      if (node) enter(node->durable_.process);
       static Time last;
       const Time now = node ? node->context_.elapsed() : last;
       if (std::exchange(last, now) != now) ticks_in_instant = 0;
     }
-    ~Scope() { in_script = (running = outer) != nullptr; }
+    ~Scope() {
+      in_script = (running = outer) != nullptr;
+      clock_owner = outer ? &outer->context_ : nullptr;
+    }
     ScriptNode* outer;
   };
 
@@ -151,6 +195,7 @@ class ScriptNode final : public ModelNode<ScriptNode> {
   template <class Action>
   std::invoke_result_t<Action> guarded(py::handle place, Action action) {
     const Scope scope(this);
+    has_run_ = true;
     try {
       return action();
     } catch (const py::builtin_exception& error) {
@@ -214,10 +259,13 @@ class ScriptNode final : public ModelNode<ScriptNode> {
       co_await replies.until(need, span);
       while (needs_all && replies.size() < need && context_.elapsed() < deadline)  // refusals
         co_await replies.until(replies.accepted() + 1, deadline - context_.elapsed());
-      py::dict by_node;
-      for (const auto& [from, reply] : replies)
-        by_node[py::int_(context_.number_of(from))] = reply.content;
-      co_return by_node;
+      co_return guarded(place, [&] {
+        py::dict by_node;
+        for (const auto& [from, reply] : replies)
+          by_node[py::int_(context_.number_of(from))] =
+              reply.has_classes ? Copier().copy(reply.content) : reply.content;
+        return by_node;
+      });
     } else {
       const EndpointId receiver = guarded(place, [&] {
         if (request != nullptr && order[3].cast<OperationId>() == request->operation)
@@ -225,9 +273,7 @@ class ScriptNode final : public ModelNode<ScriptNode> {
         throw py::value_error("only serve() can forward its request (use call)");
       });
       const auto response = co_await forward(receiver, *request, span);
-      if (!response) co_return py::none();
-      const Value value = response->values.empty() ? nil : response->observed().front();
-      co_return py::make_tuple(static_cast<int>(response->outcome), value);
+      if (response) co_return forwarded(*response);
     }
     co_return py::none();
   }
@@ -253,21 +299,71 @@ class ScriptNode final : public ModelNode<ScriptNode> {
 
   /// A `row` that is the ellipsis deletes the key.
   void write(py::handle table, const py::object& key, py::handle row) {
-    const auto set = [table, key](py::handle to) {
-      if (to.ptr() == Py_Ellipsis) return void(table.attr("pop")(key));
-      table[key] = to;
+    const auto set = [table](py::handle at, py::handle to) {
+      if (to.ptr() == Py_Ellipsis) return void(table.attr("pop")(at));
+      table[at] = to;
     };
     Copier copier{true};
     const py::object stored = row.ptr() == Py_Ellipsis ? py::ellipsis() : copier.copy(row);
     Copier().copy(key);
     const auto old = py::reinterpret_borrow<py::object>(PyDict_GetItem(table.ptr(), key.ptr()));
-    set(stored);
-    if (durable_.journaled()) durable_.changed([set, old] { set(old ? old.ptr() : Py_Ellipsis); });
+    set(key, stored);
+    if (durable_.journaled()) {
+      durable_.changed([set, key, old, &disk = durable_] {
+        const InProcess inside(disk.process);  // the node may have restarted since
+        set(Copier().copy(key), old ? old.ptr() : Py_Ellipsis);
+      });
+    }
     if (!table.is(durable_.data)) return;
     if (!PyLong_Check(key.ptr()) || key < py::int_(0))
       throw py::type_error("self.data takes only request.key as key (use self.disk for the rest)");
-    holds(key.cast<Key>(), copier.value());
-    has_data |= copier.value() != nil;
+    holds(key.cast<Key>(), has_registers() ? copier.value() : encoded(row));
+    has_data |= copier.value() != nil || !has_registers();
+  }
+
+  bool has_registers() const { return kind_ == DataKind::registers; }
+  /// A counter or a set, as check_strong_eventual() takes it.
+  Value encoded(py::handle row) const { return script_.attr("encode")(row).cast<Value>(); }
+  static py::object value_or_none(Value value) {
+    return value == nil ? py::none() : value_class(value);
+  }
+
+  py::object request_of(const Request& request) const {
+    const bool reads = request.reads();
+    const bool updates = !reads && !has_registers();
+    py::object plain = request_class(
+        request.key, updates ? py::cast(request.value) : value_or_none(reads ? nil : request.value),
+        reads, request.operation, request.session);
+    if (updates) return runtime.attr("update")(plain, name_of(request.kind));
+    if (const ExpectedValue* expected = expected_by(request))
+      return runtime.attr("update")(plain, "cas", value_or_none(expected->value));
+    return plain;
+  }
+
+  const ExpectedValue* expected_by(const Request& request) const {
+    return compares_ ? request.body().as<ExpectedValue>() : nullptr;
+  }
+
+  py::object forwarded(const Response& response) const {
+    if (response.body.as<NotWritten>() != nullptr) return response_class("mismatch");
+    if (!response.accepted())
+      return response_class(response.outcome == Outcome::failed ? "refused" : "unknown");
+    if (const auto* whole = response.body.as<Value>())
+      return response_class("ok", script_.attr("decode")(*whole));
+    return response_class(
+        "ok", value_or_none(response.values.empty() ? nil : response.observed().front()));
+  }
+
+  /// The answer to a read of a counter or a set.
+  Response found_object(Value whole) const {
+    Response response = found(kind_ == DataKind::counter ? whole : nil, 8);
+    for (Value element = 1; kind_ == DataKind::set && element <= Response::most_values; ++element) {
+      if ((whole >> element & 1U) == 0) continue;
+      response.values.add(element);
+      response.size += 8;
+    }
+    response.body = Body::of(whole);
+    return response;
   }
 
   Response response_of(const py::object& result, const Request& request) {
@@ -277,10 +373,19 @@ class ScriptNode final : public ModelNode<ScriptNode> {
     const py::tuple parts = result;
     const auto outcome = parts[0].cast<std::string_view>();
     if (outcome == "refused") return refused(Error::unavailable);
+    if (outcome == "mismatch") {
+      if (expected_by(request) != nullptr) return not_written(nil);
+      throw py::value_error("mismatch() answers only a request of the kind 'cas' (use refused())");
+    }
     if (outcome != "ok") return undecided(Error::unavailable);
-    if (request.reads() && parts[1].is_none()) return succeeded();
+    if (has_registers() && !parts[1].is_none() && !py::type::handle_of(parts[1]).is(value_class))
+      throw py::type_error(py::str("ok() got {!r} (give it the request.value of a write, or None)")
+                               .format(parts[1]));
+    if (request.reads() && !py::bool_(parts[1]))
+      return has_registers() ? succeeded() : found_object(nil);
     if (!has_data && (request.reads() || ++writes_without_data > 1000))
       throw py::value_error("no node has a value in self.data (store the clients' values there)");
+    if (!has_registers()) return request.reads() ? found_object(encoded(parts[1])) : succeeded();
     const Value value = request.reads() ? parts[1].cast<Value>() : request.value;
     ClientWrite& written = client_writes[value];
     if (request.reads()) return found(value, written.size);
@@ -314,16 +419,24 @@ class ScriptNode final : public ModelNode<ScriptNode> {
   py::handle script_;
   py::dict parameters_;
   ScriptDisk& durable_;
-  py::object handlers_, serve_, leads_, term_;
+  DataKind kind_{script_.attr("data_kind").cast<std::uint8_t>()};
+  bool compares_ = script_.attr("operations").contains("compare_and_set");
+  bool has_invariants_ = py::len(script_.attr("invariants")) > 0;
+  mutable bool has_run_ = false;  ///< since the invariants were checked
+  py::object object_, handlers_, serve_, leads_, term_;
   std::list<Condition*> conditions_;  ///< dangle after a crash, which destroys the node too
   bool is_leader_ = false;
 };
 
 }  // namespace
 
-Value ScriptDisk::held(Key key) const { return Payload(data.attr("get")(key)).value(); }
+Value ScriptDisk::held(Key key) const {
+  const InProcess inside(process);
+  return Payload(data.attr("get")(key)).value();
+}
 
 std::vector<Value> ScriptDisk::unapplied_writes() const {
+  const InProcess inside(process);
   std::vector<Value> logged = Payload(disk).values;
   std::erase_if(logged, [&](Value value) { return value <= held(client_writes[value].key); });
   return logged;
@@ -332,19 +445,6 @@ std::vector<Value> ScriptDisk::unapplied_writes() const {
 std::unique_ptr<Node> make_script_node(Context& context, py::handle script, py::dict parameters,
                                        ScriptDisk& durable) {
   return std::make_unique<ScriptNode>(context, script, std::move(parameters), durable);
-}
-
-void watch_for_loops() {
-  static pid_t watched = 0;  // a fork inherits no timer
-  if (std::exchange(watched, getpid()) == getpid()) return;
-  ticks_in_instant = 0;
-  std::signal(SIGRTMIN, [](int signal) {
-    if (in_script && ++ticks_in_instant >= 20) PyErr_SetInterruptEx(signal);
-  });
-  sigevent event{{}, SIGRTMIN, SIGEV_SIGNAL, {}};
-  const itimerspec period{{0, 100'000'000}, {0, 100'000'000}};
-  if (timer_t timer{}; timer_create(CLOCK_THREAD_CPUTIME_ID, &event, &timer) == 0)
-    timer_settime(timer, 0, &period, nullptr);
 }
 
 void define_node_functions(py::module_ module) { ScriptNode::define(module); }

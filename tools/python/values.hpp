@@ -12,6 +12,30 @@ namespace py = pybind11;
 
 /// The module faultline._runtime, and the classes of the API. None of them is ever released.
 inline py::handle runtime, value_class, request_class, response_class;
+/// The modules faultline._imports and _values, and the latter's `read_only_classes`.
+inline py::handle imports, objects, read_only_classes;
+
+/// An _imports.Process, whose modules and classes are those of one node.
+inline py::handle current_process;
+inline void enter(py::handle process) {
+  if (!process || process.is(current_process)) return;
+  static const py::handle modules = py::str("modules").release();
+  static const py::handle current = py::str("current").release();
+  PyObject* const all = PyImport_GetModuleDict();
+  if (current_process) {
+    for (const auto& [name, module] : py::dict(current_process.attr(modules)))
+      if (PyDict_DelItem(all, name.ptr()) != 0) PyErr_Clear();
+  }
+  PyDict_Update(all, process.attr(modules).ptr());
+  imports.attr(current) = current_process = process;
+}
+
+/// Enters a process, and then returns to the one before.
+struct InProcess {
+  explicit InProcess(py::handle process) { enter(process); }
+  ~InProcess() { enter(outer); }
+  py::object outer = py::reinterpret_borrow<py::object>(current_process);
+};
 
 struct ClientWrite {
   Key key = 0;
@@ -23,31 +47,38 @@ struct ClientWrite {
 inline FlatMap<Value, ClientWrite> client_writes;
 
 struct Copier {
-  bool read_only = false;       ///< whether copies of lists, sets and dicts refuse changes
+  bool read_only = false;       ///< whether the copies refuse changes
   Bytes size = 0;               ///< the serialised size of all that was copied
   std::vector<Value> values{};  ///< the clients' values in it
+  bool has_classes = false;     ///< whether another node needs a copy with its own classes
 
   Value value() const { return values.empty() ? nil : values.back(); }
   py::object copy(py::handle item, int depth = 0) {
     if (depth > 100) throw py::value_error("the value contains itself, or is nested too deeply");
     PyObject* const raw = item.ptr();
-    if (py::handle(reinterpret_cast<PyObject*>(Py_TYPE(raw))).is(value_class)) {
+    const py::handle type = py::type::handle_of(item);
+    if (type.is(value_class)) {
       size += client_writes[values.emplace_back(item.cast<Value>())].size;
-    } else if (PyLong_Check(raw) || item.is_none() || PyFloat_CheckExact(raw)) {
+    } else if (PyLong_CheckExact(raw) || PyBool_Check(raw) || item.is_none() ||
+               PyFloat_CheckExact(raw)) {
       size += 8;
-    } else if (PyUnicode_Check(raw) || PyBytes_Check(raw)) {
+    } else if (PyUnicode_CheckExact(raw) || PyBytes_CheckExact(raw)) {
       size += py::len(item);
-    } else if (PyTuple_Check(raw)) {
+    } else if (PyTuple_CheckExact(raw) || (PyTuple_Check(raw) && Py_TYPE(raw)->tp_dictoffset == 0 &&
+                                           py::hasattr(type, "_make"))) {
       const py::tuple items(PyTuple_GET_SIZE(raw));
       for (Py_ssize_t i = 0; i < PyTuple_GET_SIZE(raw); ++i)
         PyTuple_SET_ITEM(items.ptr(), i, copy(PyTuple_GET_ITEM(raw, i), depth + 1).release().ptr());
-      return PyTuple_CheckExact(raw) ? py::object(items) : item.attr("_make")(items);
-    } else if (PyList_Check(raw) || PyDict_Check(raw) || PyAnySet_Check(raw)) {
+      if (PyTuple_CheckExact(raw)) return py::reinterpret_borrow<py::object>(items);
+      has_classes = true;
+      return objects.attr("own_class")(type).attr("_make")(items);
+    } else if (const py::handle frozen = PyDict_GetItem(read_only_classes.ptr(), type.ptr())) {
       const py::object all = copy_collection(item, depth + 1);
-      return read_only ? runtime.attr("read_only_class")(py::type::of(all))(all) : all;
+      return read_only ? frozen(all) : all;
     } else {
-      throw py::type_error(std::string("'") + Py_TYPE(raw)->tp_name +
-                           "' object cannot be sent or stored (use a tuple, list or dict)");
+      has_classes = true;
+      const py::cpp_function copy_part([&](py::handle part) { return copy(part, depth + 1); });
+      return objects.attr("rebuild")(item, copy_part, read_only);
     }
     return py::reinterpret_borrow<py::object>(item);
   }
@@ -55,10 +86,10 @@ struct Copier {
  private:
   py::object copy_collection(py::handle all, int depth) {
     if (PyDict_Check(all.ptr())) {
-      auto items = py::reinterpret_steal<py::dict>(PyDict_Copy(all.ptr()));
-      for (const auto& [key, item] : items) {
-        copy(key, depth);
-        if (const py::object copied = copy(item, depth); !copied.is(item)) items[key] = copied;
+      py::dict items;
+      for (const auto& [key, item] : py::reinterpret_borrow<py::dict>(all)) {
+        const py::object own_key = copy(key, depth);
+        items[own_key] = copy(item, depth);
       }
       return {std::move(items)};
     }

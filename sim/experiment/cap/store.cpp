@@ -11,6 +11,7 @@
 
 #include "sim/core/same_word.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/model/scripted_model.hpp"
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/reader/reader.hpp"
@@ -221,6 +222,9 @@ Json direct_clients(const std::string& target, const Model& model, const void* p
     clients["mix"] = model.serves(parameters, OperationKind::add) ? Json{{"get", 1}, {"add", 1}}
                                                                   : Json{{"transaction", 1}};
   }
+  if (script_serves(model, OperationKind::compare_and_set))
+    clients["mix"] = {{"get", 2}, {"put", 1}, {"read_modify_write", 1}};
+  if (script_serves(model, OperationKind::remove)) clients["mix"]["remove"] = 1;
   return clients;
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/experiment/resilience/drill.hpp"
+#include "sim/model/scripted_model.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -29,7 +30,8 @@ class Swarm {
     if (draws("duration")) json["duration"] = milliseconds_text(begin + span);
     for (std::size_t i = 0; i < scenario_.workloads.size(); ++i) {
       if (asks_registers(scenario_, i))
-        draw_clients(json["workloads"][scenario_.workloads[i].name], begin + span, hazards.retry);
+        draw_clients(json["workloads"][scenario_.workloads[i].name],
+                     scenario_.services[target_of(scenario_, i)], begin + span, hazards.retry);
     }
     std::vector<std::string> kinds = hazard_names(hazards);
     std::erase(kinds, "retry");
@@ -67,12 +69,19 @@ class Swarm {
     return low * std::pow(high / low, random_.uniform(0, 1));
   }
 
-  void draw_clients(Json& clients, double duration, bool may_retry) {
+  void draw_clients(Json& clients, const ServiceSettings& target, double duration, bool may_retry) {
     if (draws("arrivals"))
       clients["arrivals"] = {
           {"poisson", fmt::format("{}/s", std::ceil(spread(300, 4000) / duration))}};
-    if (draws("keys")) clients["keys"] = {{"count", pick<int>({1, 3, 10, 30, 200})}};
-    if (draws("mix")) clients["mix"] = {{"get", pick<int>({1, 3, 9})}, {"put", 1}};
+    // A set with many updates is soon full, which hides a lost one.
+    const int scale = target.model->data_kind(target.parameters.get()) == DataKind::set ? 20 : 1;
+    if (draws("keys")) clients["keys"] = {{"count", scale * pick<int>({1, 3, 10, 30, 200})}};
+    if (draws("mix")) {
+      if (!script_serves(*target.model, OperationKind::add) &&
+          !script_serves(*target.model, OperationKind::compare_and_set))
+        clients["mix"] = {{"get", 1}, {"put", 1}};
+      clients["mix"]["get"] = pick<int>({1, 3, 9});
+    }
     // A client that avoids a failing node never sees what that node would answer.
     if (draws("contact") && !clients.contains("client") && random_.chance(0.7)) {
       clients.emplace("contact", pick<std::string>({"random", "nearest"}));
@@ -193,7 +202,8 @@ bool asks_registers(const Scenario& scenario, std::size_t workload) {
   const WorkloadSettings& clients = scenario.workloads[workload];
   return clients.type == nullptr && !is_passive(clients) &&
          has_replicas(*target.model, target.parameters.get()) &&
-         target.model->data_kind(target.parameters.get()) == DataKind::registers;
+         (target.model->data_kind(target.parameters.get()) == DataKind::registers ||
+          script_serves(*target.model, OperationKind::add));
 }
 
 Json swarm_scenario(Json written, const Scenario& scenario, const Hazards& hazards,

@@ -6,7 +6,7 @@
 
 namespace faultline {
 
-/// Whether the workload sends ordinary requests straight to a store of registers.
+/// Whether the workload sends ordinary requests straight to a store of registers, or to a script.
 bool asks_registers(const Scenario& scenario, std::size_t workload);
 
 /// Returns `written`, from which `scenario` was read, with the faults of one seed. The seed also

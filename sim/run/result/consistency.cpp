@@ -1,14 +1,17 @@
 #include "sim/run/result/consistency.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <stdexcept>
 #include <string>
 
 #include "sim/check/consistency/convergence.hpp"
 #include "sim/check/consistency/hierarchy.hpp"
+#include "sim/check/consistency/linearizable.hpp"
 #include "sim/check/consistency/strong_eventual.hpp"
 #include "sim/check/isolation/isolation_checks.hpp"
+#include "sim/model/scripted_model.hpp"
 #include "sim/run/history_queries.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/verdicts.hpp"
@@ -255,6 +258,19 @@ History load_history(const RunHistory& history) {
   return loaded;
 }
 
+/// Turns the put of each read_modify_write into a compare_and_set of what its get has returned.
+History with_comparisons(History history) {
+  std::map<std::pair<std::uint32_t, Key>, Value> last_read;
+  for (Operation& each : history.operations) {
+    if (each.part && each.reads()) last_read[{each.session, each.key}] = each.observed;
+    if (!each.part || !each.writes()) continue;
+    each.kind = OperationKind::compare_and_set;
+    each.observed = last_read[{each.session, each.key}];
+    if (each.error == Error::conflict) each.error = Error::mismatch;
+  }
+  return history;
+}
+
 ConsistencyReport report_history(const Run& run, std::size_t service,
                                  std::vector<std::uint16_t> workloads) {
   const History& history = run.history().in_memory();
@@ -264,8 +280,15 @@ ConsistencyReport report_history(const Run& run, std::size_t service,
   const ReplicaStates states = run.replica_states(service);
   const DataKind kind = data_kind_of(run, service);
   if (kind == DataKind::registers) {
-    return report_registers(run.history(),
-                            judge_hierarchy(history, options, &states, checks_orders), of);
+    Hierarchy hierarchy = judge_hierarchy(history, options, &states, checks_orders);
+    CheckResult& linearizable = hierarchy.levels.front().result;
+    if (linearizable.verdict == Verdict::valid &&
+        script_serves(*run.services()[service]->settings().model, OperationKind::compare_and_set)) {
+      linearizable = check_linearizable(with_comparisons(history), options);
+      if (linearizable.verdict != Verdict::valid)
+        for (ConsistencyVerdict& level : hierarchy.levels) level.because = {};
+    }
+    return report_registers(run.history(), std::move(hierarchy), of);
   }
   if (kind != DataKind::transactional) {
     return report_objects(run.history(), history, states, kind, options, of);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/components/storage/conditional_write.hpp"
+#include "sim/model/scripted_model.hpp"
 #include "sim/scenario/workload/later.hpp"
 #include "sim/scenario/workload/parts.hpp"
 
@@ -238,7 +240,14 @@ Task<> Population::modify(std::size_t session, Plan plan) {
     // The session's older token would replace siblings that this read has not returned.
     if (settings_.read_before_write == true && found.values.empty()) request.token = found.token;
     last = log.begin(request, region, world_.queue.now(), true);
-    good = log.end(last, co_await clients_.call(session, request, scatter(plan.draw)));
+    request.set_body(Body::of(ExpectedValue{history_.operations[reading].observed}));
+    Response response = co_await clients_.call(session, request, scatter(plan.draw));
+    if (response.body.as<NotWritten>() != nullptr) {
+      // A retry may have met the value that an earlier attempt wrote.
+      response = history_.operations[last].attempts > 1 ? undecided(Error::indeterminate)
+                                                        : refused(Error::conflict);
+    }
+    good = log.end(last, response);
   }
   const Operation& decisive = history_.operations[last];
   Operation& all = history_.operations[whole];

@@ -5,6 +5,7 @@
 #include "models/catalog.hpp"
 #include "sim/core/text.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/model/scripted_model.hpp"
 #include "sim/scenario/json/strict.hpp"
 
 namespace faultline {
@@ -148,6 +149,8 @@ Json starter_of(const Model& model) {
   if (model.keeps_data() &&
       model.serves(model.make_parameters().get(), OperationKind::transaction)) {
     clients["mix"] = {{"transaction", 1}};
+  } else if (script_serves(model, OperationKind::add)) {
+    clients["mix"] = {{"get", 4}, {"add", 1}};
   }
   scenario.merge_patch(parse_strict(variant.patch));
   const std::string victim = upstream.empty() ? name : upstream.begin().key();

@@ -267,7 +267,8 @@ void Question::open_store() {
   }
   clients["arrivals"] = {{"poisson", "1000/s"}};
   // Few hot keys make stale reads show, but would unbalance shards and abort transactions.
-  const bool needs_many = given("shards") != nullptr || clients.contains("mix");
+  const bool needs_many =
+      given("shards") != nullptr || member_at(clients, {"mix"}).contains("transaction");
   clients["keys"] = {{"count", needs_many ? 100'000 : 1'000},
                      {"hotspot", {{"keys", 0.1}, {"operations", 0.9}}}};
   // With half of them writes, the median would jump between the latencies of reads and of writes.

@@ -1,9 +1,11 @@
 """Loads a script for the bridge, keeps it deterministic, and locates its errors."""
 
+import _thread
 import ast
 import builtins
-import functools
 import inspect
+import io
+import linecache
 import os
 import random
 import re
@@ -12,13 +14,16 @@ import sys
 import time
 import traceback
 import warnings
+from collections.abc import Set
 from types import FrameType, ModuleType
 from typing import Any, NoReturn
 
 import _faultline as native  # type: ignore[import]
 
-from ._imports import VERSION, Finder
-from .model import Node, Table, _Parameter
+from . import _imports
+from ._imports import STANDARD, VERSION, Finder, IncompatibleModule, Process, sources
+from ._values import ObjectView
+from .model import Node, Request, Table, Value, _Parameter
 
 PROVIDED = ("id", "nodes", "peers", "majority", "data", "disk")
 SERVICE_KEYS = ("model preset upstream on copies shards instance_type startup_time drain cold_for "
@@ -35,7 +40,30 @@ REMEDIES = {
     "'_Parameter'": "declare parameters in the class, and read them through self",
     "null bytes|unicode error": "save the file as UTF-8",
 }
-sources: dict[str, bytes] = {}  # by file name
+REGISTER, COUNTER, SET = range(3)  # DataKind
+ELEMENTS = frozenset(range(1, 9))  # the most that a workload's `operands` allows
+WRITES = {"put", "insert", "read_modify_write"}
+DATA_TYPES = {
+    "register": (REGISTER, WRITES), "cas_register": (REGISTER, {*WRITES, "compare_and_set"}),
+    "g_counter": (COUNTER, {"add"}), "counter": (COUNTER, {"add", "remove"}),
+    "g_set": (SET, {"add"}), "set": (SET, {"add", "remove"}),
+}
+
+
+class Update(Request):
+    """Has attributes and not more fields, because scripts may unpack a Request."""
+    kind: Any = None
+    expected: Any = None
+
+    def __repr__(self) -> str:
+        expected = f", expected={self.expected}" * (self.kind == "cas")
+        return f"{self.kind}(key={self.key}{expected}, value={self.value})"
+
+
+def update(request: Request, kind: str, expected: Value | None = None) -> Request:
+    result = Update(*request)
+    vars(result).update(kind=kind, expected=expected)
+    return result
 
 
 class Messages(dict[str, Any]):
@@ -48,20 +76,37 @@ class Messages(dict[str, Any]):
 class Script:
     def __init__(self, path: bytes) -> None:
         self.file = os.path.basename(path).decode(errors="replace")
+        self.path = os.fsdecode(os.path.realpath(path))
+        self.files: dict[str, bytes] = {}  # its other modules
+        self.process = self.new_process()  # for code that belongs to no node
+        self.placers: dict[Any, tuple[Any, int]] = {}  # by settings: the method, and its count
+
+    def new_process(self) -> Process:
+        return Process(os.path.dirname(self.path), self.files)
+
+    def all_source(self) -> bytes:
+        return b"\0".join([self.source, *(self.files[file] for file in sorted(self.files))])
 
     def load(self, source: bytes) -> tuple[int, str]:
         """Returns the line and the text of the problem. The text is empty if there is none."""
-        sources[self.file] = source
+        self.source = source
+        native.enter(self.process)
         self.line = 0
         try:
-            self.code = compile(source, self.file, "exec")
+            self.code = _imports.compile_source(source, self.file)
             self.describe(self.fresh_class())
         except BaseException as error:
-            return self.locate(error)
+            places, text = self.locate(error)
+            if places[0][0] != self.file:
+                text = f"{places[0][0]}:{places[0][1]}: {text}"
+            return next((line for file, line in places if file == self.file), 0), text
         return 0, ""
 
     def fresh_class(self) -> type[Node]:
-        module = sys.modules["model"] = ModuleType("model")
+        name = self.file[:-3]
+        name = "model" if name in STANDARD or name in sys.modules else name
+        module = sys.modules[name] = _imports.current.modules[name] = ModuleType(name)
+        module.__file__ = self.path
         exec(self.code, vars(module))
         found = {each for each in vars(module).values()
                  if isinstance(each, type) and Node in each.__mro__[1:]}
@@ -79,6 +124,15 @@ class Script:
         self.has_leader = model.leads is not Node.leads
         self.parameters = []
         self.messages = Messages()
+        self.model = model
+        self.invariants, self.placements = (
+            [name for name in dir(model) if getattr(getattr(model, name), "_hook", "") == hook]
+            for hook in ("invariant", "placement"))
+        self.check_hooks()
+        if model._data_type not in DATA_TYPES:
+            raise ValueError(f"data_type must be one of {', '.join(DATA_TYPES)}")
+        self.data_kind, changes = DATA_TYPES[model._data_type]
+        self.operations = {"get", *changes}
         if model.serve is Node.serve:
             raise TypeError("the class answers no client (define async def serve(self, request))")
         if inspect.iscoroutinefunction(model.leads):
@@ -98,10 +152,23 @@ class Script:
                 self.messages[name[3:]] = (
                     name[3:], names, names.index("key") if "key" in names else -1)
 
-    def create(self, number: int, count: int, values: dict[str, Any], disk: dict[Any, Any],
-               data: dict[Any, Any]) -> tuple[Any, ...]:
-        """Returns a new node's entry points. The node has its own globals, as a process does."""
-        model = self.fresh_class()
+    def check_hooks(self) -> None:
+        for name in self.invariants + self.placements:
+            method = inspect.getattr_static(self.model, name)
+            if (not inspect.isfunction(method) or inspect.iscoroutinefunction(method)
+                    or len(inspect.signature(method).parameters) != 2):
+                argument = "nodes" if name in self.invariants else "key"
+                raise TypeError(f"declare {name} as def {name}(self, {argument})")
+        if len(self.placements) > 1:
+            raise TypeError("several methods have @placement (keep one)")
+        for each in vars(sys.modules[self.model.__module__]).values():
+            if inspect.isfunction(each) and each.__name__ not in dir(self.model):
+                if hook := vars(each).get("_hook"):
+                    raise TypeError(f"@{hook} marks a method (move {each.__name__} into the class)")
+
+    def create(self, model: type[Node], number: int, count: int, values: dict[str, Any],
+               disk: dict[Any, Any], data: dict[Any, Any]) -> tuple[Any, ...]:
+        """Returns a new node's entry points, and the node with its process."""
         node = model.__new__(model)
         for name, value in values.items():
             setattr(model, name, value)
@@ -109,28 +176,104 @@ class Script:
                           peers=[peer for peer in range(count) if peer != number],
                           disk=Table(disk), data=Table(data), _messages=self.messages)
         model.__init__(node)
+        modules = _imports.current.modules
+        self.has_classes = bool(self.invariants) and any(
+            isinstance(each, type) and each.__module__ in modules and each not in model.__mro__
+            for scope in (*modules.values(), *model.__mro__) for each in vars(scope).values())
         return ({name: getattr(node, f"on_{name}") for name in self.messages}, node.serve,
-                node.leads if self.has_leader else None, node._reported_term, node.start)
+                node.leads if self.has_leader else None, node._reported_term, node.start,
+                (node, _imports.current))
 
-    def locate(self, error: BaseException, place: Any = None) -> tuple[int, str]:
+    def check(self, own: tuple[Node, Process],
+              group: list[tuple[Node, Process]]) -> tuple[str, str] | None:
+        """Returns the name and the text of a broken invariant. An error has no name."""
+        nodes = [ObjectView(*each) if self.has_classes and each is not own else each[0]
+                 for each in group]
+        for name in self.invariants:
+            method = getattr(own[0], name)
+            try:
+                result = method(nodes)
+                assert result is not False, f"{name}() returned False"
+                if result is not None and result is not True:
+                    raise TypeError(f"{name}() returned {result!r} (use assert, or return a bool)")
+            except AssertionError as error:
+                [(file, line), *_], text = self.locate(error, method)
+                return name.replace("_", " "), f"{text.partition(': ')[2]} ({file}:{line})."
+            except BaseException as error:
+                return "", self.explain(error, error.__traceback__, method)
+        return None
+
+    def owners(self, count: int, values: dict[str, Any], key: int) -> list[int] | str:
+        """Returns the owners of a key, or the text of an error."""
+        name, settings = self.placements[0], (count, *values.values())
+        try:
+            if settings not in self.placers:
+                node = self.model.__new__(self.model)
+                vars(node).update(values, nodes=list(range(count)), majority=count // 2 + 1)
+                self.placers[settings] = getattr(node, name), 0
+            method, size = self.placers[settings]
+            found = method(key)
+            owners = list(found) if hasattr(found, "__iter__") else []
+            valid = {each for each in owners if type(each) is int and 0 <= each < count}
+            if not 0 < len(valid) == len(owners) == (size or len(owners)):
+                raise ValueError(f"{name}({key}) returned {found!r} (return a list of different "
+                                 "nodes, equally long for every key)")
+            self.placers[settings] = method, len(owners)
+            return owners
+        except BaseException as error:
+            hint = " (@placement can use only self.nodes, self.majority and parameters)"
+            return (self.explain(error, error.__traceback__, getattr(self.model, name))
+                    + hint * (isinstance(error, AttributeError) or "Provided" in str(error)))
+
+    def encode(self, row: Any) -> int:
+        """A counter in two's complement, or a set as bits."""
+        value = row[-1] if isinstance(row, tuple) and row else row
+        if value is None or value is ...:
+            return 0
+        if self.data_kind == COUNTER and isinstance(value, int):
+            return value % 2**64
+        if self.data_kind == SET and isinstance(value, Set) and value <= ELEMENTS:
+            return sum(1 << element for element in value)
+        wanted = "a set of the clients' elements" if self.data_kind == SET else "an int"
+        raise TypeError(f"{value!r} is not the value of a {self.model._data_type} (use {wanted}, "
+                        "which in self.data may be the last item of a tuple)")
+
+    def decode(self, bits: int) -> int | set[int]:
+        if self.data_kind == SET:
+            return {element for element in ELEMENTS if bits >> element & 1}
+        return bits - (bits >> 63 << 64)
+
+    def locate(self, error: BaseException, place: Any = None) -> tuple[list[tuple[str, int]], str]:
+        """Returns the model's part of the traceback, innermost call first, and the text."""
         code = getattr(place, "__code__", None) or getattr(place, "cr_code", None)
-        line = code.co_firstlineno if code and code.co_filename == self.file else self.line
         frames = []
         while frame := getattr(place, "cr_frame", None):
             frames.append((frame, frame.f_lineno))
             place = place.cr_await
-        for frame, number in [*frames, *traceback.walk_tb(error.__traceback__)]:
-            line = number if frame.f_code.co_filename == self.file else line
+        frames += traceback.walk_tb(error.__traceback__)
+        places = [(frame.f_code.co_filename, line) for frame, line in reversed(frames)
+                  if frame.f_code.co_filename in sources]
+        cause: BaseException | None = error
+        while isinstance(cause, ImportError):  # numpy wraps it in a page of advice
+            error = cause if isinstance(cause, IncompatibleModule) else error
+            cause = cause.__context__
         text = str(error)
-        if isinstance(error, SyntaxError) and error.filename == self.file:
-            line, text = error.lineno or 0, error.msg
-        elif not text and line:
-            text = sources[self.file].splitlines()[line - 1].strip().decode(errors="replace")
-        text += next((f" ({fix})" for sign, fix in REMEDIES.items() if re.search(sign, text)), "")
-        return line, f"{type(error).__name__}: {re.sub(' at 0x[0-9a-f]+', '', text)}"
+        if isinstance(error, SyntaxError) and error.filename:
+            places.insert(0, (error.filename, error.lineno or 0))
+            text = error.msg
+        elif not text and places:
+            text = linecache.getline(*places[0]).strip()
+        text += next((f" ({fix})" for sign, fix in REMEDIES.items() if re.search(sign, text)),
+                     f" ({VERSION})" * (type(error) in (SyntaxError, ImportError)))
+        if not places and code and code.co_filename in sources:
+            places = [(code.co_filename, code.co_firstlineno)]
+        return (list(dict.fromkeys(places)) or [(self.file, self.line)],
+                f"{type(error).__name__}: {re.sub(' at 0x[0-9a-f]+', '', text)}")
 
     def explain(self, error: BaseException, trace: Any, place: Any) -> str:
-        return "{}:{}: {}".format(self.file, *self.locate(error.with_traceback(trace), place))
+        places, text = self.locate(error.with_traceback(trace), place)
+        first, *callers = (f"{file}:{line}" for file, line in places)
+        return f"{first}: {text}" + f", called from {', '.join(callers)}" * bool(callers)
 
 
 def fields(kind: Any, values: tuple[Any, ...]) -> str:
@@ -149,16 +292,23 @@ class Provided:
                         "attribute, or choose another name)")
 
 
-@functools.cache
-def read_only_class(base: type[Any]) -> type:
-    refuse = forbidden("a value from the disk is read-only (change its .copy(), and store that)")
-    methods = {name: refuse for name in dir(base) if re.fullmatch(
-        "__(set|del)item__|append|extend|insert|remove|pop.*|clear|sort|reverse|add|discard|"
-        ".*update|setdefault", name)}
-    for operator in ("add", "mul", "or", "and", "sub", "xor"):  # so that disk[key] += [...] works
-        methods[f"__i{operator}__"] = lambda *_: NotImplemented
-    methods["__reduce_ex__"] = lambda self, _: (base, (base(self),))  # for the module `copy`
-    return type(base.__name__, (base,), methods)
+class LogStream(io.TextIOBase):
+    encoding, pending = "utf-8", ""
+
+    def write(self, text: str) -> int:
+        *lines, self.pending = (self.pending + text).split("\n")
+        for line in lines:
+            native.log(line)
+        return len(text)
+
+
+class ErrorStream(io.TextIOBase):
+    """Goes through the program's own stream, which has no file descriptor."""
+    encoding = "utf-8"
+
+    def write(self, text: str) -> int:
+        native.write_stderr(text.encode(errors="backslashreplace"))
+        return len(text)
 
 
 class NodeRandom(random.Random):
@@ -172,7 +322,7 @@ class NodeRandom(random.Random):
 
 
 def print_to_log(*parts: object, sep: str = " ", file: Any = None, **options: Any) -> None:
-    if file not in (None, sys.stdout):
+    if not isinstance(file or sys.stdout, LogStream):
         real_print(*parts, sep=sep, file=file, **options)
     elif native.wants_text():
         native.log(sep.join(map(str, parts)))
@@ -187,8 +337,14 @@ def on_warning(message: Warning | str, *details: Any) -> None:
             r"\2:\3: \1() was never awaited (put await before it, or pass it to self.spawn)"))
 
 
-def on_alarm(_: int, top: FrameType | None) -> None:
+def on_alarm(number: int, top: FrameType | None) -> None:
     """Names the enclosing loop if there is one, which is the same wherever the alarm strikes."""
+    for frame, _ in traceback.walk_stack(top):
+        if frame.f_code.co_filename in sources:
+            break
+        if frame.f_code.co_name == "_find_and_load":  # a large package takes seconds to import
+            native.reset_watchdog()
+            return
     stack = [(frame.f_code.co_filename, line or 0) for frame, line in traceback.walk_stack(top)
              if frame.f_code.co_filename in sources]
     loops = [(file, node.lineno) for file, line in stack
@@ -196,6 +352,9 @@ def on_alarm(_: int, top: FrameType | None) -> None:
              if isinstance(node, ast.While) and node.lineno <= line <= (node.end_lineno or 0)]
     if stack:
         text = "ran for 2 s without simulated time passing (end the loop, or await self.sleep)"
+        if number != signal.SIGRTMIN:
+            loops, text = [], ("blocked for 2 s on a lock, a queue or input (all nodes share one "
+                               "thread: wait with await self.until)")
         native.fail("{}:{}: {}".format(*(loops + stack)[0], text))
         raise SystemExit(text)  # no node runs while the script is loaded
 
@@ -211,9 +370,12 @@ for name, clock in dict(time=native.now, monotonic=native.elapsed,
                         perf_counter=native.elapsed).items():
     vars(time).update({name: clock, f"{name}_ns": lambda read=clock: round(read() * 1e9)})
 time.sleep = forbidden("time.sleep does not pass simulated time (use await self.sleep)")
+vars(_thread).update(start_new_thread=forbidden("threads do not run here (use self.spawn)"))
+vars(sys).update(stdout=LogStream(), stderr=ErrorStream())
 real_print, real_warning = print, warnings.showwarning
 vars(builtins).update(print=print_to_log)
 vars(warnings).update(showwarning=on_warning)
 warnings.filterwarnings("always", "coroutine .* was never awaited")
 sys.set_coroutine_origin_tracking_depth(1)
 signal.signal(signal.SIGRTMIN, on_alarm)
+signal.signal(signal.SIGRTMIN + 1, on_alarm)

@@ -1,12 +1,12 @@
 """The API of models written in Python (docs/reference/plugin-api.md). Times are in seconds."""
 
 from collections import UserDict
-from collections.abc import Callable, Coroutine, Generator, Iterable
+from collections.abc import Callable, Coroutine, Generator, Iterable, Set
 from types import coroutine
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeVar, cast
 
-__all__ = ["Node", "Request", "Response", "Table", "Value", "duration", "ok", "parameter",
-           "refused", "unknown"]
+__all__ = ["Node", "Request", "Response", "Table", "Value", "duration", "invariant", "mismatch",
+           "ok", "parameter", "placement", "refused", "unknown"]
 
 
 class _NoSimulation:
@@ -21,6 +21,7 @@ except ModuleNotFoundError:
     _native = _NoSimulation()
 
 _T = TypeVar("_T", bool, int, float, str)
+_F = TypeVar("_F", bound=Callable[..., Any])
 _SLEEP, _SYNC, _UNTIL, _ASK, _FORWARD = range(5)  # Wait, in node.cpp
 _KINDS = (int, float, "duration", bool, str)  # ParameterKind
 
@@ -32,20 +33,29 @@ class Value(int):
 
 class Request(NamedTuple):
     key: int
-    value: Value | None  # None in a read
+    value: Value | None  # None in a read; a plain int in an add or a remove
     is_read: bool
     id: int  # the same in every retry
     client: int
 
+    @property
+    def kind(self) -> Literal["read", "write", "cas", "add", "remove"]:
+        return "read" if self.is_read else "write"
+
+    @property
+    def expected(self) -> Value | None:
+        """What the key must hold for a "cas" to succeed."""
+        return None
+
 
 class Response(NamedTuple):
-    outcome: Literal["ok", "refused", "unknown"]
-    value: Value | None = None
+    outcome: Literal["ok", "refused", "unknown", "mismatch"]
+    value: Any = None
 
 
-def ok(value: Value | None = None) -> Response:
+def ok(value: int | Set[int] | None = None) -> Response:
     """The request succeeded. A read gives its value, or None if the key has none."""
-    if value is not None and type(value) is not Value:
+    if value is not None and not isinstance(value, (int, Set)):
         raise TypeError(f"ok() got {value!r} (give it the request.value of a write, or None)")
     return Response("ok", value)
 
@@ -58,6 +68,23 @@ def refused() -> Response:
 def unknown() -> Response:
     """The write may have taken effect, or may do so later."""
     return Response("unknown")
+
+
+def mismatch() -> Response:
+    """A compare-and-set found another value than request.expected, and had no effect."""
+    return Response("mismatch")
+
+
+def invariant(method: _F) -> _F:
+    """Marks a method (self, nodes) that asserts a property of all nodes that are up."""
+    vars(method)["_hook"] = "invariant"
+    return method
+
+
+def placement(method: _F) -> _F:
+    """Marks the method (self, key) that returns the nodes that store a key."""
+    vars(method)["_hook"] = "placement"
+    return method
 
 
 class _Parameter(NamedTuple):
@@ -122,6 +149,12 @@ class Node:
     data: Table  # by request.key: the client's value, or a row that contains it
     disk: Table  # all other durable state
     _messages: dict[str, Any]
+    _data_type = "register"
+
+    def __init_subclass__(cls, data_type: str | None = None, **options: Any) -> None:
+        """`data_type` is register, cas_register, g_counter, counter, g_set or set."""
+        super().__init_subclass__(**options)
+        cls._data_type = data_type or cls._data_type
 
     if not TYPE_CHECKING and isinstance(_native, _NoSimulation):
         __getattr__ = _NoSimulation.__getattr__
@@ -157,8 +190,7 @@ class Node:
         """Has another node serve the request. Returns unknown() after the timeout."""
         if node == self.id:
             raise ValueError("a node cannot forward to itself (serve the request or refuse it)")
-        outcome, value = await _wait(_FORWARD, timeout, node, request.id) or (-1, None)
-        return (ok(Value(value) if value else None), refused(), unknown())[outcome]
+        return await _wait(_FORWARD, timeout, node, request.id) or unknown()
 
     async def sleep(self, seconds: float) -> None:
         await _wait(_SLEEP, seconds)
