@@ -27,7 +27,7 @@ struct NoLostUpdates {
 
   Finding text() const {
     return {"No update was lost among " + wording::counted(updates, "read-modify-write") +
-                ", but one would be if two clients modified the same row at once.",
+                ". Without compare-and-set, one is lost when two clients modify a row at once.",
             Tone::plain, "consistency"};
   }
 };
@@ -207,6 +207,9 @@ std::optional<Finding> finding_of_losses(const Summary& run) {
     return std::nullopt;
   // A store that nobody writes to has no verdicts.
   const summary::Check* check = run.strongest_check(stores[0]->name);
+  // Only this check sees the lost updates of counters and sets.
+  if (check != nullptr && check->name.starts_with("strong_eventual") && !check->passed())
+    return std::nullopt;
   const auto wrote = [](const Workload& each) {
     return each.all().kinds["put"].ok > 0 || each.all().kinds["read_modify_write"].ok > 0;
   };

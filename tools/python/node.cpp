@@ -79,9 +79,10 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
 
   Gauges gauges() const override { return {is_leader_, {}, {}}; }
 
+  bool has_invariants() const override { return has_invariants_; }
   std::optional<BrokenInvariant> check_invariants(
       std::span<const Node* const> group) const override {
-    if (!has_invariants_ || !std::exchange(has_run_, false)) return std::nullopt;
+    if (!std::exchange(has_run_, false)) return std::nullopt;
     py::list all;
     for (const Node* each : group) {
       const auto* const node = static_cast<const ScriptNode*>(each);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/check/consistency/convergence.hpp"
 #include "sim/core/cold_sort.hpp"
@@ -77,6 +78,15 @@ std::string complaint(const std::map<Value, Presence>& elements, Value held) {
   return {};
 }
 
+/// "-3" or "{1, 7}", in place of the bits.
+std::string object_in_words(Value held, DataKind kind) {
+  if (kind == DataKind::counter) return std::to_string(static_cast<std::int64_t>(held));
+  std::vector<Value> elements;
+  for (Value element = 1; element < 64; ++element)
+    if (((held >> element) & 1U) != 0) elements.push_back(element);
+  return fmt::format("{{{}}}", fmt::join(elements, ", "));
+}
+
 }  // namespace
 
 CheckResult check_strong_eventual(const History& history, const ReplicaStates& states,
@@ -96,6 +106,14 @@ CheckResult check_strong_eventual(const History& history, const ReplicaStates& s
   CheckResult result = check_convergence(states, options);
   result.check = "strong_eventual";
   result.checked = held.size();
+  for (Witness& witness : result.witnesses) {
+    std::vector<std::string> replicas;
+    for (const Value value : held.at(witness.key)->held)
+      replicas.push_back(
+          fmt::format("replica {} holds {}", replicas.size(), object_in_words(value, kind)));
+    witness.explanation =
+        fmt::format("The replicas of key {} differ: {}.", witness.key, fmt::join(replicas, ", "));
+  }
   const std::vector<Key> diverged = diverged_keys(states);
   std::optional<Key> too_large;
   for (const auto& [key, state] : held) {

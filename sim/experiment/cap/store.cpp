@@ -24,6 +24,7 @@ bool is_store(const Model& model) {
   const auto defaults = model.make_parameters();
   return has_replicas(model, defaults.get()) &&
          (model.serves(defaults.get(), OperationKind::put) ||
+          script_serves(model, OperationKind::add) ||
           model.serves(defaults.get(), OperationKind::transaction));
 }
 

@@ -259,14 +259,26 @@ History load_history(const RunHistory& history) {
 }
 
 /// Turns the put of each read_modify_write into a compare_and_set of what its get has returned.
+/// Each write that timed out and that nobody read would double the search. Those are left out,
+/// with the mismatches that they could explain.
 History with_comparisons(History history) {
+  std::set<Value> read;
+  for (const Operation& each : history.operations)
+    if (each.reads()) read.insert(each.observed);
+  std::map<Key, Time> first_unread;
+  for (Operation& each : history.operations) {
+    if (!each.writes() || each.outcome != Outcome::unknown || read.contains(each.written)) continue;
+    each.outcome = Outcome::failed;
+    first_unread.try_emplace(each.key, each.invoked);
+  }
   std::map<std::pair<std::uint32_t, Key>, Value> last_read;
   for (Operation& each : history.operations) {
     if (each.part && each.reads()) last_read[{each.session, each.key}] = each.observed;
     if (!each.part || !each.writes()) continue;
     each.kind = OperationKind::compare_and_set;
     each.observed = last_read[{each.session, each.key}];
-    if (each.error == Error::conflict) each.error = Error::mismatch;
+    const Time unread = first_unread.try_emplace(each.key, never).first->second;
+    if (each.error == Error::conflict && each.completed < unread) each.error = Error::mismatch;
   }
   return history;
 }

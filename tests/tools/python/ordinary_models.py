@@ -56,7 +56,7 @@ def crash(at, disk):
 
 
 def example(name, *edit):
-    source = (ROOT / f"docs/guides/python/{name}.py").read_text()
+    source = (ROOT / f"tests/plugin/{name}.py").read_text()
     return name, "--plugin", write(f"{name}.py", source.replace(*edit) if edit else source)
 
 
@@ -128,13 +128,16 @@ class OrdinaryModels(ProgramCase):
                     load = ("--load=200/s", "--duration=4s", "--keys=1") if name == "owned" else (
                         "--load=3/s", "--keys=10", "--partition=minority")
                     done = call("run", *example(name, *edit), *load, "--json")
-                    checks = json.loads(done.stdout)["services"]["db"]["checks"]
+                    checks = json.loads(done.stdout)["checks"]
                     self.assertEqual(checks[check]["verdict"], verdict)
                     self.assertTrue(edit or checks["convergence"]["verdict"] == "valid")
+                    if edit and name == "broadcast":
+                        self.assertIn("holds {", checks[check]["witness"][0]["explanation"])
 
     def test_bad_declarations(self):
         for name, *edit, status, text in [
-                ("owned", "key % len(self.nodes)", "9", 1, "list of different nodes"),
+                ("owned", "@placement", "@placement\n    def all(self, key): return [9]", 1,
+                 "list of different nodes"),
                 ("owned", "cas_register", "list", 2, "data_type must be"),
                 ("counter", "(dict(counts), total)", "dict(counts)", 1, "use an int")]:
             done = call("run", *example(name, *edit), "--json", status=status)

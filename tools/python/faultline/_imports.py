@@ -34,7 +34,7 @@ current = Process("", {})  # set by the bridge
 
 def compile_source(source: bytes, file: str) -> CodeType:
     sources[file] = source
-    code = compile(source, file, "exec")
+    code: CodeType = compile(source, file, "exec")
     linecache.cache[file] = len(source), None, decode_source(source).splitlines(True), file
     return code
 

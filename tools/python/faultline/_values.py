@@ -42,7 +42,8 @@ def read_only_class(base: type[Any]) -> type:
     return type(base.__name__, (base,), methods)
 
 
-read_only_classes = {base: read_only_class(base) for base in (list, dict, set, frozenset)}
+read_only_classes: dict[type, type] = {
+    base: read_only_class(base) for base in (list, dict, set, frozenset)}
 read_only_classes.update({each: each for each in read_only_classes.values()})
 
 

@@ -6,6 +6,8 @@ from faultline import Node, ok
 class Replica(Node, data_type="counter"):
     """A PN-counter: each node counts its own adds and removes, and merges by the maximum."""
 
+    claims = "PA/EL"
+
     def counts(self, key):
         return Counter(self.data.get(key, ({}, 0))[0])
 

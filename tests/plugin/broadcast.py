@@ -4,6 +4,8 @@ from faultline import Node, ok
 class Replica(Node, data_type="g_set"):
     """Reliable broadcast into a grow-only set: an element is resent until every peer has it."""
 
+    claims = "PA/EL"
+
     async def start(self):
         for peer in self.peers:
             self.spawn(self.deliver(peer))
