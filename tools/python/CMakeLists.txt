@@ -18,7 +18,7 @@ target_include_directories(python_bridge PRIVATE ${CMAKE_BINARY_DIR}/include ${h
 # the library shares the program's memory pools.
 target_compile_definitions(python_bridge PRIVATE PYBIND11_NAMESPACE=pybind11 NDEBUG
                                                  FAULTLINE_PYTHON_HOME="${home}")
-target_compile_options(python_bridge PRIVATE -O1)
+target_compile_options(python_bridge PRIVATE -O2)
 target_link_libraries(python_bridge PRIVATE tsl::robin_map ${Python3_LIBRARIES})
 set_target_properties(python_bridge PROPERTIES PREFIX ""
                       LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tools/lib/faultline)

@@ -42,7 +42,7 @@ struct ScriptMessage : Payload {
 };
 
 /// The first item of the tuples that the API's coroutines yield. The second is a timeout.
-enum class Wait { sleep, sync, until, ask, forward };
+enum class Wait { sleep, sync, until, ask, call, forward };
 
 class ScriptNode;
 /// The node whose code runs. Null during a crash, so that a `finally` block has no effect.
@@ -109,8 +109,8 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
   template <class Reply>
   Task<Reply> on(EndpointId from, ScriptMessage<Reply> message) {
     const py::object handler = handlers_[message.title()];
-    const py::object arguments = py::make_tuple(context_.number_of(from)) +
-                                 guarded(handler, [&] { return Copier().copy(message.content); });
+    const py::object arguments =
+        py::make_tuple(context_.number_of(from)) + received(message, handler);
     const py::object result = co_await run(handler, arguments);
     note_if_passed_over(message.value());
     if constexpr (!std::is_void_v<Reply>) {
@@ -209,6 +209,12 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
     throw std::runtime_error(py::str(script_.attr("explain")(error.value(), trace, place)));
   }
 
+  /// The receiver's own copy of a message.
+  py::object received(const Payload& message, py::handle place) {
+    if (!message.has_classes && !message.has_collections) return message.content;
+    return guarded(place, [&] { return Copier().copy(message.content); });
+  }
+
   Task<> background(py::object task, py::object arguments = {}) { co_await run(task, arguments); }
 
   /// Drives a coroutine. With `arguments`, `task` is a function that may return one.
@@ -248,7 +254,7 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
       condition.waiter.arm(span);
       co_await condition;
       conditions_.erase(entry);
-    } else if (kind == Wait::ask) {
+    } else if (kind == Wait::ask || kind == Wait::call) {
       auto replies = guarded(place, [&] {
         std::vector<EndpointId> receivers;
         for (const py::handle node : order[2]) receivers.push_back(endpoint_of(node));
@@ -260,13 +266,13 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
       co_await replies.until(need, span);
       while (needs_all && replies.size() < need && context_.elapsed() < deadline)  // refusals
         co_await replies.until(replies.accepted() + 1, deadline - context_.elapsed());
-      co_return guarded(place, [&] {
-        py::dict by_node;
-        for (const auto& [from, reply] : replies)
-          by_node[py::int_(context_.number_of(from))] =
-              reply.has_classes ? Copier().copy(reply.content) : reply.content;
-        return by_node;
-      });
+      py::dict by_node;
+      for (const auto& [from, reply] : replies) {
+        if (kind == Wait::ask && !reply.accepted()) continue;
+        by_node[py::int_(context_.number_of(from))] =
+            reply.has_classes ? received(reply, place) : reply.content;
+      }
+      co_return by_node;
     } else {
       const EndpointId receiver = guarded(place, [&] {
         if (request != nullptr && order[3].cast<OperationId>() == request->operation)
@@ -432,8 +438,9 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
 }  // namespace
 
 Value ScriptDisk::held(Key key) const {
+  PyObject* const row = PyDict_GetItem(data.ptr(), py::int_(key).ptr());
   const InProcess inside(process);
-  return Payload(data.attr("get")(key)).value();
+  return row != nullptr ? Payload(row).value() : nil;
 }
 
 std::vector<Value> ScriptDisk::unapplied_writes() const {

@@ -22,11 +22,15 @@ inline void enter(py::handle process) {
   static const py::handle modules = py::str("modules").release();
   static const py::handle current = py::str("current").release();
   PyObject* const all = PyImport_GetModuleDict();
-  if (current_process) {
-    for (const auto& [name, module] : py::dict(current_process.attr(modules)))
-      if (PyDict_DelItem(all, name.ptr()) != 0) PyErr_Clear();
-  }
-  PyDict_Update(all, process.attr(modules).ptr());
+  static py::handle loaded;  // the modules of the current process
+  const py::object next = process.attr(modules);
+  PyObject* name = nullptr;
+  PyObject* module = nullptr;
+  // Most names are only overwritten. Deleting them all would make the dict grow and be rebuilt.
+  for (Py_ssize_t i = 0; loaded && PyDict_Next(loaded.ptr(), &i, &name, &module) != 0;)
+    if (PyDict_Contains(next.ptr(), name) == 0 && PyDict_DelItem(all, name) != 0) PyErr_Clear();
+  PyDict_Update(all, next.ptr());
+  loaded = next;
   imports.attr(current) = current_process = process;
 }
 
@@ -47,10 +51,11 @@ struct ClientWrite {
 inline FlatMap<Value, ClientWrite> client_writes;
 
 struct Copier {
-  bool read_only = false;       ///< whether the copies refuse changes
-  Bytes size = 0;               ///< the serialised size of all that was copied
-  std::vector<Value> values{};  ///< the clients' values in it
-  bool has_classes = false;     ///< whether another node needs a copy with its own classes
+  bool read_only = false;        ///< whether the copies refuse changes
+  Bytes size = 0;                ///< the serialised size of all that was copied
+  std::vector<Value> values{};   ///< the clients' values in it
+  bool has_classes = false;      ///< whether another node needs a copy with its own classes
+  bool has_collections = false;  ///< lists, sets or dicts
 
   Value value() const { return values.empty() ? nil : values.back(); }
   py::object copy(py::handle item, int depth = 0) {
@@ -73,6 +78,7 @@ struct Copier {
       has_classes = true;
       return objects.attr("own_class")(type).attr("_make")(items);
     } else if (const py::handle frozen = PyDict_GetItem(read_only_classes.ptr(), type.ptr())) {
+      has_collections = true;
       const py::object all = copy_collection(item, depth + 1);
       return read_only ? frozen(all) : all;
     } else {

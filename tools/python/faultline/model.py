@@ -22,7 +22,7 @@ except ModuleNotFoundError:
 
 _T = TypeVar("_T", bool, int, float, str)
 _F = TypeVar("_F", bound=Callable[..., Any])
-_SLEEP, _SYNC, _UNTIL, _ASK, _FORWARD = range(5)  # Wait, in node.cpp
+_SLEEP, _SYNC, _UNTIL, _ASK, _CALL, _FORWARD = range(6)  # Wait, in node.cpp
 _KINDS = (int, float, "duration", bool, str)  # ParameterKind
 
 
@@ -134,8 +134,12 @@ class Table(UserDict[Any, Any]):
 def _wait(kind: int, seconds: float, *details: Any) -> Generator[Any, Any, Any]:
     if type(seconds) not in (float, int) or not seconds >= 0:
         raise ValueError(f"cannot wait for {seconds!r} (give 0 or more seconds)")
-    _native.elapsed  # raises outside a simulation
     return (yield (kind, seconds, *details))
+
+
+if not TYPE_CHECKING and isinstance(_native, _NoSimulation):
+    def _wait(*_):  # noqa: F811
+        return _native.wait
 
 
 class Node:
@@ -176,15 +180,16 @@ class Node:
 
     async def call(self, node: int, message: str, *fields: Any, timeout: float = 0.5) -> Any:
         """Returns the reply of one node, or None after the timeout."""
-        return (await _wait(_ASK, timeout, (node,), self._messages[message], fields, 1)).get(node)
+        return (await _wait(_CALL, timeout, (node,), self._messages[message], fields, 1)).get(node)
 
     async def ask(self, nodes: Iterable[int], message: str, *fields: Any,
                   need: int | None = None, timeout: float = 0.5) -> dict[int, Any]:
         """Waits for `need` replies, or for all. Returns those that came in time, except False."""
         if need is not None and (type(need) is not int or need < 0):
             raise ValueError(f"need is {need!r} (give a whole number, such as self.majority)")
-        replies = await _wait(_ASK, timeout, tuple(nodes), self._messages[message], fields, need)
-        return {node: reply for node, reply in replies.items() if reply is not False}
+        replies: dict[int, Any] = await _wait(
+            _ASK, timeout, tuple(nodes), self._messages[message], fields, need)
+        return replies
 
     async def forward(self, node: int, request: Request, timeout: float = 1.0) -> Response:
         """Has another node serve the request. Returns unknown() after the timeout."""
