@@ -11,3 +11,8 @@ if "_faultline" not in _sys.modules:  # a simulated node starts no simulations
     from .commands import *  # noqa: F401,F403
     from .program import *  # noqa: F401,F403
     from .results import *  # noqa: F401,F403
+else:  # models for release 0.5 got these from `from faultline import *`
+    from collections import UserDict  # noqa: F401
+    from collections.abc import Callable, Coroutine, Generator, Iterable  # noqa: F401
+    from types import coroutine  # noqa: F401
+    from typing import Any, Literal, NamedTuple, TypeVar, cast  # noqa: F401
