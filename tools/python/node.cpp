@@ -297,11 +297,15 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
       (*first)->waiter.disarm();
       (*first)->waiter.arm(Duration::zero());
     }
-    if (leads_.is_none() || test(leads_) == is_leader_) return;
-    is_leader_ = !is_leader_;
+    if (leads_.is_none()) return;
+    const bool led = std::exchange(is_leader_, test(leads_));
+    if (!led && !is_leader_) return;
+    const auto term = term_().cast<std::uint64_t>();
+    // A leader that adopts another term without stepping down now leads that term.
+    if (std::exchange(led_term_, term) == term && led == is_leader_) return;
     const auto& rise =
         context_.elapsed() == Time{} ? EventKind::leader_appointed : EventKind::leader_elected;
-    emit(is_leader_ ? rise : EventKind::leader_stepped_down, term_().cast<std::uint64_t>());
+    emit(is_leader_ ? rise : EventKind::leader_stepped_down, term);
   }
 
   /// A `row` that is the ellipsis deletes the key.
@@ -433,6 +437,7 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
   py::object object_, handlers_, serve_, leads_, term_;
   std::list<Condition*> conditions_;  ///< dangle after a crash, which destroys the node too
   bool is_leader_ = false;
+  std::uint64_t led_term_ = 0;
 };
 
 }  // namespace

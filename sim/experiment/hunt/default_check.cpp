@@ -55,9 +55,10 @@ DefaultCheck default_check(const Scenario& scenario, bool always_linearizable, P
       return claimed_consistency(
           store, always_linearizable ? Claims{} : deployed_claims(scenario, *keeper, progress));
     if (other) continue;
-    other = {kind == DataKind::transactional
-                 ? claimed_isolation(store, deployed_claims(scenario, *keeper, progress))
-                 : "strong_eventual"};
+    other =
+        kind == DataKind::transactional
+            ? DefaultCheck{claimed_isolation(store, deployed_claims(scenario, *keeper, progress))}
+            : DefaultCheck{"strong_eventual", "not checked: what reads return"};
   }
   if (other) return *other;
   for (const ServiceSettings& service : scenario.services) {

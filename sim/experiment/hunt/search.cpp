@@ -13,6 +13,7 @@
 #include "sim/experiment/hunt/shrinking.hpp"
 #include "sim/experiment/hunt/swarm.hpp"
 #include "sim/experiment/jobs/command.hpp"
+#include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/resilience/drill.hpp"
 #include "sim/run/invariant_watch.hpp"
@@ -198,7 +199,7 @@ class Hunt {
         runner_.require_finished(batch[i], findings[i]);
         checked_invariants_ |= findings[i].checked_invariants;
         // A plug-in that refuses one copy of a forwarded write cannot know the fate of the other.
-        if (findings[i].has_refusal && !named_plugins().empty() && options_.hazards.empty() &&
+        if (findings[i].has_refusal && has_plugin_model(*scenario_) && options_.hazards.empty() &&
             batch[i]["faults"].dump().find("\"duplication\"") != std::string::npos) {
           refused_duplicate_ = true;
           continue;

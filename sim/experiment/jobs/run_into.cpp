@@ -174,17 +174,6 @@ int film_unexplained(const Scenario& scenario, const std::vector<AnomalyExample>
   });
 }
 
-bool has_plugin_model(const Scenario& scenario) {
-  const auto file_of = [](const void* address) {
-    Dl_info info{};
-    return dladdr(address, &info) != 0 ? info.dli_fbase : nullptr;
-  };
-  return std::ranges::any_of(scenario.services, [&](const ServiceSettings& service) {
-    const Model& model = *service.model;
-    return file_of(&typeid(model)) != file_of(&film_overrun);
-  });
-}
-
 /// For a plug-in, adds the events of the first violation to spacetime.json.
 int add_sequence(const Scenario& scenario, const std::string& folder, Progress& progress) {
   if (!has_plugin_model(scenario) || interrupted() || !Manifest(folder).owns("spacetime.json"))
@@ -202,6 +191,17 @@ int add_sequence(const Scenario& scenario, const std::string& folder, Progress& 
 }
 
 }  // namespace
+
+bool has_plugin_model(const Scenario& scenario) {
+  const auto file_of = [](const void* address) {
+    Dl_info info{};
+    return dladdr(address, &info) != 0 ? info.dli_fbase : nullptr;
+  };
+  return std::ranges::any_of(scenario.services, [&](const ServiceSettings& service) {
+    const Model& model = *service.model;
+    return file_of(&typeid(model)) != file_of(&film_overrun);
+  });
+}
 
 void say_what_trace_lacks(const Run& run, Progress& progress) {
   const std::string lacking = lacking_in_trace(run);

@@ -42,6 +42,8 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
 /// That is left out after an interrupt, and with a warning where it would take long.
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress);
 
+bool has_plugin_model(const Scenario& scenario);
+
 /// Warns if the trace of a finished run is incomplete.
 void say_what_trace_lacks(const Run& run, Progress& progress);
 

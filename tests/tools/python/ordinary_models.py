@@ -143,6 +143,24 @@ class OrdinaryModels(ProgramCase):
             done = call("run", *example(name, *edit), "--json", status=status)
             self.assertIn(text, unwrapped(done.stderr))
 
+    def test_a_default_is_of_the_receivers_class(self):
+        write("shapes.py", SHAPES + "def roles(): return defaultdict(lambda: Role.LEADER)\n")
+        run("import shapes as s",
+            "rows = self.disk.setdefault(0, s.roles())",
+            "print(rows.default_factory() is s.Role.LEADER)", faults=[crash("1s", "kept")])
+        self.assertEqual(logged(), ["True", "True"])
+
+    def test_a_leader_must_step_down_to_adopt_a_term(self):
+        source = ELECTED % "0" + """    def leads(self): return True
+    async def start(self):
+        self.term = self.id + 1
+        await self.sleep(1)
+        self.term = 9
+"""
+        done = call("hunt", "elected", "--plugin", write("elected.py", source), "--seeds=1",
+                    "--shrinking=1", status=1)
+        self.assertIn("leader of term 9", unwrapped(done.stdout))
+
     def test_an_invariant_sees_other_nodes_with_its_own_classes(self):
         test = "node.has(Role.LEADER) and node.role is node.disk[Role.LEADER] is Role.LEADER"
         for code, text in (test, "rivals at 0.1"), ("node.typo", "elected.py:12: AttributeError"):

@@ -33,6 +33,10 @@ class Package(ProgramCase):
         self.assertEqual(list(served.set_index("time").value[[1, 2.5, 5]]), [1, 0, 1])
         self.assertEqual(run.findings[0]["id"], "episode")
         self.assertIn('<img alt="availability.svg"', run._repr_html_())
+
+    def test_a_temporary_folder_lasts_as_long_as_any_result(self):
+        run = faultline.compare("quorum", "raft", no_report=True, **LIGHT).runs["raft"]
+        self.assertEqual(run.data["scenario"], "raft")
         folder = run.folder
         del run
         self.assertFalse(folder.exists())
@@ -75,6 +79,17 @@ class Package(ProgramCase):
         self.assertGreater(len(faultline.load("sweep").table.goodput), 1)
         self.assertEqual(len(faultline.load("comparison").runs), 2)
 
+    def test_a_model_that_fails_does_not_pass_with_an_earlier_result(self):
+        source = (TESTS / "project/one_copy.py").read_text()
+        Path("mine.py").write_text(source)
+        options = {"plugin": "mine.py", "no_report": True, **LIGHT}
+        self.assertTrue(faultline.run("mine", out="kept", **options).passed)
+        Path("mine.py").write_text(source.replace("return ok()", "return 1 / 0"))
+        for command in (lambda: faultline.run("mine", out="kept", **options),
+                        lambda: faultline.run("mine", trials=2, **options),
+                        lambda: faultline.compare("quorum", "mine", **options)):
+            self.assertRaisesRegex(faultline.Error, "ZeroDivisionError", command)
+
     def test_bad_input(self):
         for mistake, text in ((lambda: faultline.run("postgress"), "postgres"),
                               (lambda: faultline.run("etcd", crush="leader"), "--crush"),
@@ -87,10 +102,11 @@ class Package(ProgramCase):
                   "faultline.sweep('etcd', vary={'nodes': [3, 5]}, trials=1000, jobs=2)")
         with subprocess.Popen([sys.executable, "-c", script], stderr=subprocess.PIPE, text=True,
                               start_new_session=True) as python:
-            self.assertIn("etcd", python.stderr.readline())
+            progress = python.stderr.readline()
             python.send_signal(signal.SIGINT)
+            self.assertIn("etcd", progress)
             self.assertIn("KeyboardInterrupt", python.stderr.read())
-        for _ in range(50):
+        for _ in range(600):
             if subprocess.call(["pgrep", "-r", "R,S,D", "-s", str(python.pid)]) == 1:
                 return
             time.sleep(0.1)

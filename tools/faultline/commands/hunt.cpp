@@ -15,6 +15,7 @@
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
+#include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/run/invariant_watch.hpp"
 #include "sim/run/result/signatures.hpp"
@@ -238,7 +239,7 @@ int hunt_command(const HuntCommandOptions& options) {
       read_scenario(*settled.document, registry(), folder_of_scenario(options.scenario));
   settled.by_default = options.claim.empty();
   // A design of built-in stores must not pass because a setting has weakened their claims.
-  const bool is_design = what_if::names_file(options.scenario) && loaded_plugins().empty();
+  const bool is_design = what_if::names_file(options.scenario) && !has_plugin_model(scenario);
   const DefaultCheck check = settled.by_default ? default_check(scenario, is_design, console())
                                                 : DefaultCheck{options.claim};
   settled.claim = check.name;

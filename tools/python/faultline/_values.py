@@ -6,7 +6,7 @@ import re
 from collections import UserDict, defaultdict
 from collections.abc import Callable, MutableMapping, MutableSequence, MutableSet
 from enum import Enum
-from types import SimpleNamespace
+from types import CellType, FunctionType, SimpleNamespace
 from typing import Any
 from weakref import WeakValueDictionary
 
@@ -77,6 +77,18 @@ def own_class(cls: type) -> Any:
     return classes[cls]
 
 
+def own_factory(factory: Any, copy: Callable[[Any], Any]) -> Any:
+    """A defaultdict's lambda gets this node's globals, and copies of what it has captured."""
+    if not isinstance(factory, FunctionType):
+        return own_class(factory) if isinstance(factory, type) else factory
+    try:
+        cells = tuple(CellType(copy(cell.cell_contents)) for cell in factory.__closure__ or ())
+    except TypeError:
+        return None  # it refers to its node, so the copy has no defaults
+    return FunctionType(factory.__code__, vars(importlib.import_module(factory.__module__)),
+                        None, copy(factory.__defaults__), cells)
+
+
 def rebuild(item: Any, copy: Callable[[Any], Any], read_only: bool) -> Any:
     """Follows the protocol of `pickle`. `copy` copies a part."""
     if isinstance(item, type):
@@ -91,7 +103,9 @@ def rebuild(item: Any, copy: Callable[[Any], Any], read_only: bool) -> Any:
         raise TypeError(f"{type(item).__name__!r} object cannot be sent or stored (use a "
                         "dataclass, tuple, list or dict)") from None
     cls = guarded_class(own_class(type(item))) if read_only else own_class(type(item))
-    if not isinstance(item, defaultdict):  # whose argument is often a lambda
+    if isinstance(item, defaultdict):
+        arguments = [own_factory(item.default_factory, copy)]
+    else:
         arguments = [cls if each is type(item) else copy(each) for each in arguments]
     result = (cls if make is type(item) else make)(*arguments)
     if state is not None and hasattr(result, "__setstate__"):

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import TypeVar
 
-from .program import BadInput, Error, call, plain
+from .program import BadInput, call, plain
 from .results import Cap, Chart, Comparison, Hunt, Result, Run, Sweep
 
 __all__ = ["cap", "compare", "hunt", "load", "plot", "run", "sweep"]
@@ -47,7 +47,7 @@ def result_of(kind: type[ResultType], command: str, scenarios: Iterable[Scenario
     scratch = Scratch()
     folder = scratch.place(out, command)
     output = call(command, scratch.arguments(scenarios), {**options, "out": folder})
-    return kind(folder.absolute(), output.text, scratch)
+    return kind(folder.absolute(), output, scratch)
 
 
 def run(scenario: Scenario, *, out: Place = None, **options: object) -> Run:
@@ -84,9 +84,7 @@ def hunt(scenario: Scenario, *, out: Place = None, **options: object) -> Hunt:
     scratch = Scratch()
     output = call("hunt", scratch.arguments([scenario]),
                   {**options, "json": True, "out": scratch.place(out, "broken.json")})
-    if not output.text:
-        raise Error(f"faultline hunt ended with status {output.status}")
-    data = json.loads(output.text)
+    data = json.loads(output)
     return Hunt(data, data["scenario"] and json.loads(Path(data["scenario"]).read_bytes()),
                 data["diagram"] and Chart.read(Path(data["diagram"])))
 

@@ -11,7 +11,7 @@ import tempfile
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import NamedTuple, NoReturn
+from typing import NoReturn
 
 __all__ = ["BadInput", "Error"]
 
@@ -25,11 +25,6 @@ class Error(Exception):
 
 class BadInput(Error, ValueError):
     """The program refused a scenario, an option or a file."""
-
-
-class Output(NamedTuple):
-    status: int
-    text: str
 
 
 def executable() -> str:
@@ -101,7 +96,8 @@ def follow(lines: Iterable[str]) -> str:
     return "".join(messages)
 
 
-def call(command: str, arguments: Iterable[str], options: Mapping[str, object]) -> Output:
+def call(command: str, arguments: Iterable[str], options: Mapping[str, object]) -> str:
+    """Returns what the command printed."""
     with tempfile.TemporaryFile() as text, subprocess.Popen(
             [executable(), command, *arguments, *flags(options)], stdin=subprocess.DEVNULL,
             stdout=text, stderr=subprocess.PIPE, encoding="utf-8", errors="replace",
@@ -113,9 +109,9 @@ def call(command: str, arguments: Iterable[str], options: Mapping[str, object]) 
             stop(process)
             raise
         text.seek(0)
-        output = Output(status, text.read().decode(errors="replace"))
-    if status not in ANSWERS:
-        message = messages.strip() or output.text.strip() or f"faultline ended with status {status}"
+        output = text.read().decode(errors="replace")
+    if status not in ANSWERS or not output:  # a model that fails has status 1, too, but no answer
+        message = messages.strip() or output.strip() or f"faultline ended with status {status}"
         raise (BadInput if status == 2 else Error)(message)
     sys.stderr.write(messages)
     return output
