@@ -72,6 +72,10 @@ class SequenceBuilder {
     for (std::size_t i = 0; i < std::min(group.size(), max_idle_lanes); ++i)
       lanes_.insert(group[i]);
     trace_back(node, run_.world().queue.now());
+    // The other messages of the same request have brought the other nodes into their state.
+    for (const std::size_t each : causes_) {
+      if (operations_[each] != nobody) own_.insert(operations_[each]);
+    }
     const auto& all = run_.recorder().events();
     int elections = 0;
     for (auto each = all.rbegin(); each != all.rend() && elections < max_sequence_elections;

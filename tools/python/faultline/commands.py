@@ -86,7 +86,7 @@ def hunt(scenario: Scenario, *, out: Place = None, **options: object) -> Hunt:
                   {**options, "json": True, "out": scratch.place(out, "broken.json")})
     data = json.loads(output)
     return Hunt(data, data["scenario"] and json.loads(Path(data["scenario"]).read_bytes()),
-                data["diagram"] and Chart.read(Path(data["diagram"])))
+                data["diagram"] and Chart.read(Path(data["diagram"])), scratch)
 
 
 def load(folder: str | Path) -> Run | Comparison | Cap | Sweep:

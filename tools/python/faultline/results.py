@@ -197,6 +197,7 @@ class Hunt:
     data: Json
     scenario: Json | None
     diagram: Chart | None
+    _keeps_files: object = None
 
     @property
     def passed(self) -> bool:

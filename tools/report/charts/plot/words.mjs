@@ -60,7 +60,7 @@ export function quantityOf(parts) {
 
 /** "3 nodes", "W = 2", "replication delay 10 ms" @param {string} setting @param {string} value */
 function setTo(setting, value) {
-  if (setting.endsWith('s') && /^\d+$/.test(value))
+  if (/^(\w+|\w+ node)s$/.test(setting) && /^\d+$/.test(value))
     return counted(Number(value), setting.slice(0, -1));
   if (setting === 'partitioner')
     return `${value} ${/^(modulo|consistent|rendezvous|jump)$/.test(value) ? 'hashing' : 'partitioning'}`;
