@@ -30,7 +30,7 @@ def main(build: str, *models: str) -> bool:
     for model in models or ("raft", "multi_paxos"):
         rounds = [(milliseconds_per_schedule(build, model, "--check", "linearizable"),
                    milliseconds_per_schedule(build, model)) for _ in range(ROUNDS)]
-        plain, watched = map(min, zip(*rounds))
+        plain, watched = (min(each[i] for each in rounds) for i in (0, 1))
         rows.append([model, f"{plain:.1f}", f"{watched:.1f}", f"{watched / plain:.2f}"])
         passed &= watched <= 1.3 * plain
     print_table(["model", "ms per schedule", "with invariants", "ratio"], rows)
