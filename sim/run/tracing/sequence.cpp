@@ -74,7 +74,7 @@ class SequenceBuilder {
     trace_back(node, run_.world().queue.now());
     // The other messages of the same request have brought the other nodes into their state.
     for (const std::size_t each : causes_) {
-      if (operations_[each] != nobody) own_.insert(operations_[each]);
+      if (messages_[each].cause.is_operation()) own_.insert(operations_[each]);
     }
     const auto& all = run_.recorder().events();
     int elections = 0;

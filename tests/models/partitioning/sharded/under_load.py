@@ -219,7 +219,8 @@ class Findings(ProgramCase):
         phases = read_json("out/result.json")["services"]["db"]["phases"]
         for name in "before", "all":
             self.assertLess(phases[name]["imbalance"], 1.1)
-        self.assertRegex(Path("out/load.svg").read_text(), "is even: .* each of 2 shards")
+        self.assertIn("each of 2 shards", Path("out/load.svg").read_text())
+        self.assertLess(read_json("out/load.vl.json")["usermeta"]["imbalance"], 1.1)
 
     def test_hosts_that_have_not_joined_are_not_idle(self):
         found = findings_of(store({**MONGO, "shards": 3, "work": "40ms"}, 400,
