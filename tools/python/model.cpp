@@ -1,6 +1,7 @@
 // Starts the interpreter, and turns a script into an entry of the catalog.
 #include <csignal>
 #include <filesystem>
+#include <list>
 #include <set>
 
 #include <dlfcn.h>
@@ -183,7 +184,8 @@ const faultline::ScriptedModel* faultline::faultline_load_script(const ScriptFil
       script.attr("load")(py::bytes(file.source)).cast<std::pair<std::size_t, std::string>>();
   in_script = false;
   if (!problem.empty()) throw ScriptError{line, problem};
-  return new ScriptModel(script);
+  static std::list<ScriptModel> models;
+  return &models.emplace_back(script);
 } catch (const std::exception& error) {
   throw ScriptError{0, std::string("cannot be loaded: ") + error.what()};
 }
