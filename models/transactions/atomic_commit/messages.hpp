@@ -53,6 +53,8 @@ struct Prepare {
   using Reply = Vote;
   Transaction transaction;
   bool alone = false;  ///< no other shard is asked: do commit if you can
+  /// As Forwarded: a shard that has committed alone and restarted would refuse a duplicate.
+  bool once() const { return alone; }
 };
 struct Vote {
   static constexpr std::string_view name = "vote";

@@ -9,15 +9,15 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 from program import ProgramCase, call, simulate, write  # noqa: E402
 
 
-def run(db, duration, rate, faults, seed=1, **clients):
-    """Fails unless the run is linearizable."""
+def run(db, duration, rate, faults, seed=1, check="linearizable", **clients):
+    """Fails unless the check holds."""
     return simulate(write("case.json", {
         "duration": duration, "seed": seed, "services": {"db": db}, "faults": faults,
         "topology": {"between_zones": {"latency": "1ms"}},
         "workloads": {"users": {"target": "db", "keys": {"count": 1}, "mix": {"get": 1, "put": 1},
                                 "from": [f"us-east-1/{zone}" for zone in "abc"],
                                 "arrivals": {"constant": rate}, **clients}},
-        "expect": [{"check": "linearizable", "of": "users"}]}), "--no-reruns")[1]
+        "expect": [{"check": check, "of": "users"}]}), "--no-reruns")[1]
 
 
 def events(result, kind):
@@ -46,6 +46,15 @@ class Races(ProgramCase):
             with self.subTest(model):
                 run({"model": model, "durability": "fsync"}, "12s", "400/s", faults,
                     keys={"count": 200, "uniform": True}, contact="random", client="naive")
+
+    def test_a_restarted_shard_refuses_no_duplicate_of_a_one_phase_commit(self):
+        faults = [{"at": "0s", "for": "20s",
+                   "link": {"between": [["db/0"], ["db/1"]], "duplication": 1,
+                            "reordering": 0.5, "latency_factor": 20}},
+                  {"at": "1s", "for": "1ms", "every": "100ms", "until": "20s", "crash": "db/1"}]
+        run({"model": "atomic_commit", "nodes": 2}, "25s", "1000/s", faults, check="serializable",
+            keys={"count": 10000, "uniform": True}, mix={"transaction": 1}, contact="random",
+            client="naive")
 
     def test_a_tail_that_is_to_be_evicted_gets_no_lease(self):
         """db/2 restarts empty, but stays in the view until the head reaches db/0 again."""
