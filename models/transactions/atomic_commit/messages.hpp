@@ -21,6 +21,8 @@ struct Execute {
   Execute(const Transaction& of, Shared<Statements> all, Bytes payload)
       : transaction(of), statements(std::move(all)), size(payload) {}
   Bytes bytes() const { return 32 + 8 * statements->reads().size() + size; }
+  /// After a restart, a duplicate would hide that the locks were lost in between.
+  static bool once() { return true; }
 
   Transaction transaction;
   Shared<Statements> statements;

@@ -47,14 +47,16 @@ class Races(ProgramCase):
                 run({"model": model, "durability": "fsync"}, "12s", "400/s", faults,
                     keys={"count": 200, "uniform": True}, contact="random", client="naive")
 
-    def test_a_restarted_shard_refuses_no_duplicate_of_a_one_phase_commit(self):
+    def test_a_restarted_shard_gets_no_duplicate_of_a_transaction(self):
+        """It would refuse what it has committed alone, or lock again what has changed since."""
         faults = [{"at": "0s", "for": "20s",
                    "link": {"between": [["db/0"], ["db/1"]], "duplication": 1,
                             "reordering": 0.5, "latency_factor": 20}},
                   {"at": "1s", "for": "1ms", "every": "100ms", "until": "20s", "crash": "db/1"}]
-        run({"model": "atomic_commit", "nodes": 2}, "25s", "1000/s", faults, check="serializable",
-            keys={"count": 10000, "uniform": True}, mix={"transaction": 1}, contact="random",
-            client="naive")
+        for keys in 10000, 300:
+            run({"model": "atomic_commit", "nodes": 2}, "25s", "1000/s", faults,
+                check="serializable", keys={"count": keys, "uniform": True},
+                mix={"transaction": 1}, contact="random", client="naive")
 
     def test_a_tail_that_is_to_be_evicted_gets_no_lease(self):
         """db/2 restarts empty, but stays in the view until the head reaches db/0 again."""
