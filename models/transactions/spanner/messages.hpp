@@ -32,6 +32,8 @@ struct Executed {
 struct Execute : ForLeader {
   static constexpr std::string_view name = "execute";
   using Reply = Executed;
+  /// After a restart, a duplicate would hide that the locks were lost in between.
+  static bool once() { return true; }
   Execute(const Transaction& of, Shared<Statements> all, Bytes payload)
       : transaction(of), statements(std::move(all)), size(payload) {}
   Bytes bytes() const { return 32 + 8 * statements->reads().size() + size; }
@@ -64,6 +66,8 @@ struct Committed {
 struct Commit {
   static constexpr std::string_view name = "commit";
   using Reply = Committed;
+  /// A restarted coordinator would refuse a duplicate of what it has committed.
+  static bool once() { return true; }
   Transaction transaction;
 };
 
