@@ -79,9 +79,10 @@ int simulate_points(std::vector<PlotPoint>& points, const PlotOptions& options) 
     for (const TrialJob& job : std::span(jobs).subspan(i * count, count)) {
       trials.push_back(read_trial(job.file));
       if (!job.series.empty()) series.add(job.series);
-      const Json& probed =
+      Json& probed =
           points[i].probed.emplace_back(parse_or_discard(head_of_file(job.file + ".probed")));
       if (needs_loads(options)) add_loads(points[i], trials.back().measured, probed.at("result"));
+      probed.erase("result");
     }
     points[i].summary = summarise_trials(scenarios[i], trials);
     if (std::ranges::any_of(options.cdf,
