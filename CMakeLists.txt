@@ -20,6 +20,8 @@ option(FAULTLINE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 # The same scenario must give the same bytes whatever the compiler: no fused multiply-add behind our
 # back, no reordering of floating-point arithmetic.
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -ffp-contract=off)
+# Without the checkout's path in assertions, ccache has the objects for every checkout.
+add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wno-deprecated-declarations)  # libstdc++ 12's stable_sort calls one
   # Without this, an upgrade of the C library's package stops the build, even if no header changes.
