@@ -5,8 +5,9 @@
     tests/project/course.py PROGRAM --compare FILE [--sample]
 
 --record stores digests of all result files, and --compare repeats those runs; with --sample, only
-the one with the fewest events in each topic. Large scenarios lose most of the time before their
-first scheduled event and after their last. tools/lessons runs them at full length.
+the one with the fewest events in each lesson. Large scenarios lose most of the time before their
+first scheduled event and after their last. `tools/lessons --check --record FILE` runs them at full
+length, and records only the printed results.
 """
 
 import argparse
@@ -99,16 +100,17 @@ def simulate(program, arguments):
     environment = os.environ | {
         "ASAN_OPTIONS": f"malloc_context_size=2:{os.getenv('ASAN_OPTIONS', '')}:exitcode=99",
         "UBSAN_OPTIONS": f"{os.getenv('UBSAN_OPTIONS', '')}:exitcode=99"}
-    command = [str(program), "run", *arguments, "--no-report"]
+    command = [str(program), "run", *arguments, "--no-report", "--json"]
     with tempfile.TemporaryDirectory() as folder:
         out = Path(folder)
         run = subprocess.run([*command, "--out", out], cwd=ROOT, env=environment, check=False,
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
+                             capture_output=True, encoding="utf-8", errors="replace")
+        (out / "stdout.json").write_text(run.stdout, encoding="utf-8")
         files = {str(file.relative_to(out)): digest(file) for file in out.rglob("*")
                  if file.is_file() and file.stat().st_size > 0}
         missing = {"result.json", "history.jsonl", "timeseries.csv"} - files.keys()
         if run.returncode not in (0, 1) or missing:
-            print(f"{run.stdout}course: status {run.returncode}, files missing: {len(missing)}: "
+            print(f"{run.stderr}course: status {run.returncode}, files missing: {len(missing)}: "
                   f"{shlex.join(command)}", flush=True)
             return None
         events = json.loads((out / "result.json").read_text())["engine"]["events"]
@@ -117,6 +119,8 @@ def simulate(program, arguments):
 
 def repeats(program, recorded):
     run = simulate(program, recorded["arguments"])
+    if run and "result.json" not in recorded["files"]:
+        run["files"] = {name: run["files"].get(name) for name in recorded["files"]}
     if run and run != recorded:
         names = sorted({name for name, _ in run["files"].items() ^ recorded["files"].items()})
         print(f"course: other bytes in {', '.join(names)}; see tests/project/determinism.sh "
@@ -145,7 +149,7 @@ def main():
         else:
             runs = sorted(json.loads(options.compare.read_text()), key=lambda run: -run["events"])
             if options.sample:
-                runs = {Path(run["arguments"][0]).parts[1]: run for run in runs}.values()
+                runs = {Path(run["arguments"][0]).parent: run for run in runs}.values()
             outcomes = list(pool.map(lambda run: repeats(options.program, run), runs))
     print(f"course: {sum(map(bool, outcomes))} of {len(outcomes)} scenarios passed")
     return 0 if outcomes and all(outcomes) else 1

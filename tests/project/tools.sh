@@ -72,6 +72,26 @@ compiles 'void f() { int unused; }' 0 'warning: unused'  # from ccache
 compiles 'void f() {}' 0 '^$'
 compiles 'void f() {' 1 'error'
 
+# ccache serves a second clone, though its precompiled header holds another path. A change to that
+# header is still noticed.
+# in_clone NAME VALUE: builds a program that exits with the header's value, and runs it.
+in_clone() (
+  local clone=$work/$1 clang
+  clang=$(command -v clang++-19 || command -v clang++)
+  mkdir -p "$clone"/{tools,build} && cp "$tree/tools/compile" "$clone/tools" && cd "$clone/build" ||
+    exit
+  echo "#define VALUE $2" > all.hpp
+  echo 'int main() { return VALUE; }' > ../main.cpp
+  "$clone/tools/compile" "$clang" -MD -MF all.d -o all.hpp.pch -c "$PWD/all.hpp"
+  sleep 1  # ccache distrusts a file that changed in the same second
+  CCACHE_DIR=$work/ccache CCACHE_STATSLOG=log "$clone/tools/compile" "$clang" -Xclang -include-pch \
+    -Xclang "$PWD/all.hpp.pch" -Xclang -include -Xclang "$PWD/all.hpp" -o main.o -c "$clone/main.cpp"
+  cat log && "$clang" main.o && ./a.out
+)
+expect 3 ' cache_miss' in_clone first 3
+expect 3 'cache_hit' in_clone second 3
+expect 4 ' cache_miss' in_clone third 4
+
 expect 1 'model/node.hpp includes the private' cmake -DTO="$work/staged" -DFROM="$tree/sim" \
   -DHEADERS=model/node.hpp -P "$tree/cmake/stage_headers.cmake"
 

@@ -29,6 +29,7 @@ ask for them. A folder named reference gets the pages of the reference.
   --expectations  only checks the expectations of the lessons' scenarios and buttons, and that
                   the cases of each table differ only as its comment says
   --sample        only checks the expectations of one scenario of each lesson
+  --record FILE   with --check, writes a digest of each scenario's result for other builds to match
   --slow          includes the runs that are marked --slow
   --program PATH  the faultline program (default: build/tools/faultline/faultline)
   --jobs N        simulations at the same time (default: one per core)`;
@@ -36,9 +37,9 @@ ask for them. A folder named reference gets the pages of the reference.
 /**
  * @typedef {import('./page.mjs').Page} Page
  * @typedef {import('./simulate.mjs').Outcomes} Outcomes
- * @typedef {{files: Map<string, string>, stale: string[], failures: string[], unmet: string[]}}
- *     Update  The files to write, what was out of date in them, the pictures that could not be
- *     drawn, and the lessons' unmet expectations.
+ * @typedef {{files: Map<string, string>, stale: string[], failures: string[], unmet: string[],
+ *     digests: object[]}} Update  The files to write, what was out of date in them, the pictures
+ *     that could not be drawn, the lessons' unmet expectations, and the digests for --record.
  */
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -190,8 +191,16 @@ async function regenerate(pages, checked, program, jobs) {
     ...sections.flatMap((section) => unmetByButtons(section, outcomes)),
     ...checked.flatMap(({tables}) => tables).flatMap(undeclaredDifferences),
   ];
+  const digests = scenarios.map((scenario) => {
+    const {result, digest} = outcomes([scenario]);
+    return {
+      arguments: [relative(root, scenario)],
+      events: result.engine.events,
+      files: {'stdout.json': digest},
+    };
+  });
   /** @type {Update} */
-  const update = {files: new Map(), stale: [], failures: [], unmet};
+  const update = {files: new Map(), stale: [], failures: [], unmet, digests};
   for (const page of pages) {
     const printed = await inParallel(page.outputs, jobs, ({content}) => content(program));
     fillText(page, outcomes, printed, update);
@@ -219,6 +228,7 @@ async function main() {
       check: {type: 'boolean'},
       expectations: {type: 'boolean'},
       sample: {type: 'boolean'},
+      record: {type: 'string'},
       slow: {type: 'boolean'},
       program: {type: 'string'},
       jobs: {type: 'string'},
@@ -233,6 +243,7 @@ async function main() {
   if (!existsSync(program)) throw new InputError(`no ${program}; build it or use --program`);
   const jobs = Number(values.jobs ?? os.availableParallelism?.() ?? os.cpus().length);
   if (!Number.isInteger(jobs) || jobs < 1) throw new InputError('--jobs must be 1 or more');
+  if (values.record && !values.check) throw new InputError('--record needs --check');
 
   const named = positionals.length > 0 ? positionals : everything();
   const pages = named.map((name) => {
@@ -254,9 +265,10 @@ async function main() {
     console.log(`lessons: ${lessons.length} lessons, ${unmet.length} unmet expectations`);
     return unmet.length > 0 ? 1 : 0;
   }
-  const {files, stale, failures, unmet} = await regenerate(chosen, checked, program, jobs);
+  const {files, stale, failures, unmet, digests} = await regenerate(chosen, checked, program, jobs);
   // Nothing is written before this point, so an error in a comment or a run changes nothing.
   if (!values.check) files.forEach((text, file) => writeFileSync(file, text));
+  if (values.record) writeFileSync(values.record, JSON.stringify(digests, null, 1));
   for (const folder of references) {
     const changes = await updateReference(folder, program, values.check);
     if (changes.length > 0) stale.push(changes.join('\n'));

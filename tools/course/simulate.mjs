@@ -1,5 +1,6 @@
 // Runs the faultline program.
 import {execFile} from 'node:child_process';
+import {createHash} from 'node:crypto';
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -11,6 +12,7 @@ import {keyOf, slowMark} from './words.mjs';
  * @typedef {import('./words.mjs').Run} Run
  * @typedef {object} Outcome
  * @property {Record<string, any>} result  what `faultline run --json` prints
+ * @property {string} digest  of that output, as tests/project/course.py computes it
  * @property {any} [folder]  the result folder as tools/report reads it, if it was asked for
  * @property {{time: number, name: string, metric: string, value: number}[]} series
  * @typedef {(run: Run) => Outcome} Outcomes
@@ -48,6 +50,15 @@ async function inTemporaryFolder(action) {
   }
 }
 
+/** @type {(printed: string) => Outcome} */
+const outcomeOf = (printed) => ({
+  result: JSON.parse(printed),
+  digest: createHash('sha1')
+    .update(printed.replaceAll(/"wall_seconds": *[-+.0-9eE]+|"compiler": *"[^"]*"/g, ''))
+    .digest('hex'),
+  series: [],
+});
+
 /**
  * @param {string} program
  * @param {Run} run
@@ -56,12 +67,12 @@ async function inTemporaryFolder(action) {
  */
 async function simulate(program, run, withFolder) {
   const command = ['run', ...run.filter((word) => word !== slowMark), '--json', '--no-report'];
-  if (!withFolder) return {result: JSON.parse(await execute(program, command)), series: []};
+  if (!withFolder) return outcomeOf(await execute(program, command));
   const {readRun} = await import('../report/read.mjs');
   return inTemporaryFolder(async (out) => {
-    const result = JSON.parse(await execute(program, [...command, '--out', out]));
-    const folder = {...readRun(out), facts: result.facts};
-    return {result, folder, series: folder.series};
+    const outcome = outcomeOf(await execute(program, [...command, '--out', out]));
+    const folder = {...readRun(out), facts: outcome.result.facts};
+    return {...outcome, folder, series: folder.series};
   });
 }
 
