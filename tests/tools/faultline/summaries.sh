@@ -32,14 +32,15 @@ row() {
     > listed 2>&1 || complain "expected a row $2 with $3 in: $(< listed)"
 }
 
-# The comparison of tools/quickstart, which adds a line before it and the report's path after it.
+# The four stores of the CAP lesson.
 expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json --out cap
 fits
 sed -i '$d; /share of requests served/,/^$/d' out  # the limit is one of text, not of the timeline
-(( $(wc -l < out) <= 28 )) || complain "the quickstart's comparison has $(wc -l < out) lines"
+(( $(wc -l < out) <= 28 )) || complain "the comparison has $(wc -l < out) lines"
 finding cap/findings.json first trade_off 'f.runs.join() === "quorum-cp,leader-follower-cp"'
 row cap/findings.json "read p50 without faults" 'v[1] >= 0.0005 && v[1] < 0.0006'
 never_says "monotonic reads"
+never_says "can lose"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
 says "monotonic reads"
 says "after partition"
