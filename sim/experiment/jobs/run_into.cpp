@@ -18,7 +18,6 @@
 #include "sim/experiment/jobs/interrupt.hpp"
 #include "sim/experiment/jobs/run_status.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
-#include "sim/run/result/consistency.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/partial.hpp"
 #include "sim/run/result/replica_views.hpp"
@@ -235,7 +234,7 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
   bar->warn_if_slow("lower --load or --duration, or press Ctrl-C for the result so far");
   const int status = in_child(
       [&] {
-        if (files == RunFiles::screen && scenario.expectations.empty()) skip_order_checks();
+        const bool checks_orders = files != RunFiles::screen || !scenario.expectations.empty();
         const auto attributor = reruns ? make_attributor(scenario) : nullptr;
         report_run_to(state);
         WatchedRun watched(
@@ -247,8 +246,8 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
                                     scenario.name, seconds(run.end())));
           return exit_interrupted;
         }
-        Analysis analysis =
-            run.stopped_early() ? analyse_partial(run) : analyse(run, attributor.get());
+        Analysis analysis = run.stopped_early() ? analyse_partial(run)
+                                                : analyse(run, attributor.get(), checks_orders);
         add_guesses(analysis.result, run.scenario());
         const std::string folder = run.stopped_early() ? folder_for_partial(out) : out;
         if (folder != out) prepare_folder(folder);

@@ -165,7 +165,7 @@ bool simulate_trial(const TrialJob& job, const std::function<void(const Run&)>& 
   const auto read_probe = job.probe ? job.probe(watched.run()) : nullptr;
   const Run& run = watched.simulate();
   if (ended) ended(run);
-  Analysis analysis = analyse(run, attributor.get());
+  Analysis analysis = analyse(run, attributor.get(), /*checks_orders=*/!job.probe);
   add_guesses(analysis.result, run.scenario());
   if (read_probe) read_probe(analysis);
   if (!job.series.empty()) {

@@ -21,7 +21,8 @@ struct TrialJob {
   std::string series;      ///< for its time series, as in a result; empty = none
   bool history = true;     ///< the result has history.jsonl
   bool reruns = false;     ///< rival faults are tested
-  /// Called before the simulation, in its process. What it returns is called with the analysis.
+  /// Called before the simulation, in its process. What it returns is called with the analysis,
+  /// which then lacks the checks of orders.
   std::function<std::function<void(const Analysis&)>(Run&)> probe{};
 };
 

@@ -21,8 +21,6 @@
 namespace faultline {
 namespace {
 
-bool checks_orders = true;
-
 Json operation_json(const RunHistory& history, OperationId id) {
   const Operation& operation = history.operations[id];
   const auto value = [](Value v) { return v == nil ? Json(nullptr) : Json(v); };
@@ -201,7 +199,7 @@ DataKind data_kind_of(const Run& run, std::size_t service) {
 
 ConsistencyReport report_sample(const RunHistory& history, const Sample& sample,
                                 const Anomalies& anomalies, const ReplicaStates& states,
-                                DataKind kind, const CheckOptions& options) {
+                                DataKind kind, const CheckOptions& options, bool checks_orders) {
   const std::string of = names_of(history, options.workloads);
   if (kind == DataKind::transactional) {
     std::vector<CheckResult> results = check_isolation_levels(sample.history, options);
@@ -285,7 +283,7 @@ History with_comparisons(History history) {
 }
 
 ConsistencyReport report_history(const Run& run, std::size_t service,
-                                 std::vector<std::uint16_t> workloads) {
+                                 std::vector<std::uint16_t> workloads, bool checks_orders) {
   const History& history = run.history().in_memory();
   const std::string of = names_of(run.history(), workloads);
   CheckOptions options;
@@ -316,18 +314,17 @@ ConsistencyReport report_history(const Run& run, std::size_t service,
 
 }  // namespace
 
-void skip_order_checks() { checks_orders = false; }
-
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
-                                     const std::vector<std::uint16_t>& workloads) {
-  ConsistencyReport report = report_history(run, service, workloads);
+                                     const std::vector<std::uint16_t>& workloads,
+                                     bool checks_orders) {
+  ConsistencyReport report = report_history(run, service, workloads, checks_orders);
   withhold_untested(report, run.history(), workloads);
   return report;
 }
 
 ConsistencyReport report_sampled_consistency(
     const Run& run, std::size_t service, std::vector<std::uint16_t> workloads,
-    const std::function<void(const ReadStaleness&)>& on_stale) {
+    const std::function<void(const ReadStaleness&)>& on_stale, bool checks_orders) {
   const RunHistory& history = run.history();
   CheckOptions options;
   options.workloads = std::move(workloads);
@@ -341,7 +338,8 @@ ConsistencyReport report_sampled_consistency(
   const Anomalies anomalies =
       find_anomalies(history, options.workloads, plan.max_suspects(), on_stale);
   const Sample sample = draw_sample(history, options.workloads, plan, anomalies);
-  ConsistencyReport report = report_sample(history, sample, anomalies, states, kind, options);
+  ConsistencyReport report =
+      report_sample(history, sample, anomalies, states, kind, options, checks_orders);
   withhold_untested(report, history, options.workloads);
   report.stale_reads.emplace();
   if (sample.complete) return report;

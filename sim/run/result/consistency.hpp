@@ -22,16 +22,14 @@ struct ConsistencyReport {
   Json sampling;  ///< what the checks saw; null if that was everything
 };
 
-/// In the child process of a run: leaves out the checks from sequential consistency to PRAM.
-void skip_order_checks();
-
 /// Judges what the clients of `workloads` saw of one service, together: the data is the same.
 ConsistencyReport report_consistency(const Run& run, std::size_t service,
-                                     const std::vector<std::uint16_t>& workloads);
+                                     const std::vector<std::uint16_t>& workloads,
+                                     bool checks_orders = true);
 /// The same for a large run: checks see a sample, and `on_stale` hears of all stale reads.
 ConsistencyReport report_sampled_consistency(
     const Run& run, std::size_t service, std::vector<std::uint16_t> workloads,
-    const std::function<void(const ReadStaleness&)>& on_stale);
+    const std::function<void(const ReadStaleness&)>& on_stale, bool checks_orders = true);
 
 /// The results of the registered checkers, by name; "NAME of SERVICE" if it applies to several.
 Json run_checkers(const Run& run);

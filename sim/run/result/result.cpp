@@ -90,10 +90,10 @@ class Analyst {
   explicit Analyst(const Run& run)
       : run_(run), scenario_(run.scenario()), history_(run.history()) {}
 
-  Analysis analyse(Attributor* attributor, bool checks = true) {
+  Analysis analyse(Attributor* attributor, bool checks, bool checks_orders) {
     // Both only read the run, and neither sees what the other writes.
     auto judging = std::async(checks ? std::launch::async : std::launch::deferred,
-                              [this] { return judge_all(); });
+                              [&] { return judge_all(checks_orders); });
     for (std::uint16_t i = 0; i < history_.scenario_workloads(); ++i) {
       const WorkloadOutages& clients = outages_.emplace_back(run_, i);
       tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i), clients.harmless(),
@@ -109,7 +109,7 @@ class Analyst {
       tallies_.push_back(tally_phases(history_, derived, run_.phases(), late(derived)));
     }
     add_losses();
-    if (checks) add_consistency(judging.get());
+    if (checks) add_consistency(judging.get(), checks_orders);
     tallies_.resize(history_.scenario_workloads());
     if (checks) checks_.update(run_checkers(run_));
     for (std::uint16_t i = 0; i < history_.scenario_workloads(); ++i) add_workload(i);
@@ -473,27 +473,28 @@ class Analyst {
 
   // ---- checks -----------------------------------------------------------------------------------
 
-  std::vector<ConsistencyReport> judge_all() const {
+  std::vector<ConsistencyReport> judge_all(bool checks_orders) const {
     std::vector<ConsistencyReport> reports;
     if (run_.large()) return reports;  // see judge_samples()
     for (const auto& [service, workloads] : run_.workloads_by_keeper()) {
-      reports.push_back(report_consistency(run_, service, workloads));
+      reports.push_back(report_consistency(run_, service, workloads, checks_orders));
     }
     return reports;
   }
 
   /// Counts stale reads as it finds them, so the tallies must be there.
-  std::vector<ConsistencyReport> judge_samples() {
+  std::vector<ConsistencyReport> judge_samples(bool checks_orders) {
     const auto listener = [this](const ReadStaleness& read) { add_stale_read(read); };
     std::vector<ConsistencyReport> reports;
     for (const auto& [service, workloads] : run_.workloads_by_keeper()) {
-      reports.push_back(report_sampled_consistency(run_, service, workloads, listener));
+      reports.push_back(
+          report_sampled_consistency(run_, service, workloads, listener, checks_orders));
     }
     return reports;
   }
 
-  void add_consistency(std::vector<ConsistencyReport> reports) {
-    if (run_.large()) reports = judge_samples();
+  void add_consistency(std::vector<ConsistencyReport> reports, bool checks_orders) {
+    if (run_.large()) reports = judge_samples(checks_orders);
     const auto data = run_.workloads_by_keeper();
     auto report = reports.begin();
     for (const auto& [service, workloads] : data) {
@@ -551,11 +552,13 @@ class Analyst {
 
 }  // namespace
 
-Analysis analyse(const Run& run, Attributor* attributor) {
-  return Analyst(run).analyse(attributor);
+Analysis analyse(const Run& run, Attributor* attributor, bool checks_orders) {
+  return Analyst(run).analyse(attributor, true, checks_orders);
 }
 
-Analysis analyse_without_checks(const Run& run) { return Analyst(run).analyse(nullptr, false); }
+Analysis analyse_without_checks(const Run& run) {
+  return Analyst(run).analyse(nullptr, false, false);
+}
 
 Json node_event_json(const Run& run, const NodeEvent& event) {
   return {{"at", seconds(event.at)},

@@ -38,7 +38,8 @@ struct Analysis {
 };
 
 struct Attributor;
-Analysis analyse(const Run& run, Attributor* attributor = nullptr);
+/// Without `checks_orders`, the checks from sequential consistency to PRAM are left out.
+Analysis analyse(const Run& run, Attributor* attributor = nullptr, bool checks_orders = true);
 /// The result then has no verdicts, and counts no stale reads.
 Analysis analyse_without_checks(const Run& run);
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "sim/run/result/consistency.hpp"
 #include "sim/run/result/write.hpp"
 
 #include "tools/faultline/commands/plot/events.hpp"
@@ -95,7 +94,6 @@ class ChartProbe {
 std::function<void(const Analysis&)> attach_probe(Run& run, const PlotPoint& point,
                                                   const PlotOptions& options,
                                                   const std::string& path) {
-  skip_order_checks();
   return [probe = std::make_shared<ChartProbe>(run, point, options),
           path](const Analysis& analysis) { write_json(path, probe->read(analysis)); };
 }
