@@ -100,12 +100,30 @@ std::string failover_caveats(const Summary& run) {
   return text;
 }
 
+/// Whom an outage hit: "writes of 33 % of clients". It is empty if that was everyone.
+std::string extent_text(const summary::Outage& outage) {
+  const std::string kind = outage.kind.empty() ? "" : wording::operations_of_kind(outage.kind);
+  const std::string share = outage.keys < 1 ? wording::whole_percent(outage.keys) + " of keys"
+                            : outage.clients < 1
+                                ? wording::whole_percent(outage.clients) + " of clients"
+                                : "";
+  return kind.empty() ? share : kind + joined_by("of", share);
+}
+
+/// Whether an outage hit at least as much as another, so that the longer one is the worse one.
+bool covers(const summary::Outage& wide, const summary::Outage& narrow) {
+  return (wide.kind.empty() || wide.kind == narrow.kind) &&
+         wide.keys * wide.clients > 0.8 * narrow.keys * narrow.clients;
+}
+
 /// How the runs stand in one dimension.
 struct Standing : Dimension {
   std::vector<Measured> values{};
   std::size_t best = 0;
   std::set<std::size_t> worse{};
   std::map<std::size_t, Significance> undecided{};  ///< runs whose means of trials only look worse
+  std::vector<summary::Outage> outages{};           ///< Each run has one if the topic is "outage".
+  bool is_ranked = true;  ///< Otherwise no run is better, and each pays its own price.
 
   Standing(Dimension dimension, const ComparedRuns& runs) : Dimension(std::move(dimension)) {
     for (const ComparedRun& run : runs) {
@@ -117,6 +135,7 @@ struct Standing : Dimension {
       const auto [low, high] = more_is_better ? std::pair(run, best) : std::pair(best, run);
       if (!(values[high] > values[low] * min_ratio && values[high] - values[low] > min_gap))
         continue;
+      if (is_noise(runs, low, high)) continue;
       const Significance verdict = significance(runs, metric, low, high);
       // A loss shows that the design can lose data, however much trials differ.
       if (verdict == Significance::significant || (topic == "losses" && values[low] == 0))
@@ -124,6 +143,19 @@ struct Standing : Dimension {
       else
         undecided.emplace(run, verdict);
     }
+    if (topic != "outage") return;
+    for (const ComparedRun& run : runs)
+      outages.push_back(run.summary.longest_outage(run.summary.workloads[metric.of]));
+    is_ranked = !(values[best] > min_gap) || std::ranges::all_of(worse, [&](std::size_t run) {
+      return covers(outages[run], outages[best]);
+    });
+  }
+
+  /// Whether two single runs lie within three standard errors. None against some is no noise.
+  bool is_noise(const ComparedRuns& runs, std::size_t low, std::size_t high) const {
+    const auto error = [&](std::size_t run) { return values[run] * noise(runs[run].summary); };
+    return noise && !runs[0].summary.trials.known() && values[low] > 0 &&
+           values[high] - values[low] < 3 * std::hypot(error(low), error(high));
   }
 
   /// Whether clients see it as an error, and not as a matter of speed or money.
@@ -133,16 +165,20 @@ struct Standing : Dimension {
 
   /// Beside a long outage, a short one is a gain even if a third run had none.
   bool is_price(std::size_t run) const {
+    if (!is_ranked) return true;
     if (topic == "guarantee") return worse.contains(run) && values[run] == violated_level;
     const auto is_far_worse = [&](double other) { return other > 5 * values[run]; };
     return worse.contains(run) &&
            (subject() != "availability" || std::ranges::none_of(values, is_far_worse));
   }
 
-  Comparison::Row row() const {
-    Comparison::Row found{title, {}, values};
-    for (const Measured& value : values)
-      found.cells.push_back(value.known() ? format(value) : "unknown");
+  Row row() const {
+    Row found{title, {}, id};
+    for (const Measured& value : values) {
+      found.cells.push_back(!value.known()  ? Cell{"unknown"}
+                            : is_complement ? range_cell(value.complement(), unit)
+                                            : range_cell(value, unit, format));
+    }
     return found;
   }
 
@@ -155,7 +191,16 @@ struct Standing : Dimension {
 class TradeOffs {
  public:
   explicit TradeOffs(const ComparedRuns& runs) : runs_(runs) {
-    for (Dimension& each : dimensions_of(runs)) standings_.emplace_back(std::move(each), runs);
+    for (Dimension& dimension : dimensions_of(runs)) {
+      Standing each(std::move(dimension), runs);
+      const auto tells_it = [&](const Standing& earlier) {
+        return !earlier.worse.empty() &&
+               (earlier.topic == each.topic ||
+                (!each.always_shown && earlier.subject() == "availability"));
+      };
+      if (!each.is_fallback || (!each.worse.empty() && std::ranges::none_of(standings_, tells_it)))
+        standings_.push_back(std::move(each));
+    }
   }
 
   Findings findings() {
@@ -213,20 +258,30 @@ class TradeOffs {
     return found_;
   }
 
-  std::vector<Comparison::Row> table() const {
-    std::vector<Comparison::Row> rows;
+  std::vector<Row> table() const {
+    std::vector<Row> rows;
     for (const Standing& each : standings_) {
       const auto is_positive = [](double value) { return value > 0; };
       if (each.worse.empty() &&
           !(each.always_shown && std::ranges::any_of(each.values, is_positive)))
         continue;
       rows.push_back(each.row());
+      Row extent{"  it hit", {}, "outage.extent"};
+      bool is_partial = false;
+      for (const summary::Outage& outage : each.outages) {
+        const std::string text = extent_text(outage);
+        is_partial |= !text.empty();
+        extent.cells.push_back(outage.length > 0 ? Cell{text.empty() ? "all requests" : text,
+                                                        outage.keys * outage.clients, "fraction"}
+                                                 : Cell{});
+      }
+      if (is_partial) rows.push_back(extent);
     }
     return rows;
   }
 
-  Comparison::Row leading() const {
-    Comparison::Row found;
+  std::optional<Row> leading() const {
+    std::optional<Row> found;
     double largest = 0;
     for (const Standing& each : standings_) {
       if (!each.always_shown || each.worse.empty() || each.topic.empty() ||
@@ -296,9 +351,10 @@ class TradeOffs {
     if (standing.topic == "availability") value.swap(last);
     if (value != last) value += " to " + last;
     if (standing.topic == "outage" && is_price && side.size() == 1) {
-      const auto outage = runs_[most].summary.workloads[standing.metric.of].longest_outage();
-      value += (outage.kind.empty() ? "" : " for " + wording::operations_of_kind(outage.kind)) +
-               joined_by("in", wording::listed(outage.places));
+      summary::Outage outage = standing.outages[most];
+      outage.clients = 1;  // The sentence names their places instead.
+      value +=
+          joined_by("for", extent_text(outage)) + joined_by("in", wording::listed(outage.places));
     }
     if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
       found.predicate.replace(at, 2, value);
@@ -325,7 +381,7 @@ class TradeOffs {
       facts.prices.insert(facts.prices.begin(), item(*each, side, true));
     if (gains.empty() && prices[0]->topic == "latency")
       facts.prices.back().predicate += fmt::format(" ({}: {})", runs_[prices[0]->best].name,
-                                                   prices[0]->row().cells[prices[0]->best]);
+                                                   prices[0]->row().cells[prices[0]->best].text);
     if (!prices.empty()) facts.cause = cause(*prices[0], side);
     Finding found = finding(facts);
     for (const std::size_t run : side) {
@@ -371,13 +427,13 @@ class TradeOffs {
 };
 
 /// Rows that name a class, and so have no better or worse.
-void add_class_rows(const ComparedRuns& runs, std::vector<Comparison::Row>& table) {
+void add_class_rows(const ComparedRuns& runs, std::vector<Row>& table) {
   const auto add = [&](const std::string& title,
                        const std::function<std::string(const Summary&)>& cell_of) {
-    Names cells;
-    for (const ComparedRun& run : runs) cells.push_back(cell_of(run.summary));
-    if (std::ranges::count(cells, "") == 0 &&
-        std::ranges::count(cells, cells[0]) < std::ssize(cells))
+    std::vector<Cell> cells;
+    for (const ComparedRun& run : runs) cells.push_back({cell_of(run.summary)});
+    if (std::ranges::count(cells, "", &Cell::text) == 0 &&
+        std::ranges::count(cells, cells[0].text, &Cell::text) < std::ssize(cells))
       table.push_back({title, cells});
   };
   for (const Service& service : runs[0].summary.services) {

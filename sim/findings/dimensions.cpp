@@ -57,6 +57,9 @@ class DimensionList {
     all_.push_back({title, topic, metric, format, kind.ratio, kind.gap, kind.falls,
                     kind.kind == "loss" || kind.kind == "failures" || kind.kind == "staleness",
                     predicates[0], predicates[1], predicates[2]});
+    all_.back().id = metric.path.empty() ? harm : metric.path;
+    all_.back().unit = kind.unit;
+    all_.back().is_complement = kind.complement;
     return all_.back();
   }
 
@@ -103,7 +106,8 @@ class DimensionList {
       how.emplace_back("in conflicts");
     add("lost_writes", "lost writes" + (how.size() == 1 ? " (" + how[0] + ")" : ""), "losses",
         {[](const Summary& run) { return run.total("lost_writes"); }},
-        {"lost no write", "lost fewer writes ({})", "lost {} of its acknowledged writes"});
+        {"lost no write", "lost fewer writes ({})", "lost {} of its acknowledged writes"})
+        .noise = [](const Summary& run) { return 1 / std::sqrt(run.total("lost_writes")); };
     for_each_workload(&DimensionList::add_lost_updates);
   }
 
@@ -113,10 +117,7 @@ class DimensionList {
   }
 
   void add_failures() {
-    const Reading unserved = [](const Requests& each) {
-      const Measured share = each.served();
-      return Measured(1 - share.value, 1 - share.high, 1 - share.low);
-    };
+    const Reading unserved = [](const Requests& each) { return each.served().complement(); };
     const Reading at_worst = [=](const Requests& each) { return unserved(each.least_served()); };
     const std::string phase = worst_phase(at_worst);
     const auto overall = metric_in(phase, "availability", unserved);
@@ -128,12 +129,14 @@ class DimensionList {
         [&](const Summary& run) { return worst.value_of(run) > overall.value_of(run) + 0.05; });
 
     const auto outage = [name = workload_](const Summary& run) {
-      return run.workloads.contains(name) ? run.workloads[name].longest_outage().length
+      return run.workloads.contains(name) ? run.longest_outage(run.workloads[name]).length
                                           : Measured();
     };
+    const bool hits_some_keys = any_run(
+        [&](const Summary& run) { return run.longest_outage(run.workloads[workload_]).keys < 1; });
     Dimension& longest =
         add("outage.longest", "longest outage" + whose_, "outage",
-            {outage, workload_, "all", is_uneven ? "" : "outage.longest"},
+            {outage, workload_, "all", is_uneven || hits_some_keys ? "" : "outage.longest"},
             {"", "had a shorter outage" + whose_ + " ({})", "had an outage of {}" + whose_});
     longest.min_gap = 0.5;
     longest.always_shown = any_run([&](const Summary& run) { return outage(run) > 0.5; });
@@ -155,6 +158,7 @@ class DimensionList {
         .format = [](double time) {
       return std::isinf(time) ? "until restored" : wording::quantity(time, "duration");
     };
+    all_.back().id = "recovery_time";
     add("degraded_fraction", "degraded responses" + whose_, "degraded",
         metric_in("all", "degraded_fraction"),
         {"", "degraded fewer responses ({})", "degraded {} of its responses"});
@@ -173,6 +177,9 @@ class DimensionList {
         metric_in(phase, "stale_fraction"),
         {"had no stale read" + whose_, "had fewer stale reads ({})", "had {} stale reads" + whose_})
         .min_gap = 0;
+    all_.back().noise = [phase, name = workload_](const Summary& run) {
+      return 1 / std::sqrt(run.workloads[name].phases[phase].stale_reads);
+    };
     if (is_during_or_after_fault(phase) && usual_ == "before")
       add("stale_fraction", "  without faults", "", metric_in(usual_, "stale_fraction"));
   }
@@ -229,6 +236,7 @@ class DimensionList {
     Dimension& added = add("goodput", "capacity (projected)", "load", {&Summary::capacity},
                            {"", "has more capacity (about {})", "saturates at about {}"});
     added.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
+    added.id = "capacity";
     // Few requests give only a rough utilisation.
     double requests = 1;
     for (const Workload& each : first_.workloads)
@@ -249,10 +257,17 @@ class DimensionList {
         return !(run.workloads[name].phases[phase].served() < 0.95);
       };
       if (any_run(std::not_fn(added.describes))) added.title += " (successes only)";
+      // A percentile rests on the requests that lie above it.
+      const double tail =
+          metric.path == "latency.p99" ? 0.01 : (metric.path == "latency.p90" ? 0.1 : 0.5);
+      added.noise = [=, name = workload_](const Summary& run) {
+        return std::min(
+            0.15, 0.5 / std::sqrt(tail * run.workloads[name].phases[phase].ok.value_or(INFINITY)));
+      };
       return added;
     };
     // A fault that fails nothing may still slow requests down.
-    for (const std::string quantile : {"p50", "p99"}) {
+    for (const std::string quantile : {"p50", "p99", "mean", "p90"}) {
       const std::string path = "latency." + quantile;
       const std::string slow =
           worst_phase([&](const Requests& each) { return each.numbers(path); });
@@ -262,8 +277,10 @@ class DimensionList {
       const auto fails = [&](const Summary& run) {
         return run.workloads[workload_].phases[slow].served() < 0.99;
       };
-      if (is_during_or_after_fault(slow) && any_run(rose) && !any_run(fails))
-        add_latency(quantile + " latency", slow, metric_in(slow, path)).always_shown = true;
+      if (!is_during_or_after_fault(slow) || !any_run(rose) || any_run(fails)) continue;
+      Dimension& added = add_latency(quantile + " latency", slow, metric_in(slow, path));
+      added.always_shown = true;
+      added.is_fallback = quantile == "mean" || quantile == "p90";
     }
     if (any_run([&](const Summary& run) {
           const auto& kinds = run.workloads[workload_].phases[usual_].kinds;
@@ -279,6 +296,14 @@ class DimensionList {
       }
     }
     add_latency("p99 latency", usual_, metric_in(usual_, "latency.p99"));
+    for (const std::string quantile : {"mean", "p90", "p50", "p99"}) {
+      for (const std::string& phase : {usual_, std::string("all")}) {
+        Dimension& added =
+            add_latency(quantile + " latency", phase, metric_in(phase, "latency." + quantile));
+        added.min_ratio = 1.15;
+        added.is_fallback = true;
+      }
+    }
     add("goodput", "goodput" + when(usual_), "load", metric_in(usual_, "goodput"),
         {"", "had a higher goodput ({})", "had a goodput of only {}"});
   }
@@ -326,6 +351,7 @@ class DimensionList {
           added.format = [unit = style.unit](double value) {
             return wording::quantity(value, unit);
           };
+          added.unit = style.unit;
           added.more_is_better = style.better == "more";
           added.always_shown = summary::harm_kinds()[style.name].kind == "loss";
           if (!anomalies) added.min_ratio = style.type == "gauge" ? 2 : 1.1;
@@ -338,7 +364,8 @@ class DimensionList {
     const std::string currency = first_.cost ? first_.cost->currency : "";
     if (any_run([&](const Summary& run) { return !run.cost || run.cost->currency != currency; })) {
       add("cost.monthly", "nodes", "cost", {&Summary::nodes},
-          {"", "needs fewer nodes ({})", "needs {} nodes"});
+          {"", "needs fewer nodes ({})", "needs {} nodes"})
+          .id = "nodes";
       return;
     }
     Dimension& added = add("cost.monthly", "monthly cost", "cost",

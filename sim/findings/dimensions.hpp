@@ -30,6 +30,13 @@ struct Dimension {
   std::string if_zero{}, if_better{}, if_worse{};
   /// Whether the value describes a run well enough to be named; all do if this is empty.
   std::function<bool(const Summary&)> describes{};
+  std::string id{};  ///< The name of its metric or harm.
+  std::string unit{};
+  /// The relative standard error of the value in a single run, where it is known.
+  std::function<double(const Summary&)> noise{};
+  /// It counts only if no earlier dimension has shown the difference.
+  bool is_fallback = false;
+  bool is_complement = false;  ///< Its value is the share not served, and tables show the rest.
 };
 
 /// The weightiest first.

@@ -53,6 +53,15 @@ std::string number(double value) {
   return rounded(value, value < 100 ? 3 : static_cast<int>(std::log10(value)) + 1);
 }
 
+std::string money(double amount) {
+  if (std::isnan(amount)) return "-";
+  std::string text = fmt::format("{:.2f}", amount);
+  for (std::size_t end = text.find('.'); end > 3 && end != std::string::npos; end -= 3) {
+    text.insert(end - 3, ",");
+  }
+  return text;
+}
+
 std::string bytes(double size) {
   for (const char* unit : {"B", "kB", "MB", "GB"}) {
     if (size < 999.5) return rounded(size) + " " + unit;

@@ -16,6 +16,8 @@ std::string whole_percent(double share);
 std::string rounded(double number, int digits = 3);
 /// "2.5", "29,985": whole from 100 on.
 std::string number(double value);
+/// "1,234.56"; "-" if it is unknown.
+std::string money(double amount);
 /// "512 B", "16.4 kB", "1.2 GB"
 std::string bytes(double size);
 /// In a unit of result.json: "1,000/s", "2.63 ms", "16.4 kB"; "-" if it is unknown.

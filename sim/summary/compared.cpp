@@ -61,23 +61,27 @@ std::vector<Difference> differences_of_run(const Json& comparison, std::size_t p
   return own;
 }
 
+const Difference* paired_difference(const ComparedRun& run, const ComparedMetric& metric) {
+  // "all" says the same as the only phase, and just one of the two is compared.
+  const Difference* paired = nullptr;
+  for (const Difference& each : run.differences) {
+    // The share served follows availability where the two differ, and then stands for it.
+    if ((each.metric == metric.path ||
+         (each.metric == "served_fraction" && metric.path == "availability")) &&
+        (each.service.empty() ? each.workload : each.service) == metric.of &&
+        (run.summary.phases.size() == 1 || each.phase == metric.phase))
+      paired = &each;
+  }
+  return paired;
+}
+
 Significance significance(const std::vector<ComparedRun>& runs, const ComparedMetric& metric,
                           std::size_t lower, std::size_t higher) {
   const auto is_single = [](const ComparedRun& run) { return !run.summary.trials.known(); };
   if (std::ranges::any_of(runs, is_single)) return Significance::significant;
   bool differs =
       metric.value_of(runs[lower].summary).high < metric.value_of(runs[higher].summary).low;
-  const ComparedRun& later = runs[std::max(lower, higher)];
-  // "all" says the same as the only phase, and just one of the two is compared.
-  const Difference* paired = nullptr;
-  for (const Difference& each : later.differences) {
-    // The share served follows availability where the two differ, and then stands for it.
-    if ((each.metric == metric.path ||
-         (each.metric == "served_fraction" && metric.path == "availability")) &&
-        (each.service.empty() ? each.workload : each.service) == metric.of &&
-        (later.summary.phases.size() == 1 || each.phase == metric.phase))
-      paired = &each;
-  }
+  const Difference* paired = paired_difference(runs[std::max(lower, higher)], metric);
   if (std::min(lower, higher) == 0 && paired != nullptr) {
     if (paired->hides_failures) return Significance::not_comparable;
     differs = paired->differs;

@@ -14,9 +14,10 @@ namespace faultline::summary {
 /// A paired test of trials against those of the first run.
 struct Difference {
   std::string metric, workload, service, phase;
-  Measured position;
+  Measured position, value, low, high;
   bool differs = false, hides_failures = false;
-  FAULTLINE_FIELDS(metric, workload, service, phase, position, differs, hides_failures)
+  FAULTLINE_FIELDS(metric, workload, service, phase, position, value, low, high, differs,
+                   hides_failures)
 };
 
 struct ComparedRun {
@@ -34,6 +35,9 @@ struct ComparedMetric {
   // Its key among the paired differences; `path` is empty if it has none.
   std::string of{}, phase{}, path{};
 };
+
+/// The paired test of a metric of this run against the first run; null if there is none.
+const Difference* paired_difference(const ComparedRun& run, const ComparedMetric& metric);
 
 enum class Significance : std::uint8_t { significant, not_significant, not_comparable };
 

@@ -32,6 +32,9 @@ struct Measured {
   /// The confidence interval of a mean of trials. Those of a single run equal the value.
   double low = value;
   double high = value;
+  /// The lowest and the highest value of any trial.
+  double min = value;
+  double max = value;
 
   Measured() = default;
   Measured(double exact) : value(exact) {}  // NOLINT(google-explicit-constructor)
@@ -39,6 +42,13 @@ struct Measured {
 
   bool known() const { return !std::isnan(value); }
   double value_or(double otherwise) const { return known() ? value : otherwise; }
+  /// One minus this share.
+  Measured complement() const {
+    Measured rest(1 - value, 1 - high, 1 - low);
+    rest.min = 1 - max;
+    rest.max = 1 - min;
+    return rest;
+  }
   operator double() const { return value; }  // NOLINT(google-explicit-constructor)
   explicit operator bool() const = delete;
 };
@@ -87,7 +97,7 @@ struct Keyed : std::map<std::string, T> {
 template <class Record, class Visitor>
 void for_each_field(Record& record, Visitor visit) {
   std::string_view names = Record::field_names;
-  const auto next_name = [&] {
+  [[maybe_unused]] const auto next_name = [&] {
     const std::string_view name = names.substr(0, names.find(','));
     names.remove_prefix(std::min(names.size(), name.size() + 2));
     return name == "otherwise" ? "else" : name;  // PACELC's E is a keyword

@@ -23,6 +23,8 @@ void read_into(const Json& json, Measured& number) {
     number = {
         mean, Measured(number_at(json, {"low"})).value_or(0),
         Measured(number_at(json, {"high"})).value_or(std::numeric_limits<double>::infinity())};
+    number.min = Measured(number_at(json, {"lowest"})).value_or(mean);
+    number.max = Measured(number_at(json, {"highest"})).value_or(mean);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/run/result/caveats.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/json/spelling.hpp"
@@ -108,6 +109,13 @@ std::string Fault::first_target() const {
   return name;
 }
 
+bool Requests::understates(const std::string& path) const {
+  std::string pointer = "/" + path;
+  std::ranges::replace(pointer, '.', '/');
+  const auto quantile = quantile_named(Json::json_pointer(pointer));
+  return quantile && numbers(path).known() && failures_exceed_tail(availability, *quantile);
+}
+
 const Requests& Requests::least_served() const {
   const Requests* least = this;
   for (const auto* groups : {&regions, &sides}) {
@@ -170,7 +178,33 @@ Outage Workload::longest_outage() const {
     if (!each.place().empty()) outage.places.push_back(each.place());
     outage.length = std::max(outage.length, length_after_start(*this, each));
   }
+  double sent = 0;
+  const Requests& phase = phases[outage.phase];
+  for (const std::string& place : outage.places)
+    sent += (widest.side.empty() ? phase.regions : phase.sides)[place].operations;
+  if (sent > 0) outage.clients = sent / phase.operations;
   return outage;
+}
+
+Measured Workload::longest_outage_in(const std::string& phase) const {
+  if (!phases[phase].outage.longest.known()) return {};
+  if (phase == "all") return longest_outage().length;
+  Workload alone;
+  alone.outages = phases[phase].outage_groups();
+  return alone.longest_outage().length;
+}
+
+Outage Summary::longest_outage(const Workload& workload) const {
+  Outage longest = workload.longest_outage();
+  for (const Episode& each : diagnosis.episodes) {
+    if (each.of != workload.name || !each.is(SymptomKind::errors) || !each.shards ||
+        each.shards->could_serve || each.symptom.outage > 0 || !(each.length > longest.length))
+      continue;
+    longest = {each.length, each.symptom.kinds.size() == 1 ? each.symptom.kinds[0] : "",
+               {},          workload.worst_phase().name,
+               1,           each.shards->keys};
+  }
+  return longest;
 }
 
 Names Service::headline_metrics() const {
@@ -202,8 +236,11 @@ std::string Service::filled_in(const MonitorFinding& finding, const ServicePhase
 Measured Summary::total(const std::string& metric) const {
   Measured sum = 0;
   for (const Service& service : services) {
-    if (const Measured own = service.all().numbers(metric); own.known())
-      sum = {sum.value + own.value, sum.low + own.low, sum.high + own.high};
+    const Measured own = service.all().numbers(metric);
+    if (!own.known()) continue;
+    for (const auto part :
+         {&Measured::value, &Measured::low, &Measured::high, &Measured::min, &Measured::max})
+      sum.*part += own.*part;
   }
   return sum;
 }

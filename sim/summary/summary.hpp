@@ -71,6 +71,8 @@ struct Requests {
   Measured shown(const std::string& path) const {
     return path == "availability" ? served() : numbers(path);
   }
+  /// Whether more requests failed than lie above a percentile, such as "latency.p99".
+  bool understates(const std::string& path) const;
   /// The region or side that was served least; all requests if none was served less.
   const Requests& least_served() const;
   /// The longest outage of all of them, and of each kind, region and side that had one.
@@ -80,10 +82,12 @@ struct Requests {
 /// The longest outage of any clients of a workload, apart from that of the start-up.
 struct Outage {
   Measured length = 0;
-  std::string kind;   ///< of the operations; empty if it hit all
-  Names places;       ///< regions or sides; empty if it hit all
-  std::string phase;  ///< that has the largest part of it
-  FAULTLINE_FIELDS(length, kind, places, phase)
+  std::string kind;      ///< of the operations; empty if it hit all
+  Names places;          ///< regions or sides; empty if it hit all
+  std::string phase;     ///< that has the largest part of it
+  Measured clients = 1;  ///< Those places sent this share of the requests.
+  Measured keys = 1;     ///< This share of the keys was unavailable.
+  FAULTLINE_FIELDS(length, kind, places, phase, clients, keys)
 };
 
 struct Workload {
@@ -111,16 +115,20 @@ struct Workload {
     std::vector<Measured> served;
     FAULTLINE_FIELDS(places, served)
   };
+  struct Intervals {
+    Keyed<Measured> numbers;
+    FAULTLINE_FIELDS()
+  };
   std::string name, target;
   Named<Requests> phases;
   std::vector<OutageGroup> outages;  ///< with those of sides
   std::vector<Recovery> recoveries;
   std::vector<Timeline> timeline;
   Keyed<Paths> latency_by_hop;
-  Keyed<Names> understated_percentiles;
+  Keyed<Intervals> intervals;  ///< The confidence intervals within one run are by phase.
   Measured ended_at, deadline;
-  FAULTLINE_FIELDS(target, phases, outages, recoveries, timeline, latency_by_hop,
-                   understated_percentiles, ended_at, deadline)
+  FAULTLINE_FIELDS(target, phases, outages, recoveries, timeline, latency_by_hop, intervals,
+                   ended_at, deadline)
 
   const Requests& all() const { return phases["all"]; }
   const Requests& before() const { return phases["before"]; }
@@ -131,10 +139,8 @@ struct Workload {
   /// The phase with the largest share of stale reads; the whole run if faults hardly changed them.
   const Requests& stalest_phase() const;
   Outage longest_outage() const;
-  /// Whether more requests failed than lie above a percentile, such as "kinds.put.latency.p99".
-  bool understates(const std::string& phase, const std::string& path) const {
-    return std::ranges::count(understated_percentiles(phase), path) > 0;
-  }
+  /// Its length by the same rule, within one phase.
+  Measured longest_outage_in(const std::string& phase) const;
 };
 
 struct ServicePhase {
@@ -255,9 +261,11 @@ struct Check {
   Verdict verdict{};    ///< of trials: invalid if any was
   Measured checked, violations;
   Measured invalid, held;  ///< of trials: how many violated it, and the share that did not
+  Measured unknown, valid_in_sample;  ///< So many trials had these verdicts.
   std::vector<Witness> witness;
   bool guaranteed = false;  ///< it passed, and the settings promise that
-  FAULTLINE_FIELDS(reason, service, verdict, checked, violations, invalid, held, witness)
+  FAULTLINE_FIELDS(reason, service, verdict, checked, violations, invalid, held, unknown,
+                   valid_in_sample, witness)
 
   bool passed() const { return verdict == Verdict::valid || verdict == Verdict::valid_in_sample; }
   bool violated() const { return verdict == Verdict::invalid; }
@@ -287,7 +295,8 @@ struct Summary {
   struct Phase {
     std::string name;
     Measured from, to;
-    FAULTLINE_FIELDS(name, from, to)
+    Names faults{};  ///< The labels of the faults that were in force.
+    FAULTLINE_FIELDS(name, from, to, faults)
   };
   struct IdleFault {
     std::string label, text;
@@ -351,6 +360,8 @@ struct Summary {
   /// the goodput if it is saturated. Unknown where that service is given no CPU time, or
   /// has a quota that its preset only assumes.
   Measured capacity() const;
+  /// The longest outage of a workload, which may be that of some shards only.
+  Outage longest_outage(const Workload& workload) const;
   /// The first fault that takes a whole zone or region; null if there is none.
   const Fault* site_loss() const;
   /// The time to recover from it. Infinite if clients did not recover while it lasted.

@@ -19,7 +19,6 @@
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/process_limits.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/experiment/trials/pilots.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/idle_faults.hpp"
@@ -31,7 +30,6 @@
 #include "tools/faultline/commands/capacity.hpp"
 #include "tools/faultline/commands/check/check.hpp"
 #include "tools/faultline/commands/check/export.hpp"
-#include "tools/faultline/commands/compare.hpp"
 #include "tools/faultline/commands/draw.hpp"
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/explain.hpp"
@@ -42,13 +40,13 @@
 #include "tools/faultline/commands/lab.hpp"
 #include "tools/faultline/commands/lesson.hpp"
 #include "tools/faultline/commands/models.hpp"
-#include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/commands/placement.hpp"
 #include "tools/faultline/commands/plot/plot.hpp"
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/commands/report.hpp"
 #include "tools/faultline/commands/reproduce.hpp"
 #include "tools/faultline/commands/resilience.hpp"
+#include "tools/faultline/commands/run.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/commands/stream.hpp"
@@ -62,8 +60,6 @@
 #include "tools/faultline/help/help.hpp"
 #include "tools/faultline/help/man_page.hpp"
 #include "tools/faultline/screens/extrapolation_summary.hpp"
-#include "tools/faultline/screens/run_screen.hpp"
-#include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"
@@ -75,78 +71,6 @@
 
 namespace faultline {
 namespace {
-
-int run_command(const RunOptions& options) {
-  if (options.repeats()) return trials_command(options);
-  std::vector<summary::Names> assumed;
-  std::vector<Scenario> scenarios = read_all(options, true, &assumed);
-  check_trial_options(options, scenarios);
-  check_out(options, scenarios, false);
-  if (options.has_short_screen()) warn_of_files(scenarios);
-  warn_of_resilience_expectations(scenarios);
-  const int settled = find_warmups(scenarios, options.scenarios, options.jobs, false, console());
-  if (settled != exit_ok) return settled;
-  catch_interrupts();
-  std::optional<ScratchFolder> scratch;
-  if (options.out.empty()) scratch.emplace();
-  const std::string out = scratch ? scratch->path() : options.out;
-  auto folders = folders_for(options, out, false);
-  std::optional<HeldFolder> held;
-  if (!scratch) {
-    held.emplace(out);
-    for (const std::string& folder : folders) prepare_folder(folder);
-  }
-  if (options.stream) print_stream_start(scenarios.front());
-  int status = exit_ok;
-  Json all = Json::array();
-  std::size_t with_result = 0;
-  for (std::size_t i = 0; i < scenarios.size() && !interrupted(); ++i) {
-    const RunEnd one =
-        run_into(scenarios[i], folders[i], options.files(), console(), !options.no_history, never,
-                 options.stream ? print_frame : nullptr, !options.no_reruns, options.mechanisms());
-    if (one.status == exit_interrupted) {
-      if (one.partial.empty()) break;
-      folders[i] = one.partial;
-    } else if (one.status > exit_unmet) {
-      return one.status;
-    }
-    status = std::max(status, one.status);
-    ++with_result;
-    Json result = read_result(folders[i]);
-    if (options.json || options.stream) {
-      if (options.json) result = with_page(std::move(result));
-      result["as_run"] = scenarios[i].as_run;  // enough to reproduce it from what is printed
-      all.push_back(std::move(result));
-    } else {
-      fmt::print("{}{}", i > 0 ? "\n" : "",
-                 options.verbose ? run_summary(result) : run_screen(result, assumed[i]));
-      std::cout.flush();
-    }
-  }
-  if (scenarios.size() > 1 && with_result < scenarios.size()) {
-    console().warn(fmt::format("{} of {} scenarios have no result", scenarios.size() - with_result,
-                               scenarios.size()));
-  }
-  if (with_result == 0) return exit_interrupted;
-  folders.resize(with_result);
-  if (options.json) {
-    print_json(scenarios.size() == 1 ? all[0] : all);
-  }
-  if (options.stream) print_streamed_result(std::move(all[0]), folders[0]);
-  if (scratch) return status;
-  const bool drawn = !options.no_report && draw_report(folders, console());
-  if (!options.json && !options.stream) {
-    for (const std::string& folder : folders) {
-      fmt::print("\n{} {}/{}\n", drawn ? "report" : "results", folder,
-                 drawn ? "report.html" : "result.json");
-      if (!drawn || named_plugins().empty()) continue;  // only a plug-in's run has a sequence
-      std::ifstream diagram(folder + "/spacetime.json");
-      if (parse_or_discard(diagram).contains("sequence"))
-        fmt::print("diagram {}/spacetime.svg\n", folder);
-    }
-  }
-  return status;
-}
 
 int validate_command(const RunOptions& options) {
   for (const Scenario& scenario : read_all(options)) {
@@ -177,7 +101,7 @@ int run_scenarios(const CLI::App& parsed, RunOptions& options) {
   if (options.stream) begin_stream(options);
   const auto command = [&] {
     if (parsed.count("--lesson") > 0) return lesson_command(parsed, options);
-    return comparing ? compare_command(options) : run_command(options);
+    return run_command(options, comparing);
   };
   if (!options.open) return command();
   return run_and_open(options.out, command, [&] {
@@ -393,6 +317,7 @@ int parse_and_run(int argc, char** argv) {
                 documented_names());
   models->footer("example: faultline models quorum\nexample: faultline models etcd");
   RunOptions options;
+  options.typed.assign(argv + 1, argv + argc);
   CLI::App* validate = add(writing, "validate", "Find errors in scenarios without running them");
   add_run_options(*validate, options);
   validate->footer("example: faultline validate scenarios/*/*.json");

@@ -49,12 +49,6 @@ export function table(headings, bodyRows, kind = '', notes = []) {
 export const folded = (summary, html, open = false) =>
   `<details${open ? ' open' : ''}><summary>${escape(summary)}</summary>\n${html}</details>\n`;
 
-/** Below a table of phases (see phases.mjs): what a row of several says. */
-export const aboutRepeats = (rows) =>
-  rows.some(({names}) => names.length > 1)
-    ? '<p class="dim">A repeated phase shows the range over its occurrences.</p>'
-    : '';
-
 /** So many faults are listed each. */
 const mostFaults = 12;
 

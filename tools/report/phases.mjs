@@ -1,6 +1,5 @@
-// The phases of a run: in which of them something was wrong, and what tables show of very many.
-import {byName, isObject} from './json.mjs';
-import {range} from './words.mjs';
+// The phases of a run: in which of them something was wrong, and what charts show of very many.
+import {byName} from './json.mjs';
 
 /** "during partition", "during crash + slow": the phases in which something was wrong. */
 export function faultPhases(result) {
@@ -31,27 +30,6 @@ export function rowsOf(names, faults) {
     text: all.length === 1 ? first : `${first}, ${all.length}\u00a0times`,
     names: all,
   }));
-}
-
-/** Of figures of one shape the least or the most (`pick`) of each; intervals have none. */
-function picked(all, pick) {
-  const known = all.filter((value) => value !== null && value !== undefined);
-  if (known.length === 0) return null;
-  if (!isObject(known[0])) return typeof known[0] === 'number' ? pick(...known) : known[0];
-  const members = new Set(known.flatMap(Object.keys));
-  const of = (name) => {
-    const values = known.map((each) => each[name]);
-    return ['low', 'high'].includes(name) && !values.some(isObject) ? null : picked(values, pick);
-  };
-  return byName([...members].map((name) => [name, of(name)]));
-}
-
-/** What `text` says of a row's phases: of several from the least to the most, "70.0 to 80.0 %". */
-export function textOfRow({names}, phases, text) {
-  if (names.length === 1) return text(phases[names[0]], names[0]);
-  const found = names.map((name) => phases[name]);
-  const [least, most] = [Math.min, Math.max].map((pick) => text(picked(found, pick), null));
-  return range(least, most);
 }
 
 /** Charts have no room for a fault again and again: `phases` with the first time of each. */

@@ -86,11 +86,12 @@ export function readRun(directory, {restoredScope} = {}) {
   const filmed = join(directory, 'spacetime.json');
   const spacetime = existsSync(filmed) ? readJson(filmed) : null;
   const layout = join(directory, 'architecture.json');
-  const {findings, facts, facts_of_trials: factsOfTrials} = readFindings(directory);
+  const {findings, page, facts, facts_of_trials: factsOfTrials} = readFindings(directory);
   return {
     directory,
     result,
     findings,
+    page,
     facts,
     factsOfTrials,
     architecture: existsSync(layout) ? readArchitecture(layout) : null,

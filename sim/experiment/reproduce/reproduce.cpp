@@ -102,8 +102,8 @@ int repeat_trials(const Original& original, std::int64_t jobs, const std::string
 
 /// What trials say together, without how they came about.
 Json figures_of_trials(Json trials) {
-  for (const char* member : {"as_run", "engine", "facts", "findings", "partial", "precision",
-                             "warmup", "warmup_detection"}) {
+  for (const char* member : {"as_run", "engine", "facts", "findings", "page", "partial",
+                             "precision", "warmup", "warmup_detection"}) {
     trials.erase(member);
   }
   if (const Json::json_pointer services("/first_trial/services"); trials.contains(services)) {

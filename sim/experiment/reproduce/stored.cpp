@@ -125,7 +125,8 @@ void add_printed(Original& original, Json result, const std::string& path,
   add_scenario(original,
                read_stored_scenario(Document::parse(result["as_run"].dump(), path), registry, "."),
                result["as_run"], result, path);
-  for (const char* printed_only : {"as_run", "findings", "facts"}) result.erase(printed_only);
+  for (const char* printed_only : {"as_run", "findings", "facts", "page"})
+    result.erase(printed_only);
   Remains& remains = original.results.runs.emplace_back();
   Json& place = result.contains("seeds") ? remains.trials : remains.result;
   place = std::move(result);

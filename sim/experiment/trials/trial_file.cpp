@@ -64,11 +64,15 @@ Json outline_of(const Json& result) {
   }
   for (const auto& [name, workload] : result["workloads"].items()) {
     outline["deadlines"][name] = workload["deadline"];
+    for (const char* key : {"target", "timeline"}) {
+      if (workload.contains(key)) outline["workloads"][name][key] = workload[key];
+    }
   }
   for (const auto& [name, check] : result["checks"].items()) {
     if (check.contains("service")) outline["checks"][name]["service"] = check["service"];
   }
-  for (const char* key : {"extrapolation", "cost", "idle_faults", "guesses"}) {
+  for (const char* key :
+       {"duration", "warmup", "resources", "extrapolation", "cost", "idle_faults", "guesses"}) {
     if (result.contains(key)) outline[key] = result[key];
   }
   return outline;

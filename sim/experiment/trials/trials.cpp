@@ -42,7 +42,15 @@ class Gatherer {
   Json gather(const std::vector<const Json*>& nodes, const Pointer& at) const {
     const auto is_figure = [](const Json* node) { return node->is_number() || node->is_null(); };
     if (std::all_of(nodes.begin(), nodes.end(), is_figure)) {
-      return estimate_json(estimate_of(trials_, at.to_string(), &pool_));
+      Json estimate = estimate_json(estimate_of(trials_, at.to_string(), &pool_));
+      double lowest = NAN;
+      double highest = NAN;
+      for (const Json* node : nodes) {
+        lowest = std::fmin(lowest, number_at(*node, {}));
+        highest = std::fmax(highest, number_at(*node, {}));
+      }
+      if (lowest < highest) estimate.update({{"lowest", lowest}, {"highest", highest}});
+      return estimate;
     }
     Json all = Json::object();
     for (const Json* node : nodes) {

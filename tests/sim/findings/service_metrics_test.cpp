@@ -110,7 +110,8 @@ TEST_CASE("comparison: claims that differ without a difference in what was measu
   const auto answer = findings::compare_runs(
       {{"a", read_summary(claiming("little"))}, {"b", read_summary(claiming("much"))}});
   CHECK(answer.findings.at(0).id == "no_difference");
-  CHECK(answer.table.back().cells == summary::Names{"little", "much"});
+  CHECK(answer.table.back().cells.at(0).text == "little");
+  CHECK(answer.table.back().cells.at(1).text == "much");
 }
 
 TEST_CASE("comparison: the higher rate is the better one") {

@@ -3,10 +3,8 @@ import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
 import test from 'node:test';
 
-import {withServed} from '../../../tools/report/json.mjs';
-import {workloadTables} from '../../../tools/report/pages/clients.mjs';
 import {rows} from '../../../tools/report/read.mjs';
-import {decided, program} from './decided.mjs';
+import {decided, program, runPage} from './decided.mjs';
 import {madeUp} from './made_up.mjs';
 
 const words = 'run etcd --load 60/s --crash leader --no-report --stream'.split(' ');
@@ -51,8 +49,7 @@ test("a phase's outage is that of a group only if that is clearly longer", () =>
 test('availability is the share served where a result has it', () => {
   const run = madeUp('one');
   run.result.workloads.shoppers.phases.before.served_fraction = 0.25;
-  withServed(run.result);
-  assert.match(workloadTables(run), /before<.td><td[^>]*>25\.0\s%.*?p99">40\.0\sms</);
+  assert.match(runPage(run, [], []), /before<.td><td[^>]*>25\.0\s%.*?p99">40\.0\sms</);
   const row = {time: 0, scope: 'workload', name: 'shoppers'};
   run.series.push({...row, metric: 'availability', value: 1}, {...row, metric: 'served_fraction', value: 0});
   assert.deepEqual(rows(run, 'workload', ['availability']).map(({value}) => value), [0]);

@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import {comparisonPage} from '../../../tools/report/pages/comparison.mjs';
-import {runPage} from '../../../tools/report/pages/run.mjs';
 import {rowsOf} from '../../../tools/report/phases.mjs';
+import {comparisonPage, runPage} from './decided.mjs';
 import {madeUp, withManyCuts} from './made_up.mjs';
 
 test('a page says what became of the connections of workloads and services', () => {

@@ -3,12 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import {chartsOfComparison, chartsOfRun} from '../../../tools/report/charts/index.mjs';
-import {comparisonPage} from '../../../tools/report/pages/comparison.mjs';
 import {expectationText} from '../../../tools/report/pages/expectations.mjs';
-import {runPage} from '../../../tools/report/pages/run.mjs';
 import {pictured} from '../../../tools/report/picture.mjs';
 import {operationText} from '../../../tools/report/words.mjs';
 import {drawn, marks, named, titleOf, valuesOf} from './drawn.mjs';
+import {comparisonPage, runPage} from './decided.mjs';
 import {madeUp, withHotShard} from './made_up.mjs';
 
 /** A page without its scripts, and with ordinary spaces. */

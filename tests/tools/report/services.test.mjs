@@ -5,10 +5,9 @@ import test from 'node:test';
 import {graphOf} from '../../../tools/report/architecture/graph.mjs';
 import {Views} from '../../../tools/report/architecture/views.mjs';
 import {chartsOfComparison, chartsOfRun} from '../../../tools/report/charts/index.mjs';
-import {comparisonPage} from '../../../tools/report/pages/comparison.mjs';
-import {runPage} from '../../../tools/report/pages/run.mjs';
 import {architectureOf, runOf, service} from './architecture_runs.mjs';
 import {drawn, named, subtitleOf, titleOf} from './drawn.mjs';
+import {comparisonPage, runPage} from './decided.mjs';
 import {madeUp} from './made_up.mjs';
 
 const metrics = {

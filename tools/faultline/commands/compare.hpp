@@ -13,7 +13,13 @@ Json comparison_of(const std::vector<Json>& results, const Json& folders);
 Json comparison_of(const std::vector<const Scenario*>& scenarios, const std::vector<TrialSet>& sets,
                    const Json& folders, const std::vector<std::string>& metrics);
 
-/// The exit status.
-int compare_command(RunOptions options);
+/// The folder of each scenario below that of the comparison, in its order.
+Json folder_names(const std::vector<std::string>& folders);
+
+/// As the user typed them. A file, or a name that is given twice, has the name of its folder.
+Json typed_names(const RunOptions& options, Json folders);
+
+/// Scenarios of one name are told apart by their folders, in all that is said and written of them.
+void tell_apart(std::vector<Scenario>& scenarios, const Json& folders);
 
 }  // namespace faultline

@@ -65,9 +65,12 @@ bool draw_reports(const DrawingRequest& request, Progress& progress) {
   for (const auto& [out, compared] : request.comparisons) {
     words.insert(words.end(), compared.begin(), compared.end());
   }
-  for (const std::string& folder : words) try_to_write([&] { write_findings(folder); }, progress);
+  for (const std::string& folder : words) {
+    if (!request.has_pages) try_to_write([&] { write_findings(folder); }, progress);
+  }
   for (const auto& comparison : request.comparisons) {
-    try_to_write([&] { write_conclusion(comparison.first, comparison.second); }, progress);
+    if (!request.has_pages)
+      try_to_write([&] { write_conclusion(comparison.first, comparison.second); }, progress);
     words.insert(words.end(), {"--compare", comparison.first});
     words.insert(words.end(), comparison.second.begin(), comparison.second.end());
   }
@@ -106,13 +109,6 @@ bool draw_plot(const std::string& chart, const std::string& picture, Progress& p
 bool draw_sweep(const std::string& folder, Progress& progress) {
   if (all_written()) try_to_write([&] { write_advice(folder); }, progress);
   return call_report({"--sweep", folder}, progress);
-}
-
-bool draw_comparison(const std::string& out, const std::vector<std::string>& folders,
-                     Progress& progress) {
-  DrawingRequest request;
-  request.comparisons[out] = folders;
-  return draw_reports(request, progress);
 }
 
 }  // namespace faultline

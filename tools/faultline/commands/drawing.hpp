@@ -23,6 +23,7 @@ struct DrawingRequest {
   std::vector<std::string> verdicts;  ///< folders that hold a verdict.json
   std::string format;                 ///< "png" or "pdf" for images; empty for pages
   std::vector<std::string> charts;    ///< the images to write; empty for all
+  bool has_pages = false;             ///< The caller has just written each findings.json.
 };
 
 // Reports. False if none can be drawn on this machine, with a warning: results
@@ -42,8 +43,5 @@ bool draw_import_check(const std::string& check, const std::string& picture, Pro
 bool draw_plot(const std::string& chart, const std::string& picture, Progress& progress);
 /// Draws sweep.html and its charts in a folder that holds a sweep.json.
 bool draw_sweep(const std::string& folder, Progress& progress);
-/// Draws the report of each of `folders`, and their comparison in `out`.
-bool draw_comparison(const std::string& out, const std::vector<std::string>& folders,
-                     Progress& progress);
 
 }  // namespace faultline

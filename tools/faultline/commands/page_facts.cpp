@@ -30,13 +30,6 @@ struct PageFacts {
   FAULTLINE_FIELDS(load_phase, billed_phase, cap_class, workloads, checks, pacelc, harms)
 };
 
-/// Applies the rule of Workload::longest_outage() to one phase.
-summary::Measured longest_outage_in(const summary::Requests& phase) {
-  summary::Workload alone;
-  alone.outages = phase.outage_groups();
-  return alone.longest_outage().length;
-}
-
 }  // namespace
 
 Json facts_json(const summary::Summary& run) {
@@ -53,8 +46,7 @@ Json facts_json(const summary::Summary& run) {
                                                              {}};
     for (const summary::Requests& phase : each.phases) {
       auto& [outage, least_served] = own.phases[phase.name];
-      if (phase.outage.longest.known())
-        outage = phase.name == "all" ? own.outage.length : longest_outage_in(phase);
+      outage = each.longest_outage_in(phase.name);
       if (phase.regions.size() > 1 || phase.sides.size() > 1)
         least_served = phase.least_served().served();
     }

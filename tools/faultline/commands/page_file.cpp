@@ -3,17 +3,20 @@
 #include <filesystem>
 #include <fstream>
 
+#include "models/catalog.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/findings/comparison.hpp"
 #include "sim/findings/sweep.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/scenario/reader/reader.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
 
 #include "tools/faultline/commands/page_facts.hpp"
 #include "tools/faultline/commands/sweep/advice.hpp"
+#include "tools/faultline/what_if/setup.hpp"
 
 namespace faultline {
 namespace {
@@ -26,12 +29,13 @@ Json stored_json(const std::string& path) {
   return json;
 }
 
-summary::Summary stored_summary(const std::string& folder) {
+summary::ComparedRun stored_run(const std::string& folder) {
   const std::string path =
       folder + (std::filesystem::exists(folder + "/trials.json") ? "/trials.json" : "/result.json");
-  summary::Summary run = summary::read_summary(stored_json(path), path);
+  const Json result = stored_json(path);
+  summary::Summary run = summary::read_summary(result, path);
   if (run.workloads.empty()) refuse(path, "is not a result (run the scenario again)");
-  return run;
+  return {string_at(result, {"scenario"}), std::move(run)};
 }
 
 Json findings_json(const findings::Findings& findings) {
@@ -52,29 +56,73 @@ Json findings_json(const findings::Findings& findings) {
   return {{"findings", list}};
 }
 
-}  // namespace
-
-Json page_json(const summary::Summary& run) {
-  Json page = findings_json(findings::findings_of_run(run));
-  page["facts"] = facts_json(run);
-  return page;
+/// Keeps the set-up that the run recorded. A folder without one is described by its scenario.
+findings::PageSetup stored_setup(const std::string& folder) {
+  try {
+    const Json earlier = parse_or_discard(std::ifstream(folder + "/findings.json"));
+    if (const Json& setup = member_at(earlier, {"page", "setup"}); !setup.empty())
+      return summary::read_record<findings::PageSetup>(setup);
+    const Document scenario = read_scenario_file(folder + "/scenario.json");
+    return {what_if::setup_of(read_stored_scenario(scenario, registry(), folder), true)};
+  } catch (const BadInput&) {
+    return {};  // A result is drawn without its scenario's plug-ins and files, too.
+  } catch (const summary::Damaged&) {
+    return {};
+  }
 }
 
-Json with_page(Json result) {
-  result.update(page_json(summary::read_summary(result)));
-  return result;
+/// The released form of a comparison's table, whose values of availability are the shares not
+/// served.
+Json table_json(const findings::Table& table) {
+  Json rows = Json::array();
+  for (const findings::Row& row : table.rows) {
+    Json& entry = rows.emplace_back(Json{{"title", row.title}, {"metric", row.metric}});
+    for (const findings::Cell& cell : row.cells) {
+      entry["cells"].push_back(cell.text);
+      if (row.metric.empty()) continue;
+      entry["values"].push_back(summary::json_of(
+          row.metric.ends_with("availability") ? cell.value.complement() : cell.value));
+    }
+  }
+  return rows;
+}
+
+}  // namespace
+
+Json page_json(const findings::Page& page, const summary::Summary& run) {
+  Json json = findings_json(page.findings);
+  json["facts"] = facts_json(run);
+  json["page"] = summary::json_of(page);
+  return json;
+}
+
+void write_page(const std::string& folder, const findings::Page& page,
+                const summary::Summary& run) {
+  Json json = page_json(page, run);
+  if (run.trials.known()) {
+    // The diagram and some tables show the first trial.
+    const std::string first = folder + "/result.json";
+    json["facts_of_trials"] = std::move(json["facts"]);
+    json["facts"] = facts_json(summary::read_summary(stored_json(first), first));
+  }
+  write_json(Manifest(folder).claim("findings.json"), json);
+}
+
+void write_page(const std::string& out, const findings::Page& page,
+                const std::vector<summary::ComparedRun>& runs,
+                const std::vector<summary::DifferingSetting>& settings) {
+  Json json = findings_json(page.findings);
+  for (const summary::ComparedRun& run : runs) json["names"].push_back(run.name);
+  json["table"] = table_json(page.tables[0]);
+  json["settings"] = summary::json_of(settings);
+  json["page"] = summary::json_of(page);
+  write_json(Manifest(out).claim("findings.json"), json);
 }
 
 void write_findings(const std::string& folder) {
   if (!Manifest(folder).offers("result.json")) return;
-  Json page = page_json(stored_summary(folder));
-  if (std::filesystem::exists(folder + "/trials.json")) {
-    // The diagram and some tables show the first trial.
-    const std::string first = folder + "/result.json";
-    page["facts_of_trials"] = std::move(page["facts"]);
-    page["facts"] = facts_json(summary::read_summary(stored_json(first), first));
-  }
-  write_json(Manifest(folder).claim("findings.json"), page);
+  const summary::ComparedRun run = stored_run(folder);
+  write_page(folder, findings::page_of_run(run, stored_setup(folder), true), run.summary);
 }
 
 void write_advice(const std::string& folder) {
@@ -99,8 +147,10 @@ void write_conclusion(const std::string& out, const std::vector<std::string>& fo
   const Json comparison = stored_json(out + "/comparison.json");
   std::vector<summary::ComparedRun> runs;
   std::vector<Json> scenarios;
+  std::vector<findings::PageSetup> setups;
   for (const std::string& folder : folders) {
-    runs.push_back({std::filesystem::path(folder).filename().string(), stored_summary(folder),
+    setups.push_back(stored_setup(folder));
+    runs.push_back({std::filesystem::path(folder).filename().string(), stored_run(folder).summary,
                     summary::differences_of_run(comparison, runs.size())});
     if (const Json& names = member_at(comparison, {"names"});
         names.is_array() && names.size() == folders.size() && names[runs.size() - 1].is_string())
@@ -108,12 +158,8 @@ void write_conclusion(const std::string& out, const std::vector<std::string>& fo
     const Json scenario = stored_json(folder + "/scenario.json");
     scenarios.push_back(scenario.is_null() ? Json::object() : scenario);
   }
-  const findings::Comparison answer = findings::compare_runs(runs);
-  Json page = findings_json(answer.findings);
-  for (const summary::ComparedRun& run : runs) page["names"].push_back(run.name);
-  page["table"] = summary::json_of(answer.table);
-  page["settings"] = summary::json_of(summary::differing_settings(scenarios));
-  write_json(Manifest(out).claim("findings.json"), page);
+  const auto settings = summary::differing_settings(scenarios);
+  write_page(out, findings::page_of_comparison(runs, setups, settings, true), runs, settings);
 }
 
 }  // namespace faultline

@@ -1,21 +1,24 @@
-// Writes findings.json, from which the report takes its first lines. It is made anew whenever a
+// Writes findings.json, which holds the page that the report renders. It is made anew whenever a
 // report is drawn, so results of earlier versions get findings too.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/findings/finding.hpp"
+#include "sim/findings/page.hpp"
 
 namespace faultline {
 
-/// The "findings" and "facts" of a run or of its trials, which reports and the lab render.
-Json page_json(const summary::Summary& run);
+/// The "findings", "facts" and "page" of a run or of its trials.
+Json page_json(const findings::Page& page, const summary::Summary& run);
 
-/// A result as --json prints it: with its page.
-Json with_page(Json result);
+// These write the page of a run, and of a comparison. They throw CannotWrite.
+void write_page(const std::string& folder, const findings::Page& page, const summary::Summary& run);
+void write_page(const std::string& out, const findings::Page& page,
+                const std::vector<summary::ComparedRun>& runs,
+                const std::vector<summary::DifferingSetting>& settings);
 
-/// All throw CannotWrite, and BadInput if a result is damaged.
+// These build the page from stored results first. They throw BadInput if a result is damaged.
 void write_findings(const std::string& folder);
 /// Adds the recommendation of a sweep, if the folder holds one.
 void write_advice(const std::string& folder);

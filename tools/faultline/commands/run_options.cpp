@@ -155,9 +155,8 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
   }
   if (!problems.empty()) throw BadInput(std::move(problems));
   for (const auto& [word, question] : questions) {
-    if (outlines != nullptr && options.has_short_screen())
-      outlines->push_back(question.outline(scenarios[outlines->size()]));
-    else if (!options.quiet)
+    if (outlines != nullptr) outlines->push_back(question.outline(scenarios[outlines->size()]));
+    if (!options.quiet && (outlines == nullptr || !options.has_short_screen()))
       say_assumptions(word, question.assumptions(), "assumes");
   }
   return scenarios;

@@ -24,6 +24,7 @@ struct RunOptions {
   std::vector<std::string> overrides;
   std::optional<std::uint64_t> seed;
   std::string out;
+  std::vector<std::string> typed;  ///< All words after the name of the program.
   bool json = false;
   bool stream = false;
   bool trace = false;
@@ -50,7 +51,7 @@ struct RunOptions {
     if (with_mechanisms) return Mechanisms::always;
     return no_report ? Mechanisms::none : Mechanisms::if_cheap;
   }
-  bool has_short_screen() const { return !verbose && !json && !stream && !repeats(); }
+  bool has_short_screen() const { return !verbose && !json && !stream; }
   /// Whether figures are wanted from more than one run.
   bool repeats() const { return trials.value_or(1) != 1 || !precision.empty(); }
 };
@@ -82,7 +83,7 @@ void check_range(const std::string& option, std::int64_t value, std::int64_t mos
 
 /// Reads every scenario before anything runs. Throws BadInput with what is wrong with all of them.
 /// `to_run`: this includes a warm-up that cannot be detected.
-/// For a short screen, `outlines` gets what each assumes in brief; otherwise that is printed.
+/// `outlines` gets what each assumes in brief. That is printed, unless a short screen will show it.
 std::vector<Scenario> read_all(const RunOptions& options, bool to_run = true,
                                std::vector<std::vector<std::string>>* outlines = nullptr);
 

@@ -13,9 +13,7 @@
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/scenario/json/strict.hpp"
-#include "sim/summary/read.hpp"
 
-#include "tools/faultline/commands/page_file.hpp"
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/progress_line.hpp"
 
@@ -57,8 +55,7 @@ void print_frame(const Json& frame) {
   if (!std::cout) _exit(finish_output(exit_bad_input));
 }
 
-void print_streamed_result(Json result, const std::string& folder) {
-  const Json page = page_json(summary::read_summary(result));
+void print_streamed_result(Json result, const Json& page, const std::string& folder) {
   if (Manifest(folder).owns("lost_writes.json")) {
     result["lost_writes"] = parse_strict(std::ifstream(folder + "/lost_writes.json"));
     constexpr std::ptrdiff_t max_listed = 10;
@@ -66,10 +63,9 @@ void print_streamed_result(Json result, const std::string& folder) {
       if (std::ssize(lost) > max_listed) lost.erase(lost.begin() + max_listed, lost.end());
     }
   }
-  print_json_line({{"type", "result"},
-                   {"result", std::move(result)},
-                   {"findings", page.at("findings")},
-                   {"facts", page.at("facts")}});
+  Json line = {{"type", "result"}, {"result", std::move(result)}};
+  line.update(page);
+  print_json_line(line);
 }
 
 }  // namespace faultline

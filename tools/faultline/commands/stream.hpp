@@ -15,6 +15,6 @@ void print_stream_start(const Scenario& scenario);
 void print_frame(const Json& frame);
 
 /// `folder` has the files of the run.
-void print_streamed_result(Json result, const std::string& folder);
+void print_streamed_result(Json result, const Json& page, const std::string& folder);
 
 }  // namespace faultline

@@ -16,7 +16,4 @@ TrialOptions trial_options(const RunOptions& options);
 /// Says on standard error what was skipped, shifted or assumed in the files of these scenarios.
 void warn_of_files(const std::vector<Scenario>& scenarios);
 
-/// The command. The exit status.
-int trials_command(const RunOptions& options);
-
 }  // namespace faultline

@@ -54,23 +54,14 @@ std::string storage_line(const Summary& run, const Summary::Prices& prices) {
 
 }  // namespace
 
-std::string money(double amount) {
-  if (std::isnan(amount)) return "-";
-  std::string text = fmt::format("{:.2f}", amount);
-  for (std::size_t end = text.find('.'); end > 3 && end != std::string::npos; end -= 3) {
-    text.insert(end - 3, ",");
-  }
-  return text;
-}
-
 std::string cost_summary(const Summary& run) {
   if (!run.cost) return "";
   const Summary::Prices& about = *run.cost;
   const Bill& bill = run.bill();
-  std::string text =
-      fmt::format("{}  {} {} a month", terminal::tinted("cost", terminal::Tone::strong),
-                  run.trials.known() ? plus_minus(bill.monthly, as_count) : money(bill.monthly),
-                  about.currency);
+  std::string text = fmt::format(
+      "{}  {} {} a month", terminal::tinted("cost", terminal::Tone::strong),
+      run.trials.known() ? findings::estimate_text(bill.monthly, as_count) : money(bill.monthly),
+      about.currency);
   if (bill.per_million_requests.known())
     text += fmt::format(", {} per million requests", wording::rounded(bill.per_million_requests));
   if (run.billed_phase() != "all") text += ", without faults";

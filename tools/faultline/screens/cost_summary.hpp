@@ -3,12 +3,13 @@
 
 #include <string>
 
+#include "sim/run/wording.hpp"
 #include "sim/summary/summary.hpp"
 
 namespace faultline {
 
-/// "1,234.56"; "-" of NaN.
-std::string money(double amount);
+using wording::money;
+
 /// The bill by service and item; empty if there is none.
 std::string cost_summary(const summary::Summary& run);
 

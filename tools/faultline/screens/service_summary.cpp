@@ -10,8 +10,6 @@
 #include "sim/run/wording.hpp"
 #include "sim/summary/look_up.hpp"
 
-#include "tools/faultline/screens/summary.hpp"
-#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {
@@ -51,41 +49,6 @@ std::string part_cell(const Json& service, const Json& part, const std::string& 
 }
 
 }  // namespace
-
-std::string headline_table(const summary::Summary& run, const summary::Service& service) {
-  std::vector<std::string> headings{""};
-  std::vector<std::string> metrics = service.headline_metrics();
-  std::erase_if(metrics, [&](const std::string& metric) {
-    return std::ranges::none_of(service.phases,
-                                [&](const auto& phase) { return phase.numbers(metric) > 0; });
-  });
-  if (metrics.empty()) return "";
-  for (const std::string& metric : metrics) headings.push_back(wording::in_words(metric));
-  terminal::Table table(headings);
-  bool has_mark = false;
-  for (const std::string& phase : phase_names({&run})) {
-    if (phase == more_phases) table.add({"  " + phase}, terminal::Tone::dim);
-    if (!service.phases.contains(phase)) continue;
-    std::vector<std::string> row{"  " + phase};
-    std::vector<std::size_t> anomalies;
-    for (const std::string& metric : metrics) {
-      const summary::MetricStyle& style = service.metrics[metric];
-      const summary::Measured value = service.phases[phase].numbers(metric);
-      if (value > 0 && style.type == "counter" && style.better == "less")
-        anomalies.push_back(row.size());
-      row.push_back(run.trials.known() ? plus_minus(value, style_in(style.unit, value.value))
-                                       : wording::quantity(value, style.unit));
-      if (std::ranges::count(service.understated_percentiles(phase), metric) == 0) continue;
-      row.back().insert(0, "†");
-      has_mark = true;
-    }
-    table.add(row);
-    for (const std::size_t column : anomalies) table.tint(column, terminal::Tone::bad);
-  }
-  constexpr const char* footnote =
-      "  † understated: it leaves out slower work that was unfinished at the end\n";
-  return table.text() + (has_mark ? terminal::tinted(footnote, terminal::Tone::dim) : "");
-}
 
 std::string verdicts_of_service(const summary::Summary& run, const summary::Service& service,
                                 bool verbose) {

@@ -11,9 +11,6 @@
 
 namespace faultline {
 
-/// A row for each phase, and a column for each headline metric that is not zero throughout.
-std::string headline_table(const summary::Summary& run, const summary::Service& service);
-
 /// Guarantees as measured and claimed, and the verdicts of its checks. The first violated check has
 /// a witness; with `verbose` each has one.
 std::string verdicts_of_service(const summary::Summary& run, const summary::Service& service,

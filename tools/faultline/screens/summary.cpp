@@ -21,8 +21,8 @@
 #include "tools/faultline/screens/consistency_summary.hpp"
 #include "tools/faultline/screens/cost_summary.hpp"
 #include "tools/faultline/screens/extrapolation_summary.hpp"
-#include "tools/faultline/screens/load_summary.hpp"
 #include "tools/faultline/screens/outage_summary.hpp"
+#include "tools/faultline/screens/page_screen.hpp"
 #include "tools/faultline/screens/service_summary.hpp"
 #include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/screens/warmups.hpp"
@@ -31,8 +31,7 @@
 namespace faultline {
 namespace {
 
-using summary::Requests, summary::Summary;
-using terminal::Table;
+using summary::Summary;
 using terminal::tinted;
 using terminal::Tone;
 using wording::counted;
@@ -40,20 +39,6 @@ using wording::in_words;
 
 std::string shown(const Json& value, std::string (*as)(double)) {
   return value.is_number() ? as(value.get<double>()) : "-";
-}
-
-/// A metric of a group of requests: a phase, or a kind or a region within it, whose path is
-/// `prefix`. With `intervals` "12.3 ms ± 0.4", where this one run tells how sure it is.
-std::string metric_cell(const summary::Workload& workload, const std::string& phase,
-                        const Requests& group, const std::string& prefix,
-                        const BuiltinMetric& metric, const Json& intervals = {}) {
-  const Json::json_pointer at(metric.pointer);
-  const std::string mark = workload.understates(phase, prefix + metric.path) ? "†" : "";
-  const summary::Measured value = group.shown(metric.path);
-  if (intervals.contains(at / "value") &&
-      (metric.path != "availability" || value == group.availability))
-    return mark + plus_minus(intervals[at], style_of(metric));
-  return mark + (value.known() ? format_of(metric.path)(value) : "-");
 }
 
 /// What the intervals of the table are, and why figures have none. That the stretch before a fault
@@ -85,58 +70,6 @@ std::string about_intervals(const Json& of_phase, bool before_a_fault) {
   return text;
 }
 
-Table workload_table(const std::string& title) {
-  Table table(std::vector<std::string>{title});
-  for (const BuiltinMetric& metric : metrics_of_view("run")) table.add_column(metric.heading);
-  return table;
-}
-
-/// The arguments are those of metric_cell().
-void add_group(Table& table, const std::string& label, const summary::Workload& workload,
-               const std::string& phase, const Requests& group, const std::string& prefix,
-               const Json& intervals = {}) {
-  const std::vector<BuiltinMetric> metrics = metrics_of_view("run");
-  std::vector<std::string> row{"  " + label};
-  for (const BuiltinMetric& metric : metrics)
-    row.push_back(metric_cell(workload, phase, group, prefix, metric, intervals));
-  table.add(std::move(row));
-  for (std::size_t i = 0; i < metrics.size(); ++i) {
-    const double value = group.shown(metrics[i].path);
-    const bool bad =
-        metrics[i].path == "availability" ? value < 0.99 : metrics[i].anomaly && value > 0;
-    if (bad) table.tint(i + 1, Tone::bad);
-  }
-}
-
-/// Columns of anomalies that did not occur are left out; with `verbose` only the last.
-std::string text_of_workloads(Table table, bool verbose) {
-  const std::vector<BuiltinMetric> metrics = metrics_of_view("run");
-  const auto first_anomaly = std::ranges::find_if(metrics, &BuiltinMetric::anomaly);
-  table.drop_columns_of(
-      {"-", "0", "0 %"},
-      verbose ? metrics.size() : static_cast<std::size_t>(first_anomaly - metrics.begin()) + 1);
-  return table.text();
-}
-
-/// Latencies of reads and writes apart, where there are both; or a table of endpoints.
-std::string about_kinds(const summary::Workload& workload) {
-  const auto& kinds = workload.all().kinds;
-  if (kinds.size() < 2) return {};
-  Table endpoints = workload_table("  endpoint");
-  std::vector<std::string> each;
-  for (const Requests& kind : kinds) {
-    const std::string prefix = "kinds." + kind.name + ".";
-    const auto cell = [&](const char* path) {
-      return metric_cell(workload, "all", kind, prefix, *find_builtin_metric(path));
-    };
-    add_group(endpoints, kind.name, workload, "all", kind, prefix);
-    each.push_back(fmt::format("{} p50 {}, p99 {}", wording::operations_of_kind(kind.name),
-                               cell("latency.p50"), cell("latency.p99")));
-  }
-  return kinds.front().goodput.known() ? text_of_workloads(std::move(endpoints), false)
-                                       : terminal::filled(each, "; ");
-}
-
 /// What answers to queries by attribute missed, or showed though it was not so any more.
 std::string about_queries(const std::string& phase, const Json& kinds) {
   if (!kinds.contains("query") || !kinds["query"]["incomplete_fraction"].is_number()) return {};
@@ -164,21 +97,11 @@ std::vector<std::string> facts_of_connections(const Json& all) {
   return facts;
 }
 
-/// The row of the whole run is followed by one for each region, if they differ.
-void add_phase(Table& table, const std::string& label, const summary::Workload& workload,
-               const std::string& phase, const Json& intervals) {
-  const Requests& requests = workload.phases[phase];
-  add_group(table, label, workload, phase, requests, "", member_at(intervals, {phase}));
-  if ((phase != "all" && workload.phases.size() > 2) || !regions_differ(requests)) return;
-  for (const Requests& region : requests.regions)
-    add_group(table, "  " + region.name, workload, phase, region, "regions." + region.name + ".");
-}
-
-std::string workload_notes(const Json& workload, const std::vector<std::string>& phases) {
+std::string workload_notes(const Json& workload) {
   std::string text;
-  for (const std::string& phase : phases) {
-    if (!workload["phases"].contains(phase)) continue;
-    text += about_queries(phase, workload["phases"][phase].value("kinds", Json::object()));
+  for (const auto& [phase, figures] : workload["phases"].items()) {
+    if (phase != "all" || workload["phases"].size() > 2)
+      text += about_queries(phase, figures.value("kinds", Json::object()));
   }
   if (const auto facts = facts_of_connections(workload["phases"]["all"]); !facts.empty()) {
     text += terminal::filled(facts, "; ");
@@ -189,33 +112,16 @@ std::string workload_notes(const Json& workload, const std::vector<std::string>&
   return text;
 }
 
-/// Without faults, workloads are the rows of one table; otherwise each has a table of its phases.
-void add_workloads(std::string& text, const Json& result, const Summary& run) {
-  const auto phases = phase_names({&run});
-  const auto intervals = [&](const std::string& name) {
-    return result["workloads"][name]["intervals"];
-  };
-  const auto notes_on = [&](const summary::Workload& each) {
-    return about_outages(each) + workload_notes(result["workloads"][each.name], phases);
-  };
-  if (phases.size() == 1 && run.workloads.size() > 1) {
-    Table table = workload_table("workload");
-    std::string notes;
-    for (const summary::Workload& each : run.workloads) {
-      add_phase(table, each.name, each, phases.front(), intervals(each.name));
-      if (const std::string own = about_kinds(each) + notes_on(each); !own.empty())
-        notes += each.name + "\n" + own;
-    }
-    text += text_of_workloads(std::move(table), true) + notes + "\n";
-    return;
-  }
+void add_workloads(std::string& text, const Json& result, const Summary& run,
+                   const findings::Page& page) {
+  text += details_text(page, "phases", "");
   for (const summary::Workload& each : run.workloads) {
-    Table table = workload_table(each.name + " -> " + each.target);
-    for (const std::string& phase : phases) {
-      if (phase == more_phases) table.add({"  " + phase}, Tone::dim);
-      if (each.phases.contains(phase)) add_phase(table, phase, each, phase, intervals(each.name));
-    }
-    text += text_of_workloads(std::move(table), true) + about_kinds(each) + notes_on(each) + "\n";
+    const std::string table = details_text(page, "phases", each.name);
+    const std::string notes = about_outages(each) + workload_notes(result["workloads"][each.name]);
+    const std::string kinds = details_text(page, "kinds", each.name);
+    text += (table.empty() && !notes.empty() ? each.name + "\n" : table) + notes +
+            (kinds.empty() ? "" : "\n") + kinds;
+    if (!text.ends_with("\n\n")) text += "\n";
   }
 }
 
@@ -355,10 +261,11 @@ std::string size_text(const Json& service) {
          (first < nodes ? fmt::format(" at first, up to {}", nodes) : "");
 }
 
-void add_services(std::string& text, const Json& result, const Summary& run) {
+void add_services(std::string& text, const Json& result, const Summary& run,
+                  const findings::Page& page) {
   for (const auto& [name, service] : result["services"].items()) {
     const auto copies = service.value("copies", std::size_t{1});
-    const std::string table = headline_table(run, run.services[name]);
+    const std::string table = details_text(page, "service", name);
     const bool has_table = !table.empty();
     if (has_table && !text.ends_with("\n\n")) text += "\n";
     const Json& full = member_at(result, {"extrapolation", "services", name, "full_nodes"});
@@ -448,38 +355,6 @@ void add_classes(std::string& text, const Json& result, const Summary& run) {
 
 }  // namespace
 
-std::vector<std::string> phase_names(const std::vector<const Summary*>& runs) {
-  std::vector<std::string> names;
-  for (const Summary* run : runs) {
-    for (const Summary::Phase& phase : run->phases) {
-      if (std::ranges::count(names, phase.name) == 0) names.push_back(phase.name);
-    }
-  }
-  constexpr std::size_t most = 12;
-  if (names.size() > most) {
-    names.resize(most);
-    names.emplace_back(more_phases);
-  }
-  if (names.size() != 1) names.emplace_back("all");
-  return names;
-}
-
-bool regions_differ(const Requests& phase) {
-  double fastest = NAN;
-  double slowest = NAN;
-  for (const Requests& region : phase.regions) {
-    fastest = std::fmin(fastest, region.latency.p50);
-    slowest = std::fmax(slowest, region.latency.p50);
-  }
-  return slowest >= 2 * fastest && slowest - fastest >= 0.005;
-}
-
-summary::Names own_metrics(const summary::Service& service) {
-  summary::Names metrics = service.figures;
-  if (std::ranges::count(metrics, "lost_writes") == 0) metrics.emplace_back("lost_writes");
-  return metrics;
-}
-
 NumberFormat format_of(const std::string& figure, const summary::Service& service) {
   const std::string_view unit = service.metrics.contains(figure) ? service.metrics[figure].unit
                                                                  : name_of(unit_of_metric(figure));
@@ -488,35 +363,28 @@ NumberFormat format_of(const std::string& figure, const summary::Service& servic
                                            : terminal::count;
 }
 
-std::string findings_text(const findings::Findings& findings, bool verbose) {
-  std::string text;
-  for (const findings::Finding& finding : findings) {
-    if (finding.is_detail && !verbose) continue;
-    const Tone tone = finding.tone == summary::Tone::bad ? Tone::bad : Tone::plain;
-    text +=
-        tinted(terminal::paragraph(finding.text() + (verbose ? finding.aside : ""), "- "), tone);
-  }
-  return text;
-}
-
 std::string expectation_line(const std::string& text, bool met) {
   return tinted(terminal::paragraph(text, met ? "met   " : "UNMET "), met ? Tone::good : Tone::bad);
 }
 
 std::string run_summary(const Json& result) {
+  const summary::ComparedRun run{"", summary::read_summary(result)};
+  return run_summary(result, run.summary, findings::page_of_run(run, {}, true));
+}
+
+std::string run_summary(const Json& result, const Summary& run, const findings::Page& page) {
   std::string text = fmt::format(
       "{}  (seed {}{})\n\n", tinted(result["scenario"].get<std::string>(), Tone::strong),
       result["seed"].get<std::uint64_t>(), result.contains("partial") ? ", partial" : "");
   const Json& scaled = member_at(result, {"extrapolation"});
   text.insert(text.size() - 1, extrapolation_line(scaled));
-  const Summary run = summary::read_summary(result);
-  text += findings_text(findings::findings_of_run(run), true) + "\n" +
-          extrapolation_caveats(scaled) + about_strikes(result["strikes"]);
+  text += findings_text(page.findings, true) + "\n" + extrapolation_caveats(scaled) +
+          about_strikes(result["strikes"]);
   text += overload_line(scaled);
-  add_workloads(text, result, run);
+  add_workloads(text, result, run, page);
   text += large_run_line(result) + warmup_found(result);
-  add_services(text, result, run);
-  text += "\n" + load_summary(run);
+  add_services(text, result, run, page);
+  text += "\n" + details_text(page, "load") + "\n";
   add_consistency(text, result, run);
   add_classes(text, result, run);
   if (text.ends_with("\n\n")) text.pop_back();

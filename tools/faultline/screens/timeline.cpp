@@ -6,7 +6,6 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "sim/core/cold_sort.hpp"
 #include "sim/findings/clauses.hpp"
 #include "sim/run/wording.hpp"
 
@@ -16,7 +15,6 @@ namespace faultline {
 namespace {
 
 using Shares = std::vector<summary::Measured>;
-using LabelledShares = std::vector<std::pair<std::string, Shares>>;
 
 bool has_utf8_locale() {
   for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
@@ -44,12 +42,12 @@ std::string bars_of(const Shares& shares, std::size_t width) {
 }
 
 /// The starts and ends of faults, as far as there is room, and the end of the run.
-std::string marks_of(const summary::Summary& run, std::size_t width) {
+std::string marks_of(const findings::Timeline& run, std::size_t width) {
   std::string line(width, ' ');
   const auto mark = [&](double at, const std::string& word) {
-    if (!(at >= run.warmup && at < run.duration)) return false;
-    const auto column = static_cast<std::size_t>(static_cast<double>(width) * (at - run.warmup) /
-                                                 (run.duration - run.warmup));
+    if (!(at >= run.from && at < run.to)) return false;
+    const auto column = static_cast<std::size_t>(static_cast<double>(width) * (at - run.from) /
+                                                 (run.to - run.from));
     for (const std::string& text :
          {fmt::format("^ {}, {}", word, findings::instant_text(at)), "^ " + word}) {
       if (line.substr(column - (column > 0 ? 1 : 0), text.size() + 2).find_first_not_of(' ') !=
@@ -62,91 +60,47 @@ std::string marks_of(const summary::Summary& run, std::size_t width) {
     }
     return false;
   };
-  std::vector<summary::Fault> faults = run.faults;
-  const auto& episodes = run.diagnosis.episodes;
-  cold_sort(faults, {}, [&](const summary::Fault& each) {
-    return episodes.empty() || each.label != episodes[0].trigger.fault;
-  });
-  std::erase_if(faults, [&](const summary::Fault& each) {
-    return !mark(each.from, each.kind == "link" ? "fault" : each.kind);
-  });
-  for (const summary::Fault& each : faults)
-    mark(each.to,
-         each.kind == "crash" ? "restart" : (each.kind == "partition" ? "healed" : "over"));
-  const std::string end = "  " + findings::instant_text(run.duration);
+  auto faults = run.faults;
+  std::erase_if(faults, [&](const auto& each) { return !mark(each.from, each.start); });
+  for (const auto& each : faults) mark(each.to, each.end);
+  const std::string end = "  " + findings::instant_text(run.to);
   line.resize(std::max(line.find_last_not_of(' ') + 1, width - std::min(width, end.size())), ' ');
   return wording::in_words(line) + end;
 }
 
-double missed(const LabelledShares::value_type& row) {
-  double sum = 0;
-  for (const summary::Measured& share : row.second) sum += 1 - share.value_or(1);
-  return sum;
-}
-
-std::string bar_chart(const std::vector<summary::ComparedRun>& runs,
-                      const findings::Comparison::Row& row, std::size_t indent, std::size_t width) {
+std::string bar_chart(const findings::Table& bars, std::size_t indent, std::size_t width) {
+  const findings::Row& row = bars.rows[0];
   double largest = 0;
-  for (const double value : row.values) largest = std::fmax(largest, value);
+  for (const findings::Cell& cell : row.cells) largest = std::fmax(largest, cell.value);
   std::string text = std::string(indent, ' ') + row.title + "\n";
-  for (std::size_t i = 0; i < runs.size(); ++i) {
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const auto length = static_cast<std::size_t>(
-        std::ceil(row.values[i].value_or(0) / largest * static_cast<double>(width)));
-    text += fmt::format("{:{}}{} {}\n", runs[i].name, indent, bars_of(Shares(length, 1), length),
-                        row.cells[i]);
+        std::ceil(row.cells[i].value.value_or(0) / largest * static_cast<double>(width)));
+    text += fmt::format("{:{}}{} {}\n", bars.columns[i], indent, bars_of(Shares(length, 1), length),
+                        row.cells[i].text);
   }
   return text + "\n";
 }
 
-/// The rows of those who were served least. One row stands for all if all were served.
-LabelledShares timeline_rows(const summary::Summary& run) {
-  constexpr std::size_t max_rows = 3;
-  LabelledShares rows;
-  for (const summary::Workload& workload : run.workloads) {
-    if (run.workloads.size() > 1 && workload.all().operations < 10) continue;
-    for (const auto& [places, shares] : workload.timeline) {
-      std::string label = run.workloads.size() > 1 ? ", " + workload.name : "";
-      if (workload.timeline.size() == 2 &&
-          places.size() >
-              std::min(workload.timeline[0].places.size(), workload.timeline[1].places.size()))
-        label += " elsewhere";
-      else if (workload.timeline.size() > 1)
-        label += " in " + wording::listed(places, 2);
-      rows.emplace_back(label, shares);
-    }
-  }
-  cold_sort(rows, std::greater{}, missed);
-  if (!rows.empty() && missed(rows[0]) == 0) return {{"", rows[0].second}};
-  rows.resize(std::min(rows.size(), max_rows));
-  return rows;
-}
-
 }  // namespace
 
-std::string timeline_text(const std::vector<summary::ComparedRun>& runs,
-                          const findings::Comparison::Row& instead) {
-  std::vector<LabelledShares> by_run;
+std::string picture_text(const findings::Page& page) {
+  const auto& runs = page.timelines;
   std::size_t indent = 0;
-  for (const summary::ComparedRun& run : runs) {
-    for (auto& [label, shares] : by_run.emplace_back(timeline_rows(run.summary))) {
-      label.insert(0, runs.size() > 1 ? run.name : "served");
-      indent = std::max(indent, layout::display_width(label) + 2);
-    }
+  for (const findings::Timeline& run : runs) {
+    for (const auto& line : run.lines)
+      indent = std::max(indent, layout::display_width(line.label) + 2);
   }
   const std::size_t width = std::clamp(layout::page_width(), indent + 20, indent + 60) - indent;
-  const auto is_full = [](const LabelledShares& rows) {
-    return rows.empty() || missed(rows[0]) == 0;
-  };
-  if (!instead.title.empty() && std::ranges::all_of(by_run, is_full))
-    return bar_chart(runs, instead, indent, width - 12);
+  if (page.bars) return bar_chart(*page.bars, indent, width - 12);
   std::string text = runs.size() > 1 ? std::string(indent, ' ') + "share of requests served\n" : "";
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    for (const auto& [label, shares] : by_run[i]) {
+    for (const auto& [label, shares] : runs[i].lines) {
       text += fmt::format("{:{}}{}", label, indent, bars_of(shares, width));
       text.replace(text.find_last_not_of(' ') + 1, width + indent, "\n");
     }
-    const std::string marks = marks_of(runs[i].summary, width);
-    if (i + 1 == runs.size() || marks != marks_of(runs[i + 1].summary, width))
+    const std::string marks = marks_of(runs[i], width);
+    if (i + 1 == runs.size() || marks != marks_of(runs[i + 1], width))
       text += std::string(indent, ' ') + marks + "\n";
   }
   return indent == 0 ? "" : text + "\n";

@@ -1,17 +1,13 @@
-// What was served over time, as rows of bars.
+// Draws the picture of a page with characters.
 #pragma once
 
 #include <string>
-#include <vector>
 
-#include "sim/findings/comparison.hpp"
+#include "sim/findings/page.hpp"
 
 namespace faultline {
 
-/// A row for each group of clients that fared differently, and marks for the faults. Ends in a
-/// blank line. The bars are ASCII unless the locale is UTF-8. If all runs served everything, it
-/// draws the row `instead`, where one is given.
-std::string timeline_text(const std::vector<summary::ComparedRun>& runs,
-                          const findings::Comparison::Row& instead = {});
+/// Its bars if it has any, and otherwise its timelines. A picture ends with a blank line.
+std::string picture_text(const findings::Page& page);
 
 }  // namespace faultline

@@ -5,13 +5,17 @@
 #include <string>
 
 #include "sim/experiment/trials/trials.hpp"
+#include "sim/findings/page.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
-#include "sim/summary/record.hpp"
 
 namespace faultline {
 
-/// Of trials.json.
-std::string trial_summary(const Json& trials, bool verbose);
+/// All metrics and checks of trials.json, for --verbose.
+std::string trial_summary(const Json& trials, const summary::Summary& run,
+                          const findings::Page& page);
+
+/// The limits that trials ran into, and the precision that they reached. `prefix` begins each line.
+std::string trial_caveats(const Json& trials, const std::string& prefix);
 
 /// What the trials of several scenarios have not always met (summary.hpp, unmet_in).
 Json unmet_in_trials(const Json& summaries);
@@ -19,19 +23,11 @@ Json unmet_in_trials(const Json& summaries);
 /// Says that the trials were interrupted; empty if they were not.
 std::string partial_trials_line(const Json& trials);
 
-/// Of comparison.json: the first scenario's figures, the others' differences from them.
-std::string trial_comparison(const Json& comparison);
+/// Says how many differences in comparison.json are significant, and by which test.
+std::string paired_test_text(const Json& comparison);
 
-/// How a kind of figure is written: so many of `unit` make one of the base unit.
-struct FigureStyle {
-  double scale = 1;
-  const char* unit = "";  ///< with the space before it
-  bool signs = false;     ///< of a difference: "+" before what is positive
-};
-inline constexpr FigureStyle as_milliseconds{1e3, " ms"};
-inline constexpr FigureStyle as_seconds{1, " s"};
-inline constexpr FigureStyle as_percent{1e2, " %"};
-inline constexpr FigureStyle as_count{};
+using findings::FigureStyle, findings::as_count, findings::as_milliseconds, findings::as_percent,
+    findings::as_seconds, findings::failures_mark;
 
 FigureStyle style_of(const BuiltinMetric& metric);
 /// For a metric in this unit, as result.json names it, whose values are as large as `value`.
@@ -39,12 +35,9 @@ FigureStyle style_in(const std::string& unit, const Json& value);
 
 /// An estimate with half its interval, as many digits as that leaves certain; "-" if there is no
 /// value, "± ?" if one trial alone says nothing.
-std::string plus_minus(const summary::Measured& estimate, const FigureStyle& style);
 std::string plus_minus(const Json& estimate, const FigureStyle& style);
 
-/// Follows a percentile that hides failures (experiment/trial_caveats.hpp).
-inline constexpr const char* failures_mark = " †";
-/// The line that explains the mark; empty if `text` has none.
+/// The line that explains failures_mark; empty if `text` has none.
 std::string failures_footnote(const std::string& text);
 
 /// The line that says that percentiles are approximate, of a large run or of its trials; else

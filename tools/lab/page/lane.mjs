@@ -10,6 +10,7 @@ import {applyEdit} from './editor/text.mjs';
  * @property {any} architecture
  * @property {any[]} frames
  * @property {any} result  Null until the run has ended.
+ * @property {import('../../report/pages/tables.mjs').Page} [page]
  * @property {any} [facts]  What the program has decided about the result.
  * @property {any[]} series
  * @property {{text: string, tone: string, detail?: boolean}[]} findings

@@ -69,6 +69,14 @@ class Result:
         return list(found.get("sweep", found)["findings"])
 
     @property
+    def page(self) -> Json:
+        """The set-up, timelines and tables of a run or a comparison. Each cell has its number."""
+        found = self._json("findings.json", "faultline report writes it")
+        if "page" not in found:
+            raise BadInput(f"{self.folder}: has no page (faultline report writes that of a run)")
+        return dict(found["page"])
+
+    @property
     def charts(self) -> dict[str, Chart]:
         return {path.stem: Chart.read(path) for path in sorted(self.folder.glob("*.svg"))}
 

@@ -1,161 +1,25 @@
 // The page of several scenarios, side by side: a run of each, or many trials and what differs in
 // them beyond chance.
-import {cutShortInTrials, cutShortNote, extrapolationNote, largeRunNote, resamplesNote, withFootnote} from '../caveats.mjs';
-import {namesIn, unitOf} from '../charts/differences.mjs';
-import {spoken} from '../charts/promises.mjs';
+import {cutShortInTrials, cutShortNote, extrapolationNote, largeRunNote, resamplesNote} from '../caveats.mjs';
+import {namesIn} from '../charts/differences.mjs';
 import {page} from '../document.mjs';
-import {aboutRepeats, escape, faults, figures, folded, notDrawn, table} from '../html.mjs';
-import {estimateIn, metricOf, pathsOf, phasesCompared} from '../metrics.mjs';
-import {comparisonOfFirstTimes, repeats, rowsOf, textOfRow} from '../phases.mjs';
+import {escape, faults, figures, folded, notDrawn, table} from '../html.mjs';
 import {hasPartition} from '../relevance.mjs';
-import {
-  counted,
-  intervalName,
-  kindName,
-  listed,
-  percent,
-  plusMinus,
-  shareOfTrials,
-} from '../words.mjs';
-import {classesOf, outcomeCell} from './checks.mjs';
-import {hasFault, isNothing, metricText, phasesOf} from './clients.mjs';
+import {counted, intervalName, listed} from '../words.mjs';
+import {classesOf} from './checks.mjs';
 import {expectationText, unmetList} from './expectations.mjs';
 import {costsSideBySide} from './cost.mjs';
 import {sideBySide} from './partition.mjs';
 import {findingsList, mainChart, namedCharts, topicSections} from './sections.mjs';
-import {servicesSideBySide} from './services.mjs';
-
-const worstOff = 'in the worst region or side';
-
-/** The rows of a phase, [title, text]; latency by kind of operation if there are several. */
-const compared = (kinds) =>
-  pathsOf('comparison_page').flatMap((path) => {
-    const {heading} = metricOf(path);
-    if (kinds.length > 1 && path.startsWith('latency.')) {
-      return kinds.map((kind) => [
-        `${kindName(kind)} ${heading}`,
-        (p) => metricText(p.kinds?.[kind], path),
-      ]);
-    }
-    const row = [heading, (p) => metricText(p, path)];
-    return path === 'availability' ? [row, [worstOff, (p) => percent(p.least_served)]] : [row];
-  });
-
-/** A table for each workload of any run; a metric that is zero in all runs has no row. */
-function singleFigures(runs) {
-  const names = runs.map((run) => run.result.scenario);
-  const workloads = new Set(runs.flatMap(({result}) => Object.keys(result.workloads)));
-  return [...workloads]
-    .map((workload) => {
-      const having = runs.filter(({result}) => result.workloads[workload]);
-      const same = having.map(({result}) => result.workloads[workload]);
-      const phases = runs.map((run) => phasesOf(run, workload));
-      const [{result}] = having;
-      const rows = rowsOf(phasesCompared(same), result.faults);
-      const kinds = new Set(same.flatMap((each) => Object.keys(each.phases.all.kinds ?? {})));
-      const linesOf = (row) =>
-        compared([...kinds])
-          .map(([title, text]) => [
-            title,
-            ...phases.map((own) => textOfRow(row, own, (found) => (found ? text(found) : '–'))),
-          ])
-          .filter(([title, ...cells]) =>
-            title === worstOff
-              ? cells.some((cell) => !['–', percent(1)].includes(cell))
-              : title === 'availability' || !cells.every(isNothing),
-          );
-      const bodyRows = rows.flatMap((row) => [
-        {
-          head: true,
-          fault: hasFault(result, row.names[0]),
-          cells: [row.text],
-        },
-        ...linesOf(row).map((cells) => ({cells})),
-      ]);
-      return `<h2>Results: ${escape(workload)}</h2>\n${table(['', ...names], bodyRows)}${aboutRepeats(rows)}`;
-    })
-    .join('\n');
-}
+import {setupHtml, tableHtml, tablesHtml, tablesOf} from './tables.mjs';
 
 /** A table of checks, folded if all scenarios have the same cells. */
-function checksTable(heading, names, rows) {
-  if (rows.length === 0) return '';
-  const differing = rows.filter(
-    ({cells: [, ...cells]}) => new Set(cells.map((cell) => cell.text ?? cell)).size > 1,
-  ).length;
+function checksTable(checks) {
+  const {rows} = checks;
+  const differing = rows.filter(({cells}) => new Set(cells.map(({text}) => text)).size > 1).length;
   const summary =
     differing === 0 ? 'the same in every scenario' : `${differing} of ${rows.length} differ`;
-  return folded(`${heading}: ${summary}`, table(['guarantee', ...names], rows), differing > 0);
-}
-
-function singleChecks(runs) {
-  const known = new Set(runs.flatMap(({result}) => Object.keys(result.checks)));
-  const rows = [...known].map((name) => ({
-    cells: [spoken(name), ...runs.map((run) => outcomeCell(run, name))],
-  }));
-  return checksTable(
-    'Guarantees',
-    runs.map((run) => run.result.scenario),
-    rows,
-  );
-}
-
-/** The first scenario's figures, and by how much those of the others differ. */
-function differences(all, {result}) {
-  const comparison = comparisonOfFirstTimes(all, result.faults);
-  const note = repeats(result)
-    ? '<p class="dim">A repeated fault is shown at its first occurrence.</p>'
-    : '';
-  const names = namesIn(comparison);
-  const [first] = comparison.scenarios;
-  const paths = [...new Set(comparison.differences.map(({metric}) => metric))];
-  const cell = (position, workload, phase, path) => {
-    const found = comparison.differences.find(
-      (each) =>
-        each.position === position &&
-        each.workload === workload &&
-        each.phase === phase &&
-        each.metric === path,
-    );
-    if (found === undefined) return '–';
-    if (found.value === 0 && found.high === 0) return 'same';
-    const text = plusMinus(found, unitOf(path), {signs: true});
-    return found.differs ? {text: `${text}\u00a0★`, tone: 'strong'} : text;
-  };
-  return Object.entries(first.workloads)
-    .map(([workload, figuresOf]) => {
-      const same = comparison.scenarios.map(({workloads}) => workloads[workload]);
-      const bodyRows = phasesCompared(same).flatMap((phase) => [
-        {head: true, cells: [phase]},
-        ...paths
-          .map((path) => ({
-            cells: [
-              metricOf(path).name,
-              plusMinus(estimateIn(figuresOf.phases[phase], path), metricOf(path)),
-              ...names.slice(1).map((_, i) => cell(i + 1, workload, phase, path)),
-            ],
-          }))
-          .filter(
-            ({cells: [, own, ...others]}) =>
-              !/^(–|0\b[^.]*)$/.test(own) || others.some((text) => !['same', '–'].includes(text)),
-          ),
-      ]);
-      return `<h2>${escape(workload)}: differences from ${escape(names[0])}</h2>\n${table(['', ...names], bodyRows)}${note}`;
-    })
-    .join('\n');
-}
-
-function checksHeld(comparison) {
-  const known = [...new Set(comparison.scenarios.flatMap(({checks}) => Object.keys(checks)))];
-  const rows = known.map((name) => ({
-    cells: [
-      spoken(name),
-      ...comparison.scenarios.map(({checks}) =>
-        checks[name] ? shareOfTrials(checks[name].held).times.replaceAll(' ', '\u00a0') : '–',
-      ),
-    ],
-  }));
-  return checksTable('Trials in which each check was not violated', namesIn(comparison), rows);
+  return folded(`Guarantees: ${summary}`, tableHtml(checks), differing > 0);
 }
 
 /** [{scenario, text}]: of single runs their results say it, of trials their summary. */
@@ -195,7 +59,7 @@ function conclusions(comparison) {
       const proven = own.filter(({differs}) => differs).length;
       return proven === 0
         ? `${name}: none of ${own.length} metrics differs significantly`
-        : `${name}: ${proven} of ${own.length} metrics differ significantly (★)${proven < own.length ? '; the others are inconclusive' : ''}`;
+        : `${name}: ${proven} of ${own.length} metrics differ significantly (*)${proven < own.length ? '; the others are inconclusive' : ''}`;
     });
   return `<ul>${items.map((item) => `<li>${escape(item)}</li>`).join('\n')}</ul>`;
 }
@@ -208,7 +72,7 @@ function origin(runs, comparison) {
   const sure = intervalName(comparison.confidence);
   return (
     `Paired differences of ${comparison.trials} trials with the same seeds; ± is the ${sure}. ` +
-    `★ marks significant differences, jointly at ${sure.replace(' interval', '')} by ${escape(comparison.correction)}'s correction for ${comparison.differences.length + (comparison.service_differences?.length ?? 0)} comparisons.`
+    `* marks significant differences, jointly at ${sure.replace(' interval', '')} by ${escape(comparison.correction)}'s correction for ${comparison.differences.length + (comparison.service_differences?.length ?? 0)} comparisons.`
   );
 }
 
@@ -268,7 +132,7 @@ const diagramsOf = (diagrams) =>
 
 /**
  * `comparison` is of the trials of which `runs` are the first, or null. `opening` has the findings,
- * table and settings of findings.json, the names of the runs' folders, and diagrams: {name, svg, scenarios}.
+ * page and settings of findings.json, the names of the runs' folders, and diagrams: {name, svg, scenarios}.
  */
 export function comparisonPage(runs, comparison, charts, runtime, links, opening = {}) {
   const {findings = [], settings = [], folders = [], diagrams = []} = opening;
@@ -276,12 +140,12 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const sides = charts.filter(({kind}) => kind === 'side');
   const title = titleOf(names, sides.length > 0);
   const inDetail = (summary, html) => (sides.length > 0 && html ? folded(summary, html) : html);
-  const rows = (opening.table ?? []).map((row) => ({cells: [row.title, ...row.cells]}));
+  const services = tablesHtml(opening.page, 'services');
   const reports = names.map(
     (name, i) => `<a href="${escape(encodeURI(links[i]))}">${escape(name)}</a>`,
   );
   const unmet = unmetIn(runs, comparison).map(({scenario, text}) => `${scenario}: ${text}`);
-  const checks = comparison ? checksHeld(comparison) : singleChecks(runs);
+  const checks = tablesOf(opening.page, 'checks').map(checksTable).join('');
   const large = (comparison?.scenarios ?? runs.map(({result}) => result)).map(largeRunNote).join('');
   let named = namedCharts(findings, charts.filter((chart) => !sides.includes(chart)));
   if (sides.length === 0 && !named.html) named = mainChart(findings, charts);
@@ -292,15 +156,16 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
   const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
 ${unmetList(unmet)}${cutShort(runs, comparison)}
 ${sideBySide(runs, sides.slice(0, 2)) || named.html}
-${rows.length > 0 ? table(['', ...names], rows, 'answer') : ''}${large}
+${tablesHtml(opening.page, 'outcome', 'answer')}${setupHtml(opening.page)}${large}
 ${sideBySide(runs, sides.slice(2), 'more-sides')}
 ${settingsTable(settings, names, folders)}
 ${inDetail('All scenarios in one chart', figures(named.others.filter(({kind}) => kind === 'partition')))}${sides.length > 0 ? named.html : ''}
 ${inDetail('Architecture', diagramsOf(diagrams))}
 ${faultsOf(runs)}
-<p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>${servicesSideBySide(runs, comparison)}
+<p class="dim">${origin(runs, comparison)} Reports of the single runs: ${reports.join(' · ')}.</p>
+${services && `<h2 id="results-services">Results: services</h2>\n${services}`}
 ${topicSections(named.others, findings, texts)}
-${withFootnote(comparison ? differences(comparison, runs[0]) : singleFigures(runs))}
+${tablesOf(opening.page, 'phases').map((each) => `<h2>Results: ${escape(each.of)}</h2>\n${tableHtml(each)}`).join('\n')}
 <footer>${notDrawn(charts)}</footer>`;
   const scaled = runs.map(({result}, i) => extrapolationNote(result, names[i])).join('');
   const body = `<h1>${escape(title)}</h1>${scaled}\n${findingsList(findings, charts, rest)}\n${rest}`;

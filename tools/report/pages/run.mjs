@@ -1,28 +1,11 @@
 // The page of a run; of a run that is the first of several trials, all trials' figures.
 import {cutShortInTrials, cutShortNote, estimateNotes, extrapolationNote, largeRunNote} from '../caveats.mjs';
 import {page} from '../document.mjs';
-import {escape, faults, folded, notDrawn, table} from '../html.mjs';
-import {metricOf, pathsOf} from '../metrics.mjs';
-import {limitsOf, loadPhase, resourceName, resourcesIn} from '../resources.mjs';
-import {
-  amount,
-  count,
-  counted,
-  inPhase,
-  lostWritesText,
-  range,
-  roughPercent,
-  shareOfTrials,
-  span,
-} from '../words.mjs';
+import {escape, faults, folded, notDrawn} from '../html.mjs';
+import {limitsOf, loadPhase} from '../resources.mjs';
+import {count, counted, inPhase, lostWritesText, range, shareOfTrials, span} from '../words.mjs';
 import {checksTable, pacelc, sampleNote, witnesses} from './checks.mjs';
-import {
-  connectionFacts,
-  isNothing,
-  latencyByKind,
-  outagesList,
-  workloadTables,
-} from './clients.mjs';
+import {connectionFacts, outagesList, workloadTables} from './clients.mjs';
 import {costTable} from './cost.mjs';
 import {
   expectationText,
@@ -33,51 +16,15 @@ import {
 } from './expectations.mjs';
 import {findingsList, namedCharts, topicSections} from './sections.mjs';
 import {partsTables, serviceTables} from './services.mjs';
-import {expectationsTable, promisesTable, seedsOf, tablesOfTrials} from './trials.mjs';
-
-const rate = (value) => (typeof value === 'number' ? amount(value) : '–');
-
-/** By the unit of a metric of load. */
-const loadTexts = {'/s': rate, ms: span, '%': roughPercent};
-
-/** A row for each resource of a service or a link that is not idle, the limits first. */
-function resourceTable(result, phase) {
-  const limits = limitsOf(result, phase).filter(({from}) => from !== undefined);
-  const busy = resourcesIn(result, phase).filter(
-    ({utilisation, waiting, refused}) => utilisation >= 0.01 || waiting >= 0.1 || refused > 0,
-  );
-  const rows = [...limits, ...busy].map((each) => ({
-    cells: [
-      resourceName(each) +
-        (each.from === undefined ? '' : `, from ${span(each.from)} to ${span(each.until)}`),
-      each.utilisation > 0 ? roughPercent(each.utilisation) : '–',
-      rate(each.waiting && Number(each.waiting.toFixed(1))),
-      count(each.refused),
-    ],
-  }));
-  return rows.length === 0 ? '' : table(['resource', 'utilisation', 'waiting', 'refused'], rows);
-}
+import {setupHtml, tablesHtml} from './tables.mjs';
+import {expectationsTable, promisesTable, seedsOf} from './trials.mjs';
 
 /** The load of each service and resource; folded unless one of them is a limit. */
-function loadTable({result, facts}) {
-  if (result.bottlenecks === undefined) return '';
-  const phase = loadPhase({facts});
-  const services = Object.entries(result.services).map(([name, {phases, parts}]) => {
-    const untraced = parts && phases[phase].service_time === null;
-    return [name, {...phases[phase], ...(untraced && {latency_share: null})}];
-  });
-  const cell = (metrics, {path, unit}) => loadTexts[unit](metrics[path]);
-  const shown = pathsOf('load')
-    .map(metricOf)
-    .filter((metric) => services.some(([, metrics]) => !isNothing(cell(metrics, metric))));
-  const rows = services.map(([name, metrics]) => ({
-    cells: [name, ...shown.map((metric) => cell(metrics, metric))],
-  }));
-  return folded(
-    `Load by service${inPhase(phase)}`,
-    table(['service', ...shown.map(({name}) => name)], rows) + resourceTable(result, phase),
-    limitsOf(result, phase).length > 0,
-  );
+function loadTable(run) {
+  if (run.result.bottlenecks === undefined) return '';
+  const phase = loadPhase(run);
+  const isLimited = limitsOf(run.result, phase).length > 0;
+  return folded(`Load by service${inPhase(phase)}`, tablesHtml(run.page, 'load'), isLimited);
 }
 
 /** What the service's model counts: whatever has happened at all. */
@@ -180,14 +127,14 @@ function textsOf(run) {
     trials && html ? `<p class="dim">In the first of ${trials.trials} trials:</p>${html}` : html;
   return {
     availability: {above: first(outagesList(run))},
-    latency: {below: first(latencyByKind(run))},
-    load: {below: first(loadTable(run))},
+    latency: {below: tablesHtml(run.page, 'kinds')},
+    load: {below: loadTable(run)},
     cost: {below: costTable(run)},
     metrics: {below: first(partsTables(result) + services(result))},
     consistency: {
       below:
         pacelc(run) +
-        (trials ? promisesTable(trials) : '') +
+        (trials ? promisesTable(run) : '') +
         first(checksTable(run)),
     },
     violations: {below: first(witnesses(result))},
@@ -204,8 +151,8 @@ export function runPage(run, charts, runtime, diagram = null) {
   const fitsOneLine = description.length <= 140;
   const rest = `${warnings(run)}${named.html}
 ${diagram?.html ?? faults(result)}
-${fitsOneLine ? '' : description}${notes}
-${trials ? tablesOfTrials(trials, result) : workloadTables(run)}${serviceTables(run)}
+${setupHtml(run.page)}${fitsOneLine ? '' : description}${notes}
+${workloadTables(run)}${serviceTables(run)}
 ${topicSections(named.others, findings, textsOf(run))}
 <footer>
 ${diagram ? faults(result) : ''}

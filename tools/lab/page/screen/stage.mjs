@@ -50,7 +50,7 @@ function Cause({lane}) {
       <button onClick=${() => (state.tab.value = 'JSON')}>Show</button>
     </div>`;
   }
-  const {findings: [first, ...others] = [], omitted = ''} = lane.finished.value ?? {};
+  const {findings: [first, ...others] = [], omitted = '', page} = lane.finished.value ?? {};
   if (!first) return html`<div class="cause"><p class="dim">Simulating…</p></div>`;
   const more = [omitted, ...others.map(({text}) => unbroken(text))].filter(Boolean);
   const second = omitted || (others[0]?.detail ? '' : more[0]);
@@ -58,9 +58,19 @@ function Cause({lane}) {
     <summary title="All findings"><p aria-live="polite">
       <strong>${unbroken(first.text)}</strong> <span class="dim">${second}</span>
     </p></summary>
-    <ul>${[first.text, ...more].map((text) => html`<li>${text}</li>`)}</ul>
+    <ul>${[first.text, ...more].map((text) => html`<li>${text}</li>`)}
+      ${page?.tables?.map((each) => html`<${PageTable} ...${each} />`)}</ul>
   </details>`;
 }
+
+/** @param {import('../../../report/pages/tables.mjs').Table} props */
+const PageTable = ({title, columns = [], rows = [], notes = []}) =>
+  html`<table>
+    <thead><tr>${[title, ...columns].map((text) => html`<th>${text}</th>`)}</tr></thead>
+    <tbody>${rows.map(
+      (row) => html`<tr><td>${row.title}</td>${row.cells?.map(({text}) => html`<td>${text}</td>`)}</tr>`,
+    )}</tbody>
+  </table><p class="dim">${notes.join(' ')}</p>`;
 
 function DrawnLine() {
   if (!line.value) return null;

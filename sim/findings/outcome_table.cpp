@@ -1,0 +1,121 @@
+// The one table of a run's short screen.
+#include "sim/findings/page_parts.hpp"
+#include "sim/findings/topics.hpp"
+
+namespace faultline::findings {
+namespace {
+
+class OutcomeTable {
+ public:
+  explicit OutcomeTable(const Summary& run) : run_(run) {}
+
+  Table table() {
+    constexpr std::size_t max_workloads = 6;
+    std::size_t shown = 0;
+    for (const Workload* each : ranking(run_.workloads, [](const auto& workload) {
+           return (1 - workload.all().served().value_or(1)) * workload.all().operations;
+         })) {
+      if (++shown <= max_workloads) add_workload(*each);
+    }
+    add_metric("availability", "availability");
+    add_metric("goodput", "goodput");
+    add_metric("p50", "latency.p50");
+    add_metric("p99", "latency.p99");
+    add_metric("stale reads", "stale_fraction");
+    add_metric("missed own write", "missed_own_writes");
+    add_metric("degraded", "degraded_fraction");
+    if (run_.workloads.size() == 1)
+      add_column("delivery p99", true, [&](const Requests& of) { return delivery_in(of.name); });
+    if (shown > max_workloads)
+      table_.notes.push_back(fmt::format("and {} more", shown - max_workloads));
+    if (std::ranges::any_of(
+            rows_, [](const Requests* of) { return of->availability < 0.99 && of->ok > 0; }))
+      table_.notes.emplace_back("Latencies leave out failed requests.");
+    if (std::ranges::any_of(
+            rows_, [](const Requests* of) { return of->served() < of->availability - 0.001; }))
+      table_.notes.push_back(
+          fmt::format("An answer after more than {:.3g} s counts as unavailable.",
+                      run_.workloads.front().deadline));
+    return table_;
+  }
+
+ private:
+  void add_workload(const Workload& workload) {
+    constexpr std::size_t max_rows = 5;
+    const bool is_alone = run_.workloads.size() == 1;
+    const Requests& all = workload.all();
+    if (run_.phases.size() < 2) {
+      add(is_alone ? "all requests" : workload.name, all);
+      const auto& parts = regions_differ(all) ? all.regions : all.kinds;
+      if (!is_alone || parts.size() < 2 || parts.size() > max_rows) return;
+      for (const Requests& each : parts) add(label_of(each), each);
+      return;
+    }
+    const Requests& worst = workload.worst_phase();
+    const bool shows_all = run_.phases.size() <= max_rows && run_.workloads.size() <= 2;
+    for (const Requests& phase : workload.phases) {
+      if (shows_all ? &phase == &all : &phase != &worst && &phase != &workload.baseline()) continue;
+      add(is_alone ? phase.name : workload.name + ", " + phase.name, phase);
+      if (!is_alone || &phase != &worst) continue;
+      const Requests* least = &phase.least_served();
+      for (const Requests& each : phase.kinds)
+        least = each.served() < least->served() ? &each : least;
+      if (least->served() < phase.served() - 0.05) add(label_of(*least), *least);
+    }
+  }
+
+  static std::string label_of(const Requests& part) {
+    return "  " + (part.name == "get" || part.name == "put" ? wording::operations_of_kind(part.name)
+                                                            : part.name);
+  }
+
+  void add(const std::string& label, const Requests& of) {
+    if (of.operations == 0) return;
+    table_.rows.push_back({label});
+    rows_.push_back(&of);
+  }
+
+  void add_column(const std::string& heading, bool optional,
+                  const std::function<Cell(const Requests&)>& cell_of) {
+    std::vector<Cell> cells;
+    cells.reserve(rows_.size());
+    for (const Requests* each : rows_) cells.push_back(cell_of(*each));
+    table_.add_column(heading, cells, optional);
+  }
+
+  void add_metric(const std::string& heading, const std::string& path) {
+    const BuiltinMetric& metric = *find_builtin_metric(path);
+    add_column(heading, metric.anomaly, [&](const Requests& of) {
+      Cell cell = range_cell(of.shown(path), std::string(name_of(metric.unit)));
+      if (path == "availability" && cell.value < 0.99) cell.tone = Tone::bad;
+      return cell;
+    });
+  }
+
+  /// The p99 of the slowest consumer, from publishing to processing.
+  Cell delivery_in(const std::string& phase) const {
+    Cell slowest;
+    for (const Service& each : run_.services) {
+      const auto& numbers = each.phases[phase].numbers;
+      // The few records that were in progress as a stall began say nothing of it.
+      if (numbers("processing_rate") <= 0.02 * each.all().numbers("processing_rate") &&
+          numbers("consumer_lag") > 0)
+        return {"stalled"};
+      if (!(numbers("end_to_end_p99") > slowest.value.value_or(0))) continue;
+      slowest = range_cell(numbers("end_to_end_p99"), "duration");
+      if (std::ranges::count(each.understated_percentiles(phase), "end_to_end_p99") > 0)
+        slowest.text.insert(0, "at least ");
+    }
+    return slowest;
+  }
+
+  const Summary& run_;
+  Table table_{"outcome"};
+  std::vector<const Requests*> rows_;
+};
+
+}  // namespace
+
+Table outcome_table(const Summary& run) { return OutcomeTable(run).table(); }
+
+}  // namespace faultline::findings

@@ -1,0 +1,162 @@
+#include "sim/findings/page.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/ranges.h>
+
+#include "sim/findings/comparison.hpp"
+#include "sim/findings/page_parts.hpp"
+#include "sim/findings/topics.hpp"
+
+namespace faultline::findings {
+namespace {
+
+std::string recovery_objectives(const Summary& run) {
+  double time = NAN;
+  for (const Workload& each : run.workloads) time = std::fmax(time, run.site_recovery(each));
+  if (std::isnan(time)) return "";
+  double stranded = 0;
+  double span = 0;
+  for (const Service& each : run.services) {
+    stranded += each.stranded_writes.value_or(0);
+    span = std::fmax(span, each.all().numbers("lost_writes_span"));
+  }
+  Names lost;
+  if (const double writes = run.total("lost_writes"); writes > 0)
+    lost.push_back(wording::counted(writes, "write") +
+                   (span > 0 ? " of the last " + wording::duration(span) : ""));
+  if (run.total("lost_records") > 0) lost.emplace_back("acknowledged records");
+  if (stranded > 0)
+    lost.push_back(wording::counted(stranded, "write") + " unless the nodes return");
+  return fmt::format("Recovery time (RTO): {}. Data lost (RPO): {}.",
+                     std::isinf(time)
+                         ? "no full recovery while " + run.site_loss()->first_target() + " was down"
+                         : wording::quantity(time, "duration"),
+                     lost.empty() ? "none in this run" : wording::listed(lost));
+}
+
+Names closing_facts(const Summary& run) {
+  Names facts{recovery_objectives(run), verdict_text(run)};
+  const auto counts_records = [](const Service& each) {
+    return each.metrics.contains("lost_records");
+  };
+  if (run.site_loss() == nullptr && loses_nodes(run) && !run.partial &&
+      run.total("lost_records") == 0 && std::ranges::any_of(run.services, counts_records)) {
+    const std::string& risk = std::ranges::find_if(run.services, counts_records)->record_loss_risk;
+    facts.push_back("No acknowledged record was lost" +
+                    joined_by("in this run, but some can be:", risk) + ".");
+  }
+  // From 5 % on, the projection is a finding.
+  if (run.faults.empty() && run.capacity().known() &&
+      run.bottlenecks(run.billed_phase())[0].utilisation < 0.05)
+    facts.push_back(fmt::format("Projected capacity: about {} requests/s.",
+                                wording::rounded(run.capacity(), 2)));
+  for (const summary::Sharding& each : run.diagnosis.sharding) {
+    if (each.hot_shard && run.faults.empty())
+      facts.push_back(fmt::format("The busiest shard of {} takes {} of its requests.", each.name,
+                                  wording::whole_percent(each.hot_shard->requests)));
+  }
+  if (run.cost && run.bill().monthly > 0)
+    facts.push_back(fmt::format("Cost: {} {} a month.", wording::number(run.bill().monthly),
+                                run.cost->currency));
+  std::erase(facts, "");
+  return facts;
+}
+
+/// Explains the marks and ranges in its tables.
+void add_legends(Page& page, const Summary& run) {
+  for (Table& table : page.details) {
+    const auto is_marked = [](const Row& row) {
+      return std::ranges::any_of(row.cells, &Cell::understated);
+    };
+    if (std::ranges::any_of(table.rows, is_marked)) table.notes.emplace_back(failures_note);
+  }
+  if (!run.trials.known()) return;
+  page.tables[0].notes.push_back(fmt::format("A range is from the lowest to the highest of {}.",
+                                             wording::counted(run.trials, "trial")));
+  if (!page.bars) page.remarks.emplace_back("The timeline shows the first trial.");
+}
+
+std::string settings_text(const std::vector<summary::DifferingSetting>& settings,
+                          const Summary& first) {
+  Names all;
+  for (const auto& [path, values] : settings) {
+    const std::string lone = "services." + first.services.front().name + ".";
+    const std::size_t start = first.services.size() == 1 && path.starts_with(lone) ? lone.size()
+                              : path.starts_with("faults.")                        ? 0
+                                                            : path.find('.') + 1;
+    all.push_back(fmt::format("{} {}", path.substr(start), fmt::join(values, " | ")));
+  }
+  return fmt::format("Settings that differ: {}.", fmt::join(all, ", "));
+}
+
+Table settings_table(const std::vector<summary::DifferingSetting>& settings, const Names& names) {
+  Table table{"settings", "what differs", names};
+  for (const auto& [path, values] : settings) {
+    table.rows.push_back({path.substr(path.find('.') + 1)});
+    for (const std::string& value : values) table.rows.back().cells.push_back({value});
+  }
+  return table;
+}
+
+}  // namespace
+
+Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_details) {
+  const Summary& summary = run.summary;
+  Page page{run.name, setup, findings_of_run(summary), {timeline_of(summary, "served")}};
+  page.tables = {outcome_table(summary)};
+  page.remarks = closing_facts(summary);
+  if (with_details) {
+    page.details = phase_tables(summary);
+    page.details.push_back(load_table(summary));
+    if (summary.trials.known() && !summary.checks.empty())
+      page.details.push_back(held_table(summary));
+  }
+  add_legends(page, summary);
+  return page;
+}
+
+Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& setups,
+                        const std::vector<summary::DifferingSetting>& settings, bool with_details) {
+  const auto is_shared = [&](const std::string& phrase) {
+    return std::ranges::all_of(
+        setups, [&](const PageSetup& own) { return std::ranges::count(own.phrases, phrase) > 0; });
+  };
+  const Comparison answer = compare_runs(runs);
+  const Names names = short_names(runs);
+  Page page{"", setups[0], answer.findings};
+  std::erase_if(page.setup.phrases, std::not_fn(is_shared));
+  page.tables = {{"outcome", "", names, "", answer.table}};
+  bool all_served = true;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    page.timelines.push_back(timeline_of(runs[i].summary, names[i]));
+    for (const Timeline::Line& line : page.timelines[i].lines) all_served &= missed(line) == 0;
+  }
+  if (all_served && answer.leading) page.bars = {"bars", "", names, "", {*answer.leading}};
+
+  // Different systems differ in too many settings for a short screen.
+  constexpr std::size_t three_lines = 280;
+  if (const std::string text = settings_text(settings, runs[0].summary);
+      text.size() > three_lines) {
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      Names own = setups[i].phrases;
+      std::erase_if(own, is_shared);
+      if (!own.empty())
+        page.remarks.push_back(fmt::format("{} has {}.", names[i], fmt::join(own, ", ")));
+    }
+    page.remarks.push_back(
+        fmt::format("--verbose lists the {} settings that differ.", settings.size()));
+  } else if (!settings.empty()) {
+    page.remarks.push_back(text);
+  }
+  if (with_details) {
+    page.details = side_by_side(runs);
+    if (!settings.empty())
+      page.details.insert(page.details.begin(), settings_table(settings, names));
+  }
+  add_legends(page, runs[0].summary);
+  return page;
+}
+
+}  // namespace faultline::findings

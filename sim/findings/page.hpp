@@ -1,0 +1,56 @@
+// What is shown of a run, of its trials or of a comparison. The terminal, the report, the lab and
+// Python only render it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/findings/table.hpp"
+#include "sim/summary/compared.hpp"
+
+namespace faultline::findings {
+
+struct PageSetup {
+  Names phrases{};        ///< They describe the design, its load and its faults.
+  std::string command{};  ///< It is empty if it was not recorded.
+  FAULTLINE_FIELDS(phrases, command)
+};
+
+/// The share of requests that were served in equal steps of one run.
+struct Timeline {
+  struct Line {
+    std::string label;
+    std::vector<Measured> served;
+    FAULTLINE_FIELDS(label, served)
+  };
+  struct Span {
+    Measured from, to;       ///< The fault lasted between these seconds.
+    std::string start, end;  ///< One word names each: "crash" and "restart".
+    FAULTLINE_FIELDS(from, to, start, end)
+  };
+  Measured from, to;
+  std::vector<Line> lines{};   ///< The clients who were served least come first.
+  std::vector<Span> faults{};  ///< The fault behind the worst episode comes first.
+  FAULTLINE_FIELDS(from, to, lines, faults)
+};
+
+struct Page {
+  std::string title{};  ///< A comparison has none.
+  PageSetup setup{};
+  Findings findings{};
+  std::vector<Timeline> timelines{};
+  std::optional<Table> bars{};  ///< Its one row is drawn if no timeline would show anything.
+  Tables tables{};              ///< They belong to the short screen.
+  Names remarks{};              ///< These sentences close the short screen.
+  Tables details{};             ///< --verbose and the report add them.
+  FAULTLINE_FIELDS(title, setup, timelines, bars, tables, remarks, details)
+};
+
+Page page_of_run(const summary::ComparedRun& run, const PageSetup& setup, bool with_details);
+/// There is one set-up for each run.
+Page page_of_comparison(const std::vector<summary::ComparedRun>& runs,
+                        const std::vector<PageSetup>& setups,
+                        const std::vector<summary::DifferingSetting>& settings, bool with_details);
+
+}  // namespace faultline::findings

@@ -1,0 +1,78 @@
+// The tables of a page. A cell holds its number beside its text, so no reader has to parse one.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "sim/findings/finding.hpp"
+#include "sim/scenario/schema/builtin_metrics.hpp"
+
+namespace faultline::findings {
+
+struct Cell {
+  std::string text{};      ///< It is empty if nothing was measured.
+  Measured value{};        ///< It is unknown in a cell of words, such as a verdict.
+  std::string unit{};      ///< Units have the names that result.json gives them.
+  Measured low{}, high{};  ///< They are the ends of the range or confidence interval, if any.
+  Tone tone = Tone::plain;
+  bool understated = false;  ///< A percentile leaves out too many failed requests.
+  FAULTLINE_FIELDS(text, value, unit, low, high, tone, understated)
+};
+
+struct Row {
+  std::string title;
+  std::vector<Cell> cells{};  ///< A row without cells is the heading of the rows below it.
+  std::string metric{};       ///< The path of its metric, if the whole row has one.
+  bool in_fault = false;
+  FAULTLINE_FIELDS(title, cells, metric, in_fault)
+};
+
+struct Table {
+  std::string id;       ///< docs/reference/output/findings.md lists the IDs.
+  std::string title{};  ///< It stands above the titles of the rows.
+  Names columns{};
+  std::string of{};  ///< The workload or service that the table is about, if there is one.
+  std::vector<Row> rows{};
+  Names notes{};  ///< These sentences stand below the table.
+  FAULTLINE_FIELDS(id, title, columns, of, rows, notes)
+
+  /// Appends a cell to each row, unless none is known, or `optional` and none is above zero.
+  void add_column(const std::string& heading, const std::vector<Cell>& cells, bool optional);
+};
+
+using Tables = std::vector<Table>;
+using Format = std::function<std::string(double)>;
+
+/// Whether any cell is known, or with `above_zero` whether any has words or a number above zero.
+bool has_content(const std::vector<Cell>& cells, bool above_zero);
+
+/// "21.8 s", or "19.0 to 28.5 s" where trials differ by more than a trifle.
+Cell range_cell(const Measured& number, const std::string& unit, Format format = {});
+/// "12.3 ms ± 0.4". A difference has `signs`.
+Cell interval_cell(const Measured& number, const std::string& unit, bool signs = false);
+/// Marks a percentile that leaves out too many failed requests.
+void mark_understated(Cell& cell);
+
+/// How a kind of number is written: `scale` of `unit` make one of the base unit.
+struct FigureStyle {
+  double scale = 1;
+  const char* unit = "";  ///< It begins with its space.
+  bool signs = false;     ///< A positive difference gets a "+".
+};
+inline constexpr FigureStyle as_milliseconds{1e3, " ms"};
+inline constexpr FigureStyle as_seconds{1, " s"};
+inline constexpr FigureStyle as_percent{1e2, " %"};
+inline constexpr FigureStyle as_count{};
+
+/// The style for values of this unit that are about as large as `value`.
+FigureStyle style_for(const std::string& unit, double value);
+/// An estimate with half its interval, and as many digits as that leaves certain. It is "-" without
+/// a value, and has "± ?" if the interval is unbounded.
+std::string estimate_text(const Measured& estimate, const FigureStyle& style);
+
+inline constexpr const char* failures_mark = " †";
+inline constexpr const char* failures_note =
+    "† of successful requests only: more requests failed than lie above this percentile";
+
+}  // namespace faultline::findings

@@ -1,0 +1,82 @@
+// Who was served when.
+#include <set>
+
+#include "sim/findings/page_parts.hpp"
+#include "sim/findings/topics.hpp"
+
+namespace faultline::findings {
+namespace {
+
+constexpr std::size_t max_name_length = 24;
+
+/// Cuts between characters of UTF-8.
+std::string shortened(const std::string& name) {
+  if (name.size() <= max_name_length) return name;
+  std::size_t end = max_name_length - 3;
+  while (end > 0 && (static_cast<unsigned char>(name[end]) & 0xC0U) == 0x80U) --end;
+  return name.substr(0, end) + "...";
+}
+
+std::string place_label(const Workload& workload, const Names& places) {
+  const auto& lines = workload.timeline;
+  if (lines.size() < 2) return "";
+  if (lines.size() == 2 && places.size() > std::min(lines[0].places.size(), lines[1].places.size()))
+    return " elsewhere";
+  if (places.size() == 1) return " in " + shortened(places[0]);
+  return fmt::format(" in {} {}", places.size(),
+                     workload.all().sides.empty() ? "regions" : "places");
+}
+
+}  // namespace
+
+Names short_names(const ComparedRuns& runs) {
+  Names whole;
+  for (const ComparedRun& run : runs) whole.push_back(run.name);
+  const auto is_long = [](const std::string& name) { return name.size() > max_name_length; };
+  Names names = whole;
+  while (std::ranges::any_of(names, is_long)) {
+    const std::string lead = names[0].substr(0, names[0].find_first_of(":,+.=") + 1);
+    const auto has_lead = [&](const std::string& name) { return name.starts_with(lead); };
+    if (lead.empty() || !std::ranges::all_of(names, has_lead)) break;
+    for (std::string& name : names) name.erase(0, lead.size());
+  }
+  for (std::string& name : names) name = shortened(name);
+  return std::set(names.begin(), names.end()).size() == names.size() ? names : whole;
+}
+
+double missed(const Timeline::Line& line) {
+  double sum = 0;
+  for (const Measured& share : line.served) sum += 1 - share.value_or(1);
+  return sum;
+}
+
+Timeline timeline_of(const Summary& run, const std::string& name) {
+  constexpr std::size_t max_lines = 3;
+  Timeline timeline{run.warmup, run.duration};
+  auto& lines = timeline.lines;
+  for (const Workload& workload : run.workloads) {
+    if (run.workloads.size() > 1 && workload.all().operations < 10) continue;
+    const std::string who =
+        run.workloads.size() > 1 ? name + ", " + shortened(workload.name) : name;
+    for (const auto& [places, shares] : workload.timeline)
+      lines.push_back({who + place_label(workload, places), shares});
+  }
+  cold_sort(lines, std::greater{}, missed);
+  // One line stands for all clients if all were served.
+  if (!lines.empty() && missed(lines[0]) == 0) lines = {{name, lines[0].served}};
+  lines.resize(std::min(lines.size(), max_lines));
+
+  std::vector<summary::Fault> faults = run.faults;
+  const auto& episodes = run.diagnosis.episodes;
+  cold_sort(faults, {}, [&](const summary::Fault& each) {
+    return episodes.empty() || each.label != episodes[0].trigger.fault;
+  });
+  for (const summary::Fault& each : faults) {
+    timeline.faults.push_back(
+        {each.from, each.to, each.kind == "link" ? "fault" : each.kind,
+         each.kind == "crash" ? "restart" : (each.kind == "partition" ? "healed" : "over")});
+  }
+  return timeline;
+}
+
+}  // namespace faultline::findings

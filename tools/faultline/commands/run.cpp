@@ -1,0 +1,251 @@
+#include "tools/faultline/commands/run.hpp"
+
+#include <deque>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+
+#include "sim/experiment/jobs/command.hpp"
+#include "sim/experiment/jobs/interrupt.hpp"
+#include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/trials/comparison.hpp"
+#include "sim/experiment/trials/pilots.hpp"
+#include "sim/run/result/manifest.hpp"
+#include "sim/run/result/write.hpp"
+#include "sim/scenario/json/strict.hpp"
+#include "sim/summary/read.hpp"
+
+#include "tools/faultline/commands/compare.hpp"
+#include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/page_file.hpp"
+#include "tools/faultline/commands/resilience.hpp"
+#include "tools/faultline/commands/stream.hpp"
+#include "tools/faultline/screens/answer.hpp"
+#include "tools/faultline/terminal/console.hpp"
+
+namespace faultline {
+namespace {
+
+/// Leaves out where the result goes and how many cores make it, since neither changes it.
+std::string command_text(const std::vector<std::string>& words) {
+  std::string text = "faultline";
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string option =
+        words[i].substr(0, words[i].starts_with("-j") ? 2 : words[i].find('='));
+    if (option == "--out" || option == "--jobs" || option == "-j")
+      i += option == words[i] ? 1 : 0;
+    else if (option != "--open")
+      text += " " + shell_word(words[i]);
+  }
+  return text;
+}
+
+class RunCommand {
+ public:
+  RunCommand(const RunOptions& options, bool comparing) : options_(options), comparing_(comparing) {
+    std::vector<summary::Names> outlines;
+    scenarios_ = read_all(options, true, &outlines);
+    for (const summary::Names& each : outlines)
+      setups_.push_back({each, command_text(options.typed)});
+    if (comparing) tell_apart(scenarios_, folder_names(folders_for(options, "", true)));
+    check_trial_options(options, scenarios_);
+    check_out(options, scenarios_, comparing);
+    if (comparing || options.repeats() || options.has_short_screen()) warn_of_files(scenarios_);
+    warn_of_resilience_expectations(scenarios_);
+  }
+
+  int run() {
+    status_ = find_warmups(scenarios_, options_.scenarios, options_.jobs, comparing_, console());
+    if (status_ != exit_ok) return status_;
+    catch_interrupts();
+    std::optional<ScratchFolder> scratch;
+    std::optional<HeldFolder> held;
+    if (keeps_) held.emplace(options_.out);
+    folders_ = folders_for(options_, keeps_ ? options_.out : scratch.emplace().path(), comparing_);
+    for (const std::string& folder : folders_) prepare_folder(folder);
+    if (options_.stream) print_stream_start(scenarios_.front());
+
+    for (std::size_t next = 0; next < scenarios_.size() && !interrupted(); next = runs_.size()) {
+      if (options_.repeats())
+        repeat(next, comparing_ ? scenarios_.size() : next + 1);
+      else if (!run_once(next))
+        return status_;
+      if (runs_.size() == next) break;
+      if (!comparing_) present(next, true);
+    }
+    if (comparing_) {
+      present_comparison();
+    } else if (scenarios_.size() > 1 && runs_.size() < scenarios_.size()) {
+      console().warn(fmt::format("{} of {} scenarios have no result",
+                                 scenarios_.size() - runs_.size(), scenarios_.size()));
+    }
+    if (runs_.empty()) return interrupted() ? exit_interrupted : status_;
+    if (options_.json) print_json(scenarios_.size() == 1 ? printed_[0] : printed_);
+    if (keeps_) announce(draws_ && draw_reports(drawing_, console()));
+    return status_;
+  }
+
+ private:
+  void add(Json result) {
+    runs_.push_back({result["scenario"], summary::read_summary(result)});
+    results_.push_back(std::move(result));
+  }
+
+  /// Returns false if the run failed. An interrupted run may leave a partial result.
+  bool run_once(std::size_t i) {
+    const bool films = !comparing_ || options_.with_mechanisms;
+    const RunEnd end =
+        run_into(scenarios_[i], folders_[i], options_.files(), console(), !options_.no_history,
+                 never, options_.stream ? print_frame : nullptr, !options_.no_reruns,
+                 films ? options_.mechanisms() : Mechanisms::none);
+    status_ = std::max(status_, end.status);
+    ends_partial_ = !end.partial.empty();
+    if (ends_partial_) folders_[i] = end.partial;
+    if (ends_partial_ || end.status <= exit_unmet) add(read_result(folders_[i]));
+    return end.status <= exit_unmet || end.status == exit_interrupted;
+  }
+
+  /// Runs equally many trials of these scenarios, since a comparison pairs them.
+  void repeat(std::size_t from, std::size_t to) {
+    std::deque<ScratchFolder> scratch;
+    std::vector<const Scenario*> all;
+    std::vector<TrialFolders> places;
+    for (std::size_t i = from; i < to; ++i) {
+      all.push_back(&scenarios_[i]);
+      places.push_back({scratch.emplace_back().path(), keeps_ ? folders_[i] : ""});
+    }
+    const auto [sets, status] = run_trials_of(all, trial_options(options_), places, console());
+    status_ = std::max(status_, status);
+    const auto has_faults = [](const Scenario* each) { return !each->faults.empty(); };
+    if (comparing_ && !sets.empty())
+      comparison_ = comparison_of(all, sets, folder_names(folders_),
+                                  compared_metrics(std::ranges::any_of(all, has_faults)));
+    scratch.clear();  // The results may need the room.
+    for (const TrialSet& set : sets) {
+      if (keeps_) write_trials(set, folders_[runs_.size()], console());
+      add(set.summary);
+    }
+  }
+
+  /// Builds the page of a run once, for all its readers. Only a run that stands `alone` has a
+  /// screen.
+  void present(std::size_t i, bool alone) {
+    if (alone) drawing_.folders.push_back(folders_[i]);
+    if (!alone && !draws_ && !options_.json) return;
+    const summary::Summary& run = runs_[i].summary;
+    findings::Page page = findings::page_of_run(runs_[i], setups_[i], draws_ || options_.verbose);
+    if (draws_ && all_written())
+      try_to_write([&] { write_page(folders_[i], page, run); }, console());
+    if (has_screen_) {
+      if (alone)
+        fmt::print("{}{}", i > 0 ? "\n" : "", run_screen(results_[i], run, page, options_.verbose));
+      std::cout.flush();
+      return;
+    }
+    // What is printed does not depend on the files that are written, and is enough to reproduce it.
+    page.details.clear();
+    page.setup.command.clear();
+    Json result = results_[i];
+    if (options_.json) result.update(page_json(page, run));
+    if (options_.repeats())
+      result = with_scenario(std::move(result), scenarios_[i]);
+    else
+      result["as_run"] = scenarios_[i].as_run;
+    if (options_.stream)
+      print_streamed_result(std::move(result), page_json(page, run), folders_[i]);
+    else
+      printed_.push_back(std::move(result));
+  }
+
+  void present_comparison() {
+    const std::size_t finished = runs_.size() - (ends_partial_ ? 1 : 0);
+    if (finished < scenarios_.size() && !options_.repeats())
+      console().warn(fmt::format("{} of {} scenarios had finished; only finished runs are compared",
+                                 finished, scenarios_.size()));
+    for (std::size_t i = 0; i < runs_.size(); ++i) present(i, finished < 2 || i == finished);
+    if (finished < 2) return;
+    runs_.resize(finished);
+    results_.resize(finished);
+    folders_.resize(finished);
+    setups_.resize(finished);
+    if (printed_.size() > finished) printed_.erase(finished);
+
+    if (!options_.repeats()) comparison_ = comparison_of(results_, folder_names(folders_));
+    comparison_["names"] = typed_names(options_, comparison_["folders"]);
+    std::vector<Json> as_run;
+    for (std::size_t i = 0; i < finished; ++i) {
+      runs_[i].name = comparison_["names"][i];
+      runs_[i].differences = summary::differences_of_run(comparison_, i);
+      as_run.push_back(scenarios_[i].as_run);
+    }
+    const auto settings = summary::differing_settings(as_run);
+    const auto page =
+        findings::page_of_comparison(runs_, setups_, settings, draws_ || options_.verbose);
+    const auto write = [&] {
+      write_json(Manifest(options_.out).claim("comparison.json"), comparison_);
+      if (draws_) write_page(options_.out, page, runs_, settings);
+    };
+    if (keeps_) try_to_write(write, console());
+    drawing_.comparisons[options_.out] = folders_;
+    if (has_screen_) {
+      fmt::print("{}", comparison_screen(comparison_, results_, page, options_.verbose));
+      std::cout.flush();
+    } else if (options_.repeats()) {
+      comparison_["scenarios"] = std::move(printed_);
+      printed_ = comparison_;
+    }
+  }
+
+  /// Says where the results and the reports are.
+  void announce(bool drawn) const {
+    if (!has_screen_) return;
+    const auto name = [&](const std::string& folder, const char* file) {
+      if ((options_.repeats() || !drawn) && std::filesystem::exists(folder + file))
+        fmt::print("results {}{}\n", folder, file);
+      if (drawn) fmt::print("report {}/report.html\n", folder);
+    };
+    for (const std::string& folder : drawing_.folders) {
+      fmt::print("\n");
+      name(folder, options_.repeats() ? "/trials.json" : "/result.json");
+      // Only a plug-in's run has a sequence.
+      if (drawn && !named_plugins().empty() &&
+          parse_or_discard(std::ifstream(folder + "/spacetime.json")).contains("sequence"))
+        fmt::print("diagram {}/spacetime.svg\n", folder);
+    }
+    if (!drawing_.comparisons.empty()) name(options_.out, "/comparison.json");
+  }
+
+  const RunOptions& options_;
+  bool comparing_;
+  bool keeps_ = !options_.out.empty();
+  bool draws_ = keeps_ && !options_.no_report;
+  bool has_screen_ = !options_.json && !options_.stream;
+  std::vector<Scenario> scenarios_;
+  std::vector<findings::PageSetup> setups_;
+  std::vector<std::string> folders_;
+  std::vector<Json> results_;  ///< Each is the result.json or trials.json of one of `runs_`.
+  std::vector<summary::ComparedRun> runs_;
+  bool ends_partial_ = false;  ///< The last of the runs was interrupted.
+  int status_ = exit_ok;
+  Json comparison_;
+  Json printed_ = Json::array();
+  DrawingRequest drawing_{{}, {}, {}, "", {}, /*has_pages=*/true};
+};
+
+}  // namespace
+
+int run_command(RunOptions options, bool comparing) {
+  if (comparing && options.scenarios.size() < 2)
+    refuse("compare", "needs at least two scenarios (name another to compare with the first)");
+  if (comparing && !options.seed) {
+    // Common random numbers: all run with the seed of the first.
+    RunOptions first = options;
+    first.scenarios.resize(1);
+    first.quiet = true;
+    options.seed = read_all(first).front().seed;
+  }
+  return RunCommand(options, comparing).run();
+}
+
+}  // namespace faultline
