@@ -85,6 +85,19 @@ bool peek_cells(const CsvScanner& scanner, CsvRow& row) {
   return try_next(line, row);
 }
 
+/// Whether the row is data under this header, with a note beside it that mentions a heading.
+bool has_heading_in_note(const CsvRow& row, const std::vector<CsvCell>& header,
+                         const CsvTable::HeadingTest& is_heading) {
+  bool is_data = false;
+  bool has_note = false;
+  for (std::size_t i = 0; i < header.size(); ++i) {
+    const std::string& text = cell_at(row, i).text;
+    is_data = is_data || (is_heading(header[i].text) && starts_like_number(text));
+    has_note = has_note || (header[i].text.empty() && is_heading(text));
+  }
+  return is_data && has_note;
+}
+
 }  // namespace
 
 std::string_view CsvScanner::peek_line() const {
@@ -259,7 +272,8 @@ bool CsvTable::find_header(const HeadingTest& is_heading, bool in_comment) {
         if (!is_heading(first)) first = std::string(without_padding(first.substr(1)));
       }
       const bool fits = sound && comment == in_comment &&
-                        std::ranges::any_of(row.cells, is_heading, &CsvCell::text);
+                        std::ranges::any_of(row.cells, is_heading, &CsvCell::text) &&
+                        !has_heading_in_note(row, header_, is_heading);
       if (fits && std::ranges::count_if(row.cells, is_name) > most_names) {
         most_names = std::ranges::count_if(row.cells, is_name);
         header_ = row.cells;
@@ -275,8 +289,36 @@ bool CsvTable::find_header(const HeadingTest& is_heading, bool in_comment) {
     scanner_ = CsvScanner(text_, '\t');
     while (scanner_.line() < line) scanner_.skip_line();
   }
-  while (header_.size() > 1 && header_.back().text.empty()) header_.pop_back();
+  find_margins();
   return !header_.empty();
+}
+
+/// Columns without headings beside a table hold notes. On the left, an empty column must set them
+/// apart, because pandas and R write the labels of rows there.
+void CsvTable::find_margins() {
+  sheet_width_ = header_.size();
+  while (header_.size() > 1 && header_.back().text.empty()) header_.pop_back();
+  std::size_t unnamed = 0;
+  while (unnamed < header_.size() && header_[unnamed].text.empty()) ++unnamed;
+  if (unnamed < 2) return;
+  bool has_gap = true;
+  preview([&](const CsvRow& row) { has_gap = has_gap && cell_at(row, unnamed - 1).text.empty(); });
+  if (!has_gap) return;
+  left_margin_ = unnamed;
+  header_.erase(header_.begin(), header_.begin() + static_cast<std::ptrdiff_t>(unnamed));
+}
+
+void CsvTable::drop_side_notes(std::vector<CsvCell>& cells, Skipped& skipped) const {
+  // A stray separator may have pushed a value of a row that is too long into the margin.
+  const std::size_t end =
+      cells.size() > sheet_width_ ? cells.size() : left_margin_ + header_.size();
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    if ((i >= left_margin_ && i < end) || cells[i].text.empty()) continue;
+    skipped.note_columns.insert(i);
+    cells[i].text.clear();
+  }
+  cells.erase(cells.begin(),
+              cells.begin() + static_cast<std::ptrdiff_t>(std::min(left_margin_, cells.size())));
 }
 
 /// A comma, unless another separator cuts each of the first rows into several cells.
@@ -356,6 +398,7 @@ bool CsvTable::next(CsvScanner& scanner, CsvRow& row, Skipped& skipped) const {
     const std::size_t line = scanner.line();
     scanner.next(row);
     std::vector<CsvCell>& cells = row.cells;
+    drop_side_notes(cells, skipped);
     if (is_empty_row(row)) {
       ++skipped.empty;
       continue;
@@ -408,6 +451,9 @@ std::vector<std::string> CsvTable::notes() const {
   if (skipped_.headers > 0) skipped.push_back(with_count(skipped_.headers, "repeated header"));
   if (skipped_.filtered > 0) {
     skipped.push_back(with_count(skipped_.filtered, "row") + " of other series");
+  }
+  if (!skipped_.note_columns.empty()) {
+    skipped.push_back(with_count(skipped_.note_columns.size(), "column") + " without a heading");
   }
   if (!skipped.empty()) notes.push_back(fmt::format("skipped {}", fmt::join(skipped, ", ")));
   if (skipped_.multiline > 0) {

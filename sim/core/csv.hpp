@@ -6,6 +6,7 @@
 #include <functional>
 #include <initializer_list>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -93,6 +94,8 @@ class CsvTable {
   bool is_transcript() const { return !source_lines_.empty(); }
   /// Empty if there is none.
   const std::vector<CsvCell>& header() const { return header_; }
+  /// The number of columns of notes before the table, which the header and the rows leave out.
+  std::size_t left_margin() const { return left_margin_; }
   /// The column with this heading, in any letter case unless one has exactly this spelling. Throws
   /// CsvError if there are several.
   std::optional<std::size_t> column(std::string_view heading) const;
@@ -125,10 +128,13 @@ class CsvTable {
     std::size_t headers = 0;
     std::size_t multiline = 0;
     std::size_t filtered = 0;
+    std::set<std::size_t> note_columns;
   };
   bool adopt(std::optional<Transcript> transcript);
   void locate_in_source(std::vector<CsvCell>& cells) const;
   bool find_header(const HeadingTest& is_heading, bool in_comment);
+  void find_margins();
+  void drop_side_notes(std::vector<CsvCell>& cells, Skipped& skipped) const;
   void guess_separator();
   bool is_comment(const CsvScanner& scanner) const;
   bool next(CsvScanner& scanner, CsvRow& row, Skipped& skipped) const;
@@ -137,6 +143,8 @@ class CsvTable {
   bool latin1_ = false;
   CsvScanner scanner_{""};
   std::vector<CsvCell> header_;
+  std::size_t left_margin_ = 0;
+  std::size_t sheet_width_ = 0;  ///< the number of cells in the header's line, empty ones included
   HeadingTest is_value_;
   Skipped skipped_;
   std::vector<std::pair<std::size_t, std::string>> filters_;

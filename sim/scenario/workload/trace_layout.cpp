@@ -110,11 +110,17 @@ std::optional<std::size_t> named_column(const CsvTable& table, const TraceFormat
   const std::vector<CsvCell>& header = table.header();
   const CsvCell place = header.empty() ? CsvCell{} : header.front();
   if (const auto* position = std::get_if<std::size_t>(&column)) {
-    if (!header.empty() && *position > header.size()) {
-      throw CsvError(place, fmt::format("there is no column {} (the header has {})", *position,
-                                        header.size()));
+    if (*position == 0) return std::nullopt;
+    const std::size_t margin = table.left_margin();
+    if (*position <= margin) {
+      throw CsvError(place,
+                     fmt::format("column {} is beside the table (give it a heading)", *position));
     }
-    return *position == 0 ? std::nullopt : std::optional(*position - 1);
+    if (!header.empty() && *position > margin + header.size()) {
+      throw CsvError(place, fmt::format("there is no column {} (the header has {})", *position,
+                                        margin + header.size()));
+    }
+    return *position - 1 - margin;
   }
   const auto& heading = std::get<std::string>(column);
   if (const auto found = table.column(heading)) return found;

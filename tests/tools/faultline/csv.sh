@@ -68,6 +68,38 @@ expect 0 reproduce stored
 expect 0 validate web.json \
   --set "$trace={\"file\": \"bare.csv\", \"time\": 2, \"time_unit\": \"µs\"}"
 
+# ---- notes beside a table change nothing, even if they mention a heading or run on below it
+while read -r setting heading rows; do
+  tr ' ' '\n' <<< "$rows" | tee table.csv > sheet.csv
+  sheet=(run web.json --set "$setting" --set '/expect=[]' --verbose --no-report)
+  expect 0 "${sheet[@]}" --out plain
+  for notes in "3!s/\$/,,,,/; 3s/\$/,,mean,$heading,of all/; \$a,,,checked,7," \
+               "3!s/^/,,,,/; 3s/^/mean,$heading,of all,,/; \$achecked,7,,,,"; do
+    sed "$notes" table.csv > sheet.csv
+    expect 0 "${sheet[@]}" --out annotated
+    noted out "3 columns without a heading"
+    cmp -s {plain,annotated}/history.jsonl || complain "notes change the run: $(< sheet.csv)"
+  done
+done <<END
+/services/web/wait=empirical(sheet.csv,ms) ms call,ms read,30 read,31 write,32
+/services/web/wait=empirical(sheet.csv,unit:ms) le le,count 10,1 20,5 40,9
+/services/web/wait=empirical(sheet.csv) percentile percentile,ms 50,10 90,20 99,40
+$trace=sheet.csv time time,key 0.1,a 0.5,b 1.2,c
+$trace=sheet.csv time time,http_requests_total 0,100 1,110 2,140
+END
+# The comma in "Paris, FR" pushes a value under the empty heading.
+for row in 'Paris, FR,4,80,' 'Paris,4,80,note,more'; do
+  printf 'site,n,ms,\n%s\n' "$row" > sheet.csv
+  expect 2 validate web.json --set '/services/web/wait=empirical(sheet.csv, ms)'
+  warns "but the header names 3 columns"
+done
+# The index of a pandas table is no note.
+printf ',key\n0.5,a\n1.5,b\n' > sheet.csv
+expect 0 run web.json --set "$trace={\"file\": \"sheet.csv\", \"time\": 1, \"key\": \"key\"}"
+# Columns are numbered as in the file.
+printf ',,at,key\nnote,,0.5,a\n,,1.5,b\n' > sheet.csv
+expect 0 run web.json --set "$trace={\"file\": \"sheet.csv\", \"time\": 3, \"key\": \"key\"}"
+
 # ---- JMeter: 20 requests in 1.9 s, each with a row of its transaction controller
 {
   echo timeStamp,elapsed,label,responseMessage,URL
