@@ -5,9 +5,10 @@
 //   compare.mjs values OLD NEW...          the points of plot's CSV, or the scenario of `run --json`
 //   compare.mjs schema OLD NEW             properties and choices of two JSON schemas
 //   compare.mjs flags PROGRAM              prints every command with its arguments and options
+//   compare.mjs starters PROGRAM           prints the services and workloads of each `init MODEL`
 //   compare.mjs store-defaults PROGRAM DIR writes each scenario as run beside it (for make.sh)
 import {execFileSync, spawnSync} from 'node:child_process';
-import {existsSync, readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 
 const read = (/** @type {string} */ path) => readFileSync(path, 'utf8');
@@ -142,6 +143,25 @@ function flags(program) {
 }
 
 /**
+ * Writes the scenarios into a new folder in the current one.
+ * @param {string} program @returns {string[]} such as "init raft: services/db"
+ */
+function starterNames(program) {
+  const cwd = mkdtempSync('starters-');
+  const init = (/** @type {string[]} */ ...words) =>
+    execFileSync(program, ['init', ...words], {cwd, encoding: 'utf8', stdio: 'pipe'});
+  const models = /^Models.*\n((?: .*\n)+)/m.exec(init())?.[1].match(/\w+/g);
+  if (!models) throw new Error('init lists no models');
+  return models.flatMap((model) => {
+    init(model);
+    const scenario = JSON.parse(read(join(cwd, `${model}.json`)));
+    return ['services', 'workloads'].flatMap((kind) =>
+      Object.keys(scenario[kind]).map((name) => `init ${model}: ${kind}/${name}`),
+    );
+  });
+}
+
+/**
  * Writes each scenario as run, with one operation a workload, to NAME.stored.json; and for the
  * cheapest scenario of each model, what the result says of its services to NAME.services.json.
  * @param {string} program @param {string} folder
@@ -171,6 +191,8 @@ const [command, ...paths] = process.argv.slice(2);
 const [first, second] = paths;
 if (command === 'flags') {
   console.log(flags(first).join('\n'));
+} else if (command === 'starters') {
+  console.log(starterNames(first).join('\n'));
 } else if (command === 'store-defaults') {
   storeDefaults(first, second);
 } else {

@@ -36,6 +36,11 @@ for plugin in "$here"/plugin/*; do
   grep UNMET out
   # shellcheck source=/dev/null
   source "$plugin/checks.sh"
+  if [[ -e $plugin/package.py ]]; then
+    PATH=$work/prefix/bin:$PATH PYTHONPATH=$work/prefix/share/faultline/python \
+      /usr/bin/python3 "$plugin/package.py" > log 2>&1 ||
+      complain "the Python package has changed since $release: $(tail -n 30 log)"
+  fi
   [[ -e $plugin/python.sh ]] || continue
   if [[ -e $build/tools/lib/faultline/python_bridge.so ]]; then
     # shellcheck source=/dev/null

@@ -17,16 +17,16 @@ source "$here/results.sh"
 
 # By the commit of each release: how many scenarios it has, and how its sweeps name their program.
 declare -A scenario_count=([5dcfb85]=158 [59d1e52]=233 [7cc195e3]=255 [46eafd3d]=276
-                           [717e6c6c]=278)
+                           [717e6c6c]=278 [bc7e1781]=284)
 declare -A sweep_version=([5dcfb85]="0.1.0" [59d1e52]="0.1.0, revision 4"
                           [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22"
-                          [717e6c6c]="0.5.0, revision 27")
+                          [717e6c6c]="0.5.0, revision 27" [bc7e1781]="0.6.0, revision 32")
 # The stored results whose metrics a later correction has changed.
 corrected='^5dcfb85/|^(59d1e52|7cc195e3|46eafd3d|717e6c6c)/('
 corrected+='run|printed.json|trials|large|comparison|sweep'  # overwritten writes are not lost
 corrected+='|web|partial|design|cluster|driver|what-if|versus)$'  # replication lag is over time
 
-# What a correction has changed in the scenarios of questions, as JavaScript.
+# What a correction has changed in the scenarios of 717e6c6c's questions, as JavaScript.
 declare -A corrected_question=([5.json]='db.lag = db.ship_delay; delete db.ship_delay'
                                [8.json]='j.workloads.clients.client = "driver"'
                                [9.json]='db.hosts = "dedicated"' [10.json]='db.hosts = "dedicated"')
@@ -47,29 +47,43 @@ edit() {
 }
 never_says() { ! grep -qF -- "$1" out || complain "\"$1\" in: $(head -c 600 out)"; }
 
+# Releases share many scenarios. This maps each to the first with the same content.
+declare -A original first_with_digest
+find_originals() {
+  local digest file
+  while read -r digest file; do
+    original[$file]=${first_with_digest[$digest]:=$file}
+  done < <(md5sum "$@")
+  # The tables that a scenario reads may differ.
+  while read -r file; do original[$file]=$file; done < <(grep -lF .csv "$@")
+}
+
 # Each check_ function takes a release, whose fixtures are unpacked in the folder of that name.
 
 check_scenarios_and_flags() {
-  local scenarios
+  local scenarios file unseen=()
   mapfile -t scenarios < <(find "$1/scenarios" -name '*.json' ! -name '*.services.json')
   (( ${#scenarios[@]} == 2 * scenario_count[$1] )) ||
     complain "$1 has ${#scenarios[@]} scenarios, written and stored"
-  expect 0 validate "${scenarios[@]}"
+  find_originals "${scenarios[@]}"
+  for file in "${scenarios[@]}"; do [[ ${original[$file]} != "$file" ]] || unseen+=("$file"); done
+  expect 0 validate "${unseen[@]}"
   kept schema "$1/schema.json" new/schema.json
   ! grep -vxFf flags.txt "$here/$1/flags.txt" > missing || complain "flags are gone: $(< missing)"
 }
 
 check_keys_and_columns() {
-  local name services age pairs=()
+  local name services stored age pairs=()
   for name in run web printed.json verdict.json trials comparison sweep frontier design capacity \
               large explanation resilience nines.json web.stream window changed progress.jsonl \
               lab.json cap cluster driver slides.txt what-if versus backlog.json plots charts \
-              drawn.txt; do
+              drawn.txt hunt.json patterns.json starters.txt; do
     [[ ! -e $1/$name ]] || pairs+=("$1/$name" "new/$name")
   done
   while read -r services; do  # the metrics of each model
-    "$faultline" run "${services/services.json/stored.json}" --json > "$services.now.json"
-    pairs+=("$services" "$services.now.json")
+    stored=${original[${services/services.json/stored.json}]}
+    [[ -e $stored.now.json ]] || "$faultline" run "$stored" --json --no-reruns > "$stored.now.json"
+    pairs+=("$services" "$stored.now.json")
   done < <(find "$1/scenarios" -name '*.services.json')
   kept keys "${pairs[@]}"
   local columns="SELECT t.name, c.cid, c.name FROM sqlite_master t, pragma_table_info(t.name) c
@@ -181,16 +195,19 @@ check_import() {
 check_questions() {
   local file words
   [[ -d $1/questions ]] || return
-  mkdir "$1"/{written,asked}
+  mkdir -p "$1"/{written,asked} asked
   for file in "$1"/questions/*.json; do
     file=${file##*/}
     read -ra words < <(sed -n "${file%.json}p" "$here/questions.txt")
-    edit "$1/questions/$file" \
+    [[ $1 != 717e6c6c ]] || edit "$1/questions/$file" \
       "$with_tails; const db = j.services.db; ${corrected_question[$file]:-}"
     expect 0 run "$1/questions/$file" --json --no-reruns
     mv out "$1/written/$file"
-    expect 0 run "${words[@]}" --json --no-reruns
-    mv out "$1/asked/$file"
+    if [[ ! -e asked/$file ]]; then
+      expect 0 run "${words[@]}" --json --no-reruns
+      mv out "asked/$file"
+    fi
+    cp "asked/$file" "$1/asked"
   done
   kept values "$1"/{written,asked} "$1"/{asked,written}
 }

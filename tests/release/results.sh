@@ -132,6 +132,16 @@ write_results() {
   for kind in power_loss restart delay duplicate crash,retry; do
     hunt_with "$kind" "$to/hunts/${kind#*,}.json"
   done
+
+  # New in bc7e1781.
+  expect 1 hunt quorum:ap --check linearizable --regions 3 --keys 1 --load 50/s --duration 6s \
+    --seed 3 --max-shrink-runs 0 --json --out hunted.json
+  mv out "$to/hunt.json"
+  expect 0 compare quorum:{cp,ap} --regions 3 --pattern read-your-writes "${light[@]}" --json
+  mv out "$to/patterns.json"
+  expect 0 plot quorum:ap "${light[@]}" --y fresh_reads --out "$to/charts/fresh_reads.csv"
+  node "$here/compare.mjs" starters "$faultline" > "$to/starters.txt" || complain "init failed"
+
   (cd "$to" && find . -name '*.html' -o -name '*.svg' -o -name '*.vl.json') | sort > drawn.txt
   mv drawn.txt "$to"
 }
