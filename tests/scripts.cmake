@@ -64,6 +64,12 @@ faultline_script(project/package.sh ${CMAKE_BINARY_DIR})
 faultline_script(project/package_archive.sh ${CMAKE_BINARY_DIR})
 faultline_script(project/wheel.sh ${CMAKE_BINARY_DIR})
 faultline_script(release/release.sh ${program})
+faultline_script(release/examples.sh ${program})
+
+foreach(script IN LISTS quick_in_ci)
+  get_filename_component(folder ${script} DIRECTORY)
+  faultline_test_command("${script} --quick" ${folder}/quick ${tests}/${script} ${program} --quick)
+endforeach()
 
 # Plug-ins are built by g++, as most users' are. The sanitizers of two compilers do not mix.
 set(compiler g++)

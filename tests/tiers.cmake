@@ -21,10 +21,13 @@ set(default_tier
 
 # Slow, or in need of Slurm or of root.
 set(full_tier
-    project/package_archive.sh properties/planted.py sim/engine/platform_examples.sh
+    project/package_archive.sh properties/planted.py release/examples.sh
+    sim/engine/platform_examples.sh
     sim/experiment/sweep/executors/executors.sh sim/experiment/sweep/sweep.sh
     "tools/faultline/(limits.sh|other_tools.sh|own_files.py|usability.sh)"
     "tools/import/(public_traces|round_trip).py")
+# These scripts of the full tier also run in --ci, with the option --quick.
+set(quick_in_ci release/examples.sh sim/experiment/sweep/sweep.sh tools/faultline/own_files.py)
 
 file(GLOB_RECURSE files RELATIVE ${CMAKE_CURRENT_LIST_DIR} *.cpp *.mjs *.py *.sh)
 foreach(entry IN LISTS default_tier full_tier)

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""Commands replace and remove only the files that faultline wrote: own_files.py PROGRAM
+"""Commands replace and remove only the files that faultline wrote: own_files.py PROGRAM [--quick]
 
 The names that a command writes are taken from a real run of it, so a new file or chart is tested
-without being listed here.
+without being listed here. --quick runs some of the tests on three commands.
 """
 
 import os
@@ -46,6 +46,10 @@ FILE_COMMANDS = {
     "import": "import made/run/otlp.json --no-report",
     "init": "init etcd",
     "plot": "plot made/run --y availability"}
+QUICK_COMMANDS = ["run", "trials", "sweep"]
+QUICK_TESTS = [
+    "a_file_under_each_name_that_a_command_writes", "running_again", "links", "tasks_of_a_sweep",
+    "an_earlier_result_goes_and_the_users_files_stay", "inputs", "exports_replace_exports"]
 
 
 def attempt(words, program=(PROGRAM,)):
@@ -398,4 +402,7 @@ class OwnFiles(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    if sys.argv[1:] == ["--quick"]:
+        FOLDER_COMMANDS = {name: FOLDER_COMMANDS[name] for name in QUICK_COMMANDS}
+        sys.argv[1:] = [f"OwnFiles.test_{name}" for name in QUICK_TESTS]
     unittest.main()

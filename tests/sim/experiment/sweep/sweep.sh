@@ -2,9 +2,9 @@
 # Sweeps as a user meets them: what is refused, what interruptions leave, what the results say.
 # Prints what is wrong, and fails if anything is.
 #
-#   tests/sim/experiment/sweep/sweep.sh FAULTLINE       FAULTLINE: the program
+#   tests/sim/experiment/sweep/sweep.sh FAULTLINE [--quick]       --quick: only the first sections
 set -uo pipefail
-faultline=$(readlink -f "${1:?usage: tests/sim/experiment/sweep/sweep.sh FAULTLINE}")
+faultline=$(readlink -f "${1:?usage: tests/sim/experiment/sweep/sweep.sh FAULTLINE [--quick]}")
 tests=$(readlink -f "$(dirname "$0")/../../..")
 work=$(mktemp -d)
 trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
@@ -19,6 +19,10 @@ dump() {
     echo "$table"
     "$faultline" query "$1" "SELECT * FROM $table" --csv
   done
+}
+finish() {
+  echo "sweep: $problems problems"
+  exit $(( problems > 0 ))
 }
 
 cat > small.json <<'END_OF_SCENARIO'
@@ -93,6 +97,115 @@ expect 0 sweep own.json --no-report --plan latin_hypercube --points 4 \
   --vary '/workloads/clients/arrivals/poisson=100/s..300/s' --out hypercube
 says "4 of 4 points"
 
+# ---- files that a scenario reads are a part of it ------------------------------------------------
+printf 'time,kind,key\n0.5,put,1\n0.6,get,1\n0.7,get,1\n' > asked.csv
+cp asked.csv others.csv
+reading=(small.json --set '/workloads/clients/arrivals={"trace": "asked.csv"}' --no-report
+         --vary '/workloads/clients/arrivals/trace=asked.csv,others.csv' --trials 2 --out reading)
+expect 0 sweep "${reading[@]}" --no-run
+expect 0 sweep-task reading 1
+for file in asked others; do
+  cp "$file.csv" kept.csv
+  sed -i '$d' "$file.csv"
+  for again in "sweep --resume --out reading" "sweep-task reading 2" "sweep-collect reading"; do
+    # shellcheck disable=SC2086
+    expect 2 $again
+    warns "reading/plan.json: $file.csv has changed since the sweep started"
+  done
+  expect 2 sweep "${reading[@]}" --resume
+  warns "/files/$file.csv was "
+  mv kept.csv "$file.csv"
+done
+expect 0 sweep --resume --no-report --out reading
+says "1 of 4 runs were done already"
+
+# ---- in pieces, as other machines run it ---------------------------------------------------------
+expect 0 sweep "${quorums[@]}" --out pieces --no-run
+expect 0 query pieces
+says "0 of 6 points are done"
+for task in $(seq 18 -1 2); do expect 0 sweep-task pieces "$task"; done
+expect 0 sweep-task pieces 7
+expect 0 sweep-collect pieces
+says "17 of 18 runs are done"
+expect 0 sweep-task pieces 1
+expect 0 sweep-collect pieces
+says "18 of 18 runs are done"
+expect 0 sweep-collect pieces
+dump pieces | cmp -s - whole.txt || complain "a sweep in pieces fills other tables"
+expect 0 sweep "${quorums[@]}" --out shares --no-run
+expect 2 sweep-worker shares --share 1/2
+warns "tasks/pending"
+seq 18 > shares/tasks/pending
+expect 0 sweep-worker shares --share 1/2 -j 2
+expect 0 sweep-collect shares
+says "9 of 18 runs are done"
+OMPI_COMM_WORLD_RANK=1 OMPI_COMM_WORLD_SIZE=2 expect 0 sweep-worker shares
+expect 0 sweep-collect shares
+says "18 of 18 runs are done"
+dump shares | cmp -s - whole.txt || complain "a sweep in shares fills other tables"
+expect 2 sweep-worker shares
+warns "it is optional only under Open MPI"
+for share in 0/2 3/2 1 1/2/3 a/b; do
+  expect 2 sweep-worker shares --share "$share"
+  warns "--share $share: must be I/N"
+done
+mkdir shares/tasks
+echo 19 > shares/tasks/pending
+expect 2 sweep-worker shares --share 1/2
+warns "19 is not a task of the plan"
+expect 2 sweep-task pieces 19
+warns "1 to 18"
+expect 2 sweep-task . 1
+expect 2 sweep-collect .
+
+# ---- killed before there was a plan --------------------------------------------------------------
+mkdir early
+: > early/sweep.sqlite
+expect 2 sweep --resume --out early
+warns "early: contains no plan yet (repeat the command with its scenario"
+expect 2 query early
+warns "early: contains no tables yet"
+
+# ---- reproduce -----------------------------------------------------------------------------------
+expect 0 reproduce whole --run 5
+says "run 5                 the same"
+expect 2 reproduce whole
+warns "is a sweep (choose one of its runs"
+expect 2 reproduce whole --run 19
+warns "--run 19: is not a finished run of whole"
+cp -r whole changed
+sqlite3 changed/sweep.sqlite "UPDATE runs SET digest = 'another' WHERE run = 5" \
+  "UPDATE metrics SET value = 1 WHERE run = 5 AND metric = 'operations'" ||
+  complain "the tables cannot be changed"
+expect 1 reproduce changed --run 5
+says "run 5                 differs"
+says "operations of workload "
+expect 0 reproduce changed --run 6
+sqlite3 changed/sweep.sqlite "ALTER TABLE runs DROP COLUMN digest"
+expect 2 reproduce changed --run 6
+warns "changed/sweep.sqlite: has no digests of its runs"
+
+# ---- query ---------------------------------------------------------------------------------------
+expect 0 query whole
+says "6 of 6 points are done"
+expect 0 query whole "SELECT count(*) AS many FROM runs"
+says "many"
+says "18"
+expect 0 query whole "SELECT value FROM estimates WHERE metric = 'latency.p99' LIMIT 2" --json
+node -e 'if (JSON.parse(require("fs").readFileSync("out")).length !== 2) process.exit(1)' ||
+  complain "query --json: $(head -c 300 out)"
+expect 2 query whole "DELETE FROM runs"
+warns "only reads"
+expect 2 query whole "SELECT nothing FROM nowhere"
+warns "nowhere"
+expect 2 query whole "SELECT 1; SELECT 2"
+expect 2 query .
+warns "sweep.sqlite"
+expect 2 query whole "SELECT 1" --csv --json
+dump whole | cmp -s - whole.txt || complain "a query has changed the tables"
+
+[[ ${2:-} != --quick ]] || finish
+
 # ---- one warm-up for all points, found once ------------------------------------------------------
 # Reads of keys that nobody has written yet are quicker by one answer.
 settling=(small.json --set /warmup=detect --set /duration=40s --no-report --trials 2
@@ -166,75 +279,6 @@ mkdir -p counted/tasks
 cp killed/tasks/1 counted/tasks/1
 expect 0 sweep-collect counted
 says "0 of 18 runs are done"
-
-# ---- files that a scenario reads are a part of it ------------------------------------------------
-printf 'time,kind,key\n0.5,put,1\n0.6,get,1\n0.7,get,1\n' > asked.csv
-cp asked.csv others.csv
-reading=(small.json --set '/workloads/clients/arrivals={"trace": "asked.csv"}' --no-report
-         --vary '/workloads/clients/arrivals/trace=asked.csv,others.csv' --trials 2 --out reading)
-expect 0 sweep "${reading[@]}" --no-run
-expect 0 sweep-task reading 1
-for file in asked others; do
-  cp "$file.csv" kept.csv
-  sed -i '$d' "$file.csv"
-  for again in "sweep --resume --out reading" "sweep-task reading 2" "sweep-collect reading"; do
-    # shellcheck disable=SC2086
-    expect 2 $again
-    warns "reading/plan.json: $file.csv has changed since the sweep started"
-  done
-  expect 2 sweep "${reading[@]}" --resume
-  warns "/files/$file.csv was "
-  mv kept.csv "$file.csv"
-done
-expect 0 sweep --resume --no-report --out reading
-says "1 of 4 runs were done already"
-
-# ---- in pieces, as other machines run it ---------------------------------------------------------
-expect 0 sweep "${quorums[@]}" --out pieces --no-run
-expect 0 query pieces
-says "0 of 6 points are done"
-for task in $(seq 18 -1 2); do expect 0 sweep-task pieces "$task"; done
-expect 0 sweep-task pieces 7
-expect 0 sweep-collect pieces
-says "17 of 18 runs are done"
-expect 0 sweep-task pieces 1
-expect 0 sweep-collect pieces
-says "18 of 18 runs are done"
-expect 0 sweep-collect pieces
-dump pieces | cmp -s - whole.txt || complain "a sweep in pieces fills other tables"
-expect 0 sweep "${quorums[@]}" --out shares --no-run
-expect 2 sweep-worker shares --share 1/2
-warns "tasks/pending"
-seq 18 > shares/tasks/pending
-expect 0 sweep-worker shares --share 1/2 -j 2
-expect 0 sweep-collect shares
-says "9 of 18 runs are done"
-OMPI_COMM_WORLD_RANK=1 OMPI_COMM_WORLD_SIZE=2 expect 0 sweep-worker shares
-expect 0 sweep-collect shares
-says "18 of 18 runs are done"
-dump shares | cmp -s - whole.txt || complain "a sweep in shares fills other tables"
-expect 2 sweep-worker shares
-warns "it is optional only under Open MPI"
-for share in 0/2 3/2 1 1/2/3 a/b; do
-  expect 2 sweep-worker shares --share "$share"
-  warns "--share $share: must be I/N"
-done
-mkdir shares/tasks
-echo 19 > shares/tasks/pending
-expect 2 sweep-worker shares --share 1/2
-warns "19 is not a task of the plan"
-expect 2 sweep-task pieces 19
-warns "1 to 18"
-expect 2 sweep-task . 1
-expect 2 sweep-collect .
-
-# ---- killed before there was a plan --------------------------------------------------------------
-mkdir early
-: > early/sweep.sqlite
-expect 2 sweep --resume --out early
-warns "early: contains no plan yet (repeat the command with its scenario"
-expect 2 query early
-warns "early: contains no tables yet"
 
 # ---- a worker dies -------------------------------------------------------------------------------
 expect_killed sweep small.json --set /duration=2000s --vary /services/store/read_quorum=1,2 \
@@ -373,44 +417,6 @@ expect 0 sweep small.json --vary /services/store/read_quorum=1..3 --plan latin_h
 says "3 of 3 points"
 says "the Latin hypercube of 100 points has 3 distinct points"
 
-# ---- reproduce -----------------------------------------------------------------------------------
-expect 0 reproduce whole --run 5
-says "run 5                 the same"
-expect 2 reproduce whole
-warns "is a sweep (choose one of its runs"
-expect 2 reproduce whole --run 19
-warns "--run 19: is not a finished run of whole"
-cp -r whole changed
-sqlite3 changed/sweep.sqlite "UPDATE runs SET digest = 'another' WHERE run = 5" \
-  "UPDATE metrics SET value = 1 WHERE run = 5 AND metric = 'operations'" ||
-  complain "the tables cannot be changed"
-expect 1 reproduce changed --run 5
-says "run 5                 differs"
-says "operations of workload "
-expect 0 reproduce changed --run 6
-sqlite3 changed/sweep.sqlite "ALTER TABLE runs DROP COLUMN digest"
-expect 2 reproduce changed --run 6
-warns "changed/sweep.sqlite: has no digests of its runs"
-
-# ---- query ---------------------------------------------------------------------------------------
-expect 0 query whole
-says "6 of 6 points are done"
-expect 0 query whole "SELECT count(*) AS many FROM runs"
-says "many"
-says "18"
-expect 0 query whole "SELECT value FROM estimates WHERE metric = 'latency.p99' LIMIT 2" --json
-node -e 'if (JSON.parse(require("fs").readFileSync("out")).length !== 2) process.exit(1)' ||
-  complain "query --json: $(head -c 300 out)"
-expect 2 query whole "DELETE FROM runs"
-warns "only reads"
-expect 2 query whole "SELECT nothing FROM nowhere"
-warns "nowhere"
-expect 2 query whole "SELECT 1; SELECT 2"
-expect 2 query .
-warns "sweep.sqlite"
-expect 2 query whole "SELECT 1" --csv --json
-dump whole | cmp -s - whole.txt || complain "a query has changed the tables"
-
 # ---- frontier ------------------------------------------------------------------------------------
 bounds=(small.json --vary /services/store/read_quorum=1..3 --vary /services/store/write_quorum=1..3
         --where "latency.p99 > 1.2ms" --where "stale_reads < 3%" --trials 4 --max-trials 16 -j 2)
@@ -454,8 +460,4 @@ warns "is not varied"
 expect 2 frontier small.json --vary /services/store/timeout=1s,2s --minimise /seed --out never
 [[ ! -e never ]] || complain "a search that is refused leaves a folder"
 
-if (( problems > 0 )); then
-  echo "sweep: $problems problems"
-  exit 1
-fi
-echo "sweep: no problems"
+finish
