@@ -111,11 +111,12 @@ Outputs outputs_of_cap(bool report) {
       {"cap.json", "cap.html"}, {"cap.json", "cap.html"}, "cap-(timelines|timeline-.+|trade-off)"};
 }
 
-Outputs outputs_of_sweep_report() {
+Outputs outputs_of_sweep_report(const Scenario& scenario) {
   return {{"sweep.html", "findings.json"},
           {"sweep.html"},
           "(pareto|(heat|lines|tornado)-"
-          "(availability|goodput|latency-p50|latency-p99|stale-fraction))(-.+)?"};
+          "(availability|goodput|latency-p50|latency-p99|stale-fraction|monthly-cost|.+-of" +
+              chart_subjects({&scenario}) + "))(-.+)?"};
 }
 
 void check_outputs(const std::string& folder, const Outputs& outputs,

@@ -140,7 +140,7 @@ int sweep_command(SweepCommandOptions options) {
   folder.check(plan, options.resume, inputs);
   warn_of_resilience_expectations({plan.base()});
   if (!options.no_report && !options.no_run) {
-    check_outputs(options.out, outputs_of_sweep_report(), inputs);
+    check_outputs(options.out, outputs_of_sweep_report(plan.base()), inputs);
   }
   if (!options.resume) ask_whether_so_many(plan, options, plan.trials());
   std::set<std::uint64_t> left_out;
