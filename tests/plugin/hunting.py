@@ -74,7 +74,7 @@ class Hunting(unittest.TestCase):
         self.assertIn("one leader in a term", Path("inside/failure/spacetime.svg").read_text())
 
     def test_the_default_check_is_the_claim(self):
-        for store, check in [("atomic_commit", "serializable"), ("multi_leader", "convergence"),
+        for store, check in [("atomic_commit", "serializable"),
                              ("percolator", "snapshot_isolation"),
                              ("raft --shards 3", "linearizable")]:
             answer = hunt_json(f"{store} --load 20/s --duration 5s --seeds 2")
@@ -101,16 +101,14 @@ class Hunting(unittest.TestCase):
         ask("hunt raft.json --faults " + text.split("add --faults ")[1].split()[0], status=1)
 
     def test_a_violation_after_wiped_data_has_a_caveat(self):
-        self.assertIn("can wipe a node's data", ask("hunt redis --check linearizable "
-                                                    "--max-shrink-runs 0", status=1))
+        self.assertIn("can wipe a node's data", ask("hunt redis --max-shrink-runs 0", status=1))
 
     def test_a_permanent_fault_is_no_failure_to_recover(self):
         write("down.json", {**RAFT, "faults": [{"at": "4s", "crash": "db"}]})
         self.assertIn("but not recovery", ask("hunt down.json --seeds 3"))
 
     def test_the_released_kinds_give_the_released_schedules(self):
-        text = ask("hunt redis --check linearizable --faults crash,partition,pause,loss "
-                   "--max-shrink-runs 0", status=1)
+        text = ask("hunt redis --faults crash,partition,pause,loss --max-shrink-runs 0", status=1)
         self.assertIn("with seed 4 and 5 faults", text)
         self.assertIn("at 3933ms", text)
 

@@ -83,7 +83,7 @@ export const outcomeName = (outcome) =>
 export function operationText({kind, written, observed}) {
   const seen = observed.map((value) => value ?? 'nothing').join(', ');
   if (kind === 'get') return `read ${seen}`.trim();
-  if (kind === 'put' || kind === 'insert') return `${kindName(kind)} ${written ?? 'nothing'}`;
+  if (['put', 'insert', 'add', 'remove'].includes(kind)) return `${kindName(kind)} ${written ?? 'nothing'}`;
   if (kind !== 'read_modify_write' || written === null) return kindName(kind);
   return `${seen && `read ${seen}, `}write ${written}`;
 }

@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include "sim/core/sandbox.hpp"
+#include "sim/experiment/hunt/harm.hpp"
 #include "sim/experiment/hunt/recovery.hpp"
+#include "sim/experiment/hunt/visibility.hpp"
 #include "sim/experiment/jobs/model_failure.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -31,8 +33,17 @@ Json results_of_check(const Run& run, const std::string& claim) {
   };
   add(run_checkers(run));
   for (const auto& [service, workloads] : run.workloads_by_keeper()) {
-    add(run.large() ? report_sampled_consistency(run, service, workloads, [](const auto&) {}).checks
-                    : report_consistency(run, service, workloads).checks);
+    std::size_t stale = 0;
+    const auto count = [&](const ReadStaleness& read) { stale += read.stale() ? 1U : 0U; };
+    const ConsistencyReport report =
+        run.large() ? report_sampled_consistency(run, service, workloads, count)
+                    : report_consistency(run, service, workloads);
+    add(report.checks);
+    if (claim != "linearizable" || !report.checks.contains(claim) ||
+        found.back()["verdict"] != "invalid")
+      continue;
+    if (report.stale_reads) std::ranges::for_each(*report.stale_reads, count);
+    found.back()["harm"] = harm_notes(run, service, stale);
   }
   return found;
 }
@@ -49,6 +60,7 @@ HuntFinding hunt_finding_of(const Json& checks) {
     finding.wrote_nothing |= check.value("reason", "") == "Nothing was written.";
     if (verdict != "invalid" || check["witness"].empty()) continue;
     finding.text = check["witness"][0]["explanation"];
+    finding.harm = check.value("harm", std::vector<std::string>());
     for (const Json& operation : check["witness"][0]["operations"]) {
       finding.has_refusal |= operation["outcome"] == "failed";
       finding.by = std::max(finding.by, operation["invoked"].get<double>());
@@ -80,7 +92,8 @@ std::optional<Scenario> CandidateRunner::read(const Json& json) const {
 }
 
 std::vector<HuntFinding> CandidateRunner::simulate(const std::vector<Json>& candidates,
-                                                   bool only_probes) const {
+                                                   HuntTest test) const {
+  const bool only_probes = test == HuntTest::probes;
   const auto folder = [&](std::size_t i) { return fmt::format("{}/{}", scratch_.path(), i); };
   std::vector<pid_t> children;
   children.reserve(candidates.size());
@@ -93,8 +106,11 @@ std::vector<HuntFinding> CandidateRunner::simulate(const std::vector<Json>& cand
       const InvariantWatch* invariants = InvariantWatch::of(run);
       prepare_folder(folder(children.size()));
       write_json(folder(children.size()) + "/result.json",
-                 {{"checks", only_probes ? Json::array() : results_of_check(run, options_.claim)},
+                 {{"checks", only_probes                   ? Json::array()
+                             : test == HuntTest::read_back ? check_read_back(run)
+                                                           : results_of_check(run, options_.claim)},
                   {"invariants", invariants != nullptr && invariants->checked() > 0},
+                  {"unserved", never_served(run)},
                   {"failing", failing_at_end(run, only_probes)}});
       return exit_ok;
     };
@@ -109,6 +125,7 @@ std::vector<HuntFinding> CandidateRunner::simulate(const std::vector<Json>& cand
       findings[i] =
           only_probes ? HuntFinding{HuntFinding::passed} : hunt_finding_of(result["checks"]);
       findings[i].failing = result["failing"];
+      findings[i].unserved = result["unserved"];
       findings[i].checked_invariants = result["invariants"];
     } catch (const ModelFailure& failure) {
       findings[i] = {HuntFinding::model_failure, failure.sentence(), seconds(failure.at)};
@@ -130,7 +147,7 @@ void CandidateRunner::require_finished(const Json& candidate, const HuntFinding&
 
 HuntFinding CandidateRunner::probe(const Json& candidate) const {
   HuntFinding finding =
-      simulate(std::vector(1, with_probes(candidate, *read(candidate))), true).front();
+      simulate(std::vector(1, with_probes(candidate, *read(candidate))), HuntTest::probes).front();
   require_finished(candidate, finding);
   return finding;
 }

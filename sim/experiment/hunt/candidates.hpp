@@ -19,7 +19,12 @@ struct HuntFinding {
   int status = exit_ok;     ///< of its process
   std::string invariant{};  ///< see ModelFailure
   bool checked_invariants = false;
+  Json unserved{};                  ///< see never_served()
+  std::vector<std::string> harm{};  ///< see harm_notes()
 };
+
+/// What a run is judged by: the hunt's check, with_probes() or with_read_back().
+enum class HuntTest { claim, probes, read_back };
 
 /// The scenario, with the expectation that makes a run check invariants.
 Json expecting_invariants(Json scenario);
@@ -36,7 +41,7 @@ class CandidateRunner {
 
   /// Simulates all at the same time. A candidate that is no valid scenario is undecided.
   std::vector<HuntFinding> simulate(const std::vector<Json>& candidates,
-                                    bool only_probes = false) const;
+                                    HuntTest test = HuntTest::claim) const;
   /// Throws if the run met a limit or an internal error. It is apart from simulate(), so that such
   /// a run cannot hide a violation earlier in its batch.
   void require_finished(const Json& candidate, const HuntFinding& finding) const;

@@ -2,6 +2,7 @@
 
 #include "sim/experiment/jobs/among_processes.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
+#include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
@@ -33,17 +34,13 @@ DefaultCheck claimed_consistency(const ServiceSettings& store, const Claims& cla
   if (claims.on_partition == Claims::Partition::consistency &&
       claims.otherwise == Claims::Else::consistency && claims.caveat.empty())
     return {"linearizable"};
-  if (is_set_to(store, "anti_entropy", "0s"))
-    return {"linearizable",
-            "caveat: " + store.name +
-                " does not claim to be linearizable, nor to converge without anti_entropy"};
   return {"convergence", "not checked: linearizable, which " + store.name +
                              " does not claim (choose with --check)"};
 }
 
 }  // namespace
 
-DefaultCheck default_check(const Scenario& scenario, bool always_linearizable, Progress& progress) {
+DefaultCheck default_check(const Scenario& scenario, Progress& progress) {
   std::optional<DefaultCheck> other;
   for (const WorkloadSettings& workload : scenario.workloads) {
     const auto keeper = keeper_seen_by(scenario, workload.name);
@@ -52,8 +49,9 @@ DefaultCheck default_check(const Scenario& scenario, bool always_linearizable, P
     if (!has_replicas(*store.model, store.parameters.get())) continue;
     const DataKind kind = store.model->data_kind(store.parameters.get());
     if (kind == DataKind::registers)
-      return claimed_consistency(
-          store, always_linearizable ? Claims{} : deployed_claims(scenario, *keeper, progress));
+      return is_plugin_model(*store.model)
+                 ? claimed_consistency(store, deployed_claims(scenario, *keeper, progress))
+                 : DefaultCheck{"linearizable"};
     if (other) continue;
     other =
         kind == DataKind::transactional

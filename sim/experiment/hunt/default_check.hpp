@@ -1,4 +1,4 @@
-// What a hunt checks unless the user names a check: the guarantee that the store claims.
+// What a hunt checks unless the user names a check.
 #pragma once
 
 #include <string>
@@ -10,11 +10,11 @@ namespace faultline {
 
 struct DefaultCheck {
   std::string name;
-  std::string note{};  ///< for a store that does not claim to be linearizable
+  std::string note{};  ///< what a pass leaves unchecked
 };
 
 /// Of the first store that a workload sees, or else the first check that a monitor reports.
-/// `always_linearizable`: the claims of a store of registers are not consulted.
-DefaultCheck default_check(const Scenario& scenario, bool always_linearizable, Progress& progress);
+/// A built-in key-value store must be linearizable, and any other store must keep its claim.
+DefaultCheck default_check(const Scenario& scenario, Progress& progress);
 
 }  // namespace faultline

@@ -13,6 +13,9 @@ namespace faultline {
 /// and otherwise null. Only the workloads of with_probes() count if `only_probes`.
 Json failing_at_end(const Run& run, bool only_probes);
 
+/// {"of", "kind"} of a failed request if all reads or all writes of a store failed, or else null.
+Json never_served(const Run& run);
+
 /// `written`, from which `scenario` was read, with the rest and the fresh clients. Null if a fault
 /// never ends, or if no workload sends ordinary requests.
 Json with_probes(Json written, const Scenario& scenario);

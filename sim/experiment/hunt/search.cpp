@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,13 +10,14 @@
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/hunt/candidates.hpp"
 #include "sim/experiment/hunt/counted_faults.hpp"
+#include "sim/experiment/hunt/quiescence.hpp"
 #include "sim/experiment/hunt/recovery.hpp"
 #include "sim/experiment/hunt/shrinking.hpp"
 #include "sim/experiment/hunt/swarm.hpp"
+#include "sim/experiment/hunt/visibility.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/experiment/resilience/drill.hpp"
 #include "sim/run/invariant_watch.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/fault/roles.hpp"
@@ -57,55 +59,75 @@ class Hunt {
   }
 
   HuntResult run(const HuntFound& hear) {
-    const auto broken = find_broken(counted_.hazards, options_.seeds);
-    if (!broken) {
-      // Harsh faults may keep a few runs from writing, and those runs violate nothing.
-      if (2 * unwritten_ < options_.seeds) undecided_ -= unwritten_;
-      HuntResult result{std::nullopt, undecided_, {}, options_.seeds, options_.claim};
-      result.notes = limits_of_search();
-      return result;
+    if (const auto broken = find_broken(counted_.hazards, options_.seeds))
+      return report(*broken, tried_, hear);
+    // Harsh faults may keep a few runs from writing, and those runs violate nothing.
+    if (2 * unwritten_ < options_.seeds) undecided_ -= unwritten_;
+    HuntResult result{std::nullopt, undecided_, {}, options_.seeds, options_.claim};
+    if (const auto idle = find_unserved()) return report_unserved(*idle, hear);
+    watches_ = false;
+    if (options_.claim == "convergence") {
+      test_ = HuntTest::read_back;
+      if (const auto broken =
+              find_broken(counted_.hazards, std::min(options_.seeds, max_read_backs)))
+        return report(*broken, options_.seeds, hear);
+      test_ = HuntTest::claim;
     }
-    wanted_ = broken->finding.kind;
-    invariant_ = broken->finding.invariant;
-    const std::size_t schedules = tried_;
-    std::string claim = wanted_ == HuntFinding::no_recovery ? "recovery" : options_.claim;
+    result.notes = limits_of_search();
+    return result;
+  }
+
+ private:
+  static constexpr std::uint64_t max_read_backs = 50;
+
+  struct Broken {
+    Json scenario;
+    HuntFinding finding;
+  };
+
+  /// Repeats and shrinks a failing run.
+  HuntResult report(const Broken& broken, std::uint64_t schedules, const HuntFound& hear) {
+    wanted_ = broken.finding.kind;
+    invariant_ = broken.finding.invariant;
+    std::string claim = wanted_ == HuntFinding::no_recovery ? "recovery" : tested();
     if (!invariant_.empty()) claim = InvariantWatch::check_name;
     const bool fails = wanted_ == HuntFinding::model_failure;
     // A model may also fail in the code of an invariant.
-    watches_ = watches_ && fails &&
-               (!invariant_.empty() ||
-                runner_.simulate(std::vector(1, broken->scenario)).front().kind != wanted_);
-    const auto again = first_broken(1, [&](std::size_t) { return broken->scenario; });
-    if (!again || (!fails && again->finding.text != broken->finding.text)) {
+    const bool watched = std::exchange(watches_, false);
+    watches_ =
+        watched && fails &&
+        (!invariant_.empty() ||
+         runner_.simulate(std::vector(1, prepared(broken.scenario))).front().kind != wanted_);
+    const auto again = first_broken(1, [&](std::size_t) { return broken.scenario; });
+    if (!again || (!fails && again->finding.text != broken.finding.text)) {
       refuse(options_.scenario,
              "the model is not deterministic: a failing run went differently when repeated (draw "
              "random numbers and read the time only through the node)");
     }
     const bool crashes = fails && invariant_.empty();
     const std::string subject = invariant_.empty() ? claim : "the invariant \"" + invariant_ + "\"";
-    hear(broken->scenario, crashes ? "the model fails" : subject + " is violated");
-    auto [smallest, finding] = shrink(*broken);
-    if (watches_) smallest = expecting_invariants(smallest);
+    hear(broken.scenario, crashes ? "the model fails" : subject + " is violated");
+    auto [smallest, finding] = shrink(broken);
+    smallest = prepared(smallest);
     if (wanted_ == HuntFinding::no_recovery) {
-      smallest = with_probes(smallest, *runner_.read(smallest));
+      smallest = with_probes(bounded(smallest), *runner_.read(smallest));
       const std::string of = finding.failing["of"];
       const std::string kind = finding.failing["kind"];
-      smallest["expect"].push_back(
-          {{"metric", "kinds." + kind + ".availability"}, {"of", of}, {"above", 0.5}});
+      expect_served(smallest, finding.failing);
       finding.text = fmt::format(
           "service did not come back. New clients began at {}, long after the last fault, and {} "
           "of their {} {} failed.",
           smallest["workloads"][of].value("start", ""), finding.failing["failed"].dump(),
           finding.failing["sent"].dump(), wording::operations_of_kind(kind));
-    } else if (!fails) {
+    } else if (!fails && test_ == HuntTest::claim) {
       smallest["expect"] = Json::array();
       for (const auto& workload : smallest["workloads"].items())
         smallest["expect"].push_back({{"check", claim}, {"of", workload.key()}});
     }
-    smallest["description"] = "The smallest scenario found by faultline hunt that " +
-                              (crashes ? "makes the model fail." : "violates \"" + claim + "\".");
+    describe(smallest, crashes ? "" : claim);
     HuntResult result{smallest, 0, {}, schedules, claim};
     if (!finding.text.empty()) result.notes.push_back("what went wrong: " + finding.text);
+    result.notes.insert(result.notes.end(), finding.harm.begin(), finding.harm.end());
     if (const auto saved = runner_.read(smallest); saved && wipes_state(*saved)) {
       result.notes.emplace_back(
           "caveat: a crash here can wipe a node's data (durability, lost_disk), which many correct "
@@ -114,11 +136,47 @@ class Hunt {
     return result;
   }
 
- private:
-  struct Broken {
-    Json scenario;
-    HuntFinding finding;
-  };
+  /// This scenario is not shrunk, since a correct model also serves nobody in a short enough run.
+  HuntResult report_unserved(Broken idle, const HuntFound& hear) const {
+    const std::string check = "availability";
+    const std::string kind = idle.finding.unserved["kind"];
+    hear(idle.scenario, check + " is violated");
+    expect_served(idle.scenario, idle.finding.unserved);
+    describe(idle.scenario, check);
+    const std::string text = fmt::format("what went wrong: all {} failed, even without a fault.",
+                                         wording::operations_of_kind(kind));
+    return {idle.scenario, 0, {text}, options_.seeds, check};
+  }
+
+  static void expect_served(Json& scenario, const Json& requests) {
+    const std::string metric = "kinds." + requests["kind"].get<std::string>() + ".availability";
+    scenario["expect"].push_back({{"metric", metric}, {"of", requests["of"]}, {"above", 0.5}});
+  }
+
+  /// `check` is empty if the model itself fails.
+  static void describe(Json& scenario, const std::string& check) {
+    scenario["description"] =
+        "The smallest scenario found by faultline hunt that " +
+        (check.empty() ? "makes the model fail." : "violates \"" + check + "\".");
+  }
+
+  std::string tested() const {
+    return test_ == HuntTest::read_back ? "visibility" : options_.claim;
+  }
+
+  Json bounded(const Json& json) const { return with_bounded_delays(json, base_["faults"]); }
+
+  /// The scenario that is run for a candidate.
+  Json prepared(Json json) const {
+    if (const auto scenario = awaits_convergence() ? runner_.read(json) : std::nullopt) {
+      if (test_ == HuntTest::read_back) return with_read_back(json, *scenario);
+      // A fault can outlast the load, above all in a scenario that has been shrunk.
+      const double end = seconds(scenario->duration);
+      const double wait = healing_time(*scenario).value_or(end) - end + convergence_time(*scenario);
+      if (json.emplace("settle", milliseconds_text(wait)).second) json.erase("interval");
+    }
+    return watches_ ? expecting_invariants(json) : json;
+  }
 
   void read_claim() const {
     if (options_.claim == InvariantWatch::check_name) return;
@@ -148,15 +206,24 @@ class Hunt {
       for (Json& fault : random_faults(*scenario_, hazards, seed))
         json["faults"].push_back(std::move(fault));
     }
-    if (options_.by_default &&
-        (options_.claim == "convergence" || options_.claim == "strong_eventual")) {
-      // "Eventually" allows for a failover and for TCP's backoff.
-      double timer = 0;
-      for (const ServiceSettings& service : scenario_->services)
-        timer = std::max(timer, resilience::longest_timer(service));
-      json.emplace("settle", milliseconds_text(60 + 4 * timer));
-    }
-    return json;
+    return awaits_convergence() ? bounded(json) : json;
+  }
+
+  bool awaits_convergence() const {
+    return options_.claim == "convergence" || options_.claim == "strong_eventual";
+  }
+
+  /// A run without any fault in which a store fails all its reads or all its writes.
+  std::optional<Broken> find_unserved() {
+    if (options_.claim == InvariantWatch::check_name) return std::nullopt;
+    if (can_check_recovery() && calm_probe_->unserved.is_null()) return std::nullopt;
+    Json calm = base_;
+    calm.update({{"faults", Json::array()}, {"seed", scenario_->seed}});
+    const auto scenario = runner_.read(calm);
+    if (!scenario) return std::nullopt;
+    const HuntFinding finding = base_["faults"].empty() ? *calm_probe_ : runner_.probe(calm);
+    if (finding.unserved.is_null()) return std::nullopt;
+    return Broken{with_probes(calm, *scenario), finding};
   }
 
   /// Whether the probes are served without the hunt's faults.
@@ -171,9 +238,9 @@ class Hunt {
         !can_check_recovery())
       return;
     if (stuck_without_state_ && wipes_state(*runner_.read(json))) return;
-    const HuntFinding probed = runner_.probe(json);
+    const HuntFinding probed = runner_.probe(bounded(json));
     if (probed.kind == HuntFinding::model_failure) {
-      json = with_probes(json, *runner_.read(json));
+      json = with_probes(bounded(json), *runner_.read(json));
       finding = probed;
     }
     const Json& failing = probed.failing;
@@ -192,8 +259,8 @@ class Hunt {
       std::vector<Json> batch;
       while (batch.size() < options_.jobs && next < count) batch.push_back(candidate(next++));
       std::vector<Json> runs = batch;
-      if (watches_) std::ranges::transform(batch, runs.begin(), expecting_invariants);
-      std::vector<HuntFinding> findings = runner_.simulate(runs);
+      for (Json& each : runs) each = prepared(each);
+      std::vector<HuntFinding> findings = runner_.simulate(runs, test_);
       for (std::size_t i = 0; i < batch.size(); ++i) {
         ++tried_;
         runner_.require_finished(batch[i], findings[i]);
@@ -204,11 +271,12 @@ class Hunt {
           refused_duplicate_ = true;
           continue;
         }
-        check_recovery(batch[i], findings[i]);
+        if (test_ == HuntTest::claim) check_recovery(batch[i], findings[i]);
         const HuntFinding::Kind kind = findings[i].kind;
         if (wanted_ ? kind == wanted_ && findings[i].invariant == invariant_
                     : kind >= HuntFinding::violation)
           return Broken{batch[i], findings[i]};
+        if (test_ == HuntTest::read_back && kind == HuntFinding::passed) ++read_backs_;
         sampled_ |= kind == HuntFinding::passed_in_sample;
         if (kind == HuntFinding::undecided) ++undecided_;
         if (kind == HuntFinding::undecided && findings[i].wrote_nothing) ++unwritten_;
@@ -218,7 +286,7 @@ class Hunt {
   }
 
   std::optional<Broken> find_broken(const Hazards& hazards, std::uint64_t seeds) {
-    const auto bar = progress_.stage(fmt::format("testing {}", options_.claim));
+    const auto bar = progress_.stage(fmt::format("testing {}", tested()));
     return first_broken(seeds, [&](std::size_t i) {
       bar->show(static_cast<double>(i) / static_cast<double>(seeds));
       return with_seed(options_.first_seed + i, hazards);
@@ -233,6 +301,12 @@ class Hunt {
         can_check_recovery() ? "and recovery after the faults"
                              : "but not recovery, which needs faults that end and ordinary "
                                "requests that succeed without them")};
+    if (read_backs_ > 0) {
+      notes.push_back("checked: visibility of a fresh write, after " +
+                      wording::counted(static_cast<double>(read_backs_), "schedule"));
+    } else if (options_.claim == "convergence") {
+      notes.emplace_back("not checked: visibility of a fresh write");
+    }
     if (stuck_without_state_)
       notes.emplace_back(
           "not counted: service did not come back after crashes that can wipe a node's data "
@@ -244,7 +318,6 @@ class Hunt {
     if (options_.claim == InvariantWatch::check_name && !checked_invariants_)
       notes.front() = "not checked: invariants, since no node declared one or reported a term";
     wanted_ = HuntFinding::violation;
-    watches_ = false;
     std::vector<std::string> untried = hazard_names();
     for (const std::string& kind : hazard_names(counted_.hazards)) std::erase(untried, kind);
     for (const auto& [kind, excuse] : counted_.unclaimed) {
@@ -322,6 +395,8 @@ class Hunt {
   std::optional<HuntFinding> calm_probe_;
   bool stuck_without_state_ = false;
   bool refused_duplicate_ = false;
+  HuntTest test_ = HuntTest::claim;
+  std::size_t read_backs_ = 0;  ///< runs in which a fresh write was read back
   std::size_t unwritten_ = 0;
   std::size_t undecided_ = 0;
   bool sampled_ = false;

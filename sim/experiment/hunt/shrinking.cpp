@@ -8,14 +8,11 @@
 #include "sim/experiment/hunt/hunt.hpp"
 
 namespace faultline {
-namespace {
 
-double fault_time(const Json& fault, const char* key = "at") {
+double fault_time(const Json& fault, const char* key) {
   const Json at = fault.value(key, Json());
   return at.is_string() ? seconds(parse_duration(at.get<std::string>())) : 0;
 }
-
-}  // namespace
 
 Json cut_off_at(Json scenario, double end) {
   scenario["duration"] = milliseconds_text(end);

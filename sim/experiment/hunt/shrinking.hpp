@@ -7,6 +7,9 @@
 
 namespace faultline {
 
+/// A time of a fault as a scenario writes it, in seconds; 0 if it has none.
+double fault_time(const Json& fault, const char* key = "at");
+
 /// `scenario` with a run of `end` seconds, and without the faults that begin later.
 Json cut_off_at(Json scenario, double end);
 

@@ -191,14 +191,17 @@ int add_sequence(const Scenario& scenario, const std::string& folder, Progress& 
 
 }  // namespace
 
-bool has_plugin_model(const Scenario& scenario) {
+bool is_plugin_model(const Model& model) {
   const auto file_of = [](const void* address) {
     Dl_info info{};
     return dladdr(address, &info) != 0 ? info.dli_fbase : nullptr;
   };
-  return std::ranges::any_of(scenario.services, [&](const ServiceSettings& service) {
-    const Model& model = *service.model;
-    return file_of(&typeid(model)) != file_of(&film_overrun);
+  return file_of(&typeid(model)) != file_of(&film_overrun);
+}
+
+bool has_plugin_model(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.services, [](const ServiceSettings& service) {
+    return is_plugin_model(*service.model);
   });
 }
 

@@ -43,6 +43,7 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
 int film_into(const Scenario& scenario, const std::string& folder, Progress& progress);
 
 bool has_plugin_model(const Scenario& scenario);
+bool is_plugin_model(const Model& model);
 
 /// Warns if the trace of a finished run is incomplete.
 void say_what_trace_lacks(const Run& run, Progress& progress);

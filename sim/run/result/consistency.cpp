@@ -107,19 +107,49 @@ Json hierarchy_json(const RunHistory& history, const Hierarchy& hierarchy) {
   return {{"strongest", strongest}, {"levels", levels}, {"implies", lines}};
 }
 
+/// The last updates of a key before its replicas diverged for good, or reached the value on which
+/// they agree, and the next update.
+std::vector<OperationId> decisive_updates(const Run& run, std::size_t service, Key key,
+                                          const CheckOptions& options) {
+  constexpr std::size_t max_updates = 4;
+  Time changed{};
+  for (const ReplicaLedger& ledger : run.recorder().replicas(service).ledgers()) {
+    for (const ReplicaLedger::Replicas& each : ledger.replicas())
+      if (each.key == key) changed = std::max(changed, each.changed);
+  }
+  const std::vector<bool> judged = workload_mask(run.history(), options.workloads);
+  std::vector<OperationId> updates;
+  OperationId next = 0;
+  for (const Operation& each : run.history().operations) {
+    const OperationId id = next++;
+    if (!each.updates() || each.key != key || !judged[each.workload] ||
+        each.outcome == Outcome::failed)
+      continue;
+    if (updates.size() == max_updates) updates.erase(updates.begin());
+    updates.push_back(id);
+    if (each.invoked > changed) break;
+  }
+  return updates;
+}
+
 /// Of data types that merge: there are no values that are read as they were written, so nothing
 /// above strong eventual consistency is judged.
-ConsistencyReport report_objects(const RunHistory& history, const History& updates,
+ConsistencyReport report_objects(const Run& run, std::size_t service, const History& updates,
                                  const ReplicaStates& states, DataKind kind,
                                  const CheckOptions& options, const std::string& of) {
   ConsistencyReport report;
   Json levels = Json::array();
   Json strongest = Json::array();
-  for (const CheckResult& result : {check_strong_eventual(updates, states, kind, options),
-                                    check_convergence(states, options)}) {
+  const RunHistory& history = run.history();
+  for (CheckResult result : {check_strong_eventual(updates, states, kind, options),
+                             check_convergence(states, options)}) {
     const std::string name(result.check);
-    report.checks[name] = check_json(history, result, of);
     levels.push_back(level_json(history, {result, {}}));
+    if (!result.witnesses.empty()) {
+      Witness& drawn = result.witnesses.front();
+      drawn.operations = decisive_updates(run, service, drawn.key, options);
+    }
+    report.checks[name] = check_json(history, result, of);
     if (result.verdict == Verdict::valid && strongest.empty()) strongest.push_back(name);
   }
   report.hierarchy = {{"strongest", strongest},
@@ -302,7 +332,7 @@ ConsistencyReport report_history(const Run& run, std::size_t service,
     return report_registers(run.history(), std::move(hierarchy), of);
   }
   if (kind != DataKind::transactional) {
-    return report_objects(run.history(), history, states, kind, options, of);
+    return report_objects(run, service, history, states, kind, options, of);
   }
   ConsistencyReport report =
       report_transactions(run.history(), check_isolation_levels(history, options), of);
@@ -331,8 +361,8 @@ ConsistencyReport report_sampled_consistency(
   const ReplicaStates states = run.replica_states(service);
   const DataKind kind = data_kind_of(run, service);
   if (kind != DataKind::registers && kind != DataKind::transactional) {
-    return report_objects(history, condense_updates(history, options.workloads, kind), states, kind,
-                          options, names_of(history, options.workloads));
+    return report_objects(run, service, condense_updates(history, options.workloads, kind), states,
+                          kind, options, names_of(history, options.workloads));
   }
   const SamplePlan plan = plan_sample(run, service);
   const Anomalies anomalies =

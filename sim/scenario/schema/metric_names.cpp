@@ -158,7 +158,7 @@ std::vector<std::string> all_workload_metrics(const std::vector<std::string>& re
     for (const OperationKind kind :
          {OperationKind::get, OperationKind::put, OperationKind::insert, OperationKind::scan,
           OperationKind::read_modify_write, OperationKind::transaction, OperationKind::query,
-          OperationKind::receive}) {
+          OperationKind::receive, OperationKind::add, OperationKind::remove}) {
       names.push_back("kinds." + std::string(name_of(kind)) + "." + metric);
     }
     for (std::size_t kind = operation_kinds; kind < known_operation_kinds(); ++kind) {

@@ -95,8 +95,7 @@ int run_hunt(const HuntCommandOptions& options, const std::string& unclaimed) {
         say(fmt::format("{} with seed {} and {}\n", headline, found["seed"].get<std::uint64_t>(),
                         faults_in_words(found)));
       });
-  if (!unclaimed.empty() && (!result.smallest || result.check == "linearizable"))
-    result.notes.push_back(unclaimed);
+  if (!unclaimed.empty() && !result.smallest) result.notes.push_back(unclaimed);
   if (result.smallest) write_json(options.out, *result.smallest);
   say(hunt_result_text(result));
   std::string diagram;
@@ -185,12 +184,14 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
   command.remove_option(command.get_option("--seed"));
   remove_fault_options(command);
   options.claim.clear();
-  complete_with(command
-                    .add_option("--check,--claim", options.claim,
-                                "the only guarantee to test (by default the one that the model "
-                                "claims, and its invariants)")
-                    ->type_name("NAME"),
-                all_checks(registry()));
+  complete_with(
+      command
+          .add_option(
+              "--check,--claim", options.claim,
+              "the only guarantee to test (by default the invariants, and linearizable for a "
+              "built-in key-value store or else what the model claims)")
+          ->type_name("NAME"),
+      all_checks(registry()));
   command
       .add_option("--seeds", options.seeds,
                   "how many random fault schedules to try (default 100, or 500 short ones for a "
@@ -238,10 +239,8 @@ int hunt_command(const HuntCommandOptions& options) {
   const Scenario scenario =
       read_scenario(*settled.document, registry(), folder_of_scenario(options.scenario));
   settled.by_default = options.claim.empty();
-  // A design of built-in stores must not pass because a setting has weakened their claims.
-  const bool is_design = what_if::names_file(options.scenario) && !has_plugin_model(scenario);
-  const DefaultCheck check = settled.by_default ? default_check(scenario, is_design, console())
-                                                : DefaultCheck{options.claim};
+  const DefaultCheck check =
+      settled.by_default ? default_check(scenario, console()) : DefaultCheck{options.claim};
   settled.claim = check.name;
   check_output_file(settled.out, inputs_of(options.scenario, scenario), is_result_of_hunt);
   if (!options.out.empty()) check_hunt_can_write(options.out);

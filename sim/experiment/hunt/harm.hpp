@@ -1,0 +1,14 @@
+// What a violation of linearizability did to clients, and whether the store promises otherwise.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/run/run.hpp"
+
+namespace faultline {
+
+/// Lines for the hunt's answer about a store that was not linearizable in `run`.
+std::vector<std::string> harm_notes(const Run& run, std::uint32_t store, std::size_t stale_reads);
+
+}  // namespace faultline
