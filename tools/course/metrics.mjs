@@ -1,4 +1,5 @@
 // Evaluates what stands between braces in a table's template.
+import {aliases} from './aliases.mjs';
 import {InputError} from './errors.mjs';
 
 /**
@@ -92,6 +93,7 @@ function lookUp(outcome, metric) {
     if (value === null || typeof value === 'number' || value?.high !== undefined) return value;
     if (['string', 'boolean'].includes(typeof value)) return verdicts[value] ?? value;
   }
+  if (Object.hasOwn(aliases, path)) return lookUp(outcome, aliases[path] + metric.slice(path.length));
   throw new InputError(`the result has no "${metric}"`);
 }
 

@@ -94,7 +94,7 @@ each of its entries. The last two sections, \`step\` and \`distribution\`, descr
 function metrics() {
   const groups = JSON.parse(readFileSync(new URL('../report/metrics.json', import.meta.url), 'utf8'));
   const tables = Object.entries(groups)
-    .filter(([group]) => !['harms', 'views'].includes(group))
+    .filter(([group]) => !['aliases', 'harms', 'views'].includes(group))
     .map(([group, members]) => {
       const rows = Object.entries(members).map(
         ([name, {title = '', unit = 'number', better = ''}]) =>
@@ -105,7 +105,15 @@ function metrics() {
     });
   const intro = `These metrics are common to many models. [Results](output/results.md#metrics) says how they
 are measured. [Models](services/models.md) and [the bill](output/cost.md#what-is-billed) add their own metrics.`;
-  return ['metrics.md', 'Metrics', intro, ...tables];
+  const aliases = `## Aliases
+
+An alias works in \`expect\`, \`--where\`, \`--minimize\`, \`plot\` and lessons. \`availability\` and \`stale_reads\` are also metrics of their own:
+they are aliases only in \`plot\`, and \`stale_reads\` also with a bound in percent. Only \`plot\` has the goodput of reads or writes.
+
+| alias | metric |
+| --- | --- |`;
+  const rows = Object.entries(groups.aliases).map(([name, path]) => `| \`${name}\` | \`${path}\` |`);
+  return ['metrics.md', 'Metrics', intro, ...tables, [aliases, ...rows].join('\n')];
 }
 
 /**

@@ -3,10 +3,10 @@ import {readFileSync} from 'node:fs';
 
 import {count, failuresMark, percent, span} from './words.mjs';
 
-const {views, harms, ...sections} = JSON.parse(
+const {views, harms, aliases, ...sections} = JSON.parse(
   readFileSync(new URL('metrics.json', import.meta.url), 'utf8'),
 );
-export {harms};
+export {aliases, harms};
 const declared = new Map(Object.values(sections).flatMap(Object.entries));
 
 /** By the unit in files: `factor` turns a value into `unit`, and `text` writes it. */

@@ -37,7 +37,8 @@ const known = [
 const wordsOf = (path) => path.replace(/[/._]+/g, ' ').replaceAll('~1', '/').replaceAll('~0', '~').trim();
 
 /** @param {Parameter} parameter */
-function describe({pointer, name}) {
+function describe({pointer: key, name}) {
+  const pointer = key.replace(/^--/, '');
   const [, owner = '', path = name] =
     /^\/(?:(?:services|workloads)\/([^/]+)\/|(?:faults|changes|topology)\/)?(.+)/.exec(pointer) ??
     [];

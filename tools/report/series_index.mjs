@@ -22,11 +22,12 @@ export function seriesIndex(series) {
   return index;
 }
 
+/** @type {Record<string, string>} Charts show the share served in time, and answers as they arrive. */
+const preferred = {availability: 'served_fraction', goodput: 'answer_rate'};
+
 /**
- * The metric whose rows are drawn for `metric`. Availability is the share served, if a run has that.
+ * The metric whose rows are drawn for `metric`. Older runs lack the preferred one.
  * @type {(series: Parameters<typeof seriesIndex>[0], metric: string) => string}
  */
 export const columnOf = (series, metric) =>
-  metric === 'availability' && seriesIndex(series).get('workload')?.has('served_fraction')
-    ? 'served_fraction'
-    : metric;
+  seriesIndex(series).get('workload')?.has(preferred[metric]) ? preferred[metric] : metric;

@@ -6,7 +6,7 @@
 
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/history_queries.hpp"
-#include "sim/run/metrics/tally.hpp"
+#include "sim/run/metrics/counts.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
@@ -35,45 +35,6 @@ std::map<OperationKind, bool> endpoints_using(const RunHistory& history, std::ui
   return found;
 }
 
-struct ClientRequest {
-  double at;
-  double latency;
-  std::size_t site;
-  bool writes;
-  bool served;
-  double missed_deadline = 0;  ///< if it was answered, but too late
-};
-
-double share_served(const std::vector<ClientRequest>& requests, double from) {
-  const auto first = std::ranges::lower_bound(requests, from, {}, &ClientRequest::at);
-  const auto served = std::ranges::count(first, requests.end(), true, &ClientRequest::served);
-  return static_cast<double>(served) /
-         static_cast<double>(std::max<std::ptrdiff_t>(requests.end() - first, 1));
-}
-
-/// Of requests during a partition, in order. Its last quarter is its steady state.
-Access access_of(const std::vector<ClientRequest>& requests, double began) {
-  Access access;
-  if (requests.empty()) return access;
-  access.availability = share_served(requests, began);
-  access.steady = share_served(requests, began + 0.75 * (requests.back().at - began));
-  if (access.steady > 0 && access.steady < 1) return access;
-  const bool serves = access.steady == 1;
-  double changed = 0;
-  double held = 0;
-  for (const ClientRequest& each : requests) {
-    if (each.served == serves) continue;
-    changed = each.at - began;
-    held = each.missed_deadline;
-  }
-  // A store that holds requests was still down when the last late one passed its deadline.
-  (serves ? access.after : access.until) = changed + held;
-  if (changed < min_interruption) return access;
-  const auto earlier = std::ranges::upper_bound(requests, began + changed, {}, &ClientRequest::at);
-  access.until_then = share_served({requests.begin(), earlier}, began);
-  return access;
-}
-
 /// With the mean of all workloads, since the seed decides which of them are cut off.
 summary::Harms mean_harms(const summary::Summary& run) {
   summary::Harms means;
@@ -99,52 +60,29 @@ class StoreObservation {
         watched_(scenario),
         run_(watched_.simulate()),
         analysis_(analyse(run_)),
-        summary_(summary::read_summary(analysis_.result)) {
-    const RunHistory& history = run_.history();
-    const auto endpoints = endpoints_using(history, store.position());
-    for (const Operation& each : history.operations) {
-      if (each.part || each.workload >= scenario.workloads.size()) continue;
-      const auto endpoint = endpoints.find(each.kind);
-      if (endpoint == endpoints.end() && is_custom(each.kind) && !endpoints.empty()) continue;
-      const summary::Workload& workload =
-          summary_.workloads[scenario.workloads[each.workload].name];
-      const double deadline = workload.deadline.value_or(seconds(default_deadline));
-      const bool served = is_served(each, from_seconds(deadline));
-      requests_.push_back({seconds(each.intended), seconds(each.latency()),
-                           store.site_of_workload[each.workload],
-                           endpoint != endpoints.end() ? endpoint->second : changes_data(each.kind),
-                           served, was_served(each) && !served ? deadline : 0});
-    }
-    std::ranges::stable_sort(requests_, {}, &ClientRequest::at);
-    for (OperationId id = 0; id < analysis_.stale.size(); ++id) {
-      if (analysis_.stale[id] && is_of_store(history.operations[id])) add_anomaly(id, false);
-    }
-    for (const LostWrite& lost : run_.recorder().losses(store.position()).writes) {
-      if (lost.write != nobody) add_anomaly(lost.write, true);
-    }
-  }
+        summary_(summary::read_summary(analysis_.result)),
+        counter_(run_, analysis_),
+        endpoints_(endpoints_using(run_.history(), store.position())) {}
 
   Calm calm() const {
     const Phase& first = run_.phases().front();
-    const auto undisturbed = during({seconds(first.from), seconds(first.to - first.from)},
-                                    [](const ClientRequest&) { return true; });
+    const PartitionTiming undisturbed{seconds(first.from), seconds(first.to - first.from)};
+    const auto site_of = [&](const Operation& each) {
+      return store_.site_of_workload[each.workload];
+    };
     Calm calm;
     observe_consistency(calm, first.to);
     for (const bool writes : {false, true}) {
-      std::map<std::size_t, std::vector<double>> by_site;
-      for (const ClientRequest& each : undisturbed) {
-        if (each.writes == writes && each.served) by_site[each.site].push_back(each.latency);
-      }
+      auto by_site = counter_.count_by(during(undisturbed, requests(writes)), site_of);
+      std::erase_if(by_site, [](const auto& site) { return site.second.answered() == 0; });
       double mean = 0;
-      for (auto& [site, latencies] : by_site) {
-        std::ranges::sort(latencies);
-        mean += latencies[latencies.size() / 2] / static_cast<double>(by_site.size());
-      }
+      for (const auto& [site, totals] : by_site)
+        mean += seconds(quantile(totals.latencies(), 0.5)) / static_cast<double>(by_site.size());
       if (!by_site.empty()) (writes ? calm.write_latency : calm.read_latency) = mean;
     }
     calm.replicas =
         static_cast<double>(run_.services()[store_.position()]->replica_nodes(0).size());
-    calm.availability = share_served(undisturbed, 0);
+    calm.availability = share_served(during(undisturbed, requests()));
     return calm;
   }
 
@@ -155,7 +93,7 @@ class StoreObservation {
     row.from = timing.at;
     row.to = timing.at + timing.length;
     row.duration = seconds(run_.scenario().duration);
-    row.availability = share_served(during(timing, [](const ClientRequest&) { return true; }), 0);
+    row.availability = share_served(during(timing, requests()));
     for (const ClientSide& side : partition.sides) row.sides.push_back(side_of(side, timing));
     observe_consistency(row, never);
     row.not_recovered = not_recovered(timing);
@@ -171,84 +109,98 @@ class StoreObservation {
     return keeper_of(run_.scenario(), run_.history(), each) == store_.position();
   }
 
-  void add_anomaly(OperationId id, bool writes) {
-    const Operation operation = run_.history().operations[id];
-    if (const auto origin = run_.history().origin_of(operation.workload)) {
-      anomalies_.push_back(
-          {seconds(operation.intended), 0, store_.site_of_workload[*origin], writes, true});
-    }
+  bool is_on(const ClientSide& side, const Operation& each) const {
+    const auto origin = run_.history().origin_of(each.workload);
+    return origin && std::ranges::count(side.sites, store_.site_of_workload[*origin]) > 0;
+  }
+
+  /// The requests that use the store: all of them, or the reads or the writes, or those of a side.
+  CountScope requests(std::optional<bool> writes = {}, const ClientSide* side = nullptr) const {
+    return {.includes = [this, writes, side](const Operation& each) {
+      const auto endpoint = endpoints_.find(each.kind);
+      if (endpoint == endpoints_.end() && is_custom(each.kind) && !endpoints_.empty()) return false;
+      const bool is_write =
+          endpoint != endpoints_.end() ? endpoint->second : changes_data(each.kind);
+      return counter_.is_request(each) && writes.value_or(is_write) == is_write &&
+             (side == nullptr || is_on(*side, each));
+    }};
+  }
+
+  double share_served(const CountScope& scope) const {
+    return counter_.count(scope).served_fraction().value_or(0);
   }
 
   /// Without the last requests, which may be answered after it has healed.
-  template <class Predicate>
-  std::vector<ClientRequest> during(const PartitionTiming& timing, Predicate wanted) const {
+  CountScope during(const PartitionTiming& timing, const CountScope& whose) const {
     double longest = 0;
     for (const WorkloadSettings& each : run_.scenario().workloads)
       longest = std::max(longest, seconds(each.timeout) * static_cast<double>(each.retry.attempts));
-    const double healed = timing.at + timing.length;
-    std::vector<ClientRequest> found;
-    for (ClientRequest each : requests_) {
-      each.served &= each.at + each.latency < healed;
-      if (each.at >= timing.at && each.at < healed - std::min(longest, timing.length / 8) &&
-          wanted(each))
-        found.push_back(each);
-    }
-    return found;
+    const Time healed{from_seconds(timing.at + timing.length)};
+    return {Time{from_seconds(timing.at)},
+            healed - from_seconds(std::min(longest, timing.length / 8)), whose.includes, healed};
+  }
+
+  /// The last quarter of a partition is its steady state.
+  Access access_of(const CountScope& scope) const {
+    Access access;
+    const RequestTally all = counter_.count(scope);
+    if (all.operations == 0) return access;
+    const Time last = std::max(all.last_served, all.last_unserved);
+    access.availability = all.served_fraction().value_or(0);
+    access.steady = share_served(scope.between(last - (last - scope.from) / 4, scope.to));
+    if (access.steady > 0 && access.steady < 1) return access;
+    const bool serves = access.steady == 1;
+    const Time changed = std::max(scope.from, serves ? all.last_unserved : all.last_served);
+    // A store that holds requests was still down when the last late one passed its deadline.
+    (serves ? access.after : access.until) =
+        seconds(changed - scope.from + (serves ? all.last_held : Duration{0}));
+    if (seconds(changed - scope.from) >= min_interruption)
+      access.until_then = share_served(scope.between(scope.from, changed + Duration{1}));
+    return access;
   }
 
   /// "reads" and "writes", if they were served before the partition, and mostly not at the end.
   std::vector<std::string> not_recovered(const PartitionTiming& timing) const {
-    const double last = seconds(run_.scenario().duration) - 5;
+    const Time last{run_.scenario().duration - std::chrono::seconds(5)};
     std::vector<std::string> kinds;
     for (const bool writes : {false, true}) {
-      std::vector<ClientRequest> before;
-      std::vector<ClientRequest> after;
-      for (const ClientRequest& each : requests_) {
-        if (each.writes != writes) continue;
-        if (each.at < timing.at - 1) before.push_back(each);
-        if (each.at >= last) after.push_back(each);
-      }
-      if (!after.empty() && share_served(after, 0) < share_served(before, timing.at / 2) / 2)
-        kinds.emplace_back(writes ? "writes" : "reads");
+      const double before = share_served(requests(writes).between(
+          Time{from_seconds(timing.at / 2)}, Time{from_seconds(timing.at - 1)}));
+      const auto after = counter_.count(requests(writes).between(last, never)).served_fraction();
+      if (after && *after < before / 2) kinds.emplace_back(writes ? "writes" : "reads");
     }
     return kinds;
   }
 
   Side side_of(const ClientSide& clients, const PartitionTiming& timing) const {
     constexpr std::size_t bins = 60;
-    const auto is_here = [&](std::size_t site) {
-      return std::ranges::count(clients.sites, site) > 0;
-    };
-    const auto bin_of = [&](const ClientRequest& each) {
-      return std::min(static_cast<std::size_t>(each.at / seconds(run_.scenario().duration) * bins),
+    const auto bin_of = [&](const Operation& each) {
+      return std::min(static_cast<std::size_t>(seconds(each.intended) /
+                                               seconds(run_.scenario().duration) * bins),
                       bins - 1);
     };
     Side side;
     side.name = clients.name;
     for (std::size_t i = 0; i < store_.site_of_workload.size(); ++i) {
-      if (is_here(store_.site_of_workload[i]))
+      if (std::ranges::count(clients.sites, store_.site_of_workload[i]) > 0)
         side.workloads.push_back(run_.scenario().workloads[i].name);
     }
+    const auto is_stored = [&](const Operation& each) {
+      return is_on(clients, each) && is_of_store(each);
+    };
+    auto stored = counter_.count_by({.includes = is_stored}, bin_of);
     for (const bool writes : {false, true}) {
-      const auto counts = [&](const ClientRequest& each) {
-        return each.writes == writes && is_here(each.site);
-      };
       Access& access = writes ? side.writes : side.reads;
-      access = access_of(during(timing, counts), timing.at);
-      std::vector<double> served(bins);
-      std::vector<double> refused(bins);
-      std::vector<double> wrong(bins);
-      for (const ClientRequest& each : requests_) {
-        if (counts(each)) ++(each.served ? served : refused)[bin_of(each)];
+      access = access_of(during(timing, requests(writes, &clients)));
+      auto sent = counter_.count_by(requests(writes, &clients), bin_of);
+      for (std::size_t i = 0; i < bins; ++i) {
+        const std::uint64_t wrong =
+            std::min(sent[i].served, writes ? stored[i].rolled_back + stored[i].discarded
+                                            : stored[i].staleness.stale);
+        access.timeline["served"].emplace_back(static_cast<double>(sent[i].served - wrong));
+        access.timeline["refused"].emplace_back(static_cast<double>(sent[i].unserved()));
+        access.timeline[writes ? "lost" : "stale"].emplace_back(static_cast<double>(wrong));
       }
-      for (const ClientRequest& each : anomalies_) {
-        if (!counts(each) || served[bin_of(each)] == 0) continue;
-        --served[bin_of(each)];
-        ++wrong[bin_of(each)];
-      }
-      access.timeline["served"].assign(served.begin(), served.end());
-      access.timeline["refused"].assign(refused.begin(), refused.end());
-      access.timeline[writes ? "lost" : "stale"].assign(wrong.begin(), wrong.end());
     }
     for (const summary::Episode& each : summary_.diagnosis.episodes) {
       if (std::ranges::count(side.workloads, each.of) > 0 && !each.reasons.empty())
@@ -259,19 +211,12 @@ class StoreObservation {
 
   /// Reads count from the end of the warm-up.
   void observe_consistency(Observed& seen, Time until) const {
-    double reads = 0;
-    double stale = 0;
-    for (OperationId id = 0; id < run_.history().operations.size(); ++id) {
-      const Operation read = run_.history().operations[id];
-      if (!answered_read(read) || !is_of_store(read) ||
-          read.intended < run_.phases().front().from || read.intended >= until)
-        continue;
-      ++reads;
-      if (id < analysis_.stale.size() && analysis_.stale[id]) ++stale;
-    }
+    const auto is_stored = [&](const Operation& each) { return is_of_store(each); };
+    const StalenessTally reads =
+        counter_.count({run_.phases().front().from, until, is_stored}).staleness;
     const summary::Service& service = summary_.services[store_.service];
-    seen.reads = reads;
-    seen.stale_reads = stale;
+    seen.reads = static_cast<double>(reads.reads);
+    seen.stale_reads = static_cast<double>(reads.stale);
     seen.lost_writes = service.all().lost_writes;
     seen.rolled_back_writes = service.all().rolled_back_writes;
     seen.discarded_writes = service.all().discarded_writes;
@@ -279,7 +224,7 @@ class StoreObservation {
     seen.harms = mean_harms(summary_);
     seen.guaranteed = service.guaranteed;
     const auto note_cache = [&](const summary::StaleSource& source) {
-      if (stale > 0 && source.source == "cache") seen.stale_cache = source.of;
+      if (reads.stale > 0 && source.source == "cache") seen.stale_cache = source.of;
     };
     for (const auto& [workload, source] : summary_.diagnosis.stale) note_cache(source);
     for (const summary::Episode& each : summary_.diagnosis.episodes) {
@@ -304,8 +249,8 @@ class StoreObservation {
   const Run& run_;
   Analysis analysis_;
   summary::Summary summary_;
-  std::vector<ClientRequest> requests_;   ///< the clients' requests, in order
-  std::vector<ClientRequest> anomalies_;  ///< stale reads and lost writes
+  HistoryCounter counter_;
+  std::map<OperationKind, bool> endpoints_;
 };
 
 }  // namespace

@@ -65,14 +65,12 @@ std::string why_set_aside(const Expectation& expectation, const ServiceSettings*
 }
 
 Objective objective_of(const FrontierBound& bound, Objective::Source source) {
-  const auto steps = steps_of(bound.figure.pointer).value_or(std::vector<std::string>{});
-  const auto phases = std::ranges::find(steps, "phases");
   return {.text = bound.text,
           .source = source,
           .metric = bound.figure.metric,
           .pointer = bound.figure.pointer,
           .expectation = std::nullopt,
-          .phase = steps.end() - phases > 1 ? phases[1] : "all",
+          .phase = bound.figure.phase,
           .unit = bound.figure.unit,
           .below = bound.below,
           .bound = bound.bound};

@@ -4,15 +4,13 @@
 #include <array>
 #include <cmath>
 #include <cstdint>
-#include <map>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "sim/check/consistency/staleness.hpp"
 #include "sim/experiment/attribution/attribution.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
-#include "sim/run/metrics/tally.hpp"
+#include "sim/run/metrics/counts.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/summary/guesses.hpp"
@@ -45,52 +43,39 @@ Indicator symptom_of(const Episode& episode) {
   return symptom;
 }
 
-/// Measures the requests that were in flight during the episode. Stalls that are far apart may
-/// hold less than a hundredth of them, so the tail that first reaches `slow` becomes the metric.
-void measure_requests(const RunHistory& history, Duration deadline, Measured slow,
-                      Indicator& symptom) {
+/// The affected requests that were in flight during the episode.
+CountScope scope_of(const Indicator& symptom, const RunHistory& history) {
   const auto workload =
       std::ranges::find(history.workloads, symptom.of) - history.workloads.begin();
   const Time from{from_seconds(symptom.from)};
-  const Time to{from_seconds(symptom.to)};
-  const auto includes = [](const Names& names, std::string_view name) {
-    return names.empty() || std::find(names.begin(), names.end(), name) != names.end();
+  const auto is_affected = [&, workload, from](const Operation& each) {
+    const auto includes = [](const Names& names, std::string_view name) {
+      return names.empty() || std::find(names.begin(), names.end(), name) != names.end();
+    };
+    return each.workload == workload && each.completed >= from &&
+           includes(symptom.kinds, name_of(each.kind)) &&
+           includes(symptom.regions, history.regions[each.region]);
   };
-  double all = 0;
-  double served = 0;
-  double answered = 0;
-  std::map<OperationKind, std::pair<double, double>> kinds;  // all, and those served
-  LatencyCollector collector(history.large());
-  for (const Operation& operation : history.operations) {
-    if (operation.workload != workload || operation.part) continue;
-    if (operation.completed < from || operation.intended > to) continue;
-    if (!includes(symptom.kinds, name_of(operation.kind)) ||
-        !includes(symptom.regions, history.regions[operation.region])) {
-      continue;
-    }
-    ++all;
-    auto& [of_kind, served_of_kind] = kinds[operation.kind];
-    ++of_kind;
-    if (is_served(operation, deadline)) {
-      ++served;
-      ++served_of_kind;
-    }
-    if (!operation.answered()) continue;
-    ++answered;
-    collector.add(operation.latency());
+  return {.to = Time{from_seconds(symptom.to) + Duration{1}}, .includes = is_affected};
+}
+
+void set_availability(Indicator& symptom, const HistoryCounter& counter, const CountScope& scope) {
+  constexpr std::uint64_t min_requests = 20;
+  const auto kind_of = [](const Operation& each) { return static_cast<std::size_t>(each.kind); };
+  symptom.value = counter.count(scope).served_fraction().value_or(Measured::unknown);
+  symptom.by_kind.clear();
+  for (const auto& [kind, totals] : counter.count_by(scope, kind_of)) {
+    if (totals.operations >= min_requests)
+      symptom.by_kind[std::string(name_of(static_cast<OperationKind>(kind)))] =
+          totals.served_fraction().value_or(0);
   }
-  symptom.value = served / all;
-  if (symptom.kind == Kind::errors) {
-    constexpr double min_requests = 20;
-    symptom.by_kind.clear();
-    for (const auto& [kind, count] : kinds) {
-      if (count.first >= min_requests)
-        symptom.by_kind[std::string(name_of(kind))] = count.second / count.first;
-    }
-    return;
-  }
-  symptom.failed = 1 - answered / all;
-  const Latencies latencies = collector.take();
+}
+
+/// Stalls that are far apart may hold less than a hundredth of the requests, so the tail that first
+/// reaches `slow` becomes the metric.
+void set_latency(Indicator& symptom, const RequestTally& totals, Measured slow) {
+  symptom.failed = 1 - totals.availability().value_or(Measured::unknown);
+  const Latencies latencies = totals.latencies();
   for (const Tail& tail : tails) {
     if (!slow.known() && symptom.metric != tail.metric) continue;
     symptom.metric = tail.metric;
@@ -99,38 +84,6 @@ void measure_requests(const RunHistory& history, Duration deadline, Measured slo
         latencies.empty() ? Measured::unknown : seconds(quantile(latencies, tail.quantile));
     if (symptom.value >= slow) break;
   }
-}
-
-/// The rows that a workload lacks if services read for it: `goodput` counts those reads.
-Series indirect_staleness(const Run& run, const std::string& name) {
-  const RunHistory& history = run.history();
-  if (history.large()) return {};
-  std::map<std::uint32_t, std::vector<std::uint16_t>> by_store;
-  for (std::size_t i = 0; i < history.workloads.size(); ++i) {
-    const std::size_t own = history.scenario_workloads();
-    const std::optional<std::uint32_t> store =
-        i < own ? keeper_seen_by(run.scenario(), history.workloads[i])
-                : std::optional<std::uint32_t>(history.derived[i - own].store);
-    if (store) by_store[*store].push_back(static_cast<std::uint16_t>(i));
-  }
-  std::map<Time, std::pair<double, double>> counts;  // reads, stale reads
-  for (const auto& [store, workloads] : by_store) {
-    for (const ReadStaleness& each : measure_staleness(history.in_memory(), workloads)) {
-      const Operation& read = history.operations[each.read];
-      const auto origin = history.origin_of(read.workload);
-      if (!origin || history.workloads[*origin] != name) continue;
-      auto& [reads, stale] = counts[read.invoked - (read.invoked - Time{}) % run.interval()];
-      ++reads;
-      if (each.stale()) ++stale;
-    }
-  }
-  Series rows;
-  rows.reserve(2 * counts.size());
-  for (const auto& [at, count] : counts) {
-    rows.push_back({at, "workload", name, "goodput", count.first});
-    rows.push_back({at, "workload", name, "stale_fraction", count.second / count.first});
-  }
-  return rows;
 }
 
 /// Sets the symptom's series, and as its value the peak of lag, or else the mean over requests.
@@ -221,11 +174,15 @@ Json observe(const Scenario& scenario, const std::optional<Indicator>& tested) {
     symptom.label = "peak lag";
   } else if (symptom.kind == Kind::staleness) {
     symptom.label = "stale read rate";
-    if (!symptom.value.known()) follow_series(run, indirect_staleness(run, symptom.of), symptom);
   } else if (symptom.kind != Kind::count) {
-    const Measured deadline = shown.workloads[symptom.of].deadline;
-    measure_requests(run.history(), deadline.known() ? from_seconds(deadline) : default_deadline,
-                     tested ? Measured::unknown : 0.9 * episodes[0].symptom.value, symptom);
+    const HistoryCounter counter(run, analysis);
+    const CountScope scope = scope_of(symptom, run.history());
+    if (symptom.kind == Kind::errors) {
+      set_availability(symptom, counter, scope);
+    } else {
+      set_latency(symptom, counter.count(scope),
+                  tested ? Measured::unknown : 0.9 * episodes[0].symptom.value);
+    }
   }
   return {{"result", analysis.result}, {"symptom", summary::json_of(symptom)}};
 }

@@ -4,11 +4,10 @@
 #include <array>
 #include <cmath>
 #include <numeric>
-#include <span>
 
 #include "sim/core/random.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
-#include "sim/run/metrics/tally.hpp"
+#include "sim/run/metrics/counts.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
@@ -126,75 +125,40 @@ Scenario drill_scenario(Scenario scenario, const Schedule& schedule, const Failu
   return scenario;
 }
 
-struct Sent {
-  double at;
-  double latency;
-  bool failed;  ///< it was not served
-  bool late;    ///< only because its answer came after the deadline
-  std::uint16_t workload;
-};
+/// Leaves out clients that only listen.
+CountScope sent_between(const Scenario& scenario, double from, double to) {
+  const auto is_sent = [&all = scenario.workloads](const Operation& each) {
+    return each.workload < all.size() && !is_passive(all[each.workload]);
+  };
+  return {instant_at(from), instant_at(to), is_sent};
+}
 
-/// The requests of the scenario's clients, in the order in which they were due.
-class SentRequests {
- public:
-  SentRequests(const Run& run, const summary::Summary& result) {
-    const auto& workloads = run.scenario().workloads;
-    for (const Operation& each : run.history().operations) {
-      if (each.part || each.workload >= workloads.size()) continue;
-      if (is_passive(workloads[each.workload])) continue;
-      const double deadline = result.workloads[workloads[each.workload].name].deadline.value_or(
-          seconds(default_deadline));
-      const bool failed = !is_served(each, from_seconds(deadline));
-      all_.push_back({seconds(each.intended), seconds(each.latency()), failed,
-                      failed && was_served(each), each.workload});
-      if (all_.back().late) missed_deadline_ = deadline;
-    }
-    std::ranges::stable_sort(all_, {}, &Sent::at);
-  }
+double failed_share(const RequestTally& totals) {
+  return totals.by_operation(totals.unserved()).value_or(0);
+}
 
-  Measured missed_deadline() const { return missed_deadline_; }
-  std::span<const Sent> between(double from, double to) const {
-    const auto first = std::ranges::lower_bound(all_, from, {}, &Sent::at);
-    return {first, std::ranges::lower_bound(first, all_.end(), to, {}, &Sent::at)};
-  }
-  double count(double from, double to) const {
-    return static_cast<double>(between(from, to).size());
-  }
-  double failed(double from, double to) const {
-    return static_cast<double>(std::ranges::count(between(from, to), true, &Sent::failed));
-  }
-  double failed_share(double from, double to) const {
-    return failed(from, to) / std::max(1.0, count(from, to));
-  }
-  /// Of answered requests.
-  double p95(double from, double to) const {
-    std::vector<double> latencies;
-    for (const Sent& each : between(from, to)) {
-      if (!each.failed || each.late) latencies.push_back(each.latency);
-    }
-    std::ranges::sort(latencies);
-    return latencies.empty() ? 0 : latencies[latencies.size() * 95 / 100];
-  }
-  /// In seconds after `origin`.
-  std::vector<DrillResult::Errors> errors(double from, double to, double origin) const {
-    constexpr std::size_t bin_size = 10;
-    const auto sent = between(from, to);
-    std::vector<DrillResult::Errors> bins;
-    for (std::size_t first = 0; first < sent.size(); first += bin_size) {
-      const auto bin = sent.subspan(first, std::min(bin_size, sent.size() - first));
-      const double until = first + bin_size < sent.size() ? sent[first + bin_size].at : to;
-      const auto failed = static_cast<double>(std::ranges::count(bin, true, &Sent::failed));
-      if (failed == 0) continue;
+Measured missed_deadline(const RequestTally& totals) {
+  return totals.missed_deadline > Duration{0} ? seconds(totals.missed_deadline) : Measured::unknown;
+}
+
+/// In bins of ten requests, and in seconds after `origin`.
+std::vector<DrillResult::Errors> errors_in(const HistoryCounter& counter, const CountScope& scope,
+                                           double origin) {
+  const std::vector<Time> due = counter.due_times(scope);
+  std::vector<Time> edges;
+  for (std::size_t i = 0; i < due.size(); i += 10) edges.push_back(due[i]);
+  edges.push_back(scope.to);
+  const auto next_edge = [&](const Operation& each) {
+    return static_cast<std::size_t>(std::ranges::upper_bound(edges, each.intended) - edges.begin());
+  };
+  std::vector<DrillResult::Errors> bins;
+  for (const auto& [end, totals] : counter.count_by(scope, next_edge)) {
+    if (totals.unserved() > 0)
       bins.push_back(
-          {bin.front().at - origin, until - origin, failed / static_cast<double>(bin.size())});
-    }
-    return bins;
+          {seconds(edges[end - 1]) - origin, seconds(edges[end]) - origin, failed_share(totals)});
   }
-
- private:
-  std::vector<Sent> all_;
-  Measured missed_deadline_;
-};
+  return bins;
+}
 
 Names violated_checks(const summary::Summary& result) {
   Names names;
@@ -219,9 +183,9 @@ std::optional<summary::Event> ending_event(const summary::Episode& episode) {
 }
 
 /// Of the worst episode of errors, or of late answers, that overlaps this time.
-ErrorCause cause_of_errors(const summary::Summary& result, const SentRequests& sent, double from,
+ErrorCause cause_of_errors(const summary::Summary& result, const RequestTally& sent, double from,
                            double to) {
-  const bool any_late = std::ranges::any_of(sent.between(from, to), &Sent::late);
+  const bool any_late = missed_deadline(sent).known();
   for (const summary::Episode& each : result.diagnosis.episodes) {
     const bool fails = each.is(summary::SymptomKind::errors) ||
                        (any_late && each.is(summary::SymptomKind::latency));
@@ -254,10 +218,13 @@ NodeRoles roles_in(const Run& run, const Json& result) {
 }
 
 /// Whether a queue grows through the window, so that a longer one would see more timeouts.
-bool backlog_grows(const SentRequests& sent, const Schedule& schedule) {
+bool backlog_grows(const HistoryCounter& counter, const Scenario& scenario,
+                   const Schedule& schedule) {
   const auto in_quarter = [&](int quarter) {
     const double from = schedule.window_start() + quarter * schedule.window / 4;
-    return sent.p95(from, from + schedule.window / 4);
+    const Latencies latencies =
+        counter.count(sent_between(scenario, from, from + schedule.window / 4)).latencies();
+    return latencies.empty() ? 0 : seconds(quantile(latencies, 0.95));
   };
   const double rise = schedule.window / 200;  // in a quarter, at 2 % above the capacity
   return in_quarter(2) > 1.1 * in_quarter(1) + rise && in_quarter(3) > 1.1 * in_quarter(2) + rise;
@@ -282,7 +249,8 @@ summary::Harms harms_of_drill(const summary::Summary& result) {
 }
 
 summary::Named<DrillResult::Consumer> consumers_in(const summary::Summary& result,
-                                                   const SentRequests& sent,
+                                                   const HistoryCounter& counter,
+                                                   const Scenario& scenario,
                                                    const Schedule& schedule) {
   const std::string phase = phase_of_failure(result);
   const double from = phase == "all" ? schedule.lead / 2 : schedule.lead;
@@ -292,7 +260,7 @@ summary::Named<DrillResult::Consumer> consumers_in(const summary::Summary& resul
     if (std::ranges::count(each.figures, "consumer_lag_time") == 0) continue;
     consumers.add({each.name, each.all().numbers("consumer_lag_time"),
                    each.all().numbers("dead_letters"), each.phases[phase].numbers("processed"),
-                   sent.count(from, to) - sent.failed(from, to)});
+                   static_cast<double>(counter.count(sent_between(scenario, from, to)).served)});
   }
   return consumers;
 }
@@ -339,8 +307,9 @@ Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settin
 Baseline observe_baseline(const Scenario& scenario) {
   WatchedRun watched(scenario);
   const Run& run = watched.simulate();
-  const summary::Summary result = summary::read_summary(analyse(run).result);
-  const SentRequests sent(run, result);
+  const Analysis analysis = analyse(run);
+  const summary::Summary result = summary::read_summary(analysis.result);
+  const HistoryCounter counter(run, analysis);
   const double end = seconds(scenario.duration);
   double from = seconds(scenario.warmup);
   for (const summary::Episode& episode : result.diagnosis.episodes) {
@@ -348,13 +317,20 @@ Baseline observe_baseline(const Scenario& scenario) {
       from = std::max(from, std::min(episode.to + 1e-6, end / 2));
   }
   std::vector<double> rates(scenario.workloads.size());
-  for (const Sent& each : sent.between(from, end)) rates[each.workload] += 1 / (end - from);
+  const CountScope scope = sent_between(scenario, from, end);
+  for (const auto& [workload, totals] :
+       counter.count_by(scope, [](const Operation& each) { return each.workload; }))
+    rates[workload] = static_cast<double>(totals.operations) / (end - from);
+  const RequestTally sent = counter.count(scope);
   std::optional<MonthlyCost> cost;
   if (result.cost) cost = {result.bill().monthly, result.cost->currency};
-  return {sent.count(from, end),        sent.failed(from, end),
-          {rates.begin(), rates.end()}, cost,
-          violated_checks(result),      cause_of_errors(result, sent, from, end),
-          sent.missed_deadline()};
+  return {static_cast<double>(sent.operations),
+          static_cast<double>(sent.unserved()),
+          {rates.begin(), rates.end()},
+          cost,
+          violated_checks(result),
+          cause_of_errors(result, sent, from, end),
+          missed_deadline(sent)};
 }
 
 DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
@@ -362,33 +338,40 @@ DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const 
   const Scenario scenario = drill_scenario(base, schedule, failures, slow_factor);
   WatchedRun watched(scenario);
   const Run& run = watched.simulate();
-  const Json document = analyse(run).result;
-  const summary::Summary result = summary::read_summary(document);
-  const SentRequests sent(run, result);
+  const Analysis analysis = analyse(run);
+  const summary::Summary result = summary::read_summary(analysis.result);
+  const HistoryCounter counter(run, analysis);
   const double steady = schedule.window_start() + schedule.window / 2;
   const double in_flight = schedule.lead - std::min(schedule.tail, schedule.lead / 2);
   const double third = schedule.hold / 3;
+  const auto sent = [&](double from, double to) {
+    return counter.count(sent_between(scenario, from, to));
+  };
+  const RequestTally in_window = sent(steady, schedule.window_end());
+  const RequestTally since_failure = sent(in_flight, schedule.end());
   DrillResult seen;
-  seen.requests = sent.count(steady, schedule.window_end());
-  seen.failed = sent.failed(steady, schedule.window_end());
-  seen.backlog_grows = backlog_grows(sent, schedule);
+  seen.requests = static_cast<double>(in_window.operations);
+  seen.failed = static_cast<double>(in_window.unserved());
+  seen.backlog_grows = backlog_grows(counter, scenario, schedule);
   seen.hold = schedule.hold;
-  seen.onset = sent.errors(in_flight, schedule.window_start(), schedule.lead);
-  seen.settled = sent.failed_share(schedule.window_start() - third, schedule.window_start());
+  seen.onset =
+      errors_in(counter, sent_between(scenario, in_flight, schedule.window_start()), schedule.lead);
+  seen.settled = failed_share(sent(schedule.window_start() - third, schedule.window_start()));
   seen.after_repair = 0;
-  for (const auto& [from, to, share] : sent.errors(schedule.repair(), schedule.end(), 0))
+  for (const auto& [from, to, share] :
+       errors_in(counter, sent_between(scenario, schedule.repair(), schedule.end()), 0))
     seen.after_repair = seen.after_repair + (to - from) * share;
-  seen.unrecovered = sent.failed_share(schedule.end() - third / 2, schedule.end());
+  seen.unrecovered = failed_share(sent(schedule.end() - third / 2, schedule.end()));
   seen.lost_writes = result.total("lost_writes");
   seen.rolled_back_writes = result.total("rolled_back_writes");
   seen.discarded_writes = result.total("discarded_writes");
   seen.violated = violated_checks(result);
-  seen.cause = cause_of_errors(result, sent, in_flight, schedule.end());
-  seen.lasting_cause = cause_of_errors(result, sent, steady, schedule.window_end());
-  seen.missed_deadline = sent.missed_deadline();
-  seen.consumers = consumers_in(result, sent, schedule);
+  seen.cause = cause_of_errors(result, since_failure, in_flight, schedule.end());
+  seen.lasting_cause = cause_of_errors(result, in_window, steady, schedule.window_end());
+  seen.missed_deadline = missed_deadline(since_failure);
+  seen.consumers = consumers_in(result, counter, scenario, schedule);
   seen.harms = harms_of_drill(result);
-  seen.roles = roles_in(run, document);
+  seen.roles = roles_in(run, analysis.result);
   return seen;
 }
 

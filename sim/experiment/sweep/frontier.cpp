@@ -12,106 +12,12 @@
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/extrapolation.hpp"
-#include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/json/spelling.hpp"
-#include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {
-
-bool holds(const std::vector<std::string>& names, const std::string& name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-std::vector<std::string> phases_of(const Scenario& scenario) {
-  const auto spans =
-      unfold(scenario.faults, Time{scenario.duration + scenario.settle}, scenario.seed);
-  std::vector<std::string> names{"all"};
-  for (const Phase& phase :
-       phases(scenario.faults, spans, Time{scenario.warmup}, Time{scenario.duration})) {
-    names.push_back(phase.name);
-  }
-  return names;
-}
-
-/// Who has the figure, and which there are of it.
-struct Subject {
-  std::string name;
-  const ServiceSettings* service = nullptr;  ///< null: a workload
-};
-
-Subject subject_of(const std::string& name, const Scenario& scenario) {
-  std::vector<std::string> known;
-  for (const auto& workload : scenario.workloads) known.push_back(workload.name);
-  if (name.empty() && known.size() == 1) return {known.front()};
-  if (name.empty())
-    throw BadValue("name the workload or service (for example \"latency.p99 of clients\")");
-  if (holds(known, name)) return {name};
-  for (const auto& service : scenario.services) {
-    if (service.name == name) return {name, &service};
-    known.push_back(service.name);
-  }
-  throw BadValue(
-      fmt::format("unknown workload or service \"{}\" ({})", name, suggestion(name, known)));
-}
-
-/// The only service that has a metric which workloads lack; empty if none has it.
-std::string service_with(const std::string& metric, const Scenario& scenario) {
-  if (holds(all_workload_metrics(scenario.topology.regions), metric)) return {};
-  std::vector<std::string> names;
-  for (const ServiceSettings& service : scenario.services) {
-    if (holds(service_metrics(*service.model, service.parameters.get()), metric)) {
-      names.push_back(service.name);
-    }
-  }
-  if (names.size() < 2) return names.empty() ? "" : names.front();
-  throw BadValue(
-      fmt::format(R"(several services have {0} (name one, as in "{0} of {1}"))", metric, names[0]));
-}
-
-FigureName read_figure(const std::string& text, const Scenario& scenario) {
-  std::string metric(trimmed(text));
-  std::string phase = "all";
-  if (const std::size_t comma = metric.find(','); comma != std::string::npos) {
-    phase = trimmed(metric.substr(comma + 1));
-    metric = trimmed(metric.substr(0, comma));
-  }
-  std::string name;
-  if (const std::size_t of = metric.find(" of "); of != std::string::npos) {
-    name = trimmed(metric.substr(of + 4));
-    metric = trimmed(metric.substr(0, of));
-  }
-  const bool is_cost = is_cost_metric(metric);
-  if (name.empty()) {
-    name = is_cost ? scenario.workloads.front().name : service_with(metric, scenario);
-  }
-  const Subject subject = subject_of(name, scenario);
-  const bool is_service = subject.service != nullptr;
-  const auto known =
-      is_service ? service_metrics(*subject.service->model, subject.service->parameters.get(),
-                                   scenario.topology.regions)
-                 : all_workload_metrics(scenario.topology.regions);
-  if (is_cost && !scenario.pricing) {
-    throw BadValue(
-        fmt::format("the scenario has no prices (add --set /prices={})", built_in_prices));
-  }
-  if (is_cost && !holds(cost_metrics(), metric)) {
-    throw BadValue(
-        fmt::format("unknown metric \"{}\" ({})", metric, suggestion(metric, cost_metrics())));
-  }
-  if (!is_cost && !holds(known, metric)) {
-    throw BadValue(fmt::format("unknown metric \"{}\" of {} ({})", metric, subject.name,
-                               suggestion(metric, is_service ? known : workload_metrics())));
-  }
-  if (const auto phases = phases_of(scenario); !holds(phases, phase)) {
-    throw BadValue(fmt::format("unknown phase \"{}\" ({})", phase, suggestion(phase, phases)));
-  }
-  std::string at = pointer_to(subject.name, phase, metric);
-  if (is_service) at.replace(0, at.find('/', 1), "/services");
-  return {std::string(trimmed(text)), metric, at, unit_of_metric(metric, subject.service)};
-}
 
 /// "2*/pointer" in two: the weight is empty if there is none.
 std::pair<std::string, std::string> weight_and_pointer(const std::string& text) {
@@ -144,7 +50,8 @@ FrontierCost::Term read_term(const std::string& text, const SweepPlan& plan) {
     known.push_back(axis.pointer());
     ++term.axis;
   }
-  if (const std::string first(trimmed(pointer.substr(0, pointer.find('*')))); holds(known, first)) {
+  if (const std::string first(trimmed(pointer.substr(0, pointer.find('*'))));
+      std::ranges::count(known, first) > 0) {
     throw BadValue(
         fmt::format("put the factor before the parameter (for example \"2*{}\")", first));
   }
@@ -166,12 +73,7 @@ FrontierBound read_frontier_bound(const std::string& text, const Scenario& scena
   bound.below = text[sign] == '<';
   const std::size_t behind = sign + (text.substr(sign + 1).starts_with("=") ? 2 : 1);
   const std::string limit(trimmed(text.substr(behind)));
-  std::string figure(trimmed(text.substr(0, sign)));
-  constexpr std::string_view count = "stale_reads";
-  if (limit.ends_with('%') && figure.starts_with(count)) {
-    figure = "stale_fraction" + figure.substr(count.size());
-  }
-  bound.figure = read_figure(figure, scenario);
+  bound.figure = parse_metric(text.substr(0, sign), scenario, limit);
   bound.bound = parse_bound(limit, bound.figure.metric, bound.figure.unit);
   return bound;
 }
@@ -180,7 +82,7 @@ FrontierCost read_frontier_cost(const std::string& text, const SweepPlan& plan) 
   FrontierCost cost;
   cost.text = trimmed(text);
   if (cost.text.find('/') == std::string::npos) {
-    cost.figure = read_figure(cost.text, plan.base());
+    cost.figure = parse_metric(cost.text, plan.base());
     return cost;
   }
   std::string rest = cost.text;
@@ -252,7 +154,7 @@ std::optional<std::uint64_t> sum_of(const std::vector<Trial>& trials,
 }
 
 /// The interval of a share from the operations that it is of; nothing if the figure is none.
-std::optional<Estimate> estimate_from_counts(const FigureName& figure,
+std::optional<Estimate> estimate_from_counts(const MetricRef& figure,
                                              const std::vector<Trial>& trials, double confidence) {
   const Json::json_pointer at(figure.pointer);
   const Json::json_pointer of = at.parent_pointer();
@@ -293,7 +195,7 @@ struct RequestCounts {
 };
 
 /// None if the figure is no workload's latency.
-RequestCounts requests_behind(const FigureName& figure, const Trial& trial) {
+RequestCounts requests_behind(const MetricRef& figure, const Trial& trial) {
   const auto latency = Json::json_pointer(figure.pointer).parent_pointer();
   if (!figure.pointer.starts_with("/workloads/") || latency.back() != "latency") return {};
   const auto count = [&](const char* name) -> std::uint64_t {
@@ -303,7 +205,7 @@ RequestCounts requests_behind(const FigureName& figure, const Trial& trial) {
   return {count("operations"), count("ok") + count("degraded")};
 }
 
-Latencies latencies_behind(const FigureName& figure, const Trial& trial) {
+Latencies latencies_behind(const MetricRef& figure, const Trial& trial) {
   return trial.latencies(Json::json_pointer(figure.pointer).parent_pointer().to_string());
 }
 
@@ -352,7 +254,7 @@ FrontierVerdict judge_share_in_time(const FrontierBound& bound, double quantile,
 
 /// Whether, in some trial, the figure's workload ended before its phase did. The figures of a
 /// service depend on all workloads.
-bool is_cut_short(const FigureName& figure, const std::vector<Trial>& trials) {
+bool is_cut_short(const MetricRef& figure, const std::vector<Trial>& trials) {
   const auto steps = *steps_of(figure.pointer);  // kind, subject, "phases", phase, ...
   for (const Trial& trial : trials) {
     for (const auto& [name, workload] : trial.measured["workloads"].items()) {
@@ -366,7 +268,7 @@ bool is_cut_short(const FigureName& figure, const std::vector<Trial>& trials) {
 
 }  // namespace
 
-std::optional<Estimate> estimate_of_figure(const FigureName& figure,
+std::optional<Estimate> estimate_of_figure(const MetricRef& figure,
                                            const std::vector<Trial>& trials, double confidence,
                                            PooledLatencies* pool) {
   auto estimate = estimate_of(pointers_to(trials), figure.pointer, pool, confidence);
@@ -378,7 +280,7 @@ std::optional<Estimate> estimate_of_figure(const FigureName& figure,
   return estimate;
 }
 
-double share_unanswered(const FigureName& figure, const std::vector<Trial>& trials) {
+double share_unanswered(const MetricRef& figure, const std::vector<Trial>& trials) {
   RequestCounts sum;
   for (const Trial& trial : trials) {
     const RequestCounts counts = requests_behind(figure, trial);
@@ -420,9 +322,9 @@ namespace {
 FrontierVerdict judge_bound(const FrontierBound& bound, const std::vector<Trial>& trials,
                             double confidence, PooledLatencies& pool) {
   if (is_cut_short(bound.figure, trials)) return FrontierVerdict::cut_short;
-  const std::string phase = steps_of(bound.figure.pointer).value().at(3);
   const auto overloads = [&](const Trial& trial) {
-    return !overloaded_at_full_size(member_at(trial.outline, {"extrapolation"}), phase).empty();
+    return !overloaded_at_full_size(member_at(trial.outline, {"extrapolation"}), bound.figure.phase)
+                .empty();
   };
   if (std::ranges::any_of(trials, overloads)) return FrontierVerdict::fails;
   const auto estimate = estimate_of_bound(bound, trials, confidence, &pool);

@@ -32,18 +32,10 @@
 
 namespace faultline {
 
-/// A figure of a workload or a service: "latency.p99 of clients, during partition".
-struct FigureName {
-  std::string text;     ///< as asked for
-  std::string metric;   ///< as expectations name it
-  std::string pointer;  ///< into Trial::measured
-  Unit unit = Unit::none;
-};
-
 /// What a point has to keep.
 struct FrontierBound {
   std::string text;
-  FigureName figure;
+  MetricRef figure;
   bool below = true;  ///< else above
   double bound = 0;   ///< base units
 };
@@ -55,8 +47,8 @@ struct FrontierCost {
     std::size_t axis = 0;
   };
   std::string text;
-  std::vector<Term> terms;           ///< empty if it is a figure
-  std::optional<FigureName> figure;  ///< nothing if it is a sum
+  std::vector<Term> terms;          ///< empty if it is a figure
+  std::optional<MetricRef> figure;  ///< nothing if it is a sum
 };
 
 enum class FrontierVerdict {
@@ -66,9 +58,7 @@ enum class FrontierVerdict {
   cut_short  ///< no bound is broken, but one is about time that a workload did not see
 };
 
-/// `METRIC [of SUBJECT][, PHASE] < BOUND` (or >, <=, >=); the subject may be left out if there is
-/// one workload, the phase is "all" if it is. A share in percent of "stale_reads" is that of stale
-/// reads among all ("stale_fraction"). Throws BadValue.
+/// `METRIC < BOUND` (or >, <=, >=), with a metric for parse_metric(). Throws BadValue.
 FrontierBound read_frontier_bound(const std::string& text, const Scenario& scenario);
 
 /// `/pointer + 2*/pointer + ...` of parameters that the plan varies, or METRIC as above. Throws
@@ -91,7 +81,7 @@ std::vector<std::uint64_t> frontier_looks(std::uint64_t first, std::uint64_t mos
 /// wider of that of the trials and Clopper and Pearson's of all operations together: trials that
 /// came out alike have no width, and a hundred operations that went well do not show that a
 /// thousand do.
-std::optional<Estimate> estimate_of_figure(const FigureName& figure,
+std::optional<Estimate> estimate_of_figure(const MetricRef& figure,
                                            const std::vector<Trial>& trials, double confidence,
                                            PooledLatencies* pool = nullptr);
 
@@ -103,7 +93,7 @@ std::optional<Estimate> estimate_of_bound(const FrontierBound& bound,
                                           PooledLatencies* pool = nullptr);
 
 /// Of a workload's latency: the share of its requests without an answer. 0 of any other figure.
-double share_unanswered(const FigureName& figure, const std::vector<Trial>& trials);
+double share_unanswered(const MetricRef& figure, const std::vector<Trial>& trials);
 
 /// What the trials of a point prove about the bounds. A figure that no trial has proves nothing.
 FrontierVerdict judge_point(const std::vector<FrontierBound>& bounds,

@@ -19,7 +19,7 @@ struct FrontierQuestion {
   std::vector<std::uint64_t> looks;
   double confidence = usual_confidence;  ///< of one interval, corrected for all of them
 
-  const FigureName* measured_cost() const {
+  const MetricRef* measured_cost() const {
     return costs.back().figure ? &*costs.back().figure : nullptr;
   }
 };

@@ -13,6 +13,7 @@
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/presets/real_names.hpp"
@@ -39,6 +40,8 @@ bool is_known_version(const Json& text) {
   return numbers(first_release) <= made_by && made_by <= numbers(version);
 }
 
+bool is_option(const std::string& axis) { return axis.starts_with("--"); }
+
 Document without_sweep(const Document& document) {
   Json root = document.root();
   root.erase("sweep");
@@ -48,6 +51,7 @@ Document without_sweep(const Document& document) {
 /// The value at `pointer` in the scenario as run, or null. A choice has its standard name, unless
 /// the sweep's `values` list it under the old one.
 Json base_value(const Json& as_run, const std::string& pointer, const Json& values) {
+  if (is_option(pointer)) return nullptr;
   const Json::json_pointer at(spelled_as_in(as_run, pointer));
   if (!as_run.contains(at)) return nullptr;
   const Json& value = as_run.at(at);
@@ -99,6 +103,7 @@ SweepPlan SweepPlan::load(const std::string& path, const Registry& registry) {
                              "sweep in another --out)",
                              name));
   }
+  if (root.value("points", Json()).is_array()) plan.written_ = root["points"];
   if (root.contains("question")) plan.set_question(root["question"]);
   if (root.contains("warmup")) plan.settle_warmup(root["warmup"]);
   return plan;
@@ -113,6 +118,7 @@ Json SweepPlan::json() const {
   }
   Json json = {{"faultline", version}, {"folder", folder_}, {"scenario", std::move(scenario)}};
   if (!files_.empty()) json["files"] = files_;
+  if (!written_.empty()) json["points"] = written_;
   if (!question_.is_null()) json["question"] = question_;
   if (!warmup_.is_null()) json["warmup"] = warmup_;
   return json;
@@ -144,7 +150,7 @@ void SweepPlan::note_files() {
   };
   note(base_);
   for (const auto& [pointer, values] : document_.root()["sweep"]["vary"].items()) {
-    if (!values.is_array()) continue;  // a range, of numbers
+    if (!values.is_array() || is_option(pointer)) continue;  // neither names a file
     for (const Json& value : values) {
       if (value.is_boolean() || number_of_value(value).is_number()) continue;
       Document document = bare_;
@@ -235,7 +241,8 @@ void SweepPlan::leave_out_copies() {
 
 void SweepPlan::name_axes() {
   const auto& axes = settings().axes;
-  const auto ending = [](const Axis& axis, std::size_t parts) {
+  const auto ending = [](const Axis& axis, std::size_t parts) -> std::string {
+    if (is_option(axis.pointer())) return axis.pointer().substr(2);
     const auto steps = *steps_of(axis.pointer());
     const std::size_t begin = steps.size() > parts ? steps.size() - parts : 0;
     std::string name;
@@ -305,7 +312,29 @@ bool SweepPlan::varies(std::size_t axis, const std::vector<Json>& values) const 
   return settings().plan != SweepPlanKind::one_at_a_time || values[axis] != base_values_[axis];
 }
 
+void SweepPlan::write_out(std::uint64_t point, const Json& scenario) {
+  Json& members = written_[point - 1] = Json::object();
+  for (const auto& [key, value] : scenario.items()) {
+    if (key != "sweep" && key != resamples_key && value != bare_.root().value(key, Json()))
+      members[key] = value;
+  }
+  if (bare_.root().contains("expect") && !scenario.contains("expect"))
+    members["expect"] = Json::array();
+}
+
+void SweepPlan::reject(std::uint64_t point, const std::string& problem) {
+  if (std::ranges::any_of(settings().axes, is_option, &Axis::pointer))
+    written_[point - 1] = problem;
+}
+
 Scenario SweepPlan::scenario(std::uint64_t point) const {
+  const Json written = point <= written_.size() ? written_[point - 1] : Json();
+  if (written.is_string()) refuse(document_.name(), written.get<std::string>());
+  if (written.is_object()) {
+    Json root = bare_.root();
+    root.update(written);
+    return read(Document::parse(root.dump(), bare_.name()));
+  }
   const std::vector<Json> all = values(point);
   Document document = bare_;
   std::set<std::string> varied;
@@ -313,6 +342,10 @@ Scenario SweepPlan::scenario(std::uint64_t point) const {
     if (!varies(i, all)) continue;
     const std::string& axis = settings().axes[i].pointer();
     try {
+      if (is_option(axis))
+        throw BadValue(
+            fmt::format("only --vary takes an option, for up to {} points (vary a JSON pointer)",
+                        max_written_points));
       const Json assignments = assignments_for(document.root(), axis, all[i]);
       for (const auto& [pointer, value] : assignments.items()) {
         if (!varied.insert(pointer).second)

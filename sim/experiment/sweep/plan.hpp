@@ -81,10 +81,18 @@ class SweepPlan {
   /// One of the problems with that, where it can be mended: in "sweep", at the value that does not
   /// fit, or at what the scenario itself says.
   Problem problem(const Problem& of_scenario, std::uint64_t point) const;
-
- private:
   /// Whether a point has a value in the place of what the scenario says.
   bool varies(std::size_t axis, const std::vector<Json>& values) const;
+
+  /// An axis such as "--crash" is an option of the command line, and has no JSON pointer. The plan
+  /// stores the scenarios of such points, so that tasks need only the plan.
+  static constexpr std::uint64_t max_written_points = 2'000;
+  void write_out(std::uint64_t point, const Json& scenario);
+  /// Records why a point is no scenario. Without options, scenario() finds that out itself.
+  void reject(std::uint64_t point, const std::string& problem);
+  void take_written_points(const SweepPlan& begun) { written_ = begun.written_; }
+
+ private:
   void settle_warmup(Json warmup);
   Scenario read(Document document) const;
   void count_points();
@@ -99,6 +107,8 @@ class SweepPlan {
   std::string folder_;
   Json question_ = nullptr;
   Json warmup_ = nullptr;  ///< as found: {"span", "detection"}
+  /// By point: the members in which its scenario differs, or the text of its problem, or null.
+  Json written_ = Json::array();
   Scenario base_;
   std::vector<Json> base_values_;
   std::vector<std::string> names_;

@@ -23,8 +23,8 @@ std::string_view metric_of(std::string_view subject) {
 
 /// Of these a trial has no row where there was none: that is nought, not unknown.
 bool counts(std::string_view metric) {
-  constexpr std::string_view counted[] = {"operations", "goodput", "degraded",
-                                          "failed",     "unknown", "diverged_keys"};
+  constexpr std::string_view counted[] = {"operations", "goodput", "answer_rate", "throughput",
+                                          "degraded",   "failed",  "unknown",     "diverged_keys"};
   return std::find(std::begin(counted), std::end(counted), metric) != std::end(counted);
 }
 

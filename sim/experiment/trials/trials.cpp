@@ -320,23 +320,6 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
   return summary;
 }
 
-std::string pointer_to(const std::string& workload, const std::string& phase,
-                       const std::string& metric) {
-  Pointer at = Pointer() / "workloads" / workload / "phases" / phase;
-  std::string endpoint;  // whose name may have dots and slashes
-  for (std::size_t kind = 0; kind < known_operation_kinds(); ++kind) {
-    const std::string name(name_of(static_cast<OperationKind>(kind)));
-    if (name.size() > endpoint.size() && metric.starts_with("kinds." + name + ".")) endpoint = name;
-  }
-  std::string path = metric;
-  if (!endpoint.empty()) {
-    at = at / "kinds" / endpoint;
-    path.erase(0, ("kinds." + endpoint + ".").size());
-  }
-  std::replace(path.begin(), path.end(), '.', '/');
-  return (at / Pointer("/" + path)).to_string();
-}
-
 Json judge_precision(const Scenario& scenario, const std::vector<Trial>& trials,
                      const Precision& precision) {
   Json figures = Json::array();

@@ -17,6 +17,7 @@
 
 #include "sim/core/statistics/interval.hpp"
 #include "sim/run/result/result.hpp"
+#include "sim/scenario/schema/metric_ref.hpp"
 
 namespace faultline {
 
@@ -91,11 +92,6 @@ Json estimate_json(const std::optional<Estimate>& estimate);
 Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials);
 
 std::vector<const Trial*> pointers_to(const std::vector<Trial>& trials);
-
-/// The JSON pointer of a workload's figure in a phase; `metric` as expectations name it
-/// (scenario/schema/metric_names.hpp).
-std::string pointer_to(const std::string& workload, const std::string& phase,
-                       const std::string& metric);
 
 /// How narrow intervals are to be.
 struct Precision {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/core/statistics/interval.hpp"
+#include "sim/run/history_queries.hpp"
 
 namespace faultline {
 namespace {
@@ -59,6 +60,7 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
       deadline_(deadline),
       sides_(std::move(sides)) {
   intervals_.resize(static_cast<std::size_t>((end - Time{} + interval - Duration{1}) / interval));
+  for (Interval& each : intervals_) each.replies.resize(history.regions.size());
   std::vector latencies(history.regions.size(), LatencyCollector(history.large()));
   auto next = arrivals.items.begin();
   Time until{};
@@ -69,18 +71,23 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
     count(next, arrivals.items.size(), until, each, latencies);
     each.close(latencies);
   }
-  if (!summary.has_parts) return;
-  for (const Operation& operation : history.operations) {
-    if (!operation.part || operation.workload != workload || operation.intended >= end) continue;
-    if (operation.reads() && operation.outcome == Outcome::ok) {
-      ++intervals_[interval_of(operation)].staleness.reads;
+  // The log of arrivals lacks parts, the reads of applications, and the reasons for failures.
+  if (!summary.has_parts && history.derived.empty() && summary.all_served && !summary.has_conflicts)
+    return;
+  for (const Operation& each : history.operations) {
+    if (each.workload == workload && !each.part) {
+      if (!each.answered() && got_reply(each) && each.completed < end)
+        ++replies_at(each.completed, each.region).refusals;
+    } else if (answered_read(each) && history.origin_of(each.workload) == workload &&
+               each.intended < end) {
+      ++intervals_[interval_of(each)].staleness.reads;
     }
   }
 }
 
 [[gnu::flatten]] void WorkloadSeries::count(ArrivalIterator& next, std::size_t end, Time until,
                                             Interval& interval,
-                                            std::span<LatencyCollector> latencies) const {
+                                            std::span<LatencyCollector> latencies) {
   for (; next.index() < end && next->intended < until; ++next) {
     const LoggedArrival operation = *next;
     const auto count_in = [&](OutcomeCounts& counts) {
@@ -91,7 +98,13 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
     if (!sides_.empty()) count_in(interval.sides[operation.side]);
     if (operation.outcome == Outcome::ok && operation.kind == OperationKind::get)
       ++interval.staleness.reads;
-    if (operation.answered()) latencies[operation.region].add(operation.latency());
+    if (!operation.answered()) continue;
+    latencies[operation.region].add(operation.latency());
+    if (operation.completed < until) {
+      ++interval.replies[operation.region].answers;
+    } else if (operation.completed < end_) {
+      ++replies_at(operation.completed, operation.region).answers;
+    }
   }
 }
 
@@ -153,7 +166,21 @@ Series WorkloadSeries::rows() const {
   for (std::size_t i = 0; i < intervals_.size(); ++i) {
     const Time start{length_ * static_cast<Duration::rep>(i)};
     IntervalRows rows(series, start, std::min(length_, end_ - start));
-    const auto& [all, regions, sides, staleness] = intervals_[i];
+    const auto& [all, regions, sides, staleness, replies] = intervals_[i];
+    const auto add_replies = [&](const char* scope, const std::string& name, Replies got,
+                                 const Population& sent) {
+      if (got.answers + got.refusals + sent.tally.operations == 0) return;
+      rows.add_rate(scope, name, "answer_rate", got.answers);
+      rows.add_rate(scope, name, "throughput", got.answers + got.refusals);
+    };
+    Replies total;
+    for (std::size_t region = 0; region < regions.size(); ++region) {
+      add_replies("region", name_ + "@" + history_.regions[region], replies[region],
+                  regions[region]);
+      total.answers += replies[region].answers;
+      total.refusals += replies[region].refusals;
+    }
+    add_replies("workload", name_, total, all);
     if (all.tally.operations == 0) continue;
     rows.add_rate("workload", name_, "operations", all.tally.operations);
     rows.add_rate("workload", name_, "goodput", all.tally.answered());

@@ -60,12 +60,18 @@ class WorkloadSeries {
     /// The same without sorting them.
     void select(std::vector<Duration>& latencies);
   };
+  /// The replies that arrived in an interval, whenever their requests started.
+  struct Replies {
+    std::uint64_t answers = 0;
+    std::uint64_t refusals = 0;
+  };
   /// What happened in one interval.
   struct Interval {
     Population all;
     std::vector<Population> regions;
     std::vector<OutcomeCounts> sides;
     StalenessTally staleness;
+    std::vector<Replies> replies;  ///< by region
 
     /// Takes the latencies of each region.
     void close(std::vector<LatencyCollector>& latencies);
@@ -76,7 +82,10 @@ class WorkloadSeries {
 
   /// Counts from `next` on, up to the position `end` or the first that was to start at `until`.
   void count(ArrivalIterator& next, std::size_t end, Time until, Interval& interval,
-             std::span<LatencyCollector> latencies) const;
+             std::span<LatencyCollector> latencies);
+  Replies& replies_at(Time at, std::uint16_t region) {
+    return intervals_[static_cast<std::size_t>((at - Time{}) / length_)].replies[region];
+  }
 
   const RunHistory& history_;
   const std::string& name_;

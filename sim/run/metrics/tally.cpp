@@ -97,6 +97,7 @@ void count_completion(const Operation& operation, const std::vector<Phase>& phas
   if (!phase) return;
   for (PhaseTally* tally : {&tallies[*phase], &tallies.back()}) {
     ++(operation.answered() ? tally->answers : tally->refusals);
+    if (operation.answered()) ++tally->answers_by_kind[operation.kind];
   }
 }
 
@@ -183,6 +184,7 @@ std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t wo
       tally->answers += cell.plain;
       tally->answered_gets += cell.answered_gets;
       if (cell.counts.operations == 0) continue;
+      tally->answers_by_kind[kind] += cell.plain;
       Tally* const of_side = sides.names.empty() ? nullptr : &tally->sides[sides.names[side]];
       for (Tally* each : {&tally->all, &tally->kinds[kind], &tally->regions[region], of_side}) {
         if (each == nullptr) continue;

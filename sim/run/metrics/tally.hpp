@@ -114,6 +114,7 @@ struct PhaseTally {
   /// Answers that arrived in the phase, whenever their operations started; and the refusals.
   std::uint64_t answers = 0;
   std::uint64_t refusals = 0;
+  std::map<OperationKind, std::uint64_t> answers_by_kind;
 };
 
 /// Which of `phases` an instant lies in; nothing outside all of them (during the warm-up). Phases

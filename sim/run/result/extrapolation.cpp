@@ -52,6 +52,7 @@ const MetricNames& totals_of_workloads() {
                                  "unknown",
                                  "throughput",
                                  "goodput",
+                                 "answer_rate",
                                  "stale_reads",
                                  "lost_updates",
                                  "in_flight_at_fault",

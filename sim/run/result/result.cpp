@@ -284,7 +284,7 @@ class Analyst {
       for (const auto& [kind, tally] : tallies[i].kinds) {
         if (scenario_.workloads[workload].endpoints.empty()) break;
         figures["kinds"][std::string(name_of(kind))]["goodput"] =
-            static_cast<double>(tally.ok + tally.degraded) / length_until(end, i);
+            static_cast<double>(tallies[i].answers_by_kind[kind]) / length_until(end, i);
       }
       understated[phase_name(i)] = understated_percentiles(figures);
       if (!connection.connects()) continue;
@@ -334,8 +334,8 @@ class Analyst {
     stale_.resize(history_.operations.size());
     stale_[read.read] = true;
     const Operation& operation = history_.operations[read.read];
-    if (!is_derived(operation.workload)) {
-      series_[operation.workload].add_stale(operation, read.behind, read.versions);
+    if (const auto origin = history_.origin_of(operation.workload)) {
+      series_[*origin].add_stale(operation, read.behind, read.versions);
     }
     for_each_tally_of(read.read,
                       [&](PhaseTally& tally) { tally.staleness.add(read.behind, read.versions); });

@@ -14,6 +14,7 @@
 #include "sim/scenario/prices/managed_services.hpp"
 #include "sim/scenario/prices/unused_prices.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/schema/metric_ref.hpp"
 
 namespace faultline {
 namespace {
@@ -327,7 +328,10 @@ double min_monthly_cost(const Scenario& scenario) {
   return per_hour * hours_per_month;
 }
 
-bool is_cost_metric(std::string_view metric) { return in_lower_case(metric).starts_with("cost."); }
+bool is_cost_metric(std::string_view metric) {
+  const std::string name = in_lower_case(metric.substr(0, metric.find_first_of(" ,<>")));
+  return expand_metric_alias(name).starts_with("cost.");
+}
 
 void read_prices(Reading& reading, ObjectReader& root) {
   reading.pricing = std::make_shared<Pricing>();

@@ -4,10 +4,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/scenario/schema/metric_ref.hpp"
 #include "sim/scenario/settings/resilience_settings.hpp"
 
 namespace faultline {
@@ -43,18 +43,6 @@ bool check_known(Reading& reading, const char* what, const std::string& name,
   return false;
 }
 
-/// The names of the run's phases, which follow from the faults. Precondition: !phases_in_doubt.
-std::vector<std::string> phase_names(const Scenario& scenario) {
-  const Time end{scenario.duration};
-  const auto spans =
-      unfold(scenario.faults, Time{scenario.duration + scenario.settle}, scenario.seed);
-  std::vector<std::string> names{"all"};
-  for (const Phase& phase : phases(scenario.faults, spans, Time{scenario.warmup}, end)) {
-    names.push_back(phase.name);
-  }
-  return names;
-}
-
 class ExpectationReader {
  public:
   ExpectationReader(Reading& reading, std::optional<std::vector<std::string>> phases)
@@ -77,7 +65,7 @@ class ExpectationReader {
     } else if (object.has("check")) {
       read_check(object, expectation);
     } else {
-      read_metric(object, expectation);
+      read_metric(object, *at.value, expectation);
     }
     return expectation;
   }
@@ -199,7 +187,7 @@ class ExpectationReader {
   }
 
   /// Whether there is such a metric of whom the expectation is about.
-  bool check_metric(ObjectReader& object, Expectation& expectation) const {
+  bool check_metric(ObjectReader& object, const Json& written, Expectation& expectation) const {
     if (expectation.metric.empty()) return false;
     const Scenario& scenario = reading_.scenario;
     const auto named = [&](const auto& subject) { return subject.name == expectation.of; };
@@ -208,23 +196,19 @@ class ExpectationReader {
     const auto service = std::find_if(scenario.services.begin(), scenario.services.end(), named);
     const bool of_service = service != scenario.services.end() && service->model != nullptr;
     if (!of_workload && !of_service) return false;  // a problem of its own
+    const Json limit = written.value("below", written.value("above", Json()));
+    const auto found =
+        find_metric(scenario, expectation.metric, expectation.of, "all", shown_value(limit));
+    if (!found.empty()) {
+      expectation.metric = found.front().metric;
+      expectation.of = found.front().of;
+      return true;
+    }
     if (is_cost_metric(expectation.metric)) {
       return check_known(reading_, "metric", expectation.metric, cost_metrics(),
                          object.at("metric"));
     }
-    const auto known = of_workload ? all_workload_metrics(scenario.topology.regions)
-                                   : service_metrics(*service->model, service->parameters.get(),
-                                                     scenario.topology.regions);
-    if (std::find(known.begin(), known.end(), expectation.metric) != known.end()) return true;
-    for (const ServiceSettings& part : scenario.services) {
-      if (part.part_of != expectation.of ||
-          std::ranges::count(
-              service_metrics(*part.model, part.parameters.get(), scenario.topology.regions),
-              expectation.metric) == 0)
-        continue;
-      expectation.of = part.name;
-      return true;
-    }
+    const auto known = metrics_of(scenario, expectation.of);
     reading_.note_spelling(object.at("metric"), expectation.metric, known);
     const auto lacks_endpoints = [&](const ServiceSettings& each) {
       return (of_workload ? expectation.metric.starts_with("kinds.") : named(each)) &&
@@ -242,8 +226,8 @@ class ExpectationReader {
     return false;
   }
 
-  void read_metric(ObjectReader& object, Expectation& expectation) const {
-    const bool known = check_metric(object, expectation);
+  void read_metric(ObjectReader& object, const Json& written, Expectation& expectation) const {
+    const bool known = check_metric(object, written, expectation);
     if (!object.has("phase")) {
       reading_.fill(object.at("phase"), expectation.phase);
     } else if (take_text(object, "phase", expectation.phase) && phases_) {
@@ -288,7 +272,7 @@ void read_expectations(Reading& reading, ObjectReader& root) {
   const auto at = root.take("expect");
   if (!at || !reading.is_list(*at, "a list of expectations")) return;
   std::optional<std::vector<std::string>> phases;
-  if (!reading.phases_in_doubt) phases = phase_names(reading.scenario);
+  if (!reading.phases_in_doubt) phases = planned_phases(reading.scenario);
   const ExpectationReader reader(reading, std::move(phases));
   for (std::size_t i = 0; i < at->value->size(); ++i) {
     const Located here{&(*at->value)[i], pointer_to(at->pointer, i)};

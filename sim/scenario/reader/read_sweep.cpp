@@ -98,6 +98,8 @@ void read_axes(Reading& reading, const Located& at, SweepSettings& sweep) {
   const std::vector<std::string> known = reading.known_pointers();
   for (const auto& [pointer, values] : at.value->items()) {
     const std::string here = pointer_to(at.pointer, pointer);
+    // The command line varies its options too, and validates them in each point.
+    const bool is_option = pointer.starts_with("--");
     const auto meant = reading.note_key_spelling(at.pointer, pointer, known);
     if (meant && *meant != pointer && at.value->contains(*meant)) {
       reading.problem_at_key(
@@ -105,7 +107,8 @@ void read_axes(Reading& reading, const Located& at, SweepSettings& sweep) {
           fmt::format("is the same key as {}, which is also varied (remove one)", *meant));
       continue;
     }
-    if (const auto wrong = wrong_with(reading, pointer, known, sweep.axes); !wrong.empty()) {
+    if (const auto wrong = wrong_with(reading, pointer, known, sweep.axes);
+        !is_option && !wrong.empty()) {
       reading.problem_at_key(at.pointer, pointer, wrong);
       continue;
     }
@@ -117,7 +120,8 @@ void read_axes(Reading& reading, const Located& at, SweepSettings& sweep) {
             "latin_hypercube)");
       }
       const bool stands = std::find(known.begin(), known.end(), pointer) != known.end();
-      const auto unknown = stands ? std::nullopt : unknown_key(reading, axis, *at.value);
+      const auto unknown =
+          stands || is_option ? std::nullopt : unknown_key(reading, axis, *at.value);
       if (unknown) return reading.problem_at_key(at.pointer, pointer, *unknown);
       sweep.axes.push_back(std::move(axis));
     });

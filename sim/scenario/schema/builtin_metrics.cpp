@@ -37,6 +37,7 @@ BuiltinMetric read_builtin_metric(const std::string& section, const std::string&
     metric.better =
         entry.at("better") == "less" ? MetricStyle::Better::less : MetricStyle::Better::more;
   }
+  metric.series = entry.value("series", "");
   metric.in_seconds = entry.value("in_seconds", false);
   metric.anomaly = entry.value("anomaly", false);
   metric.grouped = entry.value("grouped", false);
@@ -49,7 +50,7 @@ const std::vector<BuiltinMetric>& builtin_metrics() {
   static const std::vector<BuiltinMetric> all = [] {
     std::vector<BuiltinMetric> metrics;
     for (const auto& [section, entries] : metric_table().items()) {
-      if (section == "views" || section == "harms") continue;
+      if (section == "views" || section == "harms" || section == "aliases") continue;
       for (const auto& [path, entry] : entries.items()) {
         metrics.push_back(read_builtin_metric(section, path, entry));
       }
@@ -67,6 +68,8 @@ const BuiltinMetric* find_builtin_metric(std::string_view path) {
   }
   return nullptr;
 }
+
+const Json& metric_aliases() { return metric_table().at("aliases"); }
 
 const Json& declared_harms() { return metric_table().at("harms"); }
 

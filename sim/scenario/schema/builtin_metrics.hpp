@@ -18,6 +18,7 @@ struct BuiltinMetric {
   std::string section;  ///< who has it: "workload", "connections", "query", "service", "replicas"
   std::string title;    ///< of a row: "latency p99"
   std::string heading;  ///< of a column: "p99"
+  std::string series;   ///< its name in timeseries.csv; empty if it is not there
   Unit unit = Unit::none;
   MetricStyle::Better better = MetricStyle::Better::neither;
   bool in_seconds = false;  ///< a duration that is not shown in milliseconds
@@ -29,6 +30,9 @@ const std::vector<BuiltinMetric>& builtin_metrics();
 
 /// Null if there is none. The path may begin with a kind of operation or a region.
 const BuiltinMetric* find_builtin_metric(std::string_view path);
+
+/// The path that each alias stands for.
+const Json& metric_aliases();
 
 /// The "harms" of metrics.json, the weightiest first. docs/reference/output/reports.md describes
 /// their keys.

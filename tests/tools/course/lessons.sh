@@ -101,7 +101,7 @@ sed 's/"expect": .*/"faults": [{"at": "1s", "crash": "store\/0"}]/' lesson/small
 cat > page.md <<'END'
 <!-- lessons lesson/small.json /topology/within/latency=$1ms
 rows: 5 | 20
-columns: {latency.p50 of clients plus 1: .2 s} | --trials=3 {latency.p50 of clients: .0 ms}
+columns: {p50 of clients plus 1: .2 s} | --trials=3 {latency.p50 of clients: .0 ms}
 columns: crash.json {max availability of clients: %}
 columns: crash.json {mean availability of clients, 1s to 2s: %}
 -->

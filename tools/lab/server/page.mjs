@@ -6,6 +6,8 @@ import {fileURLToPath} from 'node:url';
 
 import express from 'express';
 
+import {aliases} from '../../course/aliases.mjs';
+
 const tools = fileURLToPath(new URL('../..', import.meta.url));
 
 const libraries = {
@@ -74,6 +76,9 @@ export function pageRoutes() {
       response.type('js').send(wrapBundle(name, global));
     });
   }
+  routes.get('/course/aliases.mjs', (_, response) => {
+    response.type('js').send(`export const aliases = ${JSON.stringify(aliases)};`);
+  });
   for (const file of ['course/errors.mjs', 'course/metrics.mjs']) {
     routes.get(`/${file}`, (_, response) => response.sendFile(file, {root: tools}));
   }

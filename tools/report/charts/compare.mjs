@@ -17,6 +17,7 @@ import {
 } from './common.mjs';
 import {scaleOf} from './intervals.mjs';
 import {distributionChart, failuresOverTime} from './latency.mjs';
+import {goodputCounted} from './throughput.mjs';
 
 const colorOfRun = (/** @type {number} */ position) => palette[position % palette.length];
 
@@ -103,7 +104,7 @@ export function compareDistributions(runs, workload) {
 export function compareThroughput(runs, workload) {
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'goodput')), {
     title: 'Goodput over time',
-    subtitle: 'successful operations per second, by start time',
+    subtitle: `successful operations per second, ${goodputCounted(runs)}`,
     y: {title: 'goodput (operations/s)', axis: {tickCount: 5}, scale: {domainMin: 0}},
   });
 }

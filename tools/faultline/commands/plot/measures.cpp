@@ -1,7 +1,6 @@
 #include "tools/faultline/commands/plot/measures.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include <fmt/format.h>
 
@@ -9,6 +8,7 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/trials.hpp"
 #include "sim/scenario/prices/pricing.hpp"
+#include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 
 #include "tools/faultline/commands/plot/events.hpp"
@@ -18,52 +18,24 @@
 namespace faultline::plot {
 namespace {
 
-std::map<std::string, std::string> short_metrics() {
-  std::map<std::string, std::string> paths{{"availability", "served_fraction"},
-                                           {"latency", "latency.mean"},
-                                           {"outage", "outage.longest"},
-                                           {"goodput", "goodput"}};
-  for (const std::string name : {"p50", "p90", "p99", "p999", "max"})
-    paths[name] = "latency." + name;
-  for (const auto& [name, path] : std::map(paths)) {
-    paths["read_" + name] = "kinds.get." + path;
-    paths["write_" + name] = "kinds.put." + path;
-  }
-  paths.insert({{"stale_reads", "stale_fraction"},
-                {"lag", "replication_lag_mean"},
-                {"replication_lag", "replication_lag_mean"},
-                {"load", "request_rate"},
-                {"capacity", "capacity"},
-                {"fresh_reads", "fresh_reads"},
-                {"cpu", "cpu_utilisation"},
-                {"cost", "cost.monthly"}});
-  return paths;
-}
-
-std::string column_of(std::string path) {
-  if (path == "replication_lag_mean") return "replication_lag";
-  if (path == "throughput") return "goodput";
-  std::ranges::replace(path, '.', '_');
-  return is_one_of(path, {"served_fraction", "goodput", "operations", "failed", "unknown",
-                          "degraded", "latency_p50", "latency_p99", "latency_max", "stale_fraction",
-                          "request_rate", "cpu_utilisation", "disk_utilisation",
-                          "thread_utilisation", "queue_length", "diverged_keys", "leaders"})
-             ? path
-             : "";
+std::string series_of(const std::string& path) {
+  const BuiltinMetric* metric = find_builtin_metric(path);
+  return metric != nullptr && metric->path == path ? metric->series : "";
 }
 
 }  // namespace
 
 std::vector<std::string> plotted_metrics() {
-  std::vector<std::string> names;
-  for (const auto& each : short_metrics()) names.push_back(each.first);
+  std::vector<std::string> names{"capacity", "fresh_reads"};
+  for (const auto& each : metric_aliases().items()) names.push_back(each.key());
   std::ranges::copy(workload_metrics(), std::back_inserter(names));
   return names;
 }
 
 std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
                                      const PlotOptions& options) {
-  const std::string path = short_metrics().emplace(name, name).first->second;
+  // A chart shows what a screen does, so an alias wins over a path of the same name.
+  const std::string path = expand_metric_alias(name);
   if (is_cost_metric(path) && !scenario.pricing)
     refuse("--y " + name, "needs prices (add --set /prices=aws)");
   if (path == "capacity") {
@@ -93,7 +65,7 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
                                           : unit_of_metric(path);
   for (const WorkloadSettings& workload : scenario.workloads) {
     if (!offers(workload.name, of_clients)) continue;
-    found.push_back({path, column_of(path), workload.name, false, unit,
+    found.push_back({path, series_of(path), workload.name, false, unit,
                      unit == Unit::none && path != "attempts"});
     if (options.x == "time" && path.starts_with("staleness.time_"))
       found.back().column = "staleness" + path.substr(path.find('_'));
@@ -101,14 +73,13 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
   if (!found.empty()) return found;
   for (const ServiceSettings& service : scenario.services) {
     if (only_sharded && service.copies == 1) continue;
-    std::vector<std::string> paths =
-        service_metrics(*service.model, service.parameters.get(), scenario.topology.regions);
+    std::vector<std::string> paths = metrics_of(scenario, service.name);
     const bool in_phases = std::ranges::count(paths, path) > 0 || path == "election_time";
     paths.emplace_back("queue_length");
     if (has_replicas(*service.model, service.parameters.get()))
       paths.insert(paths.end(), {"diverged_keys", "leaders", "election_time"});
     if (!offers(service.name, paths) || (!service.part_of.empty() && !found.empty())) continue;
-    found.push_back({in_phases ? path : "", column_of(path), service.name, true,
+    found.push_back({in_phases ? path : "", in_phases ? series_of(path) : path, service.name, true,
                      unit_of_metric(path, &service)});
     const Figures figures = service.model->figures(service.parameters.get());
     found.back().is_counter = is_one_of(path, {"messages", "bytes", "requests"}) ||
@@ -142,15 +113,13 @@ std::pair<std::string, std::string> PlotMeasure::kind_and_metric() const {
 }
 
 Json::json_pointer PlotMeasure::pointer(const std::string& phase, const std::string& region) const {
-  std::string text =
-      pointer_to(subject, phase, region.empty() ? path : "regions." + region + "." + path);
-  if (of_service) text.replace(0, text.find('/', 1), "/services");
-  return Json::json_pointer(text);
+  return Json::json_pointer(pointer_to(
+      subject, phase, region.empty() ? path : "regions." + region + "." + path, of_service));
 }
 
 PlotMeasure PlotMeasure::served() const {
   const std::string share = path.substr(0, path.rfind("latency.")) + "served_fraction";
-  return {share, column_of(share), subject, false, Unit::fraction};
+  return {share, series_of(share), subject, false, Unit::fraction};
 }
 
 std::vector<std::string> subjects_shown(const Scenario& scenario, const PlotOptions& options) {
@@ -190,8 +159,8 @@ bool needs_probe(const PlotMeasure& measure, const PlotOptions& options) {
     return by_region ? std::ranges::count(grouped_metrics(), measure.path) == 0
                      : is_one_of(measure.path, {"kinds.get.goodput", "kinds.put.goodput"});
   return measure.column.empty() ||
-         (by_region &&
-          !is_one_of(measure.column, {"goodput", "served_fraction", "latency_p50", "latency_p99"}));
+         (by_region && !is_one_of(measure.path, {"goodput", "throughput", "served_fraction",
+                                                 "latency.p50", "latency.p99"}));
 }
 
 bool is_distributed_over_trials(const PlotMeasure& measure) {

@@ -17,6 +17,7 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/plot/operations.hpp"
 #include "tools/faultline/commands/plot/rows.hpp"
 #include "tools/faultline/commands/plot/runs.hpp"
 #include "tools/faultline/terminal/browser.hpp"
@@ -186,8 +187,14 @@ void add_parts(Json& parts, const PlotPoint& point, const std::string& name,
   if (measure.path == "staleness" && first_run(point.summary).contains("sampling"))
     refuse("--cdf staleness", "needs every operation (lower --load, or raise /exact_operations)");
   const PlotMeasure recorded = as_recorded(point, measure);
-  const bool by_column =
-      options.x == "time" && !measure.column.empty() && measure.path.find('.') == std::string::npos;
+  const bool by_column = options.x == "time" && !measure.column.empty() &&
+                         !is_counted_on_arrival(measure.path) &&
+                         measure.path.find('.') == std::string::npos;
+  if (options.x == "time" && is_counted_on_arrival(measure.path) &&
+      recorded.column != measure.column)
+    console().warn(
+        point.source +
+        " counts answers when their requests were sent (run it again to count them on arrival)");
   const std::string& metric = by_column ? recorded.column : recorded.path;
   const Json groups = rows_of(point, measure, options);
   const Json served =

@@ -14,7 +14,6 @@
 #include "sim/findings/clauses.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/signatures.hpp"
-#include "sim/scenario/fault/timeline.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/summary/look_up.hpp"
@@ -23,6 +22,7 @@
 #include "tools/faultline/commands/report.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/axes.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
 #include "tools/faultline/what_if/setup.hpp"
@@ -39,17 +39,16 @@ struct Varied {
     if (std::ranges::any_of(overrides,
                             [&](const auto& each) { return each.starts_with(name + "="); }))
       refuse(name, "is varied, and given once more (remove one)");
-    overrides.push_back(name + "=" + (value.is_string() ? value.get<std::string>() : value.dump()));
+    overrides.push_back(what_if::override_of(name, value));
   }
 };
 
 Varied varied_by(const std::string& option, const std::string& text, std::uint64_t max_values) {
-  const std::size_t equals = text.find('=');
-  Varied varied{text.substr(0, equals), {}};
+  Varied varied{"", {}};
   try {
-    if (equals == std::string::npos || equals == 0)
-      throw BadValue("needs a name and values (for example R=1..3 or load=1000/s,5000/s)");
-    const Axis axis(varied.name, axis_values(text.substr(equals + 1)));
+    const what_if::NamedAxis given(text);
+    varied.name = given.name;
+    const Axis axis(given.name, given.values);
     if (axis.continuous()) throw BadValue("needs a step (as in \"10ms..100ms step 10ms\")");
     if (axis.count() > max_values)
       throw BadValue(fmt::format("has more than {} values (use a larger step)", max_values));
@@ -160,7 +159,7 @@ void add_stored_sweep(PlotPoints& points, const std::string& folder, const PlotO
     const std::string& pointer = plan.settings().axes[i].pointer();
     if (names[i] == "poisson" || names[i] == "constant") names[i] = "load";
     try {
-      if (names[i] == options.x || pointer == what_if::pointer_of(plan.base().as_run, options.x))
+      if (names[i] == options.x || pointer == what_if::axis_key(plan.base().as_run, options.x))
         along = i;
     } catch (const BadValue&) {  // refused below, with the names that would do
     }
@@ -238,13 +237,9 @@ PlotPoints points_of(const PlotOptions& options, bool prefers_stored) {
 std::string phase_of(const PlotPoint& point, const std::string& start) {
   const Scenario& scenario = point.scenario;
   if (start.empty() || start == "all" || scenario.faults.empty()) return "all";
-  const auto spans =
-      unfold(scenario.faults, Time{scenario.duration + scenario.settle}, scenario.seed);
   std::string found;
-  for (const Phase& phase :
-       phases(scenario.faults, spans, Time{scenario.warmup}, Time{scenario.duration})) {
-    if (phase.name == start || (found.empty() && phase.name.starts_with(start + " ")))
-      found = phase.name;
+  for (const std::string& name : planned_phases(scenario)) {
+    if (name == start || (found.empty() && name.starts_with(start + " "))) found = name;
   }
   return found;
 }

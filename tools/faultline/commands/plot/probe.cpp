@@ -19,15 +19,14 @@ class ChartProbe {
     if (options.show == "roles") roles_.emplace(run, subjects_shown(run.scenario(), options));
   }
 
-  Json read(const Analysis& analysis) const {
+  Json read(const Analysis& analysis) {
+    history_ = std::make_unique<HistoryCounter>(run_, analysis);
     Json found = {{"events", analysis.result["events"]},
                   {"shown", roles_ ? roles_->parts() : Json::array()}};
     if (needs_loads(options_)) found["result"] = analysis.result;
     for (const std::string& name : options_.y) {
       for (const PlotMeasure& measure : measures_of(run_.scenario(), name, options_)) {
-        // Time series lack the stale reads of an application.
-        const bool is_incomplete = options_.x == "time" && measure.path == "stale_fraction";
-        if (!needs_probe(measure, options_) && !is_incomplete) continue;
+        if (!needs_probe(measure, options_)) continue;
         const PlotOptions options = options_for(measure, options_);
         found["measures"][measure.key()] = values_of(measure, analysis, options);
         if (measure.is_latency())
@@ -38,7 +37,7 @@ class ChartProbe {
     if (options_.show != "operations") return found;
     for (const std::string& workload : subjects_shown(run_.scenario(), options_)) {
       const Json groups =
-          SelectedOperations(run_, analysis, {"", "", workload}, options_.series, "all").scatter();
+          SelectedOperations(run_, *history_, {"", "", workload}, options_, "all").scatter();
       for (const auto& [group, dots] : groups.items())
         found["shown"].push_back({{"of", workload}, {"group", group}, {"rows", dots}});
     }
@@ -46,8 +45,7 @@ class ChartProbe {
   }
 
  private:
-  Json values_of(const PlotMeasure& measure, const Analysis& analysis,
-                 const PlotOptions& options) const {
+  Json values_of(const PlotMeasure& measure, const Analysis& analysis, const PlotOptions& options) {
     const std::string phase = phase_of(point_, options.phase);
     const bool is_cdf = !options.cdf.empty();
     if (is_cdf && (is_distributed_over_trials(measure) || !measure.column.empty())) {
@@ -57,9 +55,13 @@ class ChartProbe {
       return groups;
     }
     if (measure.of_service && counters_) return counters_->over_time(measure, options.series);
-    const SelectedOperations operations(run_, analysis, measure, options.series, phase);
+    const auto [kind, metric] = measure.kind_and_metric();
+    SelectedOperations& operations =
+        selections_
+            .try_emplace({measure.subject, kind, phase}, run_, *history_, measure, options, phase)
+            .first->second;
     if (options.x == "since_write") return operations.freshness();
-    return is_cdf ? operations.distribution() : operations.values(options.x == "time");
+    return is_cdf ? operations.distribution(metric) : operations.values(metric);
   }
 
   std::vector<double> samples_of(const PlotMeasure& measure, const Analysis& analysis,
@@ -87,6 +89,9 @@ class ChartProbe {
   const PlotOptions& options_;
   std::optional<CounterSampler> counters_;
   std::optional<RoleSampler> roles_;
+  std::unique_ptr<HistoryCounter> history_;
+  /// By workload, kind of operation and phase.
+  std::map<std::array<std::string, 3>, SelectedOperations> selections_;
 };
 
 }  // namespace

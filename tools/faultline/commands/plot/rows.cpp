@@ -9,6 +9,8 @@
 #include "sim/experiment/trials/trials.hpp"
 #include "sim/summary/look_up.hpp"
 
+#include "tools/faultline/commands/plot/operations.hpp"
+
 namespace faultline::plot {
 namespace {
 
@@ -157,6 +159,10 @@ std::string as_availability(std::string path) {
 }
 
 PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure) {
+  // Older time series count answers only by the start of their requests.
+  if (point.probed.empty() && !measure.of_service && is_counted_on_arrival(measure.path) &&
+      point.over_time.find(",answer_rate,") == std::string::npos)
+    measure.column = "goodput";
   if (member_at(point.summary, {"workloads", measure.subject, "phases", "all"})
           .contains("served_fraction"))
     return measure;

@@ -11,6 +11,7 @@ namespace {
 
 /// Whether a parameter describes what a design faces.
 bool is_condition(const std::string& pointer) {
+  if (pointer.starts_with("--")) return pointer != "--regions";
   std::string key = pointer + "/";
   if (key.starts_with("/workloads/")) key.replace(0, key.find('/', sizeof "/workloads"), "/*");
   constexpr std::array conditions{"/seed/",       "/duration/",   "/warmup/", "/faults/",

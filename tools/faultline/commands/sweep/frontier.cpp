@@ -94,7 +94,7 @@ class FrontierPrinter {
   }
 
  private:
-  static FigureStyle style_of(const FigureName& figure, const Json& estimate) {
+  static FigureStyle style_of(const MetricRef& figure, const Json& estimate) {
     if (figure.pointer.starts_with("/services/")) {
       return style_in(std::string(name_of(figure.unit)), estimate["value"]);
     }
@@ -254,7 +254,7 @@ int frontier_command(FrontierOptions options) {
     planned.overrides.push_back(fmt::format("/prices={}", built_in_prices));
     plan = plan_of(planned, /*quiet=*/true);
   }
-  options.vary = planned.vary;
+  options.axis_keys = planned.axis_keys;
   FrontierQuestion question = read_question(options, plan);
   plan.set_question({{"where", options.where},
                      {"minimise", options.minimise},

@@ -8,19 +8,18 @@
 #include <unistd.h>
 
 #include "models/catalog.hpp"
-#include "sim/core/plain_text.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/sweep/points.hpp"
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/scenario/json/overlay.hpp"
-#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/help/help.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/axes.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
@@ -30,39 +29,69 @@ namespace {
 constexpr std::uint64_t many_runs = 10'000;       // above that, nobody minds being asked
 constexpr std::int64_t most_workers = 1'000'000;  // more cores than any cluster has
 
-/// A plan varies values at JSON pointers, so a name must stand for one value.
-std::string varied_pointer(const Json& scenario, const std::string& name) {
-  const Json& workloads = member_at(scenario, {"workloads"});
-  if (name == "load" && workloads.is_object() && workloads.size() == 1) {
-    const Json& arrivals = member_at(workloads.front(), {"arrivals"});
-    const char* const kind = arrivals.contains("constant") ? "constant" : "poisson";
-    if (arrivals.is_null() || (arrivals.size() == 1 && arrivals.contains(kind)))
-      return pointer_to("/workloads", workloads.begin().key()) + "/arrivals/" + kind;
-  }
-  if (what_if::find_shorthand(name) != nullptr && !is_one_of(name, {"nodes", "shards", "duration"}))
-    throw BadValue("stands for several settings (vary a JSON pointer, or use faultline plot --x)");
-  return what_if::pointer_of(scenario, name);
-}
-
-void put_axes(Document& document, std::vector<std::string>& vary) {
+void put_axes(Document& document, SweepOptions& options) {
   document.set("/sweep/vary", "{}");  // instead of the scenario's own
-  std::set<std::string> known;
-  for (std::string& each : vary) {
-    const std::size_t equals = each.find('=');
-    if (equals == std::string::npos) {
-      refuse("--vary " + each,
-             "has no values (for example --vary /services/store/read_quorum=1..3)");
-    }
+  options.axis_keys.clear();
+  for (const std::string& each : options.vary) {
     try {
-      const std::string pointer = varied_pointer(document.root(), each.substr(0, equals));
-      if (!known.insert(pointer).second) refuse("--vary " + each, "is varied twice");
-      const Json values = axis_values(each.substr(equals + 1));
-      Axis(pointer, values);  // so that what is wrong is said of the option
-      document.set(pointer_to("/sweep/vary", pointer), values.dump());
-      each.replace(0, equals, pointer);  // for of_option()
+      const what_if::NamedAxis axis(each);
+      const std::string key = what_if::axis_key(document.root(), axis.name);
+      if (std::ranges::count(options.axis_keys, key) > 0) throw BadValue("is varied twice");
+      options.axis_keys.push_back(key);
+      document.set(pointer_to("/sweep/vary", key), axis.values.dump());
     } catch (const BadValue& error) {
       refuse("--vary " + each, error.what());
     }
+  }
+}
+
+/// The overrides with which `run` simulates a point.
+std::vector<std::string> overrides_at(std::uint64_t point, const SweepPlan& plan,
+                                      const SweepOptions& options) {
+  std::vector<std::string> overrides = options.overrides;
+  const std::vector<Json> values = plan.values(point);
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!plan.varies(i, values)) continue;
+    const std::string name = what_if::NamedAxis(options.vary[i]).name;
+    std::erase_if(overrides, [&](const auto& each) { return each.starts_with(name + "="); });
+    overrides.push_back(what_if::override_of(name, values[i]));
+  }
+  return overrides;
+}
+
+/// Where values at JSON pointers make no scenario, as with crash=1 or load=2k, this writes the
+/// point out as `run` and `plot` would. All such points share one schedule of faults.
+void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) {
+  const auto is_pointer = [](const std::string& axis) { return axis.starts_with('/'); };
+  if (plan.points() > SweepPlan::max_written_points ||
+      std::ranges::all_of(options.vary, is_pointer))
+    return;
+  const auto attempt = [&](std::uint64_t point, const auto& step) {
+    try {
+      step();
+      return true;
+    } catch (const BadInput& error) {
+      plan.reject(point, error.problems().front().message);
+      return false;
+    }
+  };
+  std::map<std::uint64_t, what_if::Question> questions;
+  double timer = 0;
+  for (std::uint64_t point = 1; point <= plan.points(); ++point) {
+    if (attempt(point, [&] { plan.scenario(point); })) continue;
+    attempt(point, [&] {
+      what_if::Question question(options.scenario, overrides_at(point, plan, options));
+      timer = std::max(timer, question.timer());
+      questions.emplace(point, std::move(question));
+    });
+  }
+  for (auto& each : questions) {
+    if (!attempt(each.first, [&] { each.second.finish(timer, options.seed); })) continue;
+    const auto& [point, question] = each;
+    plan.write_out(point, question.document().root());
+    if (!quiet && timer > 0 && point == questions.rbegin()->first)
+      say_assumptions(options.scenario, question.assumptions(),
+                      ("assumes, with " + plan.words(point)).c_str());
   }
 }
 
@@ -86,9 +115,10 @@ std::string in_groups(std::uint64_t number) {
 void add_varying_options(CLI::App& command, SweepOptions& options) {
   command.add_option("SCENARIO", options.scenario, scenario_help);
   command
-      .add_option("--vary", options.vary,
-                  "a parameter and its values: 1..3, 1..9 step 2, 10ms..100ms step 10ms, a,b,c or "
-                  "[JSON, JSON] (repeatable; replaces the scenario's own sweep)")
+      .add_option(
+          "--vary", options.vary,
+          "a setting or option, and its values: 1..3, 1..9 step 2, 10ms..100ms step 10ms, a,b,c or "
+          "[JSON, JSON] (repeatable; replaces the scenario's own sweep)")
       ->type_name("NAME=VALUES")
       ->take_all()
       ->allow_extra_args(false);
@@ -117,10 +147,10 @@ void add_varying_options(CLI::App& command, SweepOptions& options) {
 }
 
 Problem of_option(Problem problem, const SweepOptions& options) {
-  for (const std::string& each : options.vary) {
-    const std::string pointer = pointer_to("/sweep/vary", each.substr(0, each.find('=')));
+  for (std::size_t i = 0; i < options.axis_keys.size(); ++i) {
+    const std::string pointer = pointer_to("/sweep/vary", options.axis_keys[i]);
     if (problem.pointer == pointer || problem.pointer.starts_with(pointer + "/")) {
-      return {"--vary " + each, 0, 0, "", problem.message};
+      return {"--vary " + options.vary[i], 0, 0, "", problem.message};
     }
   }
   if (problem.pointer == "/sweep/plan" && !options.plan.empty()) problem.file = "--plan";
@@ -133,7 +163,7 @@ namespace {
 
 /// Puts into a scenario what the options say of it.
 void apply_options(Document& document, SweepOptions& options) {
-  if (!options.vary.empty()) put_axes(document, options.vary);
+  if (!options.vary.empty()) put_axes(document, options);
   if (!options.plan.empty()) document.set("/sweep/plan", Json(options.plan).dump());
   if (options.points) document.set("/sweep/points", std::to_string(*options.points));
   if (options.trials) document.set("/sweep/trials", std::to_string(*options.trials));
@@ -171,7 +201,9 @@ SweepPlan plan_of(SweepOptions& options, bool quiet) {
   };
   if (!what_if::names_file(options.scenario) && std::ranges::any_of(options.vary, is_shards))
     what_if::dedicate_hosts(scenario, true);
-  return plan_from(std::move(scenario), folder_of_scenario(options.scenario), options);
+  SweepPlan plan = plan_from(std::move(scenario), folder_of_scenario(options.scenario), options);
+  write_out_points(plan, options, quiet);
+  return plan;
 }
 
 SweepPlan plan_as_begun(SweepOptions& options) {
@@ -184,6 +216,7 @@ SweepPlan plan_as_begun(SweepOptions& options) {
   SweepPlan plan = plan_from(question.document(), file["folder"].get<std::string>(), options);
   plan.set_question(begun.question());
   plan.take_warmup(begun);
+  plan.take_written_points(begun);
   return plan;
 }
 

@@ -20,8 +20,9 @@ struct SweepOptions : SweepRunOptions {
   std::string scenario;  ///< a file
   std::vector<std::string> overrides;
   std::optional<std::uint64_t> seed;
-  std::vector<std::string> vary;  ///< "/pointer=values"; empty = as the scenario says
-  std::string plan;               ///< empty = as the scenario says
+  std::vector<std::string> vary;       ///< "NAME=VALUES"; empty = as the scenario says
+  std::vector<std::string> axis_keys;  ///< of each of `vary`: see what_if::axis_key()
+  std::string plan;                    ///< empty = as the scenario says
   std::optional<std::uint64_t> points;
   std::optional<std::uint64_t> trials;
   bool skip_invalid = false;
@@ -31,8 +32,7 @@ struct SweepOptions : SweepRunOptions {
 /// SCENARIO, --set, --seed, --vary, -j, --executor, --out, --skip-invalid, --yes.
 void add_varying_options(CLI::App& command, SweepOptions& options);
 
-/// What to sweep, by the scenario and the options, whose `vary` gets pointers for names. Throws
-/// BadInput.
+/// What to sweep, by the scenario and the options, whose `axis_keys` it fills in. Throws BadInput.
 SweepPlan plan_of(SweepOptions& options, bool quiet = false);
 /// The plan that --out holds, with what the options say: if that is something else, who resumes it
 /// finds out and refuses. Throws BadInput.

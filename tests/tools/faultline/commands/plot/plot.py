@@ -4,6 +4,7 @@
     tests/tools/faultline/commands/plot/plot.py FAULTLINE
 """
 import csv
+import json
 import sys
 import unittest
 from pathlib import Path
@@ -135,6 +136,70 @@ class Charts(ProgramCase):
                            ("plot etcd --x node --y p99", "--y load"),
                            (f"{sweep},3 --resume", "was [1,2], now [1,2,3]")):
             self.assertIn(text, output(*line.split(), status=2))
+
+
+def write_server(rate, timeout="5s", **more):
+    """One core at 10 ms answers at most 100 requests a second."""
+    Path("one.json").write_text(json.dumps({
+        "duration": "8s", "interval": "1s", "settle": "30s",
+        "services": {"app": {"model": "microservice", "nodes": 1, "cores": 1, "work": "10ms"}},
+        "workloads": {"clients": {"arrivals": {"constant": rate}, "timeout": timeout}}, **more}))
+
+
+class Agreement(ProgramCase):
+    """Other commands name, vary and count as plot does."""
+
+    def test_throughput_never_exceeds_the_capacity(self):
+        write_server("30/s")
+        spike = "one.json --change load=10x@3s+1s"
+        call(*f"run {spike} --no-report --out r".split())
+        for words in (f"{spike} --y throughput", "r --y goodput", "r --y goodput --series region",
+                      f"{spike} --writes 0% --y read_goodput"):
+            self.assertAlmostEqual(max(values(f"{words} --x time")), 100, delta=1, msg=words)
+        self.assertRegex(Path("r/timeseries.csv").read_text(),
+                         "3,workload,clients,goodput,(299|300|301)")
+
+    def test_the_goodput_of_endpoints_adds_up(self):
+        call(*"run url-shortener --load 100 --duration 9s --slow db:200ms@6s+1s --no-report "
+             "--out r".split())
+        for workload in read_json("r/result.json")["workloads"].values():
+            for phase in workload["phases"].values():
+                self.assertAlmostEqual(sum(each["goodput"] for each in phase["kinds"].values()),
+                                       phase["goodput"])
+
+    def test_an_alias_is_its_metric(self):
+        write_server("30/s", expect=[
+            {"metric": "p99", "above": "10ms", "below": "12ms"},
+            {"metric": "cpu", "of": "app", "above": "29%", "below": "31%"},
+            {"metric": "cost", "above": 0}])
+        call(*"run one.json --no-report --out r".split())
+        self.assertEqual([each["value"] for each in read_json("r/result.json")["expectations"]],
+                         values("r --x scenario --y p99,cpu,cost"))
+        search = "frontier one.json --vary cores=1,2 --trials 2 --minimize cost --where".split()
+        self.assertRegex(output(*search, "cpu < 20%"), "cheapest.*cores=2")
+        self.assertIn("unknown metric", output(*search, "p99 of app < 1s", status=2))
+
+    def test_an_expectation_says_that_late_answers_met_it(self):
+        # Requests of the first 3 s of the pause wait for over 5 s: about 3/20 of all.
+        write_server("10/s", "30s", duration="20s",
+                     faults=[{"at": "4s", "for": "8s", "pause": "app/0"}],
+                     expect=[{"metric": "availability", "above": share} for share in (0.99, 0.5)])
+        self.assertIn("late answers", output(*"run one.json --verbose --no-report --out r".split()))
+        late, in_time = read_json("r/result.json")["expectations"]
+        self.assertAlmostEqual(late["served_fraction"], 0.84, delta=0.03)
+        self.assertNotIn("why", in_time)
+
+    def test_a_sweep_varies_what_a_plot_varies(self):
+        for axis in ("load=50,0.1k", "crash=0..2", "writes=10%,90%", "regions=1,3", "N=3,5"):
+            name = axis.split("=")[0]
+            words = "quorum --duration 3s --trials 2" + " --load 50" * (name != "load")
+            call(*f"sweep {words} --vary {axis} --no-run --out {name}".split())
+            call(*f"sweep --resume --no-report --out {name}".split())
+            metrics = "--y p99,availability --phase all"
+            self.assertEqual(table(f"{name} --x {name} {metrics}"),
+                             table(f"{words} --x {axis} {metrics}"), axis)
+        self.assertIn("0% to 100%",
+                      output(*"sweep quorum --vary writes=10%,200% --out s".split(), status=2))
 
 
 if __name__ == "__main__":

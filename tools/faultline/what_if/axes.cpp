@@ -1,0 +1,36 @@
+#include "tools/faultline/what_if/axes.hpp"
+
+#include "sim/core/plain_text.hpp"
+#include "sim/summary/look_up.hpp"
+
+#include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/question.hpp"
+
+namespace faultline::what_if {
+
+NamedAxis::NamedAxis(const std::string& text) : name(text.substr(0, text.find('='))) {
+  if (name.empty() || name == text)
+    throw BadValue("needs a name and values (for example R=1..3 or load=1000/s,5000/s)");
+  values = axis_values(text.substr(name.size() + 1));
+  const Axis checked(name, values);
+}
+
+std::string override_of(const std::string& name, const Json& value) {
+  return name + "=" + (value.is_string() ? value.get<std::string>() : value.dump());
+}
+
+std::string axis_key(const Json& scenario, const std::string& name) {
+  const Json& workloads = member_at(scenario, {"workloads"});
+  if (name == "load" && workloads.is_object() && workloads.size() == 1) {
+    const Json& arrivals = member_at(workloads.front(), {"arrivals"});
+    const char* const kind = arrivals.contains("constant") ? "constant" : "poisson";
+    if (arrivals.is_null() || (arrivals.size() == 1 && arrivals.contains(kind)))
+      return pointer_to("/workloads", workloads.begin().key()) + "/arrivals/" + kind;
+  }
+  const Shorthand* const option = find_shorthand(name);
+  if (option == nullptr || is_one_of(name, {"nodes", "shards", "duration"}))
+    return pointer_of(scenario, name);
+  return std::string("--") + option->name;
+}
+
+}  // namespace faultline::what_if
