@@ -30,6 +30,9 @@ std::optional<Precision> precision_of(const RunOptions& options) {
     refuse("--precision " + options.precision, error.what());
   }
   if (!options.metrics.empty()) precision.metrics = options.metrics;
+  for (std::string& name : precision.metrics) {
+    if (std::ranges::count(workload_metrics(), name) == 0) name = expand_metric_alias(name);
+  }
   return precision;
 }
 

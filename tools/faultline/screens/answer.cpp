@@ -42,6 +42,10 @@ std::string run_screen(const Json& result, const summary::Summary& run, const fi
   if (const std::size_t all = result["expectations"].size(); all > 0) {
     const Json unmet = repeats ? unmet_in_trials(Json::array({result})) : unmet_in({result});
     for (const Json& each : unmet) text += expectation_line(each["text"], false);
+    for (const Json& each : result["expectations"]) {
+      if (each["met"] == true && each.contains("why"))
+        text += expectation_line(each.value("text", "") + ": " + each.value("why", ""), true);
+    }
     text += fmt::format("Expectations met{}: {} of {}.\n", repeats ? " in every trial" : "",
                         all - unmet.size(), all);
   }
