@@ -66,6 +66,7 @@ Response Cache::take(const Request& request) {
   forget(request.key);
   const bool first = !dirty_.contains(request.key);
   dirty_[request.key] = request;
+  context_.received(request.key, request.value);
   if (first) spawn(flush(request.key, ++flushes_));
   return succeeded();
 }

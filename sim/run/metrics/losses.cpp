@@ -36,6 +36,7 @@ class LossFinder {
     follow_overwrites();
     note_logged_writes();
     note_writes_never_held();
+    for (const bool is_gone : {false, true}) note_unflushed_writes(is_gone);
     std::vector<LostWrite> heads = judge_drops();
     // Conflicts first, and the last write of a chain before those that it replaced.
     std::vector<bool> replaced(accounted_.size());
@@ -179,6 +180,27 @@ class LossFinder {
       visit(write);
       for (const Overwrite& each : std::ranges::equal_range(open_, write, {}, &Overwrite::by)) {
         pending.push_back(each.replaced);
+      }
+    }
+  }
+
+  /// What a write-back cache has not flushed is lost with its process, even if the key is written
+  /// again. While the process runs, the write is only late. A retry can put a write into two
+  /// buffers, so those that are not gone must be noted first.
+  void note_unflushed_writes(bool is_gone) {
+    if (losses_.is_untracked) return;
+    for (const auto& [buffer, writes] : ledger_.buffers()) {
+      if (end_.has_stopped(buffer.node, buffer.started) != is_gone) continue;
+      for (auto id = writes.rbegin(); id != writes.rend() && !ledger_.seen(*id); ++id) {
+        const Operation write = operation(*id);
+        if (accounted_[*id] || write.outcome != Outcome::ok || !end_.workloads[write.workload] ||
+            has_merged(write.key))
+          continue;
+        accounted_[*id] = true;
+        in_data_[*id] = !is_gone;
+        if (is_gone)
+          losses_.writes.push_back(
+              {.value = write.written, .at = never, .write = *id, .by_failure = true});
       }
     }
   }

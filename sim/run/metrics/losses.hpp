@@ -57,6 +57,8 @@ struct FinalState {
   /// Whether a partition dropped messages from one node to the other at some time in a span.
   std::function<bool(EndpointId from, EndpointId to, Time since, Time until)> was_cut =
       [](EndpointId, EndpointId, Time, Time) { return false; };
+  /// Whether the process that started on a node at that time has ended.
+  std::function<bool(EndpointId, Time started)> has_stopped{};
 };
 
 /// Closes the ledger.

@@ -208,6 +208,12 @@ void Recorder::holds(EndpointId node, Key key, Value value) {
 void Recorder::received(EndpointId node, Key key, Value value) {
   if (const auto& ledger = write_ledgers_[service_of(node)]) {
     ledger->received(simulation_.queue().now(), node, key, value);
+    return;
+  }
+  // A service without replicas only buffers the write. Each store later picks out its own writes.
+  const Time started = services_[service_of(node)]->world().endpoint(node).since();
+  for (const auto& ledger : write_ledgers_) {
+    if (ledger) ledger->buffered({node, started, key}, value);
   }
 }
 
@@ -481,6 +487,9 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
       return fault.from <= until && since < fault.to &&
              injector.was_cut(host_of(from), host_of(to), std::max(since, fault.from));
     });
+  };
+  end.has_stopped = [&](EndpointId node, Time started) {
+    return !of.world().endpoint(node).up() || of.world().endpoint(node).since() != started;
   };
   for (std::size_t node = 0; node < of.size() && has_crashed; ++node) {
     const auto* const log = dynamic_cast<const LogsWrites*>(&of.durable(node));

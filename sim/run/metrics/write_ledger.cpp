@@ -103,6 +103,13 @@ void WriteLedger::received(Time at, EndpointId node, Key key, Value value) {
   }
 }
 
+void WriteLedger::buffered(const Buffer& buffer, Value value) {
+  if (!find_write(value)) return;
+  std::vector<OperationId>& writes = buffers_[buffer];
+  if (!writes.empty() && held(writes.back())) writes.clear();
+  writes.push_back(static_cast<OperationId>(value - 1));
+}
+
 void WriteLedger::forgets(Time at, EndpointId node) {
   NodeRecord& record = record_of(node);
   ++record.incarnation;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -39,6 +40,13 @@ class WriteLedger {
     EndpointId node;
     Value value;
   };
+  /// The place where one process of a write-back cache keeps the writes of one key.
+  struct Buffer {
+    EndpointId node;
+    Time started;  ///< A restart begins a new process, whose buffers are empty.
+    Key key;
+    auto operator<=>(const Buffer&) const = default;
+  };
   struct KeyRecord {
     std::uint32_t first_copy = no_copy;
     bool merged = false;  ///< it has had siblings, which cannot be followed
@@ -51,6 +59,8 @@ class WriteLedger {
   // As of Observer.
   void holds(Time at, EndpointId node, Key key, Value value);
   void received(Time at, EndpointId node, Key key, Value value);
+  /// A node in front of the service has taken a write, and will pass it on later.
+  void buffered(const Buffer& buffer, Value value);
   /// The node has nothing but what it reports from now on: it restarts, or its disk is gone.
   void forgets(Time at, EndpointId node);
   void loses_disk(Time at, EndpointId node) {
@@ -82,6 +92,8 @@ class WriteLedger {
   const SpillVector<Drop>& drops() const { return drops_; }
   const SpillVector<Origin>& origins() const { return origins_; }
   const std::vector<Report>& reports() const { return reports_; }
+  /// The latest writes that each buffer took, the oldest first.
+  const std::map<Buffer, std::vector<OperationId>>& buffers() const { return buffers_; }
   const FlatMap<Key, KeyRecord>& keys() const { return keys_; }
   /// Whether a replica has held it, or passed it over.
   bool held(OperationId write) const { return has(held_, write); }
@@ -149,6 +161,7 @@ class WriteLedger {
   std::vector<Origin> recent_origins_;
   SpillVector<Origin> origins_;
   std::vector<Report> reports_;
+  std::map<Buffer, std::vector<OperationId>> buffers_;
   bool has_leaders_ = false;
   bool some_prevail_ = false;
   bool has_conflicts_ = false;
