@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 #include <numeric>
 #include <span>
 #include <string>
@@ -45,6 +46,47 @@ double demand_on(const Run& run, const ResourceUsage& usage, LoadWindow time) {
     return usage.utilisation;
   return static_cast<double>(last.progress.written - peak.progress.written) /
          static_cast<double>(last.progress.applied - peak.progress.applied);
+}
+
+/// An upper estimate of the share of the time for which the hottest row is locked: the time that
+/// its sampled requests spend at their node after their CPU work and their wait for the lock. That
+/// time counts twice, because under load a commit first waits for the group commit before it.
+double demand_on_hottest_row(const Run& run, LoadWindow time) {
+  constexpr std::size_t min_samples = 10;  // Fewer requests may meet at one row by chance.
+  struct Row {
+    std::size_t samples = 0;
+    double locked = 0;
+  };
+  std::vector<bool> has_locks;
+  for (const auto& [key, account] : run.world().resources) {
+    if (account.resource.kind->name != resources::locks.name) continue;
+    has_locks.resize(run.services().size());
+    has_locks[run.recorder().service_of(account.resource.node)] = true;
+  }
+  if (has_locks.empty()) return 0;
+  const auto& spans = run.request_spans();
+  std::vector<Duration> before_lock(spans.size());
+  for (const RequestWait& wait : run.request_waits()) {
+    if (wait.of_client || wait.to == never || wait.resource.node != spans[wait.owner].to) continue;
+    const std::string_view kind = wait.resource.kind->name;
+    if (kind == resources::cpu.name || kind == resources::threads.name ||
+        kind == resources::locks.name)
+      before_lock[wait.owner] += wait.to - wait.from;
+  }
+  std::map<std::pair<EndpointId, Key>, Row> rows;
+  double longest = 0;
+  for (std::size_t i = 0; i < spans.size(); ++i) {
+    const RequestSpan& span = spans[i];
+    if (!has_locks[span.service] || span.arrived < time.from || span.arrived > span.replied ||
+        span.replied > time.to)
+      continue;
+    const Duration locked = span.replied - span.arrived - before_lock[i];
+    if (locked <= Duration::zero()) continue;
+    Row& row = rows[{span.to, span.key}];
+    row.locked += span.weight * seconds(locked);
+    if (++row.samples >= min_samples) longest = std::max(longest, row.locked);
+  }
+  return 2 * longest / seconds(time.to - time.from);
 }
 
 }  // namespace
@@ -279,9 +321,11 @@ Json LoadAnalysis::candidate_json(const Candidate& candidate, const Stretch& str
   for (const std::size_t i : workloads_of(candidate.service)) operations += stretch.operations[i];
   const double load = operations / stretch.length;
   json["load"] = load;
-  // The utilisation law: utilisation grows in proportion to throughput.
-  json["saturates_at"] =
-      candidate.saturated() || load == 0 ? Json(nullptr) : Json(load / candidate.utilisation);
+  // The utilisation law: utilisation grows in proportion to throughput. A row lock does not obey
+  // it, so there is no projection where a lock may saturate first.
+  const bool projects = !candidate.saturated() && load > 0 &&
+                        demand_on_hottest_row(run_, stretch.time) <= candidate.utilisation;
+  json["saturates_at"] = projects ? Json(load / candidate.utilisation) : Json(nullptr);
   return json;
 }
 
