@@ -61,8 +61,9 @@ std::size_t add_bottlenecks(const capacity::SearchAnswer& answer, Findings& all)
         "nothing_busy", no_fields));
   const std::size_t first = all.size();
   if (is_named) {
-    const std::string text = fmt::format("At {}, the bottleneck{} is {}.", load_text(limit->load),
-                                         when, qualified_limit_text(*limit));
+    const std::string text =
+        fmt::format("At {}, the {}{} is {}.", load_text(limit->load),
+                    limit->has_room ? "limit" : "bottleneck", when, qualified_limit_text(*limit));
     all.push_back(identified({text}, "limit", *limit));
   }
   for (const Limit& each : ranked | std::views::take(is_ranked ? 2 : 1)) {

@@ -4,6 +4,32 @@
 #include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
+namespace {
+
+constexpr double nearly_all = 0.9;
+
+/// Stages tell an outage in order of time. Otherwise all failures are accounted for, if any failed.
+bool is_told_by_failures(const Episode& episode) {
+  return !episode.reasons.empty() && !episode.reasons[0].length.known() && !episode.causes.empty();
+}
+
+/// Reads and writes may have one reason, and two settings.
+std::vector<summary::Cause> distinct_causes(const Episode& episode) {
+  std::vector<summary::Cause> causes;
+  for (const summary::Cause& each :
+       is_told_by_failures(episode) ? episode.causes : episode.reasons) {
+    if (causes.empty() || causes.back().text != each.text || each.length.known()) {
+      causes.push_back(each);
+      continue;
+    }
+    summary::Cause& both = causes.back();
+    both.setting += (both.setting.empty() || each.setting.empty() ? "" : ", ") + each.setting;
+    both.share = both.share + each.share;
+  }
+  return causes;
+}
+
+}  // namespace
 
 std::string place_of_delay(const Delay& delay) {
   const std::string& kind = delay.kind;
@@ -33,23 +59,11 @@ std::string failure_text(const Delay& delay) {
 std::string reasons_text(const Episode& episode) {
   constexpr std::size_t max_reasons = 3;
   constexpr double min_share = 0.1;
-  std::vector<summary::Cause> causes;  // reads and writes may have one reason, and two settings
-  // Stages tell an outage in order of time. Otherwise all failures are accounted for.
-  const bool has_stages = !episode.reasons.empty() && episode.reasons[0].length.known();
-  const bool by_cause = !episode.reasons.empty() && !has_stages && !episode.causes.empty();
-  for (const summary::Cause& each : by_cause ? episode.causes : episode.reasons) {
-    if (causes.empty() || causes.back().text != each.text || each.length.known()) {
-      causes.push_back(each);
-      continue;
-    }
-    summary::Cause& both = causes.back();
-    both.setting += (both.setting.empty() || each.setting.empty() ? "" : ", ") + each.setting;
-    both.share = both.share + each.share;
-  }
+  const bool by_cause = is_told_by_failures(episode);
   Names clauses;
-  for (const summary::Cause& each : causes) {
+  for (const summary::Cause& each : distinct_causes(episode)) {
     // A limit has a finding of its own.
-    if (each.share >= 0.9) return each.reason == "limit" ? "" : with_setting(each);
+    if (each.share >= nearly_all) return each.reason == "limit" ? "" : with_setting(each);
     if (each.length > 0) {
       clauses.push_back(fmt::format("{}for {}, {}", clauses.empty() ? "" : "then ",
                                     wording::duration(each.length), with_setting(each)));
@@ -64,6 +78,57 @@ std::string reasons_text(const Episode& episode) {
     }
   }
   return fmt::format("{}", fmt::join(clauses, "; "));
+}
+
+std::string main_cause_text(const Episode& episode, const std::string& ending) {
+  const summary::Cause main =
+      std::ranges::max(distinct_causes(episode), {},
+                       [](const summary::Cause& each) { return each.length.value_or(each.share); });
+  if (main.share >= nearly_all) return "Cause: " + with_setting(main) + ending + ".";
+  const std::string size =
+      main.length > 0 ? wording::duration(main.length) : wording::whole_percent(main.share);
+  if (main.reason == "unknown") return "The cause of " + size + " of the failures was not found.";
+  return fmt::format("Largest cause ({}): {}.", size, with_setting(main));
+}
+
+std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& run) {
+  constexpr std::size_t max_named = 4;
+  constexpr double min_share = 0.02;
+  constexpr double min_failures = 10;
+  summary::Keyed<double> counts;
+  double explained = 0;
+  double in_episodes = 0;
+  for (const Episode& episode : run.diagnosis.episodes) {
+    const double weight = episode.in_trials.value_or(1) / episode.trials.value_or(1);
+    for (const summary::Cause& each : episode.causes) {
+      in_episodes += weight * each.affected;
+      if (each.reason == "unknown") continue;
+      counts[with_setting(each)] += weight * each.affected;
+      explained += weight * each.affected;
+    }
+  }
+  double failed = 0;
+  for (const Workload& each : run.workloads)
+    failed += each.all().failed.value_or(0) + each.all().unknown.value_or(0);
+  for (const summary::Conflicts& each : run.diagnosis.conflicts) failed -= each.affected;
+  // The episodes of trials are only those that the first trial had.
+  failed = run.trials > 1 ? in_episodes : std::max(failed, in_episodes);
+
+  std::vector<std::pair<std::string, Measured>> causes(counts.begin(), counts.end());
+  const auto size = [](const auto& each) { return each.second.value; };
+  cold_sort(causes, std::greater{}, size);
+  double others = 0;
+  while (causes.size() > max_named ||
+         (!causes.empty() && size(causes.back()) < min_share * failed)) {
+    others += size(causes.back());
+    causes.pop_back();
+  }
+  if (others > 0) causes.emplace_back("other causes", others);
+  if (failed - explained >= 0.5) causes.emplace_back("cause not found", failed - explained);
+  cold_sort(causes, std::greater{}, size);
+  if (failed < min_failures || causes.size() < 2 || size(causes[0]) >= nearly_all * failed)
+    return {};
+  return causes;
 }
 
 std::string stale_source_text(const summary::StaleSource& stale) {

@@ -15,6 +15,8 @@ Findings findings_of_episode(const Episode& episode, bool several);
 std::string episode_text(const Episode& episode);
 /// Why its requests were not served; empty if that is for its limit or its delay to say.
 std::string reasons_text(const Episode& episode);
+/// A sentence on the largest of those reasons. It ends with `ending` if no other reason matters.
+std::string main_cause_text(const Episode& episode, const std::string& ending);
 /// What failed requests if no limit did; empty if that is not known.
 std::string failure_text(const Delay& delay);
 /// "All came from the cache redis"
@@ -34,6 +36,8 @@ std::string limit_use(const Limit& limit);
 inline std::string limit_text(const Limit& limit) {
   return limit_owner(limit) + ": " + limit_use(limit);
 }
+/// "the bottleneck is db: CPU 100 %". A limit that has room is not called a bottleneck.
+std::string limit_clause(const Limit& limit);
 /// "CPU 100 % on 4 of 8 hosts"
 std::string resource_in_use(const summary::Busiest& busiest);
 /// Sentences on its hot shard and its heavy user, each with a leading blank.

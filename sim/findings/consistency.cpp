@@ -13,16 +13,32 @@ std::string joined_clauses(Names clauses) {
   return fmt::format("{}", fmt::join(clauses, "; "));
 }
 
+/// The textbook name of an anomaly, with the checker's name where that is Adya's.
+std::string anomaly_text(const std::string& anomaly) {
+  const std::map<std::string, std::string> names{{"G0", "dirty write"},
+                                                 {"G1a", "aborted read"},
+                                                 {"G1b", "intermediate read"},
+                                                 {"G1c", "circular information flow"},
+                                                 {"G-single", "read skew"},
+                                                 {"G2-item", "write skew"},
+                                                 {"OTV", "a vanishing transaction"}};
+  if (anomaly.ends_with("-realtime")) return "a violation of real-time order (" + anomaly + ")";
+  if (anomaly.ends_with("-process")) return "a violation of session order (" + anomaly + ")";
+  return names.contains(anomaly) ? names.at(anomaly) + " (" + anomaly + ")"
+                                 : "the anomaly " + anomaly;
+}
+
 /// The strongest check of each store, and the other checks that are violated.
 struct Verdicts {
   std::string model{};  ///< of the strongest check
   Names holding{}, violating{}, other_violations{};
   Measured checked = 0, trials{}, dirty_reads{};
   bool sampled = false, lost_writes = false, guaranteed = true;
-  bool promised = true;  ///< the settings are meant to give it
-  std::string caveat{};  ///< why they do not
+  bool promised = true;   ///< the settings are meant to give it
+  std::string caveat{};   ///< why they do not
+  std::string anomaly{};  ///< It broke the weakest isolation level that is violated.
   FAULTLINE_FINDING("consistency", model, holding, violating, other_violations, checked, trials,
-                    dirty_reads, sampled, lost_writes, guaranteed, promised, caveat)
+                    dirty_reads, sampled, lost_writes, guaranteed, promised, caveat, anomaly)
 
   std::string property() const { return property_checked_by(model); }
 
@@ -73,6 +89,7 @@ struct Verdicts {
     if (dirty_reads > 0)
       found.cause = wording::counted(dirty_reads, "dirty read") +
                     " returned an unacknowledged write that was then rolled back.";
+    if (!anomaly.empty()) found.harm += " The checker found " + anomaly_text(anomaly) + ".";
     return found;
   }
 };
@@ -155,6 +172,7 @@ Verdicts verdicts_of(const Summary& run) {
   for (const Check& check : run.checks) {  // a monitor has findings of its own
     if (all.violating.empty() && check.service.empty() && check.violated())
       all.other_violations.push_back(check.name);
+    if (!check.anomalies.empty()) all.anomaly = check.anomalies.front();
   }
   return all;
 }
@@ -172,7 +190,9 @@ std::string verdict_text(const Summary& run) {
       run.measured.size() > 1
           ? " (" + wording::listed(all.violating.empty() ? all.holding : all.violating) + ")"
           : "";
-  if (!all.violating.empty()) return wording::sentence("not " + all.property() + of);
+  if (!all.violating.empty())
+    return wording::sentence("not " + all.property() + of +
+                             (all.anomaly.empty() ? "" : ": " + anomaly_text(all.anomaly)));
   if (all.holding.size() != 1 || all.lost_writes) return "";
   if (all.guaranteed) return wording::sentence(all.property() + of + ", as the settings guarantee");
   return wording::sentence(all.property() + of + all.evidence() +

@@ -25,9 +25,6 @@ class EpisodeWording {
     Finding found =
         located(wording::sentence(text),
                 names_of(symptom_.kind).at(static_cast<std::size_t>(symptom_.kind)), episode_.of);
-    found.cause = reasons_.empty() ? cause_without_limit()
-                                   : blocked_shards_text(episode_, affected("")) +
-                                         "Cause: " + reasons_ + recovery() + ".";
     for (const summary::SettingRef& each : episode_.settings) {
       if (found.setting.empty())
         found.setting = fmt::format("/{}/{}/{}", each.group, each.of, each.name);
@@ -44,6 +41,7 @@ class EpisodeWording {
       found.caveats += " At such heavy loss, real clusters differed by tens of percentage points.";
     if (trigger_.kind == "start") found.caveats += " \"warmup\" leaves the start out.";
     found.caveats += guess_caveat(episode_.guesses) + assumptions_caveat(episode_.assumes);
+    add_cause(found);
     if (errors_ || symptom_.outage > 0) found.chart = "availability";
     if (lag_) {
       found.chart = "metrics";
@@ -53,7 +51,15 @@ class EpisodeWording {
   }
 
   Finding limit_finding(const Limit& limit) const {
-    return located(bottleneck(limit) + remedy(), "load", limit.owner());
+    Finding found = located(bottleneck(limit), "load", limit.owner());
+    if (!episode_.hot_partition) {
+      const std::string held = holding_time(limit);
+      const std::string causes = on_top() + meanwhile();
+      (is_brief(found.harm + held + causes + remedy()) ? found.harm : found.aside) += held;
+      found.harm += causes;
+    }
+    found.harm += remedy();
+    return found;
   }
 
  private:
@@ -61,6 +67,19 @@ class EpisodeWording {
     return {text,  trigger_.kind == "start" ? Tone::plain : Tone::bad,
             chart, of,
             "",    std::pair(episode_.from, episode_.to)};
+  }
+
+  /// Only --verbose has the smaller causes, and a recovery for which there is no room.
+  void add_cause(Finding& found) const {
+    if (reasons_.empty()) {
+      found.cause = cause_without_limit();
+      return;
+    }
+    const std::string shards = blocked_shards_text(episode_, affected(""));
+    found.cause = shards + main_cause_text(episode_, recovery());
+    if (!is_brief(found.text())) found.cause = shards + main_cause_text(episode_, "");
+    if (const std::string all = reasons_ + recovery() + "."; !found.cause.ends_with(all))
+      found.aside = " In full: " + all;
   }
 
   bool is_untested() const { return trigger_.blame == "untested"; }
@@ -324,23 +343,26 @@ class EpisodeWording {
           hot->name, wording::rounded(hot->rate, 2), episode_.of,
           wording::rounded(hot->consumer_rate, 2));
     }
-    const bool has_room = limit.capacity > 0 && limit.refused == 0 && limit.utilisation < 0.85;
-    std::string text = (has_room ? "The longest wait is at " : "The bottleneck is ") +
-                       qualified_limit_text(limit) + "." + limit_details(limit);
+    std::string text = wording::sentence(limit_clause(limit)) + limit_details(limit);
     if (limit.cold_factor > 1)
       text += fmt::format(" New nodes were cold, and needed up to {:g} times the CPU (cold_for).",
                           limit.cold_factor);
-    if (const Delay& held = episode_.delay; !held.kind.empty() && limit.capacity > 0) {
-      text += fmt::format(" {} holds its place for {}, {} of it {}.",
-                          limit.user ? "Each" : "A request", wording::duration(held.seconds),
-                          wording::whole_percent(held.share), place_of_delay(held));
-    }
-    text += on_top();
-    if (events_.empty() || reaction() != nullptr || !reasons_.empty()) return text;
+    return text;
+  }
+
+  std::string holding_time(const Limit& limit) const {
+    const Delay& held = episode_.delay;
+    if (held.kind.empty() || !(limit.capacity > 0)) return "";
+    return fmt::format(" {} holds its place for {}, {} of it {}.",
+                       limit.user ? "Each" : "A request", wording::duration(held.seconds),
+                       wording::whole_percent(held.share), place_of_delay(held));
+  }
+
+  std::string meanwhile() const {
+    if (events_.empty() || reaction() != nullptr || !reasons_.empty()) return "";
     // With a limit, the first change that has a setting is what brought it about.
     const auto event = std::ranges::find_if(events_, has_setting);
-    return text + " Meanwhile, " + event_text(event != events_.end() ? *event : events_.back()) +
-           ".";
+    return " Meanwhile, " + event_text(event != events_.end() ? *event : events_.back()) + ".";
   }
 
   std::string cause_without_limit() const {

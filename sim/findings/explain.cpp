@@ -53,7 +53,7 @@ struct NotTested {
 
 template <class Predicate>
 std::optional<Finding> first_finding(const Summary& run, Predicate holds) {
-  for (const Finding& each : findings_of_run(run)) {
+  for (const Finding& each : whole_findings_of_run(run)) {
     if (holds(each)) return each;
   }
   return std::nullopt;
@@ -120,7 +120,7 @@ Finding finding_of_verdict(const explain::Outcomes& found) {
 }  // namespace
 
 explain::Triage triage_of(const Summary& run) {
-  const Findings all = findings_of_run(run);
+  const Findings all = whole_findings_of_run(run);
   explain::Triage triage{std::ranges::any_of(all, tells_of_harm)};
   if (all.empty() || (all[0].rank != Rank::anomaly && all[0].id != "lost_writes")) return triage;
   const char* const metric = all[0].id == "lost_writes" ? "lost_writes" : "lost_records";

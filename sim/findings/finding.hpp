@@ -48,6 +48,7 @@ struct Finding {
     further_harm,
     remark,
     overview,
+    trifle,
     detail,
     caveat
   };

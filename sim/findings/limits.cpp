@@ -108,7 +108,9 @@ std::string limit_use(const Limit& limit) {
   if (limit.resource == "link") return "bandwidth " + use;
   std::string text = limit.noun;
   if (limit.settings.empty() || limit.settings[0].of != limit.to) text += joined_by("to", limit.to);
-  if (limit.capacity > 0 && limit.resized) {
+  if (limit.has_room && limit.refused > 0) {
+    text += " full at times";  // Its mean use says nothing about those times.
+  } else if (limit.capacity > 0 && limit.resized) {
     text += " " + use + " on " + wording::counted(limit.on, "node");
   } else if (limit.capacity > 0) {
     text += " " + use +
@@ -127,6 +129,13 @@ std::string limit_use(const Limit& limit) {
   for (const summary::SettingRef& each : limit.settings)
     text += fmt::format(" ({}{})", each.name, each.of == limit.of ? "" : " of " + each.of);
   return text;
+}
+
+std::string limit_clause(const Limit& limit) {
+  return (!limit.has_room     ? "the bottleneck is "
+          : limit.refused > 0 ? "requests met a limit of "
+                              : "the longest wait is at ") +
+         qualified_limit_text(limit);
 }
 
 std::string resource_in_use(const Busiest& busiest) {
@@ -182,7 +191,8 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
       std::ranges::any_of(run.workloads, fails))
     return std::nullopt;
   if (const auto& busiest = run.diagnosis.busiest;
-      busiest && busiest->utilisation > std::max(0.05, 1.1 * first.utilisation))
+      busiest && (busiest->saturated || first.saturates_at.known()) &&
+      busiest->utilisation > std::max(0.05, 1.1 * first.utilisation))
     return finding(BusiestTime{*busiest, found.no_cpu});
   if (first.saturates_at.known() && first.utilisation >= 0.05) return finding(found);
   // A projection from a nearly idle system says little.

@@ -16,8 +16,10 @@ struct LostUpdates {
   }
   std::string caveat() const { return lost > 0 ? " The final values show " + clause() + "." : ""; }
   Finding text() const {
-    return {clause() + ": requests read the same row and then overwrote each other.", Tone::bad,
-            "consistency"};
+    return {.harm = clause() + ": requests read the same row and then overwrote each other.",
+            .tone = Tone::bad,
+            .chart = "consistency",
+            .cause = "No transaction or compare-and-set made the read and the write atomic."};
   }
 };
 
@@ -44,14 +46,17 @@ struct LostWrites {
   summary::LossCause cause;
   LostUpdates updates;
   std::vector<Other> others{};  ///< those that lost some, and one that lost none
+  Measured never_stored{};      ///< These were lost in front of the stores.
   FAULTLINE_FINDING("lost_writes", service, workload, lost, rolled_back, discarded, cause, updates,
-                    others)
+                    others, never_stored)
 
   Finding text() const {
     Names rest;
     for (const Other& each : others)
       rest.push_back(each.service + " lost " +
                      (each.lost > 0 ? wording::number(each.lost) : "none"));
+    if (never_stored > 0)
+      rest.push_back(wording::number(never_stored) + " more never reached a store");
     return {
         .harm = fmt::format("The service {} lost {}{}{}{}.", service,
                             wording::counted(lost, "acknowledged write"), joined_by("of", workload),
@@ -149,6 +154,7 @@ Finding lost_writes(const Summary& run, const std::vector<const Service*>& loser
     if (each->all().lost_writes > 0 || each == losers.back())
       facts.others.push_back({each->name, each->all().lost_writes});
   }
+  facts.never_stored = run.writes_never_stored();
   return finding(facts);
 }
 

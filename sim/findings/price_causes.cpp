@@ -34,7 +34,7 @@ std::string episode_cause(const Summary& run, const Summary& best,
     const auto main = std::ranges::max_element(causes_in(*each), {}, excess);
     if (!each->reasons.empty() && main->reason != "limit" && !main->text.empty())
       return (main->share < 0.5 ? "in part, " : "") + with_setting(*main);
-    if (each->limit) return "the bottleneck is " + qualified_limit_text(*each->limit);
+    if (each->limit) return limit_clause(*each->limit);
     if (each->trigger.retransmitted) return "requests waited for TCP to retransmit lost packets";
     return fails ? failure_text(each->delay) : "";
   }
@@ -60,8 +60,7 @@ std::string slower_hop(const Workload::Path& slow, const Workload::Path& fast) {
 std::string latency_cause(const Summary& run, const Summary& best,
                           const summary::ComparedMetric& metric) {
   if (std::string cause = episode_cause(run, best, metric, false); !cause.empty()) return cause;
-  if (const auto limit = run.limit_in(metric.phase))
-    return "the bottleneck is " + qualified_limit_text(*limit);
+  if (const auto limit = run.limit_in(metric.phase)) return limit_clause(*limit);
   const Workload& slow = run.workloads[metric.of];
   const Workload& fast = best.workloads[metric.of];
   const bool is_tail = metric.path.ends_with("p99");
@@ -96,6 +95,20 @@ std::string latency_cause(const Summary& run, const Summary& best,
   return wording::listed(waits) + (is_far ? ", which means crossing regions" : "");
 }
 
+/// Where the stale reads of a workload came from, or those of any workload if none is named.
+std::string staleness_cause(const Summary& run, const summary::ComparedMetric& metric) {
+  const auto is_meant = [&](const std::string& of) { return metric.of.empty() || of == metric.of; };
+  for (const std::string& phase : {metric.phase, std::string("all")}) {
+    for (const Episode* each : run.episodes_in(phase)) {
+      if (each->stale && is_meant(each->of)) return stale_cause_text(*each->stale);
+    }
+  }
+  for (const auto& [workload, source] : run.diagnosis.stale) {
+    if (is_meant(workload)) return stale_cause_text(source);
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string cause_of_price(const Dimension& dimension, const Summary& run, const Summary& best) {
@@ -114,6 +127,8 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
   }
   if (topic == "losses") {
     if (!(run.total("lost_writes") > 0)) return metric.path.empty() ? run.risk("lost_writes") : "";
+    if (2 * run.writes_never_stored() > run.total("lost_writes"))
+      return "they were acknowledged before they had reached the store";
     const auto losers = ranking(
         run.services, [](const Service& each) { return each.all().numbers("lost_writes"); });
     summary::LossCause loss = run.diagnosis.losses(losers[0]->name);
@@ -121,9 +136,9 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
     return loss_cause_text(loss);
   }
   if (topic == "staleness" || topic == "guarantee") {
-    const auto found = run.diagnosis.stale.find(metric.of);
-    return found == run.diagnosis.stale.end() ? run.risk("stale_reads")
-                                              : stale_cause_text(found->second);
+    // Settings explain what can happen. Only the diagnosis explains what did happen.
+    const bool is_risk = topic == "staleness" && metric.path.empty();
+    return is_risk ? run.risk("stale_reads") : staleness_cause(run, metric);
   }
   const Service& service = run.services[metric.of];
   if (metric.path == "lost_records" && !service.record_loss_risk.empty())

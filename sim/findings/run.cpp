@@ -47,17 +47,13 @@ class RunFindings {
           run_.faults.empty() || (loses_nodes(run_) && hits_a_store()) ? Rank::overview
                                                                        : Rank::detail);
     }
-    const bool is_trickle =
-        !run_.faults.empty() && !run_.diagnosis.stale.empty() &&
-        std::ranges::none_of(run_.workloads, [](const Workload& each) {
-          return each.stalest_phase().stale_fraction > 0.001 || each.all().staleness.time_max > 0.1;
-        });
     const auto own_writes = finding_of_own_writes(run_, stale_);
     const Rank answer = data_may_lead && !is_outage ? Rank::data : beside_worst;
     add(own_writes, answer, answer);
-    add(finding_of_consistency(run_, stale_),
+    const auto consistency = finding_of_consistency(run_, stale_);
+    add(consistency,
         own_writes && (own_writes->tone == Tone::bad || stale == 0)        ? Rank::detail
-        : is_trickle                                                       ? Rank::overview
+        : consistency && consistency->id == "stale_reads" && is_trickle()  ? Rank::trifle
         : data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data
                                                                            : Rank::harm,
         Rank::overview);
@@ -122,6 +118,14 @@ class RunFindings {
            loses_nodes(run_) && each.symptom.value - each.symptom.usual < 0.005;
   }
 
+  /// Whether hardly any reads were stale, and those only by a moment.
+  bool is_trickle() const {
+    return std::ranges::none_of(run_.workloads, [](const Workload& each) {
+      return (each.stalest_phase().stale_fraction > 0.001 && each.all().stale_reads >= 3) ||
+             each.all().staleness.time_max > 0.1;
+    });
+  }
+
   bool hits_a_store() const {
     return std::ranges::any_of(run_.faults, [&](const summary::Fault& each) {
       const std::string owner = each.first_owner();
@@ -172,6 +176,11 @@ class RunFindings {
                           run_.services[episode.of].all().numbers("redeliveries") > 0;
       own[0].caveats += fault_assumptions(run_, episode.trigger.fault, failed);
     }
+    // A limit at which few of the episode's requests failed is a trifle beside its main cause.
+    const auto at_limit = std::ranges::find(episode.causes, "limit", &summary::Cause::reason);
+    if (own.size() > 1 && episode.limit->has_room && !episode.reasons.empty() &&
+        !episode.causes.empty())
+      own[1].is_detail = at_limit == episode.causes.end() || at_limit->share < 0.1;
     for (const Finding& each : own) add(each, rank, Rank::overview);
   }
 
@@ -214,6 +223,10 @@ class RunFindings {
 
 }  // namespace
 
-Findings findings_of_run(const Summary& run) { return RunFindings(run).all(); }
+Findings whole_findings_of_run(const Summary& run) { return RunFindings(run).all(); }
+
+Findings findings_of_run(const Summary& run) {
+  return with_notes_apart(whole_findings_of_run(run));
+}
 
 }  // namespace faultline::findings

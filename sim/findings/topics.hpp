@@ -68,6 +68,17 @@ std::string with_setting(const T& event) {
 /// A sentence with a trailing blank. `affected`: whom the episode hit, if not all.
 std::string blocked_shards_text(const Episode& episode, const std::string& affected);
 
+/// The causes of a run's failed requests with their numbers, the largest first. They add up to the
+/// requests that failed for any reason but a conflict. Empty unless several causes matter.
+std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& run);
+
+/// Whether a finding with this text takes at most three lines of 100 columns.
+bool is_brief(const std::string& text);
+/// Moves the end of each finding that is not brief into a finding "note" right after it.
+Findings with_notes_apart(const Findings& findings);
+/// The findings of a run before their notes are set apart.
+Findings whole_findings_of_run(const Summary& run);
+
 /// `episodes`: all but those of staleness. Each finding leaves out what an episode tells.
 std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes);
 std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes);

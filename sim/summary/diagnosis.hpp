@@ -72,9 +72,10 @@ struct Limit {
   std::vector<SettingRef> settings;
   Basis basis;                        ///< derived
   std::optional<HotShard> hot_shard;  ///< derived
+  bool has_room = false;  ///< derived: on average it was not busy enough to be a bottleneck
   FAULTLINE_FIELDS(resource, noun, of, to, capacity, utilisation, on, out_of, elsewhere, waiting,
                    refused, cold_factor, load, from, until, saturates_at, saturated, resized,
-                   shared_with, rests_on, user, settings, basis, hot_shard)
+                   shared_with, rests_on, user, settings, basis, hot_shard, has_room)
 
   bool is_same(const Limit& other) const {
     return of == other.of && resource == other.resource && to == other.to;

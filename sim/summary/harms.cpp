@@ -103,6 +103,8 @@ Harms measure_harms(const Summary& run, const std::string& latency_phase) {
       for (const Check& each : run.checks) meter.measure(each);
     } else if (kind.of == "services") {
       for (const Service& each : run.services) meter.measure(each);
+      if (kind.name == "lost_writes" && !run.measured.empty() && run.services.size() > 1)
+        meter.add("writes that never reached the store", run.writes_never_stored());
     } else {
       for (const Workload& each : run.workloads)
         meter.measure(each, each.phases[kind.kind == "latency" ? latency_phase : "all"]);

@@ -93,6 +93,7 @@ void add_basis(Resource& limit, const Summary& run) {
 }
 
 void complete_limit(Limit& limit, const Summary& run) {
+  limit.has_room = limit.capacity > 0 && limit.utilisation < (limit.refused > 0 ? 0.8 : 0.85);
   add_basis(limit, run);
   limit.hot_shard = run.diagnosis.sharding[limit.of].hot_shard;
   for (const SettingRef& setting : limit.settings) {

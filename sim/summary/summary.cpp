@@ -60,6 +60,19 @@ double overlap_of(const Summary::Phase& phase, const Episode& episode) {
   return std::fmin(phase.to, episode.to) - std::fmax(phase.from, episode.from);
 }
 
+/// Adds a metric of the whole run of each workload or service to `sum`.
+template <class Owner>
+Measured sum_over(const Named<Owner>& owners, const std::string& metric, Measured sum = 0) {
+  for (const Owner& each : owners) {
+    const Measured own = each.all().numbers(metric);
+    if (!own.known()) continue;
+    for (const auto part :
+         {&Measured::value, &Measured::low, &Measured::high, &Measured::min, &Measured::max})
+      sum.*part += own.*part;
+  }
+  return sum;
+}
+
 }  // namespace
 
 Guesses Guesses::among(const Names& pointers) const {
@@ -234,15 +247,16 @@ std::string Service::filled_in(const MonitorFinding& finding, const ServicePhase
 }
 
 Measured Summary::total(const std::string& metric) const {
-  Measured sum = 0;
-  for (const Service& service : services) {
-    const Measured own = service.all().numbers(metric);
-    if (!own.known()) continue;
-    for (const auto part :
-         {&Measured::value, &Measured::low, &Measured::high, &Measured::min, &Measured::max})
-      sum.*part += own.*part;
-  }
-  return sum;
+  if ((metric != "lost_writes" && metric != "rolled_back_writes") || writes_never_stored() == 0)
+    return sum_over(services, metric);
+  return sum_over(workloads, "rolled_back_writes",
+                  metric == "lost_writes" ? sum_over(services, "discarded_writes") : Measured(0));
+}
+
+double Summary::writes_never_stored() const {
+  const double rest =
+      sum_over(workloads, "rolled_back_writes") - sum_over(services, "rolled_back_writes");
+  return rest > 1e-6 ? rest : 0;  // Means of trials have rounding errors.
 }
 
 Measured Summary::nodes() const {

@@ -263,9 +263,10 @@ struct Check {
   Measured invalid, held;  ///< of trials: how many violated it, and the share that did not
   Measured unknown, valid_in_sample;  ///< So many trials had these verdicts.
   std::vector<Witness> witness;
+  Names anomalies;          ///< What broke an isolation level, such as "G2-item".
   bool guaranteed = false;  ///< it passed, and the settings promise that
   FAULTLINE_FIELDS(reason, service, verdict, checked, violations, invalid, held, unknown,
-                   valid_in_sample, witness)
+                   valid_in_sample, witness, anomalies)
 
   bool passed() const { return verdict == Verdict::valid || verdict == Verdict::valid_in_sample; }
   bool violated() const { return verdict == Verdict::invalid; }
@@ -351,8 +352,11 @@ struct Summary {
                    faults_not_fired, partial, workloads, services, checks, measured, diagnosis,
                    bottlenecks, resources, extrapolation, tcp, cost)
 
-  /// The sum of a metric of the whole run over all services.
+  /// The sum of a metric of the whole run over all services. Lost and rolled-back writes include
+  /// those that were never stored.
   Measured total(const std::string& metric) const;
+  /// The acknowledged writes that a cache or a queue lost before any store had them.
+  double writes_never_stored() const;
   Measured nodes() const;
   /// Why the settings of some store allow the anomaly; empty if those of none do.
   std::string risk(const std::string& anomaly) const;

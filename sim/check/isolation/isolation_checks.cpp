@@ -24,10 +24,11 @@ Witness to_witness(const AnomalyWitness& found, const TransactionsOfRun& of) {
   return witness;
 }
 
-CheckResult result_of(IsolationLevel level, const IsolationResult& isolation,
-                      const TransactionsOfRun& of, const CheckOptions& options) {
+IsolationCheck result_of(IsolationLevel level, const IsolationResult& isolation,
+                         const TransactionsOfRun& of, const CheckOptions& options) {
   const IsolationVerdict& verdict = isolation[level];
-  CheckResult result;
+  IsolationCheck result;
+  result.anomalies = verdict.broken_by;
   result.check = check_name_of(level);
   result.verdict = verdict.verdict;
   result.checked = isolation.transactions;
@@ -57,8 +58,8 @@ std::string_view check_name_of(IsolationLevel level) {
   return names[static_cast<std::size_t>(level)];
 }
 
-std::vector<CheckResult> check_isolation_levels(const History& history,
-                                                const CheckOptions& options) {
+std::vector<IsolationCheck> check_isolation_levels(const History& history,
+                                                   const CheckOptions& options) {
   const TransactionsOfRun of = transactions_of(history, options.workloads);
   // Strict serializability keeps the versions of each key in real-time order. With that order the
   // judge can tell whether it held; and if it did, all other levels did.
@@ -67,7 +68,7 @@ std::vector<CheckResult> check_isolation_levels(const History& history,
   const IsolationResult strict = check_isolation(of.history, in_real_time);
   const bool all_held = strict[IsolationLevel::strict_serializable].verdict == Verdict::valid;
   const IsolationResult without = all_held ? IsolationResult() : check_isolation(of.history);
-  std::vector<CheckResult> results;
+  std::vector<IsolationCheck> results;
   for (std::size_t place = isolation_level_count; place-- > 0;) {
     const auto level = static_cast<IsolationLevel>(place);
     const bool by_time = all_held || level == IsolationLevel::strict_serializable;

@@ -160,12 +160,13 @@ ConsistencyReport report_objects(const Run& run, std::size_t service, const Hist
 
 /// Of transactions: the levels of isolation.
 ConsistencyReport report_transactions(const RunHistory& history,
-                                      const std::vector<CheckResult>& results,
+                                      const std::vector<IsolationCheck>& results,
                                       const std::string& of) {
   ConsistencyReport report;
   Json levels = Json::array();
-  for (const CheckResult& result : results) {
-    report.checks[std::string(result.check)] = check_json(history, result, of);
+  for (const IsolationCheck& result : results) {
+    Json& check = report.checks[std::string(result.check)] = check_json(history, result, of);
+    for (const Anomaly each : result.anomalies) check["anomalies"].push_back(name_of(each));
     levels.push_back(level_json(history, {result, {}}));
   }
   const auto held = [&](IsolationLevel level) {
@@ -232,7 +233,7 @@ ConsistencyReport report_sample(const RunHistory& history, const Sample& sample,
                                 DataKind kind, const CheckOptions& options, bool checks_orders) {
   const std::string of = names_of(history, options.workloads);
   if (kind == DataKind::transactional) {
-    std::vector<CheckResult> results = check_isolation_levels(sample.history, options);
+    std::vector<IsolationCheck> results = check_isolation_levels(sample.history, options);
     for (CheckResult& result : results) sample.translate(result);
     return report_transactions(history, results, of);
   }
