@@ -1,0 +1,89 @@
+#!/usr/bin/python3
+"""What a run or a comparison claims survives the reruns that could refute it.
+
+    claims.py PROGRAM [DRAWS [SEED]]
+
+Each draw is two designs and the options that they share. claims_laws.py has the laws. The output
+counts only the draws that a law applies to. Without DRAWS, the known hard cases run too.
+"""
+import random
+import sys
+from collections import Counter
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+from program import scratch  # noqa: E402
+from claims_laws import LAWS, Case  # noqa: E402
+
+DEFAULT_DRAWS = 6
+WRITE_BACK = "cache:cache.writes=write_back"
+# Each of these is a hard case for the laws that it stands beside.
+EXAMPLES = [
+    ("1b", "riak mysql --duration 10s"),
+    ("2", "postgres - --keys hot --load 100/s --duration 5s"),
+    ("2", "postgres:work=4ms - --load 100/s --duration 5s"),
+    ("1a 3 7a brief", "postgres - --crash zone@10s+30s --duration 40s"),
+    ("3 7b", "raft:work=40ms - --load 30/s --change load=10x@3s+1s --duration 12s"
+             " --set /workloads/clients/timeout=5s"),
+    ("4", "tidb etcd --crash leader@5s+20s --load 100/s --duration 30s"),
+    ("4 6", f"{WRITE_BACK} cache --crash cache/0@8s+1s --load 500/s --duration 10s"),
+    ("5a", "load_balancer:rule=round_robin load_balancer:rule=least_requests --slow app/0"),
+    ("5a 5b", "raft raft:heartbeat=90ms --load 100/s --duration 10s"),
+    ("7a brief", "zookeeper - --crash zone@5s+25s --load 100/s --duration 35s"),
+]
+WITH_LEADER = ["postgres", "postgres:synchronous", "postgres:read_from=followers", "mysql",
+               "mongodb", "mongodb:w:1", "redis", "raft", "etcd", "zookeeper", "primary_backup"]
+STORES = WITH_LEADER + ["cassandra", "cassandra:QUORUM", "riak", "quorum:cp", "quorum:ap",
+                        "multi_leader", "tidb"]
+FAULTS = ["crash 1", "crash 2", "crash zone", "partition minority", "partition no-majority",
+          "partition one-way", "loss 5%"]
+LEADER_FAULTS = ["crash leader", "pause leader", "slow follower"]
+
+
+def draw(seed: int) -> tuple[str, str]:
+    """The laws to check, and the case. Expensive requests make an overload cheap to simulate."""
+    dice = random.Random(seed)
+    stores = dice.sample(STORES, 2)
+    options = f"--seed {seed} --keys {dice.choice(['uniform', 'zipf', 'hot'])}"
+    options += f" --writes {dice.choice([10, 25, 50])}%"
+    kind = dice.choices(["fault", "load", "cache"], [6, 3, 1])[0]
+    if kind == "cache":
+        return "4 6 7a brief", (
+            f"{WRITE_BACK},cache.flush_after={dice.choice([0.3, 1, 20])}s cache {options}"
+            f" --crash {dice.choice(['cache', 'cache/0'])}@6s+1s --duration 8s")
+    if dice.random() < 0.25 and "riak" not in stores:
+        options += " --regions 3"
+    if kind == "load":
+        spike = dice.choice(["", f" --change load={dice.choice([4, 15])}x@6s+2s"])
+        return "1a 2 3 5a 5b 7a 7b brief", (
+            f"{' '.join(stores)} {options} --set work={dice.choice([8, 15])}ms --load 50/s"
+            f" --duration 12s{spike}")
+    fault = dice.choice(FAULTS + (LEADER_FAULTS if set(stores) <= set(WITH_LEADER) else []))
+    length = dice.choice([10, 35])
+    return "1a 1b 3 4 5a 5b 6 7a brief", (
+        f"{' '.join(stores)} {options} --{fault}@5s+{length}s --load 60/s"
+        f" --duration {length + 15}s")
+
+
+def main() -> bool:
+    is_default = len(sys.argv) == 1
+    draws = DEFAULT_DRAWS if is_default else int(sys.argv[1])
+    first = int(sys.argv[2]) if len(sys.argv) > 2 else 0
+    cases = [draw(seed) for seed in range(first, first + draws)] + (EXAMPLES if is_default else [])
+    applied, broken = Counter(), Counter()
+    for laws, line in cases:
+        with scratch():
+            case = Case(line)
+            for law in laws.split():
+                claims = list(LAWS[law].claims(case))
+                applied[law] += bool(claims)
+                for evidence in [text for holds, text in claims if not holds][:1]:
+                    broken[law] += 1
+                    print(f"law {law} is broken by {line}\n    {evidence}", flush=True)
+    for law in LAWS:
+        print(f"law {law}, {LAWS[law].text}: broken by {broken[law]} of {applied[law]} draws")
+    return any(broken.values()) or (is_default and not all(applied[law] for law in LAWS))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,290 @@
+"""The laws of claims. They read the fields of findings, and test them by reruns.
+
+Each law yields (whether a claim holds, the evidence), or nothing if it does not apply.
+"""
+import csv
+import json
+import re
+import textwrap
+from collections import defaultdict, namedtuple
+from collections.abc import Callable, Iterator
+from functools import cached_property
+from math import ceil, floor, inf, isclose, sqrt
+from pathlib import Path
+from statistics import fmean, stdev
+from typing import Any
+
+import recount
+from program import Findings, call, output, read_json, write
+
+Json = dict[str, Any]
+Claims = Iterator[tuple[bool, str]]
+Law = namedtuple("Law", "text claims")
+LAWS: dict[str, Law] = {}
+# For each setting that can be blamed for an anomaly, a value that takes the blame away.
+SAFE = {"sloppy": False, "read_quorum": "all", "write_quorum": "all", "read_from": "leader",
+        "acks": 2, "read_repair": "blocking", "min_replicas_to_write": 1}
+
+
+def law(number: str, text: str) -> Callable:
+    return lambda function: LAWS.setdefault(number, Law(text, function))
+
+
+def read_csv(name: str) -> list[dict[str, str]]:
+    return list(csv.DictReader(Path(name).read_text(encoding="utf-8").splitlines()))
+
+
+def clients(result: Json) -> Json:
+    """The metrics of the only workload over the whole run."""
+    workload, = result["workloads"].values()
+    return workload["phases"]["all"]
+
+
+def lost_writes(result: Json) -> int:
+    return clients(result)["rolled_back_writes"] + clients(result)["discarded_writes"]
+
+
+def compare(out: str, *words: str) -> Json:
+    """Without Node.js on the path, the findings are written, but the slow report is not."""
+    call("compare", *words, "-j", "1", "--out", out, env={"PATH": ""}, status=None)
+    return read_json(f"{out}/findings.json")
+
+
+class Case:
+    """A design, its rival and their options. The design is run into the folder `run`."""
+
+    def __init__(self, line: str) -> None:
+        self.design, self.rival, *self.options = line.split()
+        self.result = json.loads(output("run", self.design, *self.options, "-j", "1", "--json",
+                                        "--out", "run", "--no-report"))
+        self.found = Findings(self.result)
+        self.scenario = read_json("run/scenario.json")
+
+    @cached_property
+    def comparison(self) -> Json:
+        return compare("both", self.design, self.rival, *self.options)
+
+    def rerun(self, *words: str, **changes: Any) -> Json:
+        file = write("again.json", {**self.scenario, **changes})
+        return json.loads(output("run", file, *words, "-j", "1", "--json", "--out", "again",
+                                 "--no-report", "--no-history"))
+
+    def with_settings(self, settings: Json) -> Json | None:
+        """None if other settings rule these out. Settings that derive from them follow."""
+        sets = [f"--set={pointer}={json.dumps(value)}" for pointer, value in settings.items()]
+        done = call("run", self.design, *self.options, *sets, "-j", "1", "--json", status=None)
+        return None if done.returncode == 2 else json.loads(done.stdout)
+
+
+def remedied(value: Any, remedy: str) -> Any:
+    """A remedy is a factor such as "x0.5", a word, or JSON."""
+    if not remedy.startswith("x"):
+        is_word = remedy.isidentifier() and remedy not in ("true", "false")
+        return remedy if is_word else json.loads(remedy)
+    number, unit = re.fullmatch(r"([\d.]+)(.*)", str(value)).groups()
+    scaled = float(number) * float(remedy[1:])
+    return f"{scaled:g}{unit}" if unit else round(scaled)
+
+
+@law("1a", "changing the setting that an episode blames changes its harm")
+def blamed_for_episode(it: Case) -> Claims:
+    def harm(result: Json) -> tuple:
+        """Another cause may take over, and fail the same requests."""
+        return clients(result)["served_fraction"], clients(result)["latency"]["p99"], [
+            (cause["reason"], cause["affected"])
+            for each in result["diagnosis"]["episodes"] for cause in each["reasons"]]
+
+    for episode in it.found.every("episode")[:1]:
+        for each in episode.get("settings", [])[:1]:
+            value = it.scenario[each["group"]][each["of"]].get(each["name"])
+            if value is None or "remedy" not in each:
+                continue
+            # A timeout that outlasts the fault may have to be shorter than its remedy. Nothing
+            # is refuted if the model allows no such value.
+            further = "x0.5" if episode["no_failover"] else each["remedy"]
+            for remedy in (each["remedy"], further, further):
+                value = remedied(value, remedy)
+                again = it.with_settings({"/{group}/{of}/{name}".format(**each): value})
+                if again is None or harm(again) != harm(it.result):
+                    break
+            if again:
+                yield harm(again) != harm(it.result), f"{each['name']}={value} changes nothing"
+
+
+@law("1b", "changing the settings that are blamed for an anomaly lessens it")
+def blamed_for_anomaly(it: Case) -> Claims:
+    def violated(result: Json) -> tuple:
+        return (lost_writes(result), clients(result)["stale_reads"],
+                result["checks"]["linearizable"]["verdict"] == "invalid")
+
+    blames = [(each.get("source", {}).get("because"), lambda run: clients(run)["stale_reads"])
+              for each in it.found.every("stale_reads")]
+    blames += [(each["cause"].get("because"), lost_writes)
+               for each in it.found.every("lost_writes")]
+    blames += [(each.get("cause"), violated) for each in Findings(it.comparison).every("trade_off")
+               if each["runs"] == it.comparison["names"][:1]
+               and "linearizable" in [price["metric"] for price in each.get("prices", [])[-1:]]]
+    for cause, size in blames:
+        # A cause names its settings by their keys.
+        named = {f"/services/db/{key}": SAFE[key] for key in re.findall(r"\w+", cause or "")
+                 if key in SAFE}
+        if again := named and it.with_settings(named):
+            yield (size(again) < size(it.result),
+                   f"{size(it.result)} becomes {size(again)} with {named}")
+
+
+def projection(result: Json) -> float | None:
+    busiest = result["bottlenecks"][result["facts"]["billed_phase"]]
+    return busiest[0]["saturates_at"] if busiest else None
+
+
+@law("2", "80 % of a projected capacity is served, and 150 % is not")
+def projected_capacity(it: Case) -> Claims:
+    capacity = projection(it.result)
+    for share in (0.8, 1.5) if capacity else ():
+        again = it.rerun("--load", f"{share * capacity:.0f}/s", faults=[], duration="6s")
+        served = clients(again)["served_fraction"]
+        # Replicas that fall ever further behind do not keep up either.
+        keeps_up = served > 0.98 and not any(
+            each["apply_rate"] < 0.9 * each["write_rate"]
+            for each in Findings(again).every("apply_backlog"))
+        yield keeps_up == (share < 1), f"{served:.1%} served at {share:.0%} of {capacity:.0f}/s"
+
+
+@law("3", "a bottleneck is 80 % busy in the stretch that it explains")
+def busy_bottleneck(it: Case) -> Claims:
+    for each in it.found.every("episode_limit") + it.found.every("bottleneck"):
+        limit = each["limit"]
+        if limit.get("has_room") or not limit["capacity"]:
+            continue
+        yield limit["utilisation"] >= 0.8, f"{limit['noun']} is {limit['utilisation']:.1%} busy"
+        if each.get("times") != 1 or each["ongoing"] or each["symptom"]["kind"] != "errors":
+            continue
+        rows = read_csv("run/timeseries.csv")
+        step = min(float(row["time"]) for row in rows if float(row["time"]) > 0)
+        steps = range(ceil(each["from"] / step), floor(each["to"] / step))
+        by_node = defaultdict(float)
+        for row in rows:
+            if (row["metric"] == "utilisation" and row["name"].endswith(":" + limit["resource"])
+                    and round(float(row["time"]) / step) in steps):
+                by_node[row["name"]] += float(row["value"]) / len(steps)
+        if by_node:
+            yield (isclose(max(by_node.values()), limit["utilisation"], abs_tol=0.02),
+                   f"{limit['utilisation']:.1%} is printed, but the nodes had {dict(by_node)}")
+
+
+def harms(result: Json) -> dict[str, float]:
+    """The harms that the findings of a run report, by the metric of their row in a comparison."""
+    found = Findings(result)
+    facts, = result["facts"]["workloads"].values()
+    outages = [each["length"] for each in found.every("episode")
+               if each.get("shards", {}).get("without_leader") and each["times"] == 1]
+    outage = facts["outage"]["length"] or max(outages, default=0)
+    sizes = {"lost_writes": lost_writes(result), "lost_updates": clients(result)["lost_updates"],
+             "outage.longest": outage if outage > 1 else 0}
+    return {metric: size for metric, size in sizes.items() if size}
+
+
+@law("4", "each harm of a run is in a comparison, with the same number")
+def harms_are_compared(it: Case) -> Claims:
+    def shown(metric: str) -> list[float]:
+        return [row["values"][0] for row in it.comparison["table"] if row.get("metric") == metric]
+
+    for metric, size in harms(it.result).items():
+        yield size in shown(metric), f"run has {metric} {size}, compare {shown(metric)}"
+    # A comparison shows these shares for the worst phase of any side.
+    phases = next(iter(it.result["workloads"].values()))["phases"].values()
+    for metric, share in (("stale_fraction", lambda phase: phase["stale_fraction"] or 0),
+                          ("availability", lambda phase: 1 - phase["served_fraction"])):
+        if share(clients(it.result)) > 0.01:
+            yield (any(isclose(share(phase), value or 0) for phase in phases
+                       for value in shown(metric)),
+                   f"run has {metric} {share(clients(it.result))}, compare {shown(metric)}")
+
+
+def latency_ranges(folder: str, warmup: float) -> dict[str, tuple[float, float]]:
+    """The mean and the percentiles, each give or take three standard errors."""
+    times = sorted(each["completed"] - each["intended"]
+                   for each in recount.read_history(Path(folder, "history.jsonl"))
+                   if each["outcome"] == "ok" and not each["part"]
+                   and each["intended"] >= warmup * 1e9)
+    error = 3 * stdev(times) / sqrt(len(times))
+    ranges = {"mean": (fmean(times) - error, fmean(times) + error)}
+    for share in (0.5, 0.9, 0.99):
+        rank, error = share * len(times), 3 * sqrt(len(times) * share * (1 - share))
+        ranges[f"p{100 * share:.0f}"] = (times[max(0, floor(rank - error))],
+                                         [*times, inf][min(len(times), ceil(rank + error))])
+    return ranges
+
+
+@law("5a", "sides without a clear difference have the same harms and latencies")
+def no_difference(it: Case) -> Claims:
+    if "no_difference" not in Findings(it.comparison):
+        return
+    rival = json.loads(output("run", it.rival, *it.options, "-j", "1", "--json", "--out", "rival",
+                              "--no-report"))
+    yield harms(it.result).keys() == harms(rival).keys(), f"{harms(it.result)}, {harms(rival)}"
+    one, other = (latency_ranges(folder, rival["warmup"]) for folder in ("run", "rival"))
+    for name in one:
+        lows, highs = zip(one[name], other[name])
+        yield max(lows) <= 1.2 * min(highs), f"{name} is in {one[name]} and {other[name]} ns"
+
+
+@law("5b", "two seeds of one scenario have no winner")
+def no_winner(it: Case) -> Claims:
+    files = [write(f"seed-{more}.json", {**it.scenario, "seed": it.scenario["seed"] + more})
+             for more in (0, 1000)]
+    found = Findings(compare("seeds", *files))
+    yield "trade_off" not in found, found.text
+
+
+@law("6", "what was lost stays lost in a longer run")
+def stays_lost(it: Case) -> Claims:
+    def values(folder: str) -> set[int]:
+        file = Path(folder, "lost_writes.json")
+        return {each["value"] for writes in (read_json(file) if file.exists() else {}).values()
+                for each in writes}
+
+    if lost_writes(it.result):
+        longer = it.rerun(duration=f"{it.result['duration'] + 30}s")
+        yield (values("run") <= values("again") and lost_writes(it.result) <= lost_writes(longer),
+               f"{len(values('run') - values('again'))} of {lost_writes(it.result)} writes are "
+               f"back, and {lost_writes(longer)} are lost")
+
+
+@law("7a", "parts add up to their total")
+def parts_add_up(it: Case) -> Claims:
+    whole = clients(it.result)
+    workload, = it.result["workloads"].values()
+    phases = {name: each for name, each in workload["phases"].items() if name != "all"}
+    for parts in filter(None, [phases, *map(whole.get, ["kinds", "regions", "sides"])]):
+        for key in ("operations", "ok", "failed", "unknown", "stale_reads", "rolled_back_writes"):
+            counts = [each[key] for each in parts.values() if key in each]
+            yield not counts or sum(counts) == whole[key], f"{key}: {counts} of {whole[key]}"
+    for each in it.found.every("episode"):
+        counts = [cause["affected"] for cause in each.get("causes", [])]
+        yield not counts or sum(counts) == each["symptom"]["affected"], f"causes: {counts}"
+    told = sum(each["lost"] for each in it.found.every("writes_never_stored"))
+    told += sum(each["rolled_back"] + each["discarded"] + each.get("never_stored", 0)
+                for each in it.found.every("lost_writes"))
+    yield told == lost_writes(it.result), f"{told} of {lost_writes(it.result)} losses are told"
+
+
+@law("7b", "throughput counts answers when they arrive")
+def throughput(it: Case) -> Claims:
+    output("plot", "run", "--x", "time", "--y", "throughput", "--out", "plot.csv")
+    rows = read_csv("plot.csv")
+    step = float(rows[1]["x"]) - float(rows[0]["x"])
+    answers = sorted(each["completed"] / 1e9
+                     for each in recount.read_history(Path("run/history.jsonl"))
+                     if each["completed"] and each.get("error") != "timeout" and not each["part"])
+    # No step can have more answers than the busiest window of its length.
+    peak = round(step * max(float(row["value"] or 0) for row in rows))
+    yield (any(last - first <= step for first, last in zip(answers, answers[peak - 1:])),
+           f"{peak} answers never arrived within {step} s")
+
+
+@law("brief", "a finding takes at most three lines")
+def brief(it: Case) -> Claims:
+    for each in it.found.all:
+        yield len(textwrap.wrap(each["text"], 98, break_on_hyphens=False)) <= 3, each["text"]
