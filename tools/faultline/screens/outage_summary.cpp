@@ -102,18 +102,6 @@ std::string recovery_line(const summary::Workload& workload) {
   return terminal::filled(parts, "; ");
 }
 
-/// Whether a percentile that the summary shows has a mark.
-bool shows_mark(const summary::Workload& workload) {
-  for (const auto& [phase, names] : workload.understated_percentiles) {
-    for (const std::string& name : names) {
-      const bool is_shown =
-          name.starts_with("latency.") || (phase == "all" && name.starts_with("kinds."));
-      if (is_shown && (name.ends_with(".p50") || name.ends_with(".p99"))) return true;
-    }
-  }
-  return false;
-}
-
 }  // namespace
 
 std::string about_strikes(const Json& strikes) {
@@ -141,10 +129,6 @@ std::string about_strikes(const Json& strikes) {
 
 std::string about_outages(const summary::Workload& workload) {
   std::string text;
-  if (shows_mark(workload)) {
-    text +=
-        "  † of successful requests only: more requests failed than lie above this percentile\n";
-  }
   const summary::Requests& all = workload.all();
   if (all.in_flight_at_fault > 0)
     text +=
