@@ -31,8 +31,9 @@ include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 # These take no longer for a run with more operations, or do little for each.
 set(diagnosis diagnose limits loss_cause reasons reigns staged_surge triggers)
 set(result architecture bottleneck cause_wording caveats consistency diagnosis_json expectations
-           extrapolation frames guarantees manifest monitor_json partial query_figures replica_views
-           result service_usage services_json sharding_json signatures timeline usage_figures)
+           extrapolation fault_effects frames guarantees manifest monitor_json partial query_figures
+           replica_views result service_usage services_json sharding_json signatures timeline
+           usage_figures)
 list(TRANSFORM diagnosis PREPEND diagnosis/)
 list(TRANSFORM result PREPEND result/)
 set(cold ${diagnosis} ${result} cost/bill metrics/pacelc tracing/replay_views tracing/sequence

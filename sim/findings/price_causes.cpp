@@ -143,13 +143,8 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
   const Service& service = run.services[metric.of];
   if (metric.path == "lost_records" && !service.record_loss_risk.empty())
     return service.record_loss_risk;
-  // A model words its own findings, and gives the cause of a count after "because".
   for (const summary::MonitorFinding& each : service.findings) {
-    const std::string text = service.filled_in(each, service.all());
-    const std::size_t at = text.find("because ");
-    if (at == std::string::npos || std::ranges::count(each.quotes, metric.path) == 0) continue;
-    const std::string cause = text.substr(text.find(' ', at) + 1);
-    return cause.substr(0, cause.find(". "));
+    if (each.causes.contains(metric.path)) return each.causes(metric.path);
   }
   return "";
 }

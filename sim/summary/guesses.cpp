@@ -83,8 +83,8 @@ class GuessMarker {
   /// cpu_fraction splits a traced time into work on the CPU and a delay.
   void mark_delay(Json& delay) const {
     const std::string kind = string_at(delay, {"kind"});
-    const std::string noun = string_at(delay, {"noun"});
-    if ((kind == "work" && noun == "CPU") || (kind == "timer" && noun == "delay")) {
+    const std::string resource = string_at(delay, {"resource"});
+    if ((kind == "work" && resource == "cpu") || (kind == "timer" && resource == "delay")) {
       mark(delay, {service_pointer(string_at(delay, {"of"}), "cpu_fraction")});
     }
   }

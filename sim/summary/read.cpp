@@ -5,20 +5,12 @@
 #include <set>
 
 #include "sim/scenario/json/document.hpp"
-#include "sim/scenario/presets/note_tags.hpp"
+#include "sim/summary/legacy.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/record_json.hpp"
 
 namespace faultline::summary {
 namespace {
-
-/// The first note "assuming that ..." with this ending.
-std::string assumption_of(const Service& service, const std::string& ending) {
-  for (const std::string& note : service.notes) {
-    if (note.starts_with(assumption_note_tag) && note.ends_with(ending)) return note;
-  }
-  return "";
-}
 
 /// Estimates are the trials' own. All else is the first trial's, but for what monitors found.
 Summary read_trials(const Json& trials) {
@@ -62,17 +54,7 @@ void complete_service(Service& service, const Summary& run, const Json& json) {
                        ? 0
                        : json.value("hosts", json.value("initial_size", nodes));
   }
-  service.preset_assumes = assumption_of(service, "");
-  // A preset that uses no CPU time is a managed service, whose limits are quotas.
-  const auto names_preset = [](const std::string& note) {
-    return note.starts_with(preset_note_tag);
-  };
-  const ServicePhase& all = service.all();
-  service.needs_no_cpu = all.request_rate > 0 && !(all.cpu_utilisation > 0) &&
-                         !(all.thread_utilisation > 0) &&
-                         std::ranges::none_of(service.notes, names_preset);
   for (MonitorFinding& finding : service.findings) {
-    finding.caveat |= finding.text.starts_with("Caveat: ");  // all that older results have
     if (!finding.quotes.empty()) continue;
     for (std::size_t at = 0; (at = finding.text.find('{', at)) != std::string::npos;) {
       ++at;
@@ -80,6 +62,13 @@ void complete_service(Service& service, const Summary& run, const Json& json) {
       if (std::ranges::count(service.figures, name) > 0) finding.quotes.push_back(name);
     }
   }
+  recover_legacy_fields(service);
+  if (const auto first = service.assumes.begin(); first != service.assumes.end())
+    service.preset_assumes = fmt::format("{} ({})", first->second, first->first);
+  // A preset that uses no CPU time is a managed service, whose limits are quotas.
+  const ServicePhase& all = service.all();
+  service.needs_no_cpu = all.request_rate > 0 && !(all.cpu_utilisation > 0) &&
+                         !(all.thread_utilisation > 0) && service.preset.value_or("").empty();
 }
 
 /// If a disk or an uplink is the limit of a service that costs no CPU time, its CPU might have
@@ -97,10 +86,8 @@ void complete_limit(Limit& limit, const Summary& run) {
   add_basis(limit, run);
   limit.hot_shard = run.diagnosis.sharding[limit.of].hot_shard;
   for (const SettingRef& setting : limit.settings) {
-    const std::string ending = " (" + setting.name + ")";
-    const std::string note = assumption_of(run.services[setting.of], ending);
-    if (!note.empty() && limit.basis.preset.empty())
-      limit.basis.preset = note.substr(0, note.size() - ending.size());
+    if (limit.basis.preset.empty())
+      limit.basis.preset = run.services[setting.of].assumes(setting.name);
   }
 }
 
@@ -178,11 +165,8 @@ Summary read_whole(const Json& result) {
   for (Service& each : run.services)
     complete_service(each, run, member_at(result, {"services", each.name}));
   for (Check& check : run.checks) {
-    check.guaranteed =
-        check.passed() && std::ranges::any_of(run.services, [&](const Service& each) {
-          return check.name == each.guaranteed + " of " + each.name ||
-                 (check.name == each.guaranteed && run.measured.contains(each.name));
-        });
+    recover_legacy_fields(check, run);
+    check.guaranteed = check.passed() && check.model() == run.services[check.subject].guaranteed;
   }
   complete_diagnosis(run);
   return run;

@@ -327,7 +327,7 @@ bool Summary::has_reads_and_writes() const {
 
 const Check* Summary::strongest_check(const std::string& service) const {
   for (const Check& check : checks) {
-    if (measured.size() <= 1 || check.name.ends_with(" of " + service)) return &check;
+    if (measured.size() <= 1 || check.subject == service) return &check;
   }
   return nullptr;
 }

@@ -168,8 +168,9 @@ struct MonitorFinding {
   std::string text, metric;
   Tone tone{};
   bool caveat = false, rests_on_timeouts = false;
-  Names quotes;  ///< the metrics that its text quotes
-  FAULTLINE_FIELDS(text, metric, tone, caveat, rests_on_timeouts, quotes)
+  Names quotes;               ///< the metrics that its text quotes
+  Keyed<std::string> causes;  ///< why some of those metrics are high, as clauses
+  FAULTLINE_FIELDS(text, metric, tone, caveat, rests_on_timeouts, quotes, causes)
 };
 
 /// The letters of PACELC. Each is "-" for neither, and empty if the run does not show it.
@@ -230,13 +231,15 @@ struct Service {
   std::optional<std::vector<Part>> parts;  ///< of a service with a monitor
   /// Those that it calls through a client library. The wait for them counts as its own work.
   Names untraced;
-  std::string preset_assumes;  ///< a clause: "assuming that ..."
-  bool needs_no_cpu = false;   ///< it took requests, but used neither CPU time nor a thread
+  std::optional<std::string> preset;  ///< empty if it has none; older results lack the key
+  Keyed<std::string> assumes;         ///< by setting, a clause of its preset: "assuming that ..."
+  std::string preset_assumes;         ///< the first of them, with its setting
+  bool needs_no_cpu = false;          ///< it took requests, but used neither CPU time nor a thread
   FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, record_loss_risk, copies,
                    stranded_writes, unacknowledged_writes_applied, dirty_reads, writes_untracked,
                    embedded, upstream, notes, figures, waits_for, claims, risks, metrics, phases,
                    understated_percentiles, slow_fsync, apply_backlog, full_copy, findings,
-                   guarantees, parts, peak_request_rate, keeps_siblings)
+                   guarantees, parts, peak_request_rate, keeps_siblings, preset, assumes)
 
   const ServicePhase& all() const { return phases["all"]; }
   std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }
@@ -257,6 +260,8 @@ struct Check {
     FAULTLINE_FIELDS(explanation)
   };
   std::string name, reason;
+  std::string checker;  ///< empty if it checked the whole run, and not one service
+  std::string subject;  ///< the service that it checked
   std::string service;  ///< whose monitor made it; empty for a consistency model
   Verdict verdict{};    ///< of trials: invalid if any was
   Measured checked, violations;
@@ -265,13 +270,13 @@ struct Check {
   std::vector<Witness> witness;
   Names anomalies;          ///< What broke an isolation level, such as "G2-item".
   bool guaranteed = false;  ///< it passed, and the settings promise that
-  FAULTLINE_FIELDS(reason, service, verdict, checked, violations, invalid, held, unknown,
-                   valid_in_sample, witness, anomalies)
+  FAULTLINE_FIELDS(reason, checker, subject, service, verdict, checked, violations, invalid, held,
+                   unknown, valid_in_sample, witness, anomalies)
 
   bool passed() const { return verdict == Verdict::valid || verdict == Verdict::valid_in_sample; }
   bool violated() const { return verdict == Verdict::invalid; }
   /// Its name without " of SERVICE".
-  std::string model() const { return name.substr(0, name.find(" of ")); }
+  std::string model() const { return checker.empty() ? name : checker; }
 };
 
 /// An entry of "bottlenecks": a resource, and the load at which it would saturate.

@@ -60,7 +60,7 @@ class Debugging(ProgramCase):
         for mistake, fault, story in [
                 ("lease", CUT, "until 1.30.*lasts until 1.90.*cuts db/0.*take over.*: read"),
                 ("fsync", POWER_LOSS,
-                 r"copy value=\d.*power loss of db.*unsynced.*restart.*0 keys.*read nothing")]:
+                 r"copy value=\d.*db.*power loss.*unsynced.*restart.*0 keys.*read nothing")]:
             run(mistake, "--out", "out", faults=[fault], status=0)
             self.assertRegex(Path("out/spacetime.svg").read_text(), f"{story}.*Left")
 

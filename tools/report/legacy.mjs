@@ -14,3 +14,13 @@ export const legacyEstimateNotes = (services) =>
   Object.values(services)
     .flatMap(({notes}) => notes)
     .filter((note) => String(note).startsWith('latency estimated'));
+
+/**
+ * @param {Record<string, any>} change
+ * @returns {{subject: string, ofLoad: boolean, restores: boolean}} as effectOfChange() does
+ */
+export const legacyChange = ({label, what = label}) => ({
+  subject: what.replace(/=[^,]*/g, ''),
+  ofLoad: label.startsWith('change load'),
+  restores: /^change load to 1x\b/.test(label),
+});

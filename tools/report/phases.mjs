@@ -6,6 +6,9 @@ export function faultPhases(result) {
   return result.phases.filter((phase) => phase.faults.length > 0);
 }
 
+/** The key of a phase is "before", "all", "during LABEL" or "after LABEL": its first word. */
+export const stageOf = (phase = '') => phase.split(' ')[0];
+
 /** So many phases fit a table or a chart. */
 const mostApart = 12;
 
@@ -17,12 +20,11 @@ export function rowsOf(names, faults) {
   if (names.filter((name) => name !== 'all').length <= mostApart) {
     return names.map((name) => ({text: name, names: [name]}));
   }
-  const labels = new Set(faults.map(({label}) => label));
+  const labels = [...new Set(faults.map(({label}) => label))];
   const rows = new Map();
   for (const name of names) {
     const [, first] = /^(.+) \d+$/.exec(name) ?? [];
-    const [, label] = /^(?:during|after) (?:.+ \+ )?(.+)$/.exec(name) ?? [];
-    const row = labels.has(label) ? undefined : rows.get(first);
+    const row = labels.some((label) => name.endsWith(` ${label}`)) ? undefined : rows.get(first);
     if (row === undefined) rows.set(name, [name]);
     else row.push(name);
   }

@@ -10,6 +10,7 @@ import {
   units,
 } from './metrics.mjs';
 import {parameterName} from './parameters.mjs';
+import {stageOf} from './phases.mjs';
 
 /** Values of parameters may be anything that JSON can say. */
 const key = (value) => JSON.stringify(value);
@@ -103,7 +104,7 @@ export const wasCutShort = (point, workload, phase) =>
 
 /** The phases that are shown: the first with a fault, and all together. */
 export function phasesShown(workload) {
-  const during = Object.keys(workload.phases).find((phase) => phase.startsWith('during '));
+  const during = Object.keys(workload.phases).find((phase) => stageOf(phase) === 'during');
   return during === undefined ? ['all'] : [during, 'all'];
 }
 

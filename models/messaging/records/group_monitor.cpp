@@ -20,17 +20,19 @@ std::uint64_t total_of(std::span<const std::uint64_t> counts) {
   return std::accumulate(counts.begin(), counts.end(), std::uint64_t{0});
 }
 
+Redelivery most_frequent(std::span<const std::uint64_t> by_reason) {
+  return static_cast<Redelivery>(std::ranges::max_element(by_reason) - by_reason.begin());
+}
+
 /// "because ...", with the most frequent reason. Precondition: there is one.
 std::string main_reason(std::span<const std::uint64_t> by_reason) {
-  const auto most = std::ranges::max_element(by_reason);
-  const std::uint64_t share = 100 * *most / total_of(by_reason);
+  const std::uint64_t share = 100 * std::ranges::max(by_reason) / total_of(by_reason);
   return fmt::format("{}because {}", share == 100 ? "" : fmt::format("{} % of them ", share),
-                     info_of(static_cast<Redelivery>(most - by_reason.begin())).because);
+                     info_of(most_frequent(by_reason)).because);
 }
 
 bool mostly_failed(std::span<const std::uint64_t> by_reason) {
-  const auto most =
-      static_cast<Redelivery>(std::ranges::max_element(by_reason) - by_reason.begin());
+  const Redelivery most = most_frequent(by_reason);
   return most == Redelivery::requeue || most == Redelivery::retry;
 }
 
@@ -371,6 +373,16 @@ void GroupMonitor::add_redelivery_finding(MonitorReport& report) const {
            "{} began {{redeliveries}} of its records again ({:.2g} % of all deliveries), {}.",
            service().name(), std::min(100 * share, 99.0), main_reason(redeliveries_)),
        wasteful ? Tone::bad : Tone::plain, "redeliveries", false, mostly_failed(redeliveries_)});
+}
+
+std::map<std::string, std::string> GroupMonitor::metric_causes() const {
+  std::map<std::string, std::string> causes;
+  const auto add = [&](const char* metric, std::span<const std::uint64_t> by_reason) {
+    if (total_of(by_reason) > 0) causes[metric] = info_of(most_frequent(by_reason)).because;
+  };
+  add("redeliveries", redeliveries_);
+  add("duplicate_effects", duplicate_effects_);
+  return causes;
 }
 
 void GroupMonitor::add_backlog(MonitorReport& report, Time last_published) const {

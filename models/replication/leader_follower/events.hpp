@@ -26,12 +26,14 @@ inline constexpr Reason no_standby{
     .text =
         "With no standby in reach, {service} could accept writes only by falling back to "
         "asynchronous replication (min_acks = 0).",
+    .setting = "min_acks",
     .topic = "caveat"};
 inline constexpr EventKind went_on_alone = EventKind{"went on without a standby"}.with(no_standby);
 inline constexpr Reason remote_lock_store{
     .text =
         "This assumes a lock store that survives elsewhere, since half or more of the hosts of "
         "{service} were lost (upstream, witnesses).",
+    .setting = "witnesses",
     .topic = "caveat"};
 inline constexpr EventKind lock_store_assumed =
     EventKind{"lock store assumed"}.with(remote_lock_store);

@@ -57,7 +57,7 @@ HuntFinding hunt_finding_of(const Json& checks) {
                                : verdict == "valid"         ? HuntFinding::passed
                                : verdict == valid_in_sample ? HuntFinding::passed_in_sample
                                                             : HuntFinding::undecided);
-    finding.wrote_nothing |= check.value("reason", "") == "Nothing was written.";
+    finding.wrote_nothing |= check.value("no_writes", false);
     if (verdict != "invalid" || check["witness"].empty()) continue;
     finding.text = check["witness"][0]["explanation"];
     finding.harm = check.value("harm", std::vector<std::string>());

@@ -145,9 +145,9 @@ int film_unexplained(const Scenario& scenario, const std::vector<AnomalyExample>
   Json result = parse_strict(in);
   for (const AnomalyExample& example : examples) {
     if (result["consistency"].size() < 2) return exit_ok;
-    const std::string suffix = " of " + scenario.services[example.subject.service].name;
-    for (const auto& [name, check] : result["checks"].items()) {
-      if (name.ends_with(suffix)) check["witness"].clear();
+    const std::string& service = scenario.services[example.subject.service].name;
+    for (Json& check : result["checks"]) {
+      if (check.value("subject", "") == service) check["witness"].clear();
     }
   }
   const auto violation = first_violation(result);

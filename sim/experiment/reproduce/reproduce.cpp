@@ -108,7 +108,9 @@ Json figures_of_trials(Json trials) {
   }
   if (const Json::json_pointer services("/first_trial/services"); trials.contains(services)) {
     for (Json& service : trials[services]) {
-      if (service.is_object()) service.erase("notes");
+      if (!service.is_object()) continue;
+      service.erase("notes");
+      service.erase("assumes");
     }
   }
   return trials;

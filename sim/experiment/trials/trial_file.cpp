@@ -56,9 +56,9 @@ Json outline_of(const Json& result) {
                   {"diagnosis", result["diagnosis"]}};
   if (result.contains("sampling")) outline["sampling"] = result["sampling"];
   for (const auto& [name, service] : result["services"].items()) {
-    for (const char* key :
-         {"figures", "metrics", "findings", "guarantees", "understated_percentiles", "notes",
-          "claims", "claims_caveat", "risks", "guaranteed", "not_guaranteed", "waits_for"}) {
+    for (const char* key : {"figures", "metrics", "findings", "guarantees",
+                            "understated_percentiles", "notes", "claims", "claims_caveat", "risks",
+                            "guaranteed", "not_guaranteed", "waits_for", "preset", "assumes"}) {
       if (service.contains(key)) outline["services"][name][key] = service[key];
     }
   }
@@ -69,7 +69,9 @@ Json outline_of(const Json& result) {
     }
   }
   for (const auto& [name, check] : result["checks"].items()) {
-    if (check.contains("service")) outline["checks"][name]["service"] = check["service"];
+    for (const char* key : {"service", "checker", "subject"}) {
+      if (check.contains(key)) outline["checks"][name][key] = check[key];
+    }
   }
   for (const char* key :
        {"duration", "warmup", "resources", "extrapolation", "cost", "idle_faults", "guesses"}) {

@@ -6,6 +6,7 @@
 #include "sim/model/addresses.hpp"
 #include "sim/model/request.hpp"
 #include "sim/model/stateless.hpp"
+#include "sim/run/metrics/tcp_obstacles.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace faultline {
@@ -27,12 +28,6 @@ constexpr std::uint32_t span_of(std::uint64_t number) {
   return static_cast<std::uint32_t>(number >> 34U);
 }
 constexpr std::uint64_t untagged(std::uint64_t number) { return number & 0xFFFF'FFFFU; }
-
-constexpr ObstacleKind client_backs_off{
-    "stalled_connection",
-    "{clients} still waited for TCP to retransmit on their connection to {node}"};
-constexpr ObstacleKind peer_backs_off{
-    "stalled_connection", "{node} still waited for TCP to retransmit on its connection to a peer"};
 
 constexpr ObstacleKind in_rotation{"in_rotation",
                                    "{service} kept sending requests to {node}, which was {state}"};

@@ -10,8 +10,9 @@
 
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
+#include "sim/run/metrics/tcp_obstacles.hpp"
 #include "sim/run/result/architecture.hpp"
-#include "sim/scenario/presets/real_names.hpp"
+#include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
@@ -28,7 +29,7 @@ void fill_in(std::string& text, std::string_view placeholder, const std::string&
 bool is_clients_choice(const ObstacleKind& kind) {
   constexpr std::array<std::string_view, 5> names{"dead_node", "isolated_node", "finding_leader",
                                                   "reconnecting", "stalled_connection"};
-  return std::ranges::count(names, kind.name) > 0 && kind.text.starts_with("{clients}");
+  return std::ranges::count(names, kind.name) > 0 && &kind != &peer_backs_off;
 }
 
 /// What the library does to meet such an obstacle, as a relative clause; empty if that is unclear.
@@ -68,7 +69,8 @@ Json CauseWording::services_hit(const FaultSettings& fault) const {
 std::string CauseWording::text_of(const Reason& reason, OwnerId owner,
                                   const std::string& services) const {
   std::string text(reason.text);
-  if (is_service(owner)) text = in_terms_of(scenario_.services[owner].preset, text);
+  if (&reason == &reasons::election)
+    text = preset_text(scenario_.services[owner], "events", "election", reason.text);
   fill_in(text, "{service}", services);
   if (is_service(owner) && !scenario_.services[owner].upstreams.empty()) {
     fill_in(text, "{upstream}", name(scenario_.services[owner].upstreams.front()));
@@ -93,7 +95,8 @@ std::string CauseWording::blockage(const Blockage& of) const {
           ? service.view(service.copy_of(service.number_of(of.example.peer))).name
           : settings.part_of;
   std::string text =
-      text_of({.text = obstacle.kind->text}, of.service,
+      text_of({.text = preset_text(settings, "causes", obstacle.kind->name, obstacle.kind->text)},
+              of.service,
               of.groups.size() > 1 ? fmt::format("each of {} shards", of.groups.size()) : group);
   if (of.groups.size() > 1 && of.nodes.size() > 1 && text.find("{node}") != std::string::npos &&
       obstacle.kind->text.find("{service}") == std::string_view::npos) {

@@ -275,7 +275,7 @@ void withhold_untested(ConsistencyReport& report, const RunHistory& history,
     if (level["verdict"] != "valid") continue;
     level.update({{"verdict", "unknown"}, {"because", nullptr}});
     report.checks[level["level"].get<std::string>()].update(
-        {{"verdict", "unknown"}, {"reason", "Nothing was written."}});
+        {{"verdict", "unknown"}, {"reason", "Nothing was written."}, {"no_writes", true}});
   }
 }
 
@@ -415,12 +415,11 @@ Json run_checkers(const Run& run) {
       const auto uses = std::ranges::count_if(scenario.services, [&](const ServiceSettings& other) {
         return std::ranges::count(other.checkers, checker) > 0;
       });
-      const std::string suffix = uses > 1 ? " of " + scenario.services[service].name : "";
-      checks[std::string(checker->name) + suffix] =
-          check_json(run.history(), result, names_of(run.history(), options.workloads));
-      if (checker->check == nullptr) {
-        checks[std::string(checker->name) + suffix]["service"] = scenario.services[service].name;
-      }
+      const std::string& name = scenario.services[service].name;
+      Json& check = checks[std::string(checker->name) + (uses > 1 ? " of " + name : "")];
+      check = check_json(run.history(), result, names_of(run.history(), options.workloads));
+      check.update({{"checker", checker->name}, {"subject", name}});
+      if (checker->check == nullptr) check["service"] = name;
     }
   }
   return checks;

@@ -17,7 +17,7 @@
 #include "sim/run/result/sharding_json.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/scenario/changes/spare_hosts.hpp"
-#include "sim/scenario/presets/real_names.hpp"
+#include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/reader/named_targets.hpp"
 
 namespace faultline {
@@ -297,8 +297,7 @@ class DiagnosisWriter {
     const Service& service = *run_.services()[of.service];
     const bool has_setting =
         service.settings().model->parameters().find(obstacle.setting) != nullptr &&
-        !in_terms_of(scenario_.services[of.service].preset, fmt::format("({})", obstacle.setting))
-             .empty();
+        !hides_setting(scenario_.services[of.service], obstacle.setting);
     return {{"service", service.name()},
             {"reason", obstacle.kind->name},
             {"text", words_.blockage(of)},
@@ -394,6 +393,7 @@ class DiagnosisWriter {
                                                    : name(key.of);
     return {{"kind", kinds.at(static_cast<std::size_t>(of.charge.kind))},
             {"of", place},
+            {"resource", key.kind != nullptr ? Json(key.kind->name) : Json()},
             {"noun", key.kind != nullptr ? Json(key.kind->noun) : Json()},
             {"error", of.charge.error != Error::none ? Json(name_of(of.charge.error)) : Json()},
             {"share", of.share},

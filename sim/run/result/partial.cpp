@@ -19,11 +19,8 @@ std::set<std::string> checks_that_need_settling(const Scenario& scenario) {
 }
 
 void withhold_verdicts(Json& result, const std::set<std::string>& names) {
-  const auto is_withheld = [&](const std::string& name) {
-    return names.contains(name.substr(0, name.find(" of ")));
-  };
   for (auto& [name, check] : result["checks"].items()) {
-    if (!is_withheld(name)) continue;
+    if (!names.contains(check.value("checker", name))) continue;
     check.update({{"verdict", "unknown"},
                   {"violations", 0},
                   {"witness", Json::array()},
@@ -31,9 +28,9 @@ void withhold_verdicts(Json& result, const std::set<std::string>& names) {
   }
   for (Json& hierarchy : result["consistency"]) {
     std::erase_if(hierarchy["strongest"].get_ref<Json::array_t&>(),
-                  [&](const Json& name) { return is_withheld(name.get<std::string>()); });
+                  [&](const Json& name) { return names.contains(name.get<std::string>()); });
     for (Json& level : hierarchy["levels"]) {
-      if (!is_withheld(level["level"].get<std::string>())) continue;
+      if (!names.contains(level["level"].get<std::string>())) continue;
       level.update({{"verdict", "unknown"}, {"because", nullptr}, {"violations", 0}});
     }
   }

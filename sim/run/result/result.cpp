@@ -21,6 +21,7 @@
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/expectations.hpp"
 #include "sim/run/result/extrapolation.hpp"
+#include "sim/run/result/fault_effects.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/query_figures.hpp"
@@ -214,7 +215,11 @@ class Analyst {
     Json list = Json::array();
     const auto crashes = single_crashes(scenario_.faults, run_.spans(), scenario_.seed);
     Json targets;
-    for (const auto& fault : scenario_.faults) targets.push_back(named_targets(scenario_, fault));
+    Json effects;
+    for (const auto& fault : scenario_.faults) {
+      targets.push_back(named_targets(scenario_, fault));
+      effects.push_back(fault_effects(scenario_, fault));
+    }
     for (const FaultSpan& span : run_.spans()) {
       const FaultSettings& fault = scenario_.faults[span.fault];
       FaultSettings single;
@@ -226,6 +231,7 @@ class Analyst {
                       {"from", seconds(span.from)},
                       {"to", instant(span.to)}});
       list.back().update(targets_of_fault(scenario_, crashes_each(fault) ? single : fault));
+      list.back().update(effects[span.fault]);
     }
     return list;
   }
@@ -500,7 +506,10 @@ class Analyst {
     for (const auto& [service, workloads] : data) {
       const std::string& name = scenario_.services[service].name;
       const std::string suffix = data.size() > 1 ? " of " + name : "";
-      for (auto& [check, json] : report->checks.items()) checks_[check + suffix] = std::move(json);
+      for (auto& [check, json] : report->checks.items()) {
+        json.update({{"checker", check}, {"subject", name}});
+        checks_[check + suffix] = std::move(json);
+      }
       consistency_[name] = std::move(report->hierarchy);
       if (report->stale_reads) add_staleness(workloads, *report->stale_reads);
       const bool sampled = !report->sampling.is_null();
@@ -576,6 +585,7 @@ Json reproducible_part(Json result) {
   result.erase("resources");
   for (auto& [name, service] : result["services"].items()) {
     service.erase("notes");
+    service.erase("assumes");
     service.erase("verbose_notes");
     service.erase("findings");
   }

@@ -22,6 +22,7 @@
 #include "sim/run/wording.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
+#include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
@@ -89,6 +90,9 @@ class ServiceAnalyst {
     json["notes"] = scenario_.services[index].notes;
     note_extended_drain(*run_.services()[index], json["notes"]);
     json["verbose_notes"] = verbose_notes(scenario_.services[index]);
+    json["preset"] = settings.preset;
+    for (const auto& [setting, text] : preset_assumptions(settings))
+      json["assumes"][setting] = text;
     add_waits(json, settings);
     json["claims"] = nullptr;
     if (has_replicas(index)) {
@@ -142,7 +146,11 @@ class ServiceAnalyst {
     std::map<std::string_view, std::set<OwnerId>> by_text;
     for (const auto& interval : run_.recorder().reason_log().intervals()) {
       for (const ReasonLog::Entry& each : interval) {
-        if (is_caveat(*each.reason)) by_text[each.reason->text].insert(each.service);
+        const Reason& reason = *each.reason;
+        if (!is_caveat(reason)) continue;
+        const ServiceSettings& owner = scenario_.services[each.service];
+        if (!hides_setting(owner, reason.setting))
+          by_text[preset_text(owner, "caveats", reason.setting, reason.text)].insert(each.service);
       }
     }
     for (const auto& [text, owners] : by_text) {
@@ -152,7 +160,6 @@ class ServiceAnalyst {
       for (const OwnerId each : owners) names.push_back(scenario_.services[each].name);
       const std::string sentence =
           CauseWording(run_).text_of({.text = text}, service, wording::listed(names));
-      if (sentence.empty()) continue;
       json.emplace("guarantees", Json::object());
       json["findings"].push_back(
           {{"text", sentence}, {"tone", "plain"}, {"metric", ""}, {"caveat", true}});

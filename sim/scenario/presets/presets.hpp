@@ -56,7 +56,7 @@ struct Preset {
   Json variants;      ///< common configurations by their real names, each an object of overrides
   Json cap_variants;  ///< those that `faultline cap` compares, by short names
   Json real_names;    ///< the real system's settings, each with what it stands for
-  Json wording;       ///< phrases of the model that are another vendor's, each with its replacement
+  Json wording;       ///< its own texts for the model's causes, by their IDs
   std::size_t nodes = 0;   ///< on hosts of its own; 0: one in each zone
   std::string one_region;  ///< if not empty, why --regions cannot spread it
   std::optional<LibrarySettings> driver;

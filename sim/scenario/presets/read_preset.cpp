@@ -7,6 +7,7 @@
 
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/presets/note_tags.hpp"
+#include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 
@@ -15,16 +16,6 @@ namespace {
 
 Json current_value(const ServiceSettings& service, const std::string& key) {
   return to_json(service.parameter(key));
-}
-
-bool conditions_hold(const PresetDefault& entry, const ServiceSettings& service) {
-  const auto conditions = entry.when.items();
-  return std::all_of(conditions.begin(), conditions.end(), [&](const auto& condition) {
-    const std::string& key = condition.key();
-    if (key == "nodes") return condition.value() == service.nodes_each();
-    return standard_value(key, current_value(service, key)) ==
-           standard_value(key, condition.value());
-  });
 }
 
 /// `wanted` for each region of the service, capped by its nodes there and, in sum, by `max_total`.
@@ -94,14 +85,22 @@ void note_assumptions(const Preset& preset, ServiceSettings& service) {
       service.failover_assumptions.push_back(entry.silence_assumes);
       service.silence_assumption = entry.silence_assumes;
     }
-    if (entry.assumes.empty()) continue;
-    service.notes.push_back(fmt::format("{}{} ({})", assumption_note_tag,
-                                        fmt::format(fmt::runtime(entry.assumes), service.name),
-                                        entry.parameter));
   }
+  for (const auto& [setting, text] : preset_assumptions(service))
+    service.notes.push_back(fmt::format("{} ({})", text, setting));
 }
 
 }  // namespace
+
+bool conditions_hold(const Json& when, const ServiceSettings& service) {
+  const auto conditions = when.items();
+  return std::all_of(conditions.begin(), conditions.end(), [&](const auto& condition) {
+    const std::string& key = condition.key();
+    if (key == "nodes") return condition.value() == service.nodes_each();
+    return standard_value(key, current_value(service, key)) ==
+           standard_value(key, condition.value());
+  });
+}
 
 const Preset* read_preset(Reading& reading, const Located& at) {
   const std::string pointer = pointer_to(at.pointer, "preset");
@@ -189,7 +188,7 @@ void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& servi
   service.notes.push_back(fmt::format("{0}{1}: `faultline models {1}` lists what is not modelled",
                                       preset_note_tag, preset.name));
   for (const PresetDefault& entry : preset.defaults) {
-    if (has_key(*at.value, entry.parameter) || !conditions_hold(entry, service)) continue;
+    if (has_key(*at.value, entry.parameter) || !conditions_hold(entry.when, service)) continue;
     const auto is_set = [&](const std::string& key) { return has_key(*at.value, key); };
     if (std::ranges::any_of(entry.unless, is_set)) continue;
     const ParameterInfo& info = *list.find(entry.parameter);
@@ -228,11 +227,6 @@ void answer_real_names(Reading& reading, const Preset& preset, ObjectReader& obj
 }
 
 void note_clients(Scenario& scenario) {
-  for (ServiceSettings& service : scenario.services) {
-    std::erase_if(service.failover_assumptions, [&](const std::string& text) {
-      return in_terms_of(service.preset, text).empty();
-    });
-  }
   const auto note = [&](std::uint32_t called, bool is_driver) {
     ServiceSettings& service = scenario.services[called];
     const auto add_once = [](std::vector<std::string>& list, std::string text) {

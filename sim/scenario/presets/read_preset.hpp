@@ -20,6 +20,9 @@ const Preset& preset_as_placed(const Reading& reading, const Preset& preset,
 void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& service,
                   const Located& at);
 
+/// Whether the service has all the values of `when`, an object by parameter.
+bool conditions_hold(const Json& when, const ServiceSettings& service);
+
 /// Reports each key of the service that is one of the preset's real_names, with what to write.
 void answer_real_names(Reading& reading, const Preset& preset, ObjectReader& object);
 

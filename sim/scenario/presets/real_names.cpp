@@ -116,16 +116,4 @@ std::string written_settings(const Json& settings) {
   return fmt::format("{}", fmt::join(keys, ", "));
 }
 
-std::string in_terms_of(const std::string& preset, std::string text) {
-  const Preset* const system = find_preset(preset);
-  if (system == nullptr) return text;
-  for (const auto& [phrase, own] : system->wording.items()) {
-    const std::size_t at = text.find(phrase);
-    if (at == std::string::npos) continue;
-    if (own.is_null()) return "";
-    text.replace(at, phrase.size(), own.get<std::string>());
-  }
-  return text;
-}
-
 }  // namespace faultline

@@ -33,7 +33,4 @@ Json assignments_for(const Json& scenario, const std::string& pointer, const Jso
 /// The members of an object as a file has them: "acks": 1, "min_acks": 1.
 std::string written_settings(const Json& settings);
 
-/// A model's sentence in the terms of the preset, if there is one. Empty if it does not apply.
-std::string in_terms_of(const std::string& preset, std::string text);
-
 }  // namespace faultline

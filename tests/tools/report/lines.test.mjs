@@ -55,7 +55,15 @@ test('elections are marked, and thinned when there are many', () => {
   }
 });
 
-test('a burst is shaded until the load returns', () => {
+test('a burst is shaded until the load returns, whatever its labels', () => {
+  const settings = ['/workloads/clients/arrivals/poisson'];
+  const change = (from, label, restores) => ({kind: 'change', label, settings, restores, from});
+  const faults = [change(20, 'change load to 1x', false), change(25, 'calm', true)];
+  const [shade] = faultLayers(faults, 60);
+  assert.deepEqual(shade.data.values, [{label: 'change load to 1x', from: 20, to: 25}]);
+});
+
+test('so is a burst in an older result', () => {
   const change = (from, times) => ({
     kind: 'change',
     label: `change load to ${times}x`,
@@ -64,5 +72,5 @@ test('a burst is shaded until the load returns', () => {
     to: from,
   });
   const [shade] = faultLayers([change(20, 10), change(25, 1)], 60);
-  assert.deepEqual(shade.data.values, [{label: 'load = 10x', from: 20, to: 25}]);
+  assert.deepEqual(shade.data.values, [{label: 'change load to 10x', from: 20, to: 25}]);
 });

@@ -1,4 +1,5 @@
 // What charts over time share: shaded faults and episodes, the axis of time, the frame.
+import {withChangesAsSpans} from '../changes.mjs';
 import {episodesOf} from '../resources.mjs';
 import {bad, bySeries, configOf, faultShade, palette, schema, titled, wrapped} from '../theme.mjs';
 import {onWhite, scaleOf, ticksOf} from './intervals.mjs';
@@ -19,23 +20,6 @@ function labelsOf(faults, end) {
     else groups.push({from, names: new Set([label])});
   }
   return groups.map(({from, names}) => ({from, label: textOf(names)}));
-}
-
-/**
- * A change lasts until its setting changes again. The return to the usual load only ends a burst.
- * @param {Record<string, any>[]} faults
- */
-function withChangesAsSpans(faults) {
-  const settingOf = ({kind, what}) => kind === 'change' && what?.replace(/=[^,]*/g, '');
-  return faults.flatMap((fault) => {
-    if (!settingOf(fault)) return fault;
-    if (/^change load to 1x\b/.test(fault.label)) return [];
-    const later = faults.filter(
-      (each) => each.from > fault.from && settingOf(each) === settingOf(fault),
-    );
-    const to = later.length > 0 ? Math.min(...later.map(({from}) => from)) : fault.to;
-    return {...fault, to, label: fault.label.replace(/^change (.*?) to /, '$1 = ')};
-  });
 }
 
 /** The faults as shaded stretches with their names above; at most `end`. */

@@ -19,10 +19,8 @@ function cutsText(cuts) {
 
 /** @param {Json} event a fault or its end */
 function faultText({type, text, nodes, loses, link}) {
-  const label = nodes ? `${text} (${nodes.join(', ')})` : text;
-  if (loses === 'all unsynced writes') {
-    return label.startsWith('crash ') ? label.replace('crash', 'power loss of') : `${label} (power loss)`;
-  }
+  const details = [...(nodes ?? []), ...(loses === 'all unsynced writes' ? ['power loss'] : [])];
+  const label = details.length > 0 ? `${text} (${details.join(', ')})` : text;
   if (!link) return label;
   const [from, to] = [link.from.join(', '), link.to.join(', ')];
   const sides = from === to ? `among ${from}` : `${from} ${link.one_way ? '→' : '↔'} ${to}`;

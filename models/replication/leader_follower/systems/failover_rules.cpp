@@ -6,6 +6,7 @@
 
 #include "models/replication/leader_follower/leader_follower.hpp"
 #include "models/replication/place_rules.hpp"
+#include "sim/scenario/presets/preset_wording.hpp"
 
 namespace faultline::leader_follower {
 namespace {
@@ -120,7 +121,7 @@ void FailoverRules::after_settle(ScenarioDraft& draft, ServiceSettings& service)
     service.notes.emplace_back("promote_in has only one node, so there is no automatic failover");
   }
   if (parameters.failover == Failover::external && service.upstreams.empty() && assumes_witness &&
-      !has_no_successor) {
+      !has_no_successor && !hides_setting(service, "witnesses")) {
     service.failover_assumptions.push_back(
         "a witness for the lock store of " + service.name +
         " in a third place, which the scenario lacks (witnesses, upstream)");

@@ -1,6 +1,8 @@
 // The names, the title and the subtitle of the chart of `faultline plot`.
+import {effectOfChange} from '../../changes.mjs';
 import {metricOf, units} from '../../metrics.mjs';
 import {parameterName} from '../../parameters.mjs';
+import {stageOf} from '../../phases.mjs';
 import {amount, counted, listed} from '../../words.mjs';
 
 /** @typedef {import('./chart.mjs').Chart} Chart */
@@ -112,17 +114,24 @@ const faultPhrases = {
   change: 'during a change',
 };
 
+/** @type {(fault: Record<string, any>) => string[]} */
+const targetsOf = ({targets, what}) => targets?.flat() ?? [what];
+
 /** @param {Part[]} parts */
 function faultPhrase(parts) {
   const faults = parts.flatMap((part) => part.faults ?? []);
   if (distinct(faults.map(({kind}) => kind)).length !== 1) return '';
-  if (faults.every(({kind, what}) => kind === 'crash' && what.endsWith('/leader')))
+  const [{kind, label, extra_latency: delay, loss}] = faults;
+  if (kind === 'crash' && faults.every((each) => `${targetsOf(each)}`.endsWith('/leader')))
     return 'when the leader crashes';
-  if (faults.every(({label}) => label.startsWith('change load'))) return 'when the load changes';
-  return (
-    faultPhrases[faults[0].kind] ??
-    `with ${faults[0].label.replace(/^slow (\w+\/(?=\D))?/, 'a slow ')}`
-  );
+  if (kind === 'change' && faults.every((each) => effectOfChange(each).ofLoad))
+    return 'when the load changes';
+  const targets = targetsOf(faults[0]);
+  if (kind === 'slow' || (delay > 0 && !loss && targets.includes('rest'))) {
+    const slow = targets.filter((name) => name !== 'rest').join(', ');
+    return `with a slow ${slow.replace(/^\w+\/(?=\D)/, '')}`; // a role needs no service
+  }
+  return faultPhrases[kind] ?? `with ${label}`;
 }
 
 /** Says what is drawn. @param {Chart} chart */
@@ -130,7 +139,7 @@ export function titleOf({kind, parts, parameter}) {
   const metrics = listed(distinct(parts.map(({metric}) => metricName(metric ?? kind))));
   const fault = faultPhrase(parts);
   const overTime = fault || 'over time';
-  const when = parts.every(({phase}) => /^(all|during)/.test(phase)) ? fault : '';
+  const when = parts.every(({phase}) => ['all', 'during'].includes(stageOf(phase))) ? fault : '';
   /** @type {Record<string, string>} */
   const titles = {
     time: `${metrics} ${overTime}`,
@@ -159,7 +168,7 @@ function phaseNote({parts, kind}) {
   );
   const event = own[0].faults?.every((fault) => fault.kind === 'change') ? 'change' : 'fault';
   const when =
-    own[0].faults?.length === 1 ? `${own[0].phase.split(' ')[0]} the ${event}` : own[0].phase;
+    own[0].faults?.length === 1 ? `${stageOf(own[0].phase)} the ${event}` : own[0].phase;
   return `${some.length < all.length ? `${listed(some)} ` : ''}measured ${when}`;
 }
 

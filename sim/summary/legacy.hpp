@@ -1,0 +1,13 @@
+// Results of release 0.6 and earlier have some facts only in their sentences and names. These
+// functions recover the fields, and leave a newer record as it is.
+#pragma once
+
+#include "sim/summary/summary.hpp"
+
+namespace faultline::summary {
+
+/// Precondition: its findings have their `quotes`.
+void recover_legacy_fields(Service& service);
+void recover_legacy_fields(Check& check, const Summary& run);
+
+}  // namespace faultline::summary
