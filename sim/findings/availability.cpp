@@ -45,11 +45,10 @@ struct Aborts {
 
   Finding text() const {
     const std::string where =
-        verdict.kind.empty()
-            ? ""
-            : fmt::format(", {} of them {} {}", wording::whole_percent(verdict.share),
-                          verdict.noun.empty() ? "in" : "at the " + verdict.noun + " of",
-                          verdict.of);
+        !verdict.kind ? ""
+                      : fmt::format(", {} of them {} {}", wording::whole_percent(verdict.share),
+                                    verdict.noun.empty() ? "in" : "at the " + verdict.noun + " of",
+                                    verdict.of);
     return {fmt::format("Conflicts aborted {}{} ({}){}.", wording::counted(aborted, "request"),
                         joined_by("of", workload), wording::percent(aborted / operations), where),
             Tone::bad, "availability"};

@@ -32,27 +32,31 @@ std::vector<summary::Cause> distinct_causes(const Episode& episode) {
 }  // namespace
 
 std::string place_of_delay(const Delay& delay) {
-  const std::string& kind = delay.kind;
+  const auto kind = delay.kind;
   const char* const guessed =
       delay.rests_on.empty() ? "" : " (this rests on its guessed cpu_fraction)";
-  if (kind == "network") return "on the network to " + delay.of;
-  if (kind == "wait") return fmt::format("waiting for the {} of {}", delay.noun, delay.of);
-  if (kind == "work") return fmt::format("on the {} of {}{}", delay.noun, delay.of, guessed);
-  if (kind == "timer") {
+  if (kind == DelayKind::network) return "on the network to " + delay.of;
+  if (kind == DelayKind::wait) return fmt::format("waiting for the {} of {}", delay.noun, delay.of);
+  if (kind == DelayKind::work)
+    return fmt::format("on the {} of {}{}", delay.noun, delay.of, guessed);
+  if (kind == DelayKind::timer) {
     return fmt::format("in {} {} in {}{}", delay.noun.find_first_of("aeiou") == 0 ? "an" : "a",
                        delay.noun, delay.of, guessed);
   }
-  if (kind == "coordination") return fmt::format("in {}, waiting for other nodes", delay.of);
-  if (kind == "unreachable") return fmt::format("waiting for {}, which did not answer", delay.of);
-  return kind == "client" ? "in the client, between attempts" : "in " + delay.of;
+  if (kind == DelayKind::coordination)
+    return fmt::format("in {}, waiting for other nodes", delay.of);
+  if (kind == DelayKind::unreachable)
+    return fmt::format("waiting for {}, which did not answer", delay.of);
+  return kind == DelayKind::client ? "in the client, between attempts" : "in " + delay.of;
 }
 
 std::string failure_text(const Delay& delay) {
   if (!delay.is_decisive()) return "";
-  if (delay.kind == "unreachable") return fmt::format("requests to {} got no answer", delay.of);
-  if (delay.kind == "error")
+  if (delay.kind == DelayKind::unreachable)
+    return fmt::format("requests to {} got no answer", delay.of);
+  if (delay.kind == DelayKind::error)
     return fmt::format("the error came from {}: {}", delay.of, wording::in_words(delay.error));
-  if (delay.kind != "refusal") return "requests ran out of time " + place_of_delay(delay);
+  if (delay.kind != DelayKind::refusal) return "requests ran out of time " + place_of_delay(delay);
   return fmt::format("the {} of {} refused the requests", delay.noun, delay.of);
 }
 
@@ -134,22 +138,23 @@ std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& 
 std::string stale_source_text(const summary::StaleSource& stale) {
   const std::string all =
       stale.share == 1 ? "All" : wording::whole_percent(std::fmin(stale.share, 0.99));
-  if (stale.source == "lost_writes" || stale.source == "clock") {
+  if (stale.source == StaleKind::lost_writes || stale.source == StaleKind::clock) {
     return fmt::format("{} of them missed writes that {} rolled back{}", all, stale.of,
-                       stale.source == "clock" ? " because clocks differed" : "");
+                       stale.source == StaleKind::clock ? " because clocks differed" : "");
   }
-  if (stale.source == "dirty_reads") {
+  if (stale.source == StaleKind::dirty_reads) {
     return fmt::format(
         "{} of them followed dirty reads: {} had shown unacknowledged writes, and then lost them",
         all, stale.of);
   }
   std::string text = all + " came from ";
-  if (stale.source == "cache") {
+  if (stale.source == StaleKind::cache) {
     text += stale.of == "cache" ? "the cache" : "the cache " + stale.of;
     if (!stale.filled_from.empty())
       text += ", and others from the replicas of " + stale.filled_from + " that fill it";
   } else {
-    const std::string role = stale.source == "deposed_leader" ? "deposed leader" : "replica";
+    const std::string role =
+        stale.source == StaleKind::deposed_leader ? "deposed leader" : "replica";
     text += stale.node.empty() ? role + "s of " + stale.of : "the " + role + " " + stale.node;
   }
   if (stale.lag > 0)

@@ -114,8 +114,8 @@ struct StaleReads {
       return {wording::sentence(joined_clauses({stale, verdicts.guarantee(), verdicts.others()})),
               Tone::bad, "staleness"};
     // The store behind a stale cache is not to blame.
-    const std::string checks =
-        joined_clauses({source->source == "cache" ? "" : verdicts.guarantee(), verdicts.others()});
+    const std::string checks = joined_clauses(
+        {source->source == StaleKind::cache ? "" : verdicts.guarantee(), verdicts.others()});
     return {.harm = episode ? findings_of_episode(*episode, !workload.empty()).front().harm
                             : wording::sentence(stale),
             .tone = Tone::bad,
@@ -213,8 +213,8 @@ std::string pacelc_text(const summary::Pacelc& measured) {
 }
 
 std::string stale_cause_text(const summary::StaleSource& stale) {
-  return stale.because.empty() || stale.source == "cache" ? stale_source_text(stale)
-                                                          : stale.because;
+  return stale.because.empty() || stale.source == StaleKind::cache ? stale_source_text(stale)
+                                                                   : stale.because;
 }
 
 std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes& stale) {

@@ -82,7 +82,7 @@ class EpisodeWording {
       found.aside = " In full: " + all;
   }
 
-  bool is_untested() const { return trigger_.blame == "untested"; }
+  bool is_untested() const { return trigger_.blame == Blame::untested; }
 
   std::string suspected(const std::string& trigger) const {
     return (trigger_.late ? "after " : "during ") + trigger + ", ";
@@ -145,8 +145,8 @@ class EpisodeWording {
                          trigger_.kind == "deploy" ? " (" + stopped->setting + ")" : "");
     }
     // The requests of direct callers are not counted.
-    if (!stopped &&
-        !(is_changed && (delay.kind == "unreachable" || delay.error.starts_with("connection"))))
+    if (!stopped && !(is_changed && (delay.kind == DelayKind::unreachable ||
+                                     delay.error.starts_with("connection"))))
       return "";
     return fmt::format("Nodes of {} were stopped while they had requests ({}).",
                        stopped ? stopped->of : delay.of, stopped ? stopped->setting : "drain");
@@ -352,7 +352,7 @@ class EpisodeWording {
 
   std::string holding_time(const Limit& limit) const {
     const Delay& held = episode_.delay;
-    if (held.kind.empty() || !(limit.capacity > 0)) return "";
+    if (!held.kind || !(limit.capacity > 0)) return "";
     return fmt::format(" {} holds its place for {}, {} of it {}.",
                        limit.user ? "Each" : "A request", wording::duration(held.seconds),
                        wording::whole_percent(held.share), place_of_delay(held));
@@ -369,19 +369,20 @@ class EpisodeWording {
     if (stale_) return episode_.stale ? stale_source_text(*episode_.stale) + "." : "";
     if (episode_.limit) return "";
     const Delay& delay = episode_.delay;
-    const std::string& kind = delay.kind;
+    const auto kind = delay.kind;
     if (!delay.is_decisive())
       return trigger_.kind.empty() && events_.empty() ? "No cause was found." : "";
     if (std::string cause = rollout_cause(delay); !cause.empty()) return cause;
-    const bool is_silence = kind == "unreachable" || kind == "coordination";
-    if (trigger_.retransmitted && (is_silence || kind == "network"))
+    const bool is_silence = kind == DelayKind::unreachable || kind == DelayKind::coordination;
+    if (trigger_.retransmitted && (is_silence || kind == DelayKind::network))
       return "They waited for TCP to retransmit lost packets.";
     // That a service is out while it fails over, or while it is the fault's target, goes unsaid.
     const bool is_known = (symptom_.outage > 0 && delay.at_target) ||
                           trigger_.first_target().starts_with(delay.of + "/") ||
                           std::ranges::count(events_, delay.of, &Event::service) > 0;
-    if (is_known && (is_silence || kind == "error" || kind == "client")) return "";
-    if (errors_ || kind == "unreachable") return wording::sentence(failure_text(delay));
+    if (is_known && (is_silence || kind == DelayKind::error || kind == DelayKind::client))
+      return "";
+    if (errors_ || kind == DelayKind::unreachable) return wording::sentence(failure_text(delay));
     return fmt::format("They spent {} of their time {}.", wording::whole_percent(delay.share),
                        place_of_delay(delay));
   }

@@ -173,22 +173,23 @@ std::string loss_cause_text(const summary::LossCause& loss) {
   const std::string split = "It had two leaders at once (split brain)";
   const std::string resumed =
       "The leader came back without them before a failover, and its replicas ";
-  const std::map<std::string, std::string> causes{
-      {"deposed_leader", split + ", and what only the old one had accepted was dropped"},
-      {"conflict",
+  const std::map<LossKind, std::string> causes{
+      {LossKind::deposed_leader, split + ", and what only the old one had accepted was dropped"},
+      {LossKind::conflict,
        "Replicas accepted writes to a key unaware of each other, and the last writer won"},
-      {"sibling_limit",
+      {LossKind::sibling_limit,
        "Siblings piled up, since clients wrote without reading and merging them first"},
-      {"clock", "Clocks differed, so later writes lost to earlier ones with higher timestamps"},
-      {"failover", "The node that took over as leader did not have them"},
-      {"stopped_successor",
+      {LossKind::clock,
+       "Clocks differed, so later writes lost to earlier ones with higher timestamps"},
+      {LossKind::failover, "The node that took over as leader did not have them"},
+      {LossKind::stopped_successor,
        "The node that took over had stopped replicating when its leader lost data"},
-      {"leader_restart", resumed + "copied it"},
-      {"replication_stopped", resumed + "stopped replicating and kept their data"},
-      {"restart", "The nodes that had them lost their data in a crash"}};
+      {LossKind::leader_restart, resumed + "copied it"},
+      {LossKind::replication_stopped, resumed + "stopped replicating and kept their data"},
+      {LossKind::restart, "The nodes that had them lost their data in a crash"}};
   const std::string end = loss.because.empty() ? "." : "; " + loss.because + ".";
-  if (loss.split_brain && (loss.cause.empty() || loss.cause == "conflict")) return split + end;
-  return causes.contains(loss.cause) ? causes.at(loss.cause) + end : "";
+  if (loss.split_brain && (!loss.cause || loss.cause == LossKind::conflict)) return split + end;
+  return loss.cause ? causes.at(*loss.cause) + end : "";
 }
 
 std::optional<Finding> finding_of_losses(const Summary& run) {

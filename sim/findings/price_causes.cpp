@@ -132,7 +132,7 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
     const auto losers = ranking(
         run.services, [](const Service& each) { return each.all().numbers("lost_writes"); });
     summary::LossCause loss = run.diagnosis.losses(losers[0]->name);
-    if (loss.cause == "conflict") loss.because.clear();
+    if (loss.cause == LossKind::conflict) loss.because.clear();
     return loss_cause_text(loss);
   }
   if (topic == "staleness" || topic == "guarantee") {

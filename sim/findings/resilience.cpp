@@ -32,8 +32,8 @@ std::pair<std::string, bool> explained(const resilience::ErrorCause& cause) {
   }
   const Delay delay = cause.delay.value_or(Delay());
   text = failure_text(delay);
-  return {text, !text.empty() &&
-                    (delay.kind == "wait" || delay.kind == "work" || delay.kind == "refusal")};
+  return {text, !text.empty() && (delay.kind == DelayKind::wait || delay.kind == DelayKind::work ||
+                                  delay.kind == DelayKind::refusal)};
 }
 
 struct YearNines {

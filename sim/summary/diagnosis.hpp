@@ -3,12 +3,11 @@
 // so that a limit or an episode can be told without it.
 #pragma once
 
-#include <array>
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/run/diagnosis/kinds.hpp"
 #include "sim/summary/record.hpp"
 
 namespace faultline::summary {
@@ -102,7 +101,7 @@ struct Fault {
 /// Its `kind` is empty if nothing set the episode off, and may be "start" or "surge".
 struct Trigger : Fault {
   std::vector<Fault> faults;
-  std::string blame;
+  std::optional<Blame> blame;
   Measured load, usual_load;
   bool late = false;  ///< the harm began long after its faults
   bool together = false, deploys_errors = false;
@@ -111,8 +110,7 @@ struct Trigger : Fault {
                    late, together, deploys_errors, retransmitted, heavy_loss, datagrams)
 };
 
-enum class SymptomKind : std::uint8_t { errors, latency, staleness, lag };
-constexpr auto names_of(SymptomKind) { return std::array{"errors", "latency", "staleness", "lag"}; }
+using faultline::SymptomKind;
 
 struct Symptom {
   struct Partial {
@@ -140,14 +138,15 @@ struct Cause {
 
 /// Where time went, or who said no. Its `kind` is empty if that is not known.
 struct Delay {
-  std::string kind, of, noun, error;
+  std::optional<DelayKind> kind;
+  std::string of, noun, error;
   Measured share, seconds;
   bool at_target = false;
   Names rests_on;
   FAULTLINE_FIELDS(kind, of, noun, error, share, seconds, at_target, rests_on)
 
   /// Whether it explains enough to be named as the cause.
-  bool is_decisive() const { return share >= 0.4 && kind != "unexplained"; }
+  bool is_decisive() const { return share >= 0.4 && kind != DelayKind::unexplained; }
 };
 
 struct Event {
@@ -157,7 +156,8 @@ struct Event {
 };
 
 struct StaleSource {
-  std::string of, source, node, filled_from, because, guarantee;
+  StaleKind source = StaleKind::replica;
+  std::string of, node, filled_from, because, guarantee;
   Measured share, lag;
   bool unacknowledged = false;
   FAULTLINE_FIELDS(of, source, node, filled_from, because, guarantee, share, lag, unacknowledged)
@@ -220,7 +220,8 @@ struct Episode {
 
 /// Why a service lost acknowledged writes.
 struct LossCause {
-  std::string cause, because;
+  std::optional<LossKind> cause;
+  std::string because;
   bool split_brain = false;  ///< derived
   FAULTLINE_FIELDS(cause, because, split_brain)
 };

@@ -224,7 +224,7 @@ class StoreObservation {
     seen.harms = mean_harms(summary_);
     seen.guaranteed = service.guaranteed;
     const auto note_cache = [&](const summary::StaleSource& source) {
-      if (reads.stale > 0 && source.source == "cache") seen.stale_cache = source.of;
+      if (reads.stale > 0 && source.source == StaleKind::cache) seen.stale_cache = source.of;
     };
     for (const auto& [workload, source] : summary_.diagnosis.stale) note_cache(source);
     for (const summary::Episode& each : summary_.diagnosis.episodes) {
@@ -241,7 +241,7 @@ class StoreObservation {
     seen.discarded_writes = 0;
     seen.verdicts = {{"durability", summary_.checks["no_lost_records"].verdict}};
     if (seen.has_lost() && service.all().numbers("leader_elections") > 0)
-      seen.loss_cause = {"failover", service.record_loss_risk};
+      seen.loss_cause = {LossKind::failover, service.record_loss_risk};
   }
 
   const TestedStore& store_;

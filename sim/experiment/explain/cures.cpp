@@ -50,12 +50,12 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& 
     if (symptom.metric == "uneven") add_uneven();
   }
   if (symptom.kind == Indicator::Kind::loss && symptom.of == name) {
-    const std::string& cause = diagnosis.losses(name).cause;
-    found.insert("lost:" + (cause.empty() ? "records" : cause));
+    const auto cause = diagnosis.losses(name).cause;
+    found.insert("lost:" + (cause ? written_name(*cause) : "records"));
   }
   const auto stale = episode.stale.value_or(summary::StaleSource());
   if (stale.of == name || stale.filled_from == name) {
-    found.insert("stale:" + (stale.of == name ? stale.source : "replica"));
+    found.insert("stale:" + written_name(stale.of == name ? stale.source : StaleKind::replica));
     if (const auto& busy = diagnosis.bottleneck; busy && busy->of == name && busy->saturated)
       found.insert("stale:" + busy->resource);
   }
@@ -63,14 +63,14 @@ std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& 
     const bool by_fault = !episode.trigger.fault.empty();
     if (!by_fault) found.insert("limit:" + limit->resource);
     if (limit->elsewhere < 0.8 * limit->utilisation && limit->on != limit->out_of) add_uneven();
-    if (by_fault && !episode.delay.kind.empty() && !service.model->keeps_data() &&
+    if (by_fault && episode.delay.kind && !service.model->keeps_data() &&
         !service.upstreams.empty() && !is_router)
       found.insert("hung_upstream");
   } else if (limit && leads_to(scenario, name, limit->of)) {
     found.insert({"upstream", "upstream:" + limit->resource});
   }
   if (episode.delay.of == name || stale.of == name)
-    found.insert(summary::json_of(episode.symptom.kind).get<std::string>() + ":" + fault);
+    found.insert(written_name(episode.symptom.kind) + ":" + fault);
   return found;
 }
 

@@ -181,7 +181,7 @@ class Investigation {
         batch.emplace_back(with_valid_step({Purpose::safeguard}, step)).count = harm.count;
     };
     for (const auto& [of, loss] : diagnosis.losses) {
-      if (!loss.cause.empty()) guard_against({Indicator::Kind::loss, of});
+      if (loss.cause) guard_against({Indicator::Kind::loss, of});
     }
     for (const Indicator& count : found_.baseline->counts) {
       if (count.is_harm && !count.min_value) guard_against(count);

@@ -285,8 +285,8 @@ std::vector<Intervention> textbook_cures(const Concern& concern, const Diagnosis
   std::vector<Intervention> changes;
   const auto& stale = concern.episode.stale;
   if (concern.symptom.kind == Indicator::Kind::loss
-          ? diagnosis.losses(concern.symptom.of).cause == "clock"
-          : stale && stale->source == "clock")
+          ? diagnosis.losses(concern.symptom.of).cause == LossKind::clock
+          : stale && stale->source == StaleKind::clock)
     changes.push_back(corrected_clocks(file));
   // A cluster's routers follow its shards, and have the better cures of uneven load.
   for (std::size_t i = scenario.services.size(); i-- > 0;) {

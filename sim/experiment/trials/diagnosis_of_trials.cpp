@@ -37,7 +37,7 @@ bool is_same_episode(const Json& first, const Json& later) {
   };
   const bool was_cleared = member_at(first, {"trigger", "fault"}).is_null() &&
                            first.at("to") > later.at("from") &&
-                           member_at(later, {"trigger", "blame"}) == "untested";
+                           member_at(later, {"trigger", "blame"}) == written_name(Blame::untested);
   return same({"of"}) && same({"symptom", "kind"}) && same({"limit", "resource"}) &&
          same({"limit", "of"}) && same({"limit", "to"}) &&
          (same({"trigger", "fault"}) || was_cleared ||
@@ -53,7 +53,7 @@ Json mean_episode(std::vector<const Json*> episodes) {
   const bool outage = 2 * std::ranges::count_if(episodes, is_outage) >= std::ssize(episodes);
   std::erase_if(episodes, [&](const Json* each) { return is_outage(each) != outage; });
   Json mean = mean_of_members(episodes);
-  if (member_at(mean, {"trigger", "blame"}) == "tested")
+  if (member_at(mean, {"trigger", "blame"}) == written_name(Blame::tested))
     mean["trigger"] = episodes.front()->at("trigger");
   for (Json& reason : mean["reasons"]) reason["length"] = nullptr;  // that of one trial only
   mean.erase("no_failover");

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/run/diagnosis/kinds.hpp"
 #include "sim/run/metrics/resource_series.hpp"
 #include "sim/run/metrics/span_tree.hpp"
 #include "sim/run/run.hpp"
@@ -17,18 +18,7 @@
 namespace faultline {
 
 struct Charge {
-  enum class Kind : std::uint8_t {
-    wait,          ///< for `resource`
-    work,          ///< on `resource`
-    timer,         ///< of the kind of `resource`
-    coordination,  ///< for other nodes, a commit or a leader
-    network,       ///< to the service and back
-    unreachable,   ///< for a node that is down, paused or cut off
-    client,        ///< between the client's attempts, or before the first
-    unexplained,
-    refusal,  ///< no time: `resource` refused the request
-    error     ///< no time: the service answered with `error`
-  };
+  using Kind = DelayKind;
 
   Kind kind = Kind::unexplained;
   ResourceKey resource{};  ///< without a kind, `of` is just the service

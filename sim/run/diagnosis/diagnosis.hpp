@@ -13,7 +13,7 @@
 namespace faultline {
 
 struct Symptom {
-  enum class Kind : std::uint8_t { errors, latency, staleness, lag };
+  using Kind = SymptomKind;
 
   Kind kind = Kind::errors;
   std::uint64_t operations = 0;
@@ -126,14 +126,7 @@ struct Amplifier {
 };
 
 struct StaleSource {
-  enum class Kind : std::uint8_t {
-    cache,
-    replica,         ///< that lags
-    deposed_leader,  ///< it did not know of its successor
-    rollback,        ///< what the reads missed is lost, and not late
-    clock,           ///< what they missed had a lower timestamp than an earlier write
-    dirty_read       ///< what they missed was read, but never acknowledged, and is rolled back
-  };
+  using Kind = StaleKind;
   OwnerId service = no_owner;
   OwnerId keeper = no_owner;
   double share = 0;  ///< of the stale reads
@@ -186,21 +179,9 @@ struct Conflicts {
   std::optional<Delay> verdict;
 };
 
-enum class LossCause : std::uint8_t {
-  conflict,
-  clock,
-  deposed_leader,
-  failover,
-  // From here on, a crash has wiped data.
-  leader_restart,
-  restart,
-  replication_stopped,
-  stopped_successor
-};
-
 struct DataLoss {
   OwnerId service;
-  LossCause cause;
+  LossKind cause;
   std::string because;  ///< what allows it
 };
 

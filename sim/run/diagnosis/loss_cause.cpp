@@ -39,8 +39,8 @@ Stops replication_stops(const Run& run) {
 }
 
 /// Of a write that a failure has lost.
-std::optional<LossCause> cause_of_rollback(const Run& run, const Reigns& reigns, const Stops& stops,
-                                           const LostWrite& lost, bool forgets) {
+std::optional<LossKind> cause_of_rollback(const Run& run, const Reigns& reigns, const Stops& stops,
+                                          const LostWrite& lost, bool forgets) {
   const Operation write = run.history().operations[lost.write];
   const Service& service = *run.services()[run.recorder().service_of(lost.node)];
   const auto replicas =
@@ -49,27 +49,27 @@ std::optional<LossCause> cause_of_rollback(const Run& run, const Reigns& reigns,
     return run.world().endpoint(each).since() > write.completed;
   };
   const auto is_deposed = [&](EndpointId each) { return reigns.is_deposed(each, write.completed); };
-  if (is_deposed(lost.node)) return LossCause::deposed_leader;
+  if (is_deposed(lost.node)) return LossKind::deposed_leader;
   const bool all_crashed = std::ranges::all_of(replicas, has_crashed);
   const auto [last, next] = reigns.leaders_around(lost.node, write.completed);
   if (next != no_endpoint && next != last) {
     // A follower stays stopped only until another node leads.
     if (stops.contains(next) && stops.at(next) < write.completed &&
         reigns.leaders_around(next, stops.at(next)) == std::pair(last, next))
-      return LossCause::stopped_successor;
+      return LossKind::stopped_successor;
     const bool next_forgot =
         forgets && all_crashed && service.was_up(service.number_of(next), write.completed);
-    if (!next_forgot) return LossCause::failover;
+    if (!next_forgot) return LossKind::failover;
   }
   // A follower of a deposed leader may be the first to drop the write.
   if (!has_crashed(lost.node) && std::ranges::any_of(replicas, is_deposed))
-    return LossCause::deposed_leader;
+    return LossKind::deposed_leader;
   if (!forgets) return std::nullopt;
   const auto kept_it = [&](EndpointId each) {
     return stops.contains(each) && stops.at(each) > write.completed;
   };
-  if (std::ranges::any_of(replicas, kept_it)) return LossCause::replication_stopped;
-  return next != no_endpoint && !all_crashed ? LossCause::leader_restart : LossCause::restart;
+  if (std::ranges::any_of(replicas, kept_it)) return LossKind::replication_stopped;
+  return next != no_endpoint && !all_crashed ? LossKind::leader_restart : LossKind::restart;
 }
 
 /// Whether only changes, and no faults, had begun when the write was acknowledged.
@@ -127,34 +127,34 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
     if (reigns.overlap({Time{}, never})) diagnosis.split_brain.push_back(service);
     const std::string forgets = why_it_forgets(run.scenario(), service);
     const bool wrong_clock = has_wrong_clock(run.scenario(), service);
-    std::map<std::optional<LossCause>, std::size_t> counts;
+    std::map<std::optional<LossKind>, std::size_t> counts;
     for (const LostWrite& lost : writes) {
-      std::optional<LossCause> cause;
+      std::optional<LossKind> cause;
       if (lost.how == Loss::discarded) {
-        cause = LossCause::conflict;
+        cause = LossKind::conflict;
       } else if (!lost.by_failure) {
-        if (wrong_clock) cause = LossCause::clock;
+        if (wrong_clock) cause = LossKind::clock;
       } else if (lost.write != nobody && lost.node != no_endpoint) {
         cause = cause_of_rollback(run, reigns, stops, lost, !forgets.empty());
       }
       ++counts[cause];
     }
     // What a cut-off leader accepts before it is replaced goes the same way as what comes after.
-    if (10 * counts[LossCause::deposed_leader] > counts[LossCause::failover]) {
-      counts[LossCause::deposed_leader] += std::exchange(counts[LossCause::failover], 0);
+    if (10 * counts[LossKind::deposed_leader] > counts[LossKind::failover]) {
+      counts[LossKind::deposed_leader] += std::exchange(counts[LossKind::failover], 0);
     }
     const auto cause =
         std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; })->first;
     if (!cause) continue;
     const ServiceSettings& store = run.scenario().services[service];
-    std::string because = cause >= LossCause::leader_restart ? forgets : store.lost_because;
-    if (cause == LossCause::failover && 2 * discarded_entries(run, service) > writes.size())
+    std::string because = cause >= LossKind::leader_restart ? forgets : store.lost_because;
+    if (cause == LossKind::failover && 2 * discarded_entries(run, service) > writes.size())
       because = store.discarded_because;
-    if (cause == LossCause::deposed_leader && !store.split_because.empty())
+    if (cause == LossKind::deposed_leader && !store.split_because.empty())
       because = store.split_because;
-    if (cause == LossCause::deposed_leader && follows_a_change(run, writes[writes.size() / 2]))
+    if (cause == LossKind::deposed_leader && follows_a_change(run, writes[writes.size() / 2]))
       because = "a planned failover does not stop the old leader at once";
-    diagnosis.losses.push_back({service, *cause, cause == LossCause::clock ? "" : because});
+    diagnosis.losses.push_back({service, *cause, cause == LossKind::clock ? "" : because});
   }
 }
 

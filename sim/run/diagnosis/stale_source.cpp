@@ -15,8 +15,6 @@
 namespace faultline {
 namespace {
 
-using StaleKind = StaleSource::Kind;
-
 /// The writes that one service has rolled back, by key.
 class Rollbacks {
  public:
@@ -27,10 +25,11 @@ class Rollbacks {
       const Operation write = history_.operations[lost.write];
       by_key_[write.key].push_back(
           {write.invoked, write.completed,
-           wrong_clock && !lost.by_failure ? StaleKind::clock : StaleKind::rollback});
+           wrong_clock && !lost.by_failure ? StaleKind::clock : StaleKind::lost_writes});
     }
     // Where acknowledged writes are lost too, reading only those would not have helped.
-    const StaleKind of_dirty_reads = by_key_.empty() ? StaleKind::dirty_read : StaleKind::rollback;
+    const StaleKind of_dirty_reads =
+        by_key_.empty() ? StaleKind::dirty_reads : StaleKind::lost_writes;
     for (const OperationId id : run.recorder().losses(keeper).dirty_reads) {
       const Operation read = history_.operations[id];
       const Time written = history_.operations[writer_of(history_, read.observed)].invoked;

@@ -131,10 +131,8 @@ class DiagnosisWriter {
   }
 
   Json stale_source(const StaleSource& source, const Trigger& trigger = {}) const {
-    constexpr std::array kinds{"cache",       "replica", "deposed_leader",
-                               "lost_writes", "clock",   "dirty_reads"};
     return {{"of", name(source.service)},
-            {"source", kinds.at(static_cast<std::size_t>(source.kind))},
+            {"source", written_name(source.kind)},
             {"node", source.node == no_endpoint ? Json(nullptr)
                                                 : Json(run_.world().endpoint(source.node).name())},
             {"filled_from", source.filled_stale ? Json(name(source.keeper)) : Json(nullptr)},
@@ -249,10 +247,9 @@ class DiagnosisWriter {
   }
 
   Json symptom(const Episode& episode) const {
-    constexpr std::array kinds{"errors", "latency", "staleness", "lag"};
     constexpr std::array metrics{"availability", "latency.p99", "stale_fraction", ""};
     const Symptom& of = episode.symptom;
-    Json json = {{"kind", kinds.at(static_cast<std::size_t>(of.kind))},
+    Json json = {{"kind", written_name(of.kind)},
                  {"operations", of.operations},
                  {"affected", of.affected},
                  {"timed_out", of.timed_out},
@@ -374,9 +371,9 @@ class DiagnosisWriter {
                                                                   &obstacles::minority_side &&
                                                               each.share > 0.5;
                                                      })},
-         {"blame", of.tested         ? "tested"
-                   : of.has_rivals() ? "untested"
-                                     : "no_rival"},
+         {"blame", written_name(of.tested         ? Blame::tested
+                                : of.has_rivals() ? Blame::untested
+                                                  : Blame::no_rival)},
          {"together", of.together}});
     if (of.late) json["late"] = true;
     for (const FaultSpan& each : of.faults) json["faults"].push_back(fault(each));
@@ -384,14 +381,12 @@ class DiagnosisWriter {
   }
 
   Json delay(const Delay& of) const {
-    constexpr std::array kinds{"wait",        "work",   "timer",       "coordination", "network",
-                               "unreachable", "client", "unexplained", "refusal",      "error"};
     const ResourceKey& key = of.charge.resource;
     const bool link = key.kind != nullptr && key.of == no_owner;
     const std::string place = link ? run_.recorder().resource_series().link_name(key)
                               : is_service(key.of) ? scenario_.services[key.of].hop_name()
                                                    : name(key.of);
-    return {{"kind", kinds.at(static_cast<std::size_t>(of.charge.kind))},
+    return {{"kind", written_name(of.charge.kind)},
             {"of", place},
             {"resource", key.kind != nullptr ? Json(key.kind->name) : Json()},
             {"noun", key.kind != nullptr ? Json(key.kind->noun) : Json()},
@@ -477,11 +472,8 @@ Json diagnosis_json(const Run& run, const Diagnosis& diagnosis, const Json& resu
     json["split_brain"].push_back(run.scenario().services[service].name);
   }
   for (const auto& [service, cause, because] : diagnosis.losses) {
-    constexpr std::array causes{
-        "conflict",       "clock",   "deposed_leader",      "failover",
-        "leader_restart", "restart", "replication_stopped", "stopped_successor"};
-    json["losses"][run.scenario().services[service].name] = {
-        {"cause", causes.at(static_cast<std::size_t>(cause))}, {"because", because}};
+    json["losses"][run.scenario().services[service].name] = {{"cause", written_name(cause)},
+                                                             {"because", because}};
   }
   if (Json found = sharding_json(run, diagnosis); !found.is_null()) json["sharding"] = found;
   if (diagnosis.omitted > 0) json["episodes_omitted"] = diagnosis.omitted;
