@@ -17,7 +17,7 @@ class HarmMeter {
 
   void measure(const Check& check) {
     if (check.verdict != Verdict::unknown || check.held.known())
-      add(harm_name(check.name), flag(check.violated()));
+      add(harm_name(check.name), flag(check.violated()))->checker = check.model();
   }
 
   void measure(const Service& service) {
@@ -44,24 +44,30 @@ class HarmMeter {
   void measure(const Workload& workload, const Requests& phase) {
     if (kind_.name == "outage.longest") {
       if (phase.outage.longest.known())
-        add(harm_name(kind_.name, workload.name), workload.longest_outage().length);
+        add(workload, harm_name(kind_.name), workload.longest_outage().length);
       return;
     }
     if (kind_.by_kind.empty() || phase.kinds.size() < 2)
-      return add(harm_name(kind_.name, workload.name), reading(phase));
+      return add(workload, harm_name(kind_.name), reading(phase));
     for (const Requests& each : phase.kinds) {
       const std::string word = each.name == "get"   ? "read"
                                : each.name == "put" ? "write"
                                                     : each.name;
-      add(fmt::format(fmt::runtime(kind_.by_kind), word) + " of " + workload.name, reading(each));
+      add(workload, fmt::format(fmt::runtime(kind_.by_kind), word), reading(each));
     }
   }
 
-  void add(const std::string& name, Measured size, const std::string& why = "",
-           const std::string& reason = "") {
-    if (!size.known()) return;
-    all_.add({name, size.value, size.low, std::isinf(size.high) ? Measured::unknown : size.high,
-              kind_.name, why, reason, ""});
+  /// Null if the size is unknown.
+  Harm* add(const std::string& name, Measured size, const std::string& why = "",
+            const std::string& reason = "") {
+    if (!size.known()) return nullptr;
+    return &all_.add({name, size.value, size.low,
+                      std::isinf(size.high) ? Measured::unknown : size.high, kind_.name, why,
+                      reason, "", "", name});
+  }
+
+  void add(const Workload& workload, const std::string& title, Measured size) {
+    if (Harm* added = add(title + " of " + workload.name, size)) added->pooled_name = title;
   }
 
  private:

@@ -24,12 +24,14 @@ const Named<HarmKind>& harm_kinds();
 struct Harm {
   std::string name;  ///< "lost writes of db"
   Measured value, low;
-  Measured high;       ///< unknown if there is no bound
-  std::string harm;    ///< the name of its kind
-  std::string why;     ///< of a risk
-  std::string reason;  ///< why a guarantee is missing
-  std::string at;      ///< see keep_least_harms()
-  FAULTLINE_FIELDS(value, low, high, harm, why, reason, at)
+  Measured high;              ///< unknown if there is no bound
+  std::string harm;           ///< the name of its kind
+  std::string why;            ///< of a risk
+  std::string reason;         ///< why a guarantee is missing
+  std::string at;             ///< see keep_least_harms()
+  std::string checker{};      ///< of a check
+  std::string pooled_name{};  ///< its name without the workload; it is not stored
+  FAULTLINE_FIELDS(value, low, high, harm, why, reason, at, checker)
 
   const HarmKind& kind() const { return harm_kinds()[harm]; }
 };

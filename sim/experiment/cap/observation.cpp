@@ -40,9 +40,7 @@ summary::Harms mean_harms(const summary::Summary& run) {
   summary::Harms means;
   std::map<std::string, double> counts;
   for (summary::Harm harm : summary::measure_harms(run)) {
-    const std::size_t of = harm.name.rfind(" of ");
-    if (of != std::string::npos && run.workloads.contains(harm.name.substr(of + 4)))
-      harm.name.resize(of);
+    harm.name = harm.pooled_name;
     const double count = ++counts[harm.name];
     for (const auto part : {&summary::Harm::value, &summary::Harm::low, &summary::Harm::high}) {
       const double mean = means[harm.name].*part;

@@ -116,8 +116,7 @@ std::size_t count_regions(const ServiceSettings& service, const Scenario& scenar
 }
 
 bool can_pass_by_luck(const std::string& check) {
-  return std::ranges::count(declared(all_models, "lucky_checks"),
-                            Json(check.substr(0, check.find(" of ")))) > 0;
+  return std::ranges::count(declared(all_models, "lucky_checks"), Json(check)) > 0;
 }
 
 std::vector<Concern> standing_concerns(const Observation& observed, const Scenario& scenario) {

@@ -44,12 +44,12 @@ SideEffects measure_side_effects(const Outcomes& found, const Observation& after
   bool has_new_risk = false;
   for (summary::Harm& was : known) {
     const std::string& why = after.harms[was.name].why;
-    was_violated |= can_pass_by_luck(was.name) && was.value == 1;
+    was_violated |= can_pass_by_luck(was.checker) && was.value == 1;
     has_new_risk |= was.why.empty() && !why.empty();
     if (was.why != why) was.high = 0;  // a new reason is worth telling
   }
   for (summary::Harm& was : known) {
-    if (was_violated && !has_new_risk && can_pass_by_luck(was.name)) was.high = 1;
+    if (was_violated && !has_new_risk && can_pass_by_luck(was.checker)) was.high = 1;
   }
   all.worse = worse_harms(known, after.harms);
   double median_growth = 0;  // it stands for a tail that only grows along with it

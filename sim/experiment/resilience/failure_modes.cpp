@@ -87,8 +87,10 @@ Design::Design(const Scenario& scenario, const ResilienceSettings& settings,
   add_places();
 }
 
-void Design::add(std::string name, const FailureRate& rate, Component component) {
-  if (rate.mtbf > 0) modes_.push_back({std::move(name), rate, {std::move(component)}});
+void Design::add(std::string name, const FailureRate& rate, Component component,
+                 std::vector<std::string> targets) {
+  if (rate.mtbf > 0)
+    modes_.push_back({std::move(name), rate, {std::move(component)}, std::move(targets)});
 }
 
 /// "db leader", "lb and web"
@@ -148,7 +150,7 @@ void Design::add_managed_services() {
     const auto rate = settings_.services.find(service.name);
     if (!managed_[i] || rate == settings_.services.end()) continue;
     add("outage of " + service.name, rate->second,
-        {FailureKind::crash, service.hosts, {}, service.name});
+        {FailureKind::crash, service.hosts, {}, service.name}, {service.name});
   }
 }
 
@@ -164,15 +166,17 @@ void Design::add_places() {
   for (const auto& [zone, hosts] : zones) {
     const std::string name = "zone " + topology.zones[zone].name;
     add("outage of " + name, settings_.rate(FailureKind::zone),
-        {FailureKind::zone, hosts, {}, name});
+        {FailureKind::zone, hosts, {}, name}, {topology.zones[zone].name});
   }
   for (const auto& [region, hosts] : regions) {
     const std::string name = "region " + topology.regions[region];
     add("outage of " + name, settings_.rate(FailureKind::region),
-        {FailureKind::region, hosts, {}, name});
+        {FailureKind::region, hosts, {}, name}, {topology.regions[region]});
   }
-  const auto add_link = [&](const std::string& name, const auto& one, const auto& other) {
-    add(name, settings_.rate(FailureKind::link), {FailureKind::link, one, other, name});
+  const auto add_link = [&](const std::string& name, const auto& one, const auto& other,
+                            std::vector<std::string> sides) {
+    add(name, settings_.rate(FailureKind::link), {FailureKind::link, one, other, name},
+        std::move(sides));
   };
   for (auto one = zones.begin(); one != zones.end(); ++one) {
     for (auto other = std::next(one); other != zones.end(); ++other) {
@@ -180,7 +184,7 @@ void Design::add_places() {
       const Zone& to = topology.zones[other->first];
       if (from.region != to.region) continue;
       add_link(fmt::format("partition {} | {}", from.name, to.name.substr(to.name.find('/') + 1)),
-               one->second, other->second);
+               one->second, other->second, {from.name, to.name});
     }
   }
   // Clients reach every zone, but are on the side of their region.
@@ -190,9 +194,9 @@ void Design::add_places() {
   }
   for (auto one = regions.begin(); one != regions.end(); ++one) {
     for (auto other = std::next(one); other != regions.end(); ++other) {
-      add_link(fmt::format("partition {} | {}", topology.regions[one->first],
-                           topology.regions[other->first]),
-               one->second, other->second);
+      const std::string& from = topology.regions[one->first];
+      const std::string& to = topology.regions[other->first];
+      add_link(fmt::format("partition {} | {}", from, to), one->second, other->second, {from, to});
     }
   }
 }

@@ -32,6 +32,8 @@ struct FailureMode {
   std::string name;  ///< "crash of db leader"
   FailureRate rate;
   std::vector<Component> components;
+  /// Its zone, region or managed service, or the two sides of its link. Empty for a host.
+  std::vector<std::string> targets{};
 
   FailureKind kind() const { return components.front().kind; }
 };
@@ -76,7 +78,8 @@ class Design {
   void add_hosts(FailureKind kind);
   void add_managed_services();
   void add_places();
-  void add(std::string name, const FailureRate& rate, Component component);
+  void add(std::string name, const FailureRate& rate, Component component,
+           std::vector<std::string> targets = {});
 
   const Scenario& scenario_;
   const ResilienceSettings& settings_;

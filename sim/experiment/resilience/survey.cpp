@@ -318,6 +318,7 @@ class Survey {
                     mode.rate.mttr,
                     mode.rate.assumed,
                     failures_per_second(position) * seconds_per_year};
+      row.single->targets = mode.targets;
       for (const Component& component : mode.components) {
         if (component.kind == FailureKind::link) continue;
         for (const NodeRef node : design_->nodes_on(component.hosts))

@@ -59,7 +59,8 @@ struct Mode {
     bool default_rate;
     double per_year;
     Names nodes{};
-    FAULTLINE_FIELDS(outage, transient, count, mtbf, mttr, default_rate, per_year, nodes)
+    Names targets{};  ///< as of its FailureMode
+    FAULTLINE_FIELDS(outage, transient, count, mtbf, mttr, default_rate, per_year, nodes, targets)
   };
   std::string name, kind = "overlap";
   bool single_point_of_failure = false;

@@ -39,23 +39,22 @@ export const withAssignments = (text, assignments) =>
  * @param {number} [slowFactor]
  * @returns {Json | null}
  */
-export function faultOfMode({kind, name, nodes}, architecture, slowFactor = 0.1) {
+export function faultOfMode({kind, targets = [], nodes}, architecture, slowFactor = 0.1) {
   const disk = 'unsynced_lost';
   if (kind === 'zone' || kind === 'region') {
-    return {crash: {target: name.slice(`outage of ${kind} `.length), disk}};
+    return {crash: {target: targets[0], disk}};
   }
   if (kind === 'slow') return {slow: {target: nodes[0], factor: slowFactor}};
   if (kind === 'crash') {
-    const managed = name.startsWith('outage of ');
+    const managed = targets.length > 0;
     return {crash: managed ? nodes : {target: nodes[0], host: true, disk}};
   }
   if (kind !== 'link') return null;
-  const [one, other] = name.slice('partition '.length).split(' | ');
+  const [one, other] = targets;
   if (!one.includes('/')) return {partition: [[one], [other]]};
   // Clients reach every zone, so the sides are nodes.
-  const [region, zone] = one.split('/');
   const all = Object.values(architecture.services).flatMap((service) => service.nodes);
   const side = (/** @type {string} */ its) =>
-    all.filter((node) => node.region === region && node.zone === its).map((node) => node.name);
-  return {partition: [side(zone), side(other)]};
+    all.filter((node) => `${node.region}/${node.zone}` === its).map((node) => node.name);
+  return {partition: [side(one), side(other)]};
 }
