@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "sim/findings/topics.hpp"
@@ -185,20 +186,21 @@ class DimensionList {
   }
 
   void add_guarantees() {
-    std::set<std::string> checks;
+    std::map<std::string, std::string> checks;  // the model of each
     for (const ComparedRun& run : runs_) {
       for (const summary::Pacelc& store : run.summary.measured) {
         const summary::Check* check = run.summary.strongest_check(store.name);
-        if (check != nullptr && run.summary.has_reads_and_writes()) checks.insert(check->name);
+        if (check != nullptr && run.summary.has_reads_and_writes())
+          checks.emplace(check->name, check->model());
       }
     }
-    for (const std::string& name : checks) {
-      const auto level = [name](const Summary& run) -> Measured {
-        const summary::Check& check = run.checks[name];
+    for (const auto& [name, model] : checks) {
+      const auto level = [key = name](const Summary& run) -> Measured {
+        const summary::Check& check = run.checks[key];
         if (check.guaranteed) return 0;
         return check.violated() ? violated_level : (check.passed() ? 1 : Measured::unknown);
       };
-      const std::string property = property_checked_by(name.substr(0, name.find(" of ")));
+      const std::string property = property_checked_by(model);
       Dimension& added = add(
           "checks", wording::in_words(name),
           any_run([&](const Summary& run) { return level(run) == violated_level; }) ? "guarantee"
