@@ -38,6 +38,12 @@ std::string recovery_objectives(const Summary& run) {
 
 Names closing_facts(const Summary& run) {
   Names facts{recovery_objectives(run), verdict_text(run)};
+  for (const Workload& each : run.workloads) {
+    if (const Measured outage = each.longest_outage().length; run.trials.known() && outage > 0)
+      facts.insert(facts.begin(),
+                   fmt::format("Longest outage{}: {}.", joined_by("of", among_several(run, each)),
+                               range_cell(outage, "duration").text));
+  }
   const auto counts_records = [](const Service& each) {
     return each.metrics.contains("lost_records");
   };

@@ -73,7 +73,7 @@ class SideBySide {
       if (paired->hides_failures) mark_understated(cells[i]);
       if (paired->differs) cells[i].text += " *";
     }
-    add("  difference", cells);
+    add("  difference in " + title, cells);
   }
 
   void add_workload(const std::string& name) {

@@ -30,7 +30,7 @@ prints() {
     const [printed, written] = process.argv.slice(1).map(read);
     for (const trials of printed.scenarios ?? [printed]) {
       if (!trials.as_run || !trials.findings || !trials.facts) process.exit(1);
-      for (const key of ["as_run", "findings", "facts"]) delete trials[key];
+      for (const key of ["as_run", "findings", "facts", "page"]) delete trials[key];
     }
     require("assert").deepStrictEqual(printed, written);
   ' out "$1" 2> /dev/null || complain "--json prints something else than $1"
@@ -297,7 +297,7 @@ warns "point 1 (seed=1): /warmup: within 20s, the latency of clients has not rea
 [[ ! -e never ]] || complain "a sweep that was refused leaves files"
 
 # ---- trials --------------------------------------------------------------------------------------
-expect 0 run small.json --trials 5 -j 2 --out repeated --no-report
+expect 0 run small.json --trials 5 -j 2 --out repeated --no-report --verbose
 silent
 says "5 trials"
 says " ± "

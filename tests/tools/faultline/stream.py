@@ -104,7 +104,7 @@ class Frames(Case):
         for scenario in (ETCD, KAFKA):
             lines = self.output(scenario, "--stream", "--out", "a", "--no-report").splitlines()
             last = json.loads(lines[-1])
-            streamed = last["result"] | {key: last[key] for key in ("findings", "facts")}
+            streamed = last["result"] | {key: last[key] for key in ("findings", "facts", "page")}
             plain = json.loads(self.output(scenario, "--json", "--out", "b", "--no-report"))
             del streamed["engine"]["wall_seconds"], plain["engine"]["wall_seconds"]
             self.assertEqual(streamed, plain)

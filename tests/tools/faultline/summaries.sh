@@ -110,8 +110,9 @@ finding acks/findings.json any trade_off 'f.runs.join() === "early" &&
 row acks/findings.json "lost records of billing" 'v.join() === "1,0"'
 # The redelivered record is one of 150.
 row acks/findings.json "end to end p99 of billing" 'v[0] < v[1]'
-expect 0 compare early.json late.json --trials 2
-grep -qE "lost records +1.0+ ± 0 +-1.0+ ± 0" out || complain "no difference: $(< out)"
+expect 0 compare early.json late.json --trials 2 --verbose
+grep -qE "^  lost records +1.0+ ± 0 +0 ± 0" out || complain "no loss: $(< out)"
+grep -qE "difference in lost records +-1.0+ ± 0" out || complain "no difference: $(< out)"
 expect 0 sweep early.json --vary /services/billing/ack=early,late --trials 2 --out swept \
   --no-report
 says "lost records"

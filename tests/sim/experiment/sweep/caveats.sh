@@ -38,9 +38,9 @@ matches "point 3 [^†]*$"
 says "† of successful requests only"
 sed 's/"nodes": 10/"nodes": 8/' overloaded.json > eight.json
 sed 's/"nodes": 10/"nodes": 12/' overloaded.json > twelve.json
-expect 0 run eight.json --trials 2
+expect 0 run eight.json --trials 2 --verbose
 matches "steady [^†]*†[^†]*$"
-expect 0 compare twelve.json eight.json --trials 4
+expect 0 compare twelve.json eight.json --trials 4 --verbose
 matches "latency p50 .*\*"
 matches "latency p99 .*†$"
 expect 0 compare twelve.json eight.json
@@ -79,14 +79,14 @@ says "max_operations"
 # The only region is down for 5 s, or for 2 s.
 sed 's/"most_operations": 500/"most_operations": 5000/' cut-short.json > long.json
 sed 's/"for": "5s"/"for": "2s"/; s/"cut"/"short"/' long.json > short.json
-expect 0 run long.json --trials 2
+expect 0 run long.json --trials 2 --verbose
 says "longest outage"
 matches "^  all .* (4\.9|5\.[01])[0-9]* s ±"
-expect 0 compare long.json short.json --trials 3
+expect 0 compare long.json short.json --trials 3 --verbose
 matches "longest outage .* -(2\.9|3\.0)[0-9]* s ±"
 # A partition of 15 s stops the minority's clients only.
 expect 0 compare "$here"/../../../../scenarios/cap/quorum-{cp,ap}.json --verbose
-matches "longest outage +(14\.[89]|15(\.[012])?) s +none$"
+matches "longest outage +(14\.[89]|15(\.[012])?) s +0 s$"
 expect 0 compare long.json short.json --verbose
 matches "longest outage +(4\.9|5)[.0-9]* s +(1\.9|2)[.0-9]* s"
 

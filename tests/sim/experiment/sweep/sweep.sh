@@ -75,7 +75,7 @@ node -e '
   const [{ summary }] = JSON.parse(require("fs").readFileSync("out"));
   const all = typeof summary === "string" ? JSON.parse(summary) : summary;
   const alone = JSON.parse(require("fs").readFileSync("alone.json"));
-  for (const key of ["digests", "engine", "as_run", "findings", "facts"]) delete alone[key];
+  for (const key of ["digests", "engine", "as_run", "findings", "facts", "page"]) delete alone[key];
   for (const workload of Object.values(alone.workloads)) delete workload.latency_distribution;
   if (JSON.stringify(all) !== JSON.stringify(alone)) process.exit(1);
 ' || complain "the summary of a point is not that of its trials alone"

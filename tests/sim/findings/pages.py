@@ -1,0 +1,80 @@
+#!/usr/bin/python3
+"""One page serves the terminal, the report and --json, for a run, for trials and for a comparison.
+
+    tests/sim/findings/pages.py PROGRAM
+"""
+import json
+import os
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+from program import Findings, ProgramCase, output, read_json, unwrapped  # noqa: E402
+
+UNDRAWN = os.environ | {"FAULTLINE_REPORT": "/dev/null"}
+FAILOVER = "postgres --crash leader@5s+40s --duration 50s --load 40/s".split()
+
+
+def shown(line):
+    """The screen of a command, and its findings.json."""
+    return unwrapped(output(*line.split(), "--out", "out", env=UNDRAWN)), read_json(
+        "out/findings.json")
+
+
+def row(page, metric):
+    return next(each for each in page["tables"][0]["rows"] if each.get("metric") == metric)["cells"]
+
+
+class Pages(ProgramCase):
+    def test_a_report_keeps_its_workload_and_command(self):
+        line = "run etcd --load 50/s --writes 37% --duration 5s"
+        screen, first = shown(line)
+        self.assertEqual(first["page"]["setup"]["command"].replace("'", ""), f"faultline {line}")
+        for each in first["page"]["tables"][0]["rows"]:
+            self.assertIn(" ".join(cell["text"] for cell in each["cells"] if "text" in cell), screen)
+        output("report", "out")
+        self.assertEqual(read_json("out/findings.json"), first)
+        self.assertRegex(Path("out/report.html").read_text(), "37 % writes.*faultline run etcd")
+        Path("out/findings.json").unlink()
+        output("report", "out", env=UNDRAWN)
+        self.assertIn("37 % writes", read_json("out/findings.json")["page"]["setup"]["phrases"])
+
+    def test_a_range_is_that_of_the_single_runs(self):
+        def during_crash(*words):
+            result = json.loads(output("run", *FAILOVER, "--json", *words))
+            return result, result["page"]["tables"][0]["rows"][1]["cells"][0]
+        trials, cell = during_crash("--trials", "3")
+        each = [during_crash("--seed", str(seed))[1]["value"] for seed in trials["seeds"]]
+        self.assertEqual((cell["low"], cell["high"]), (min(each), max(each)))
+        self.assertEqual(cell["text"], f"{100 * min(each):.1f} to {100 * max(each):.1f} %")
+        self.assertEqual(trials["page"]["timelines"][0]["faults"][0]["from"], 5)
+
+    def test_a_derived_setting_is_listed(self):
+        screen, _ = shown("compare quorum:W=1 quorum:W=3 --load 50/s --duration 4s")
+        self.assertIn("read_quorum 3 | 1", screen)  # R + W = N + 1
+
+    def test_an_outage_of_some_keys_is_not_ranked_against_one_of_all(self):
+        # One of TiDB's three hosts leads a third of the shards, which wait 10 to 20 s to elect.
+        _, found = shown("compare tidb etcd --crash leader@5s+25s --duration 35s --load 100/s")
+        self.assertAlmostEqual(row(found["page"], "outage.longest")[0]["value"], 15, delta=5)
+        tidb, etcd = row(found["page"], "outage.extent")
+        self.assertAlmostEqual(tidb["value"], 1 / 3, delta=0.03)
+        self.assertEqual(etcd["value"], 1)
+        for side in Findings(found).every("trade_off")[:2]:
+            self.assertIn("longest outage", [each["metric"] for each in side["prices"]])
+
+    def test_an_outage_says_whose_writes_it_hit(self):
+        _, found = shown("compare quorum:R=1,W=2 quorum:ap --regions 3 --load 90/s --duration 25s "
+                         "--partition minority@5s+15s")
+        self.assertRegex(row(found["page"], "outage.extent")[0]["text"], r"writes of 3\d % of cli")
+
+    def test_long_names_give_short_labels(self):
+        _, found = shown("compare load_balancer:rule=round_robin load_balancer:rule=least_requests "
+                         "--duration 3s")
+        self.assertEqual([each["lines"][0]["label"] for each in found["page"]["timelines"]],
+                         ["rule=round_robin", "rule=least_requests"])
+
+
+if __name__ == "__main__":
+    unittest.main()
