@@ -49,7 +49,8 @@ Json with_read_back(Json written, const Scenario& scenario) {
                    {"mix", {{"get", 1}}},
                    {"contact", "round_robin"},
                    {"client", "naive"}});
-    if (!added.emplace(store.name + writer_suffix, writer).second) continue;
+    if (added.contains(store.name + writer_suffix)) continue;
+    added[store.name + writer_suffix] = writer;
     added[store.name + reader_suffix] = reader;
     written["expect"].push_back(
         {{"metric", "stale_reads"}, {"of", store.name + reader_suffix}, {"below", 1}});
