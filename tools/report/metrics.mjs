@@ -1,7 +1,7 @@
 // The built-in metrics of metrics.json as reports show them.
 import {readFileSync} from 'node:fs';
 
-import {count, failuresMark, percent, span} from './words.mjs';
+import {count, percent, span} from './words.mjs';
 
 const {views, harms, aliases, ...sections} = JSON.parse(
   readFileSync(new URL('metrics.json', import.meta.url), 'utf8'),
@@ -61,17 +61,6 @@ function hidesFailures(figures, path) {
   const quantile = quantiles[/^latency\.(\w+)$/.exec(path)?.[1]];
   const availability = estimated(figures?.ok_fraction ?? figures?.availability)?.value;
   return typeof availability === 'number' && availability < quantile - 1e-12;
-}
-
-/**
- * A percentile of latency as text, marked if failures make it understated.
- * @param {object | undefined} figures of a phase, or of a kind of operation in it
- * @param {string} name as "p99"
- */
-export function percentile(figures, name) {
-  const value = figures?.latency?.[name] ?? null;
-  const marked = value !== null && hidesFailures(figures, `latency.${name}`);
-  return span(value) + (marked ? failuresMark : '');
 }
 
 /**

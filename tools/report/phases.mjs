@@ -1,13 +1,5 @@
-// The phases of a run: in which of them something was wrong, and what charts show of very many.
+// What charts show of a run with very many phases.
 import {byName} from './json.mjs';
-
-/** "during partition", "during crash + slow": the phases in which something was wrong. */
-export function faultPhases(result) {
-  return result.phases.filter((phase) => phase.faults.length > 0);
-}
-
-/** The key of a phase is "before", "all", "during LABEL" or "after LABEL": its first word. */
-export const stageOf = (phase = '') => phase.split(' ')[0];
 
 /** So many phases fit a table or a chart. */
 const mostApart = 12;
