@@ -1,6 +1,9 @@
 // What charts show of a run with very many phases.
 import {byName} from './json.mjs';
 
+/** The key of a phase is "before", "all", "during LABEL" or "after LABEL": its first word. */
+export const stageOf = (phase = '') => phase.split(' ')[0];
+
 /** So many phases fit a table or a chart. */
 const mostApart = 12;
 
