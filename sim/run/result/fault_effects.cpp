@@ -1,10 +1,12 @@
 #include "sim/run/result/fault_effects.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <string>
 #include <variant>
 
 #include "sim/core/units.hpp"
+#include "sim/scenario/json/document.hpp"
 #include "sim/scenario/json/overlay.hpp"
 
 namespace faultline {
@@ -13,7 +15,13 @@ namespace {
 /// Rates are compared by value, since `--change load=1x` writes "60/min" as "1/s".
 bool is_initial_value(const Scenario& scenario, const std::string& pointer, const Json& value) {
   const Json* const initial = find_value(scenario.as_run, pointer);
-  if (initial == nullptr) return false;
+  if (initial == nullptr || initial->size() != value.size()) return false;
+  if (value.is_object()) {
+    const auto members = value.items();
+    return std::all_of(members.begin(), members.end(), [&](const auto& each) {
+      return is_initial_value(scenario, pointer_to(pointer, each.key()), each.value());
+    });
+  }
   const auto rate = [](const Json& json) {
     return json.is_number()
                ? json.get<double>()

@@ -60,11 +60,12 @@ class Results(unittest.TestCase):
         self.assertEqual((check["checker"], check["subject"]), ("linearizable", "b"))
 
     def test_a_change_says_whether_it_restores_its_settings(self) -> None:
-        rate = "/workloads/to_a/arrivals/constant"
+        load = "/workloads/to_a/arrivals"
+        rate = f"{load}/constant"
         changes = [{"at": "2s", "set": {rate: "20/s"}}, {"at": "3s", "set": {rate: "10/s"}}]
         faults = result_of(stores({"a": {"preset": "etcd"}}, changes=changes))["faults"]
         self.assertEqual([(each["settings"], each["restores"]) for each in faults],
-                         [([rate], False), ([rate], True)])
+                         [([load], False), ([load], True)])
 
     def test_a_monitor_gives_the_cause_of_a_metric(self) -> None:
         services = answer(f"run {ROOT}/scenarios/queues/poison.json")["services"].values()
