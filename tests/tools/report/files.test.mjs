@@ -20,6 +20,7 @@ import {basename, join} from 'node:path';
 import test from 'node:test';
 import {fileURLToPath} from 'node:url';
 
+import {decidedIn} from './decided.mjs';
 import {
   comparisonOf,
   madeUp,
@@ -155,6 +156,7 @@ test('a sweep in which nothing differs, or of which nothing is done, says so', (
 test('a report of trials has their intervals in its tables', () =>
   inFolder((folder) => {
     writeRun(folder, 'one', trialsOf('one'));
+    decidedIn(folder);
     assert.deepEqual(run(folder), {status: 0, stdout: '', stderr: ''});
     const page = readPage(join(folder, 'report.html'));
     has(page, /20 trials, seed 1 and others/);
@@ -186,7 +188,8 @@ test('a comparison of trials has differences in its table and names the correcti
   inFolder((folder) => {
     const folders = ['one', 'other'].map((name) => join(folder, name));
     ['one', 'other'].forEach((name, i) => writeRun(folders[i], name, trialsOf(name)));
-    write(join(folder, 'comparison.json'), comparisonOf(['one', 'other']));
+    write(join(folder, 'comparison.json'), {...comparisonOf(['one', 'other']), folders: ['one', 'other']});
+    decidedIn(folder);
     assert.deepEqual(run('--compare', folder, ...folders), {status: 0, stdout: '', stderr: ''});
     const page = readFileSync(join(folder, 'report.html'), 'utf8');
     has(page, /\+73\u00a0ms ±\u00a06\u00a0★/);

@@ -34,13 +34,13 @@ function firstTable(page) {
 
 test('first a table says who was answered, and whether that was right', () => {
   const {headings, rows, others} = firstTable(runPage(madeUp('one'), [], []));
-  assert.deepEqual(headings.slice(0, 4), ['phase', 'availability', 'stale reads', 'latency p50']);
+  assert.deepEqual(headings.slice(0, 4), ['shoppers → store', 'availability', 'stale reads', 'p50']);
   assert.deepEqual(rows[1].slice(0, 3), ['during cut', '50.0\u00a0%', '5.0\u00a0%']);
   assert.deepEqual(
     others.map((row) => row.startsWith('<tr class="fault">')),
     [false, true, false, false],
   );
-  assert.match(others[1], /<td data-of="stale reads">5\.0/);
+  assert.match(others[1], /<td class="bad" data-of="stale reads">5\.0/);
 });
 
 test('a witness of several broken promises is told once', () => {
@@ -71,7 +71,7 @@ test('a table has no column of what nobody measured', () => {
     Object.assign(phase, {stale_fraction: null, lost_updates: null});
   }
   const {headings} = firstTable(runPage(run, [], []));
-  assert.deepEqual(headings.slice(0, 3), ['phase', 'availability', 'latency p50']);
+  assert.deepEqual(headings.slice(0, 3), ['shoppers → store', 'availability', 'p50']);
 });
 
 test('a workload that ended before its time says so', () => {
@@ -98,8 +98,8 @@ test('a fault that strikes again and again has one row, from the least to the mo
     rows.map(([name, answered]) => [name, answered]),
     [
       ['before', '100\u00a0%'],
-      ['during cut, 13\u00a0times', '26.0 to 50.0\u00a0%'],
-      ['after cut, 13\u00a0times', '100\u00a0%'],
+      ['during cut, 13 times', '26.0 to 50.0\u00a0%'],
+      ['after cut, 13 times', '100\u00a0%'],
       ['all', '90.0\u00a0%'],
     ],
   );
@@ -153,8 +153,8 @@ test('a scenario without faults is compared with one that has some over the whol
   assert.match(page, /Faults in calm:<\/strong> none\.<\/p>\n.*Faults in cut:<\/strong> cut: /);
   const [, table] = /Results: shoppers<\/h2>\n([^]*?)<\/table>/.exec(page);
   const cells = [...table.matchAll(/<td[^>]*>([^<]*)</g)].map(([, text]) => text);
-  assert.ok(cells.includes('all') && !cells.includes('steady'));
-  const answered = cells.indexOf('availability');
+  assert.ok(cells.includes('whole run') && !cells.includes('steady'));
+  const answered = cells.indexOf('availability', cells.indexOf('whole run'));
   assert.match(cells[answered + 1], /%/);
   assert.match(cells[answered + 2], /%/);
 });
