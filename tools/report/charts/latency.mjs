@@ -1,5 +1,5 @@
 // Latency over time (what changes when) and as a distribution (how bad the tail is).
-import {estimated, failedShare, metricOf, percentile, scaled} from '../metrics.mjs';
+import {estimated, failedShare, metricOf, scaled} from '../metrics.mjs';
 import {rows} from '../read.mjs';
 import {bySeries, configOf, schema, titled} from '../theme.mjs';
 import {kindName, plusMinus} from '../words.mjs';
