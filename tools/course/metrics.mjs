@@ -93,7 +93,8 @@ function lookUp(outcome, metric) {
     if (value === null || typeof value === 'number' || value?.high !== undefined) return value;
     if (['string', 'boolean'].includes(typeof value)) return verdicts[value] ?? value;
   }
-  if (Object.hasOwn(aliases, path)) return lookUp(outcome, aliases[path] + metric.slice(path.length));
+  if (Object.hasOwn(aliases, path))
+    return lookUp(outcome, aliases[path] + metric.slice(path.length));
   throw new InputError(`the result has no "${metric}"`);
 }
 
