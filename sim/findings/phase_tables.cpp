@@ -98,7 +98,8 @@ Table kind_table(const Summary& run, const Workload& workload) {
 Table service_table(const Summary& run, const Service& service) {
   ByPhase by(run, {"service", "", {}, service.name});
   Names metrics = service.headline_metrics();
-  metrics.emplace_back("lost_writes");
+  // Results before 0.4.0 count lost writes by service only.
+  if (!run.workloads.front().all().rolled_back_writes.known()) metrics.emplace_back("lost_writes");
   for (const std::string& metric : metrics) {
     by.add(wording::in_words(metric),
            [&](const std::string& phase) { return service_cell(run, service, phase, metric); });
@@ -150,7 +151,7 @@ std::vector<PhaseGroup> phase_groups(const Summary& run, Table& table) {
     const bool in_fault = !phase.faults.empty();
     if (in_fault) latest_faults = phase.faults;
     const auto [row, is_new] = rows.emplace(std::pair(in_fault, latest_faults), groups.size());
-    if (is_new || run.phases.size() <= max_rows) {
+    if (is_new || !phase.from.known() || run.phases.size() <= max_rows) {
       groups.push_back({phase.name, {phase.name}, in_fault});
       continue;
     }

@@ -66,9 +66,10 @@ class SideBySide {
     std::vector<Cell> cells(runs_.size());
     for (std::size_t i = 1; i < runs_.size(); ++i) {
       const summary::Difference* paired = paired_difference(runs_[i], key);
+      if (paired == nullptr) continue;
       // The test of an outage is about all clients, whereas the row may show that of a region.
-      if (paired == nullptr || std::abs(values[i].value - values[0].value - paired->value) >
-                                   0.05 * std::fmax(values[i].value, values[0].value))
+      if (key.path == "outage.longest" &&
+          std::abs(values[i].value - values[0].value - paired->value) > 0.001)
         continue;
       const Measured difference(paired->value, paired->low, paired->high.value_or(INFINITY));
       cells[i] = interval_cell(difference, values[0].unit, true);

@@ -19,6 +19,11 @@ Summary read_trials(const Json& trials) {
     merged[key].merge_patch(value);
   if (trials.contains("monitors")) merged["services"].merge_patch(trials["monitors"]);
   auto run = read_record<Summary>(merged);
+  if (run.phases.empty()) {  // The trials of release 0.1 have no outline of the first trial.
+    for (const Requests& each : run.workloads.front().phases) {
+      if (each.name != "all") run.phases.push_back({each.name, {}, {}});
+    }
+  }
   // trials.json has no list of outages, only those of each phase.
   for (Workload& each : run.workloads) each.outages = each.all().outage_groups();
   for (Pacelc& each : run.measured) {

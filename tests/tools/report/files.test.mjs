@@ -99,7 +99,7 @@ test('a sweep leaves a page with its points and pictures', () =>
       const page = readFileSync(join(folder, 'sweep.html'), 'utf8');
       has(page, /<h1>made-up: a sweep<\/h1>\n<p>Made up<\/p>/);
       has(page, /read_quorum <span class="dim">\(\/services\/store\/read_quorum\)/);
-      has(page, /1 ★/);
+      has(page, /1 \*/);
       const files = readdirSync(folder);
       for (const name of ['pareto', 'lines-latency-p99', 'lines-stale-fraction']) {
         assert.ok(files.includes(`${name}.svg`) && files.includes(`${name}.vl.json`), name);
@@ -162,7 +162,7 @@ test('a report of trials has their intervals in its tables', () =>
     has(page, /20 trials, seed 1 and others/);
     has(page, /± is the 95\u00a0% confidence interval over 20 trials/);
     has(page, /40\.0\u00a0ms ±\u00a01\.0/);
-    has(page, /9\u00a0of\u00a020<\/td><td>23 to 68\u00a0%/);
+    has(page, /9 of 20<\/td><td>23 to 68\u00a0%/);
     has(page, /In the first of 20 trials:/);
     has(page, /moves: 42/);
     has(page, /PC\/EL in 19 trials, PC in 1 trial/);
@@ -207,7 +207,7 @@ test('scenarios of one name are told apart by their folders, wherever they are n
     assert.deepEqual(run('--compare', folder, ...folders), {status: 0, stdout: '', stderr: ''});
     const page = readPage(join(folder, 'report.html'));
     has(page, /<h1>one \(store\) vs one \(store-2\) vs other<\/h1>/);
-    has(page, /differences from one \(store\)<\/h2>/);
+    has(page, /<li>one \(store-2\): 2 of 4 metrics differ/);
     for (const chart of ['difference-latency-p99', 'phases-latency-p99', 'pacelc-else']) {
       const drawn = readFileSync(join(folder, `${chart}.vl.json`), 'utf8');
       has(drawn, /"one \(store-2\)"/);

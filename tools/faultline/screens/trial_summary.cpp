@@ -63,7 +63,9 @@ void add_service_metrics(std::string& text, const summary::Summary& run,
     const std::string own =
         details_text(page, "service", service.name) + verdicts_of_service(run, service, false);
     std::vector<std::string> facts;
-    for (const std::string& metric : service.figures) {
+    summary::Names metrics = service.figures;
+    if (std::ranges::count(metrics, "lost_writes") == 0) metrics.emplace_back("lost_writes");
+    for (const std::string& metric : metrics) {
       const findings::Cell cell = findings::service_cell(run, service, "all", metric);
       if (cell.value > 0 && !service.metrics[metric].headline)
         facts.push_back(wording::in_words(metric) + ": " + cell.text);

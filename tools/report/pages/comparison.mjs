@@ -153,8 +153,7 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
     cost: {below: costsSideBySide(runs)},
     consistency: {below: classes(runs) + checks},
   };
-  const rest = `${comparison && findings.length === 0 ? conclusions(comparison) : ''}
-${unmetList(unmet)}${cutShort(runs, comparison)}
+  const rest = `${unmetList(unmet)}${cutShort(runs, comparison)}
 ${sideBySide(runs, sides.slice(0, 2)) || named.html}
 ${tablesHtml(opening.page, 'outcome', 'answer')}${setupHtml(opening.page)}${large}
 ${sideBySide(runs, sides.slice(2), 'more-sides')}
@@ -166,6 +165,7 @@ ${faultsOf(runs)}
 ${services && `<h2 id="results-services">Results: services</h2>\n${services}`}
 ${topicSections(named.others, findings, texts)}
 ${tablesOf(opening.page, 'phases').map((each) => `<h2>Results: ${escape(each.of)}</h2>\n${tableHtml(each)}`).join('\n')}
+${comparison ? conclusions(comparison) : ''}
 <footer>${notDrawn(charts)}</footer>`;
   const scaled = runs.map(({result}, i) => extrapolationNote(result, names[i])).join('');
   const body = `<h1>${escape(title)}</h1>${scaled}\n${findingsList(findings, charts, rest)}\n${rest}`;
