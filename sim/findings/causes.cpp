@@ -29,6 +29,17 @@ std::vector<summary::Cause> distinct_causes(const Episode& episode) {
   return causes;
 }
 
+/// A cause with its setting, shortened to fit into a row of a table.
+std::string row_title(summary::Cause cause) {
+  constexpr std::size_t max_length = 86;
+  const std::string ellipsis = " ...";
+  if (const std::size_t length = with_setting(cause).size(); length > max_length) {
+    const std::size_t room = cause.text.size() + max_length - length - ellipsis.size();
+    cause.text = cause.text.substr(0, cause.text.rfind(' ', room)) + ellipsis;
+  }
+  return with_setting(cause);
+}
+
 }  // namespace
 
 std::string place_of_delay(const Delay& delay) {
@@ -107,7 +118,7 @@ std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& 
     for (const summary::Cause& each : episode.causes) {
       in_episodes += weight * each.affected;
       if (each.reason == "unknown") continue;
-      counts[with_setting(each)] += weight * each.affected;
+      counts[row_title(each)] += weight * each.affected;
       explained += weight * each.affected;
     }
   }

@@ -20,6 +20,7 @@ WRITE_BACK = "cache:cache.writes=write_back"
 # Each of these is a hard case for the laws that it stands beside.
 EXAMPLES = [
     ("1b", "riak mysql --duration 10s"),
+    ("1b 6", "quorum:ap quorum:cp --partition minority@5s+10s --load 60/s --duration 20s"),
     ("2", "postgres - --keys hot --load 100/s --duration 5s"),
     ("2", "postgres:work=4ms - --load 100/s --duration 5s"),
     ("1a 3 7a brief", "postgres - --crash zone@10s+30s --duration 40s"),

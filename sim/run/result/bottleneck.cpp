@@ -48,13 +48,12 @@ double demand_on(const Run& run, const ResourceUsage& usage, LoadWindow time) {
          static_cast<double>(last.progress.applied - peak.progress.applied);
 }
 
-/// An upper estimate of the share of the time for which the hottest row is locked: the time that
+/// An estimate of the share of the time for which the hottest row is locked: the time that
 /// its sampled requests spend at their node after their CPU work and their wait for the lock. That
 /// time counts twice, because under load a commit first waits for the group commit before it.
 double demand_on_hottest_row(const Run& run, LoadWindow time) {
-  constexpr std::size_t min_samples = 10;  // Fewer requests may meet at one row by chance.
   struct Row {
-    std::size_t samples = 0;
+    double samples = 0;
     double locked = 0;
   };
   std::vector<bool> has_locks;
@@ -84,7 +83,9 @@ double demand_on_hottest_row(const Run& run, LoadWindow time) {
     if (locked <= Duration::zero()) continue;
     Row& row = rows[{span.to, span.key}];
     row.locked += span.weight * seconds(locked);
-    if (++row.samples >= min_samples) longest = std::max(longest, row.locked);
+    // One of many rows is the hottest by chance, so two standard errors are taken off.
+    ++row.samples;
+    longest = std::max(longest, row.locked * (1 - 2 / std::sqrt(row.samples)));
   }
   return 2 * longest / seconds(time.to - time.from);
 }

@@ -98,7 +98,8 @@ class Causes(ProgramCase):
         for fault, stage in (("--crash=leader@5s+2s", "until its old session had expired"),
                              ("--crash=kafka/2@5s+15s", "controller (controller_timeout)"),
                              ("--partition=leader@5s+15s", "for TCP to retransmit to kafka/0")):
-            self.assertIn(stage, " ".join(output("run", "kafka", "--load=24", fault).split()))
+            screen = output("run", "kafka", "--load=24", fault, "--verbose")
+            self.assertIn(stage, " ".join(screen.split()))
 
 
 class Stores(ProgramCase):
