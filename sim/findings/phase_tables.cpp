@@ -133,10 +133,11 @@ Cell PhaseGroup::cell(const std::function<Cell(const std::string&)>& cell_in) co
   Measured all = 0;
   all.min = all.max = cells[0].value;
   for (const Cell& each : cells) {
-    all.value += each.value / static_cast<double>(cells.size());
+    all.value += each.value;
     all.min = std::fmin(all.min, each.value);
     all.max = std::fmax(all.max, each.value);
   }
+  all.value /= static_cast<double>(cells.size());
   Cell range = range_cell(all, cells[0].unit);
   if (std::ranges::any_of(cells, &Cell::understated)) mark_understated(range);
   return range;

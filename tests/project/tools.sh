@@ -85,7 +85,8 @@ in_clone() (
   "$clone/tools/compile" "$clang" -MD -MF all.d -o all.hpp.pch -c "$PWD/all.hpp"
   sleep 1  # ccache distrusts a file that changed in the same second
   CCACHE_DIR=$work/ccache CCACHE_STATSLOG=log "$clone/tools/compile" "$clang" -Xclang -include-pch \
-    -Xclang "$PWD/all.hpp.pch" -Xclang -include -Xclang "$PWD/all.hpp" -o main.o -c "$clone/main.cpp"
+    -Xclang "$PWD/all.hpp.pch" -Xclang -include -Xclang "$PWD/all.hpp" \
+    -o main.o -c "$clone/main.cpp"
   cat log && "$clang" main.o && ./a.out
 )
 expect 3 ' cache_miss' in_clone first 3
