@@ -83,18 +83,19 @@ function lookUp(outcome, metric) {
     const isOwn = (/** @type {{service: string}} */ event) => event.service === target;
     return outcome.result.events.find(isOwn)?.at ?? null;
   }
+  const paths = Object.hasOwn(aliases, path) ? [path, String(aliases[path])] : [path];
   const candidates = needsSeries(`{${metric}`)
     ? [aggregate(outcome, path, name, phase)]
-    : (name ? scopes(outcome.result, name, phase) : [outcome.result]).map((scope) =>
-        path.split('.').reduce((object, key) => object?.[key], scope),
+    : paths.flatMap((each) =>
+        (name ? scopes(outcome.result, name, phase) : [outcome.result]).map((scope) =>
+          each.split('.').reduce((object, key) => object?.[key], scope),
+        ),
       );
   for (const found of candidates) {
     const value = found?.verdict ?? found;
     if (value === null || typeof value === 'number' || value?.high !== undefined) return value;
     if (['string', 'boolean'].includes(typeof value)) return verdicts[value] ?? value;
   }
-  if (Object.hasOwn(aliases, path))
-    return lookUp(outcome, aliases[path] + metric.slice(path.length));
   throw new InputError(`the result has no "${metric}"`);
 }
 
