@@ -2,7 +2,7 @@
 """Commands replace and remove only the files that faultline wrote: own_files.py PROGRAM [--quick]
 
 The names that a command writes are taken from a real run of it, so a new file or chart is tested
-without being listed here. --quick runs some of the tests on three commands.
+without being listed here. --quick runs some of the tests on two commands.
 """
 
 import os
@@ -46,10 +46,9 @@ FILE_COMMANDS = {
     "import": "import made/run/otlp.json --no-report",
     "init": "init etcd",
     "plot": "plot made/run --y availability"}
-QUICK_COMMANDS = ["run", "trials", "sweep"]
-QUICK_TESTS = [
-    "a_file_under_each_name_that_a_command_writes", "running_again", "links", "tasks_of_a_sweep",
-    "an_earlier_result_goes_and_the_users_files_stay", "inputs", "exports_replace_exports"]
+QUICK_COMMANDS = ["trials", "sweep"]
+QUICK_TESTS = ["a_file_under_each_name_that_a_command_writes", "running_again",
+               "exports_replace_exports"]
 
 
 def attempt(words, program=(PROGRAM,)):
