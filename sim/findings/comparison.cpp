@@ -173,7 +173,7 @@ struct Standing : Dimension {
   }
 
   Row row() const {
-    Row found{title, {}, id};
+    Row found{.title = title, .metric = id, .is_complement = is_complement};
     for (const Measured& value : values) {
       found.cells.push_back(!value.known()  ? Cell{"unknown"}
                             : is_complement ? range_cell(value.complement(), unit)

@@ -104,7 +104,7 @@ class OutcomeTable {
       if (!(numbers("end_to_end_p99") > slowest.value.value_or(0))) continue;
       slowest = range_cell(numbers("end_to_end_p99"), "duration");
       if (std::ranges::count(each.understated_percentiles(phase), "end_to_end_p99") > 0)
-        slowest.text.insert(0, "at least ");
+        mark_lower_bound(slowest);
     }
     return slowest;
   }

@@ -64,6 +64,11 @@ Cell interval_cell(const Measured& number, const std::string& unit, bool signs) 
   return cell;
 }
 
+void mark_lower_bound(Cell& cell) {
+  cell.is_lower_bound = true;
+  cell.text.insert(0, "at least ");
+}
+
 void mark_understated(Cell& cell) {
   cell.understated = true;
   cell.text += failures_mark;

@@ -16,7 +16,8 @@ struct Cell {
   std::string unit{};      ///< Units have the names that result.json gives them.
   Measured low{}, high{};  ///< They are the ends of the range or confidence interval, if any.
   Tone tone = Tone::plain;
-  bool understated = false;  ///< A percentile leaves out too many failed requests.
+  bool understated = false;     ///< A percentile leaves out too many failed requests.
+  bool is_lower_bound = false;  ///< It leaves out slower work that was unfinished at the end.
   FAULTLINE_FIELDS(text, value, unit, low, high, tone, understated)
 };
 
@@ -25,6 +26,7 @@ struct Row {
   std::vector<Cell> cells{};  ///< A row without cells is the heading of the rows below it.
   std::string metric{};       ///< The path of its metric, if the whole row has one.
   bool in_fault = false;
+  bool is_complement = false;  ///< The harm is one minus the share that a cell shows.
   FAULTLINE_FIELDS(title, cells, metric, in_fault)
 };
 
@@ -53,6 +55,7 @@ Cell range_cell(const Measured& number, const std::string& unit, Format format =
 Cell interval_cell(const Measured& number, const std::string& unit, bool signs = false);
 /// Marks a percentile that leaves out too many failed requests.
 void mark_understated(Cell& cell);
+void mark_lower_bound(Cell& cell);
 
 /// How a kind of number is written: `scale` of `unit` make one of the base unit.
 struct FigureStyle {

@@ -31,6 +31,7 @@ std::string place_label(const Workload& workload, const Names& places) {
 
 Names short_names(const ComparedRuns& runs) {
   Names whole;
+  whole.reserve(runs.size());
   for (const ComparedRun& run : runs) whole.push_back(run.name);
   const auto is_long = [](const std::string& name) { return name.size() > max_name_length; };
   Names names = whole;

@@ -17,17 +17,18 @@ std::string text_after(std::string_view text, std::string_view opening,
 }  // namespace
 
 void recover_legacy_fields(Service& service) {
-  if (service.preset) return;
-  for (const std::string& note : service.notes) {
+  for (const std::string& note : service.preset ? Names{} : service.notes) {
     if (note.starts_with("preset ")) service.preset = text_after(note, " ", ":");
     const std::size_t end = note.rfind(" (");
     if (note.starts_with("assuming that ") && end != std::string::npos)
       service.assumes[text_after(note.substr(end), "(", ")")] = note.substr(0, end);
   }
+  // The monitors of released plug-ins still have only words for these.
   for (MonitorFinding& finding : service.findings) {
     finding.caveat |= finding.text.starts_with("Caveat: ");
     const std::string cause = text_after(finding.text + " ", "because ", ". ");
-    if (!cause.empty() && !finding.quotes.empty()) finding.causes[finding.quotes.back()] = cause;
+    if (!cause.empty() && !finding.quotes.empty() && finding.causes.empty())
+      finding.causes[finding.quotes.back()] = cause;
   }
 }
 

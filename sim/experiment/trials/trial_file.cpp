@@ -69,7 +69,7 @@ Json outline_of(const Json& result) {
     }
   }
   for (const auto& [name, check] : result["checks"].items()) {
-    for (const char* key : {"service", "checker", "subject"}) {
+    for (const char* key : {"service", "checker", "subject", "anomalies"}) {
       if (check.contains(key)) outline["checks"][name][key] = check[key];
     }
   }

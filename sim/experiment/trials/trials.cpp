@@ -123,6 +123,11 @@ Json expectations_json(const std::vector<Trial>& trials) {
              trial.expectations[i].value("value", Json()) == valid_in_sample;
     };
     if (std::ranges::any_of(trials, in_sample)) list.back()["met"]["sampled"] = true;
+    for (const Trial& trial : trials) {
+      if (!trial.expectations[i].contains("served_fraction")) continue;
+      for (const char* key : {"served_fraction", "why"})
+        list.back()[key] = trial.expectations[i][key];
+    }
   }
   return list;
 }

@@ -80,8 +80,8 @@ Json table_json(const findings::Table& table) {
     for (const findings::Cell& cell : row.cells) {
       entry["cells"].push_back(cell.text);
       if (row.metric.empty()) continue;
-      entry["values"].push_back(summary::json_of(
-          row.metric.ends_with("availability") ? cell.value.complement() : cell.value));
+      entry["values"].push_back(
+          summary::json_of(row.is_complement ? cell.value.complement() : cell.value));
     }
   }
   return rows;

@@ -44,6 +44,7 @@ std::string command_text(const std::vector<std::string>& words) {
 class RunCommand {
  public:
   RunCommand(const RunOptions& options, bool comparing) : options_(options), comparing_(comparing) {
+    drawing_.has_pages = true;
     std::vector<summary::Names> outlines;
     scenarios_ = read_all(options, true, &outlines);
     for (const summary::Names& each : outlines)
@@ -81,8 +82,10 @@ class RunCommand {
                                  scenarios_.size() - runs_.size(), scenarios_.size()));
     }
     if (runs_.empty()) return interrupted() ? exit_interrupted : status_;
-    if (options_.json) print_json(scenarios_.size() == 1 ? printed_[0] : printed_);
-    if (keeps_) announce(draws_ && draw_reports(drawing_, console()));
+    const bool prints_one = (options_.repeats() ? runs_.size() : scenarios_.size()) == 1;
+    if (options_.json) print_json(prints_one ? printed_[0] : printed_);
+    const bool has_failed = runs_.size() < scenarios_.size() && !interrupted();
+    if (keeps_ && !has_failed) announce(draws_ && draw_reports(drawing_, console()));
     return status_;
   }
 
@@ -165,6 +168,7 @@ class RunCommand {
                                  finished, scenarios_.size()));
     for (std::size_t i = 0; i < runs_.size(); ++i) present(i, finished < 2 || i == finished);
     if (finished < 2) return;
+    // A partial run is not compared.
     runs_.resize(finished);
     results_.resize(finished);
     folders_.resize(finished);
@@ -230,7 +234,7 @@ class RunCommand {
   int status_ = exit_ok;
   Json comparison_;
   Json printed_ = Json::array();
-  DrawingRequest drawing_{{}, {}, {}, "", {}, /*has_pages=*/true};
+  DrawingRequest drawing_;
 };
 
 }  // namespace

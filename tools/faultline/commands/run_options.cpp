@@ -22,6 +22,7 @@
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/terminal/console.hpp"
@@ -140,6 +141,12 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
       Document document = question.document();
       const auto read = to_run ? read_scenario : read_stored_scenario;
       scenarios.push_back(read(document, registry(), folder_of_scenario(path)));
+      for (const auto& axis : member_at(document.root(), {"sweep", "vary"}).items()) {
+        if (axis.key().starts_with("--"))
+          problems.push_back(
+              document.problem(pointer_to("/sweep/vary", axis.key()),
+                               "only --vary takes an option (write a JSON pointer)"));
+      }
       if (options.repeats() && has_resamples(scenarios.back().as_run)) {
         embed_resamples(document, scenarios.back());
         scenarios.back() = read(document, registry(), folder_of_scenario(path));

@@ -28,6 +28,17 @@ std::string caveats_of_run(const Json& result, bool verbose) {
   return text;
 }
 
+/// The expectations that hold only because late answers count as available.
+std::string late_answer_lines(const Json& result, const std::string& prefix) {
+  std::string text;
+  for (const Json& each : result["expectations"]) {
+    if (each.contains("served_fraction"))
+      text += terminal::paragraph(
+          fmt::format("{}{}: {}", prefix, each.value("text", ""), each.value("why", "")), "");
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string run_screen(const Json& result, const summary::Summary& run, const findings::Page& page,
@@ -35,17 +46,18 @@ std::string run_screen(const Json& result, const summary::Summary& run, const fi
   const bool repeats = run.trials.known();
   std::string text = repeats ? partial_trials_line(result) : "";
   if (verbose)
-    return text + (repeats ? trial_summary(result, run, page) : run_summary(result, run, page));
-  text += page_text(page) + extrapolation_line(member_at(result, {"extrapolation"})) +
-          (repeats ? trial_caveats(result, "") : "") +
-          findings::open_guesses_text(run.guesses, false);
+    return text + (repeats ? trial_summary(result, run, page) + late_answer_lines(result, "")
+                           : run_summary(result, run, page));
+  const Json& scaled = member_at(result, {"extrapolation"});
+  text +=
+      page_text(page) + extrapolation_line(scaled) +
+      (repeats ? overload_line(scaled) + extrapolation_caveats(scaled) + trial_caveats(result, "")
+               : "") +
+      findings::open_guesses_text(run.guesses, false);
   if (const std::size_t all = result["expectations"].size(); all > 0) {
     const Json unmet = repeats ? unmet_in_trials(Json::array({result})) : unmet_in({result});
     for (const Json& each : unmet) text += expectation_line(each["text"], false);
-    for (const Json& each : result["expectations"]) {
-      if (each["met"] == true && each.contains("why"))
-        text += expectation_line(each.value("text", "") + ": " + each.value("why", ""), true);
-    }
+    text += late_answer_lines(result, "");
     text += fmt::format("Expectations met{}: {} of {}.\n", repeats ? " in every trial" : "",
                         all - unmet.size(), all);
   }
@@ -70,9 +82,10 @@ std::string comparison_screen(const Json& comparison, const std::vector<Json>& r
     const Json& scaled = member_at(results[i], {"extrapolation"});
     text += extrapolation_line(scaled, comparison["names"][i].get<std::string>() + ": ");
     text += overload_line(scaled) + extrapolation_caveats(scaled);
+    const std::string whose = string_at(results[i], {"scenario"}) + ": ";
+    text += late_answer_lines(results[i], whose);
     const std::string own =
-        repeats ? trial_caveats(results[i], string_at(results[i], {"scenario"}) + ": ")
-                : caveats_of_run(results[i], verbose);
+        repeats ? trial_caveats(results[i], whose) : caveats_of_run(results[i], verbose);
     if (!text.ends_with(own)) text += own;
   }
   return text + unmet_lines(comparison["unmet"]);

@@ -17,8 +17,7 @@ std::string overload_line(const Json& extrapolation) {
   if (overloaded.empty()) return "";
   return terminal::tinted(
       terminal::paragraph(
-          overloaded +
-              " would be overloaded at full size, so the metrics below would not be reached.",
+          overloaded + " would be overloaded at full size, so these metrics would not be reached.",
           ""),
       terminal::Tone::bad);
 }

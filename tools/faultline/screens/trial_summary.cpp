@@ -222,7 +222,10 @@ std::string trial_summary(const Json& trials, const summary::Summary& run,
                   tinted(page.title, Tone::strong), trials["trials"].get<std::size_t>(),
                   trials["seeds"][0].get<std::uint64_t>(), extrapolation_line(scaled));
   text += findings_text(page.findings, true) + "\n" + extrapolation_caveats(scaled) +
-          overload_line(scaled) + details_text(page, "phases") + "\n" + warmup_found(trials);
+          overload_line(scaled) + warmup_found(trials);
+  for (const char* id : {"phases", "kinds", "load"}) {
+    if (const std::string tables = details_text(page, id); !tables.empty()) text += tables + "\n";
+  }
   add_service_metrics(text, run, page);
   if (run.cost) text += cost_summary(run) + "\n";
   text += details_text(page, "checks");
