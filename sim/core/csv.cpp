@@ -308,6 +308,13 @@ void CsvTable::find_margins() {
   header_.erase(header_.begin(), header_.begin() + static_cast<std::ptrdiff_t>(unnamed));
 }
 
+void CsvTable::keep_left_margin() {
+  CsvCell blank = header_.front();
+  blank.text.clear();
+  header_.insert(header_.begin(), left_margin_, blank);
+  left_margin_ = 0;
+}
+
 void CsvTable::drop_side_notes(std::vector<CsvCell>& cells, Skipped& skipped) const {
   // A stray separator may have pushed a value of a row that is too long into the margin.
   const std::size_t end =

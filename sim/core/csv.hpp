@@ -96,6 +96,8 @@ class CsvTable {
   const std::vector<CsvCell>& header() const { return header_; }
   /// The number of columns of notes before the table, which the header and the rows leave out.
   std::size_t left_margin() const { return left_margin_; }
+  /// Makes those columns part of the table. No row may have been read.
+  void keep_left_margin();
   /// The column with this heading, in any letter case unless one has exactly this spelling. Throws
   /// CsvError if there are several.
   std::optional<std::size_t> column(std::string_view heading) const;

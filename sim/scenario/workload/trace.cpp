@@ -425,6 +425,14 @@ RecordedTrace read_recorded_trace(std::string bytes, const TraceFormat& format,
   try {
     CsvTable table(std::move(bytes), TraceLayout::heading_test(format));
     if (!format.columns[TraceFormat::time]) table.find_header(TraceLayout::is_rare_time_heading);
+    // A column that the scenario chooses by its number holds no notes.
+    const auto is_in_margin = [&](const std::optional<TraceFormat::Column>& column) {
+      const auto* position = column ? std::get_if<std::size_t>(&*column) : nullptr;
+      return position != nullptr && *position > 0 && *position <= table.left_margin();
+    };
+    if (std::ranges::any_of(format.columns, is_in_margin) ||
+        (format.load && is_in_margin(format.load->column)))
+      table.keep_left_margin();
     choose_series(table, format);
     const TraceLayout layout(table, format);
     if (!read_load_series(table, layout, format, trace)) {

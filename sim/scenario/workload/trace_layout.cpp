@@ -112,10 +112,6 @@ std::optional<std::size_t> named_column(const CsvTable& table, const TraceFormat
   if (const auto* position = std::get_if<std::size_t>(&column)) {
     if (*position == 0) return std::nullopt;
     const std::size_t margin = table.left_margin();
-    if (*position <= margin) {
-      throw CsvError(place,
-                     fmt::format("column {} is beside the table (give it a heading)", *position));
-    }
     if (!header.empty() && *position > margin + header.size()) {
       throw CsvError(place, fmt::format("there is no column {} (the header has {})", *position,
                                         margin + header.size()));

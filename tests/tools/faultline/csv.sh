@@ -96,6 +96,9 @@ done
 # The index of a pandas table is no note.
 printf ',key\n0.5,a\n1.5,b\n' > sheet.csv
 expect 0 run web.json --set "$trace={\"file\": \"sheet.csv\", \"time\": 1, \"key\": \"key\"}"
+# Nor is a column that is chosen by its number.
+printf ',,key\n0.5,,a\n1.5,,b\n' > sheet.csv
+expect 0 run web.json --set "$trace={\"file\": \"sheet.csv\", \"time\": 1, \"key\": \"key\"}"
 # Columns are numbered as in the file.
 printf ',,at,key\nnote,,0.5,a\n,,1.5,b\n' > sheet.csv
 expect 0 run web.json --set "$trace={\"file\": \"sheet.csv\", \"time\": 3, \"key\": \"key\"}"

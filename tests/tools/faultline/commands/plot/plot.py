@@ -185,6 +185,7 @@ class Agreement(ProgramCase):
                      faults=[{"at": "4s", "for": "8s", "pause": "app/0"}],
                      expect=[{"metric": "availability", "above": share} for share in (0.99, 0.5)])
         self.assertIn("late answers", output(*"run one.json --no-report --out r".split()))
+        self.assertIn("late answers", output(*"run one.json --trials 2".split()))
         late, in_time = read_json("r/result.json")["expectations"]
         self.assertAlmostEqual(late["served_fraction"], 0.84, delta=0.03)
         self.assertNotIn("why", in_time)
