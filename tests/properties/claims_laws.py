@@ -101,7 +101,7 @@ def blamed_for_episode(it: Case) -> Claims:
                 continue
             # A timeout that outlasts the fault may have to be shorter than its remedy. Nothing
             # is refuted if the model allows no such value.
-            further = "x0.5" if episode["no_failover"] else each["remedy"]
+            further = "x0.5" if re.fullmatch(r'"?\d+m?s"?', each["remedy"]) else each["remedy"]
             for remedy in (each["remedy"], further, further):
                 value = remedied(value, remedy)
                 again = it.with_settings({"/{group}/{of}/{name}".format(**each): value})
@@ -178,8 +178,9 @@ def harms(result: Json) -> dict[str, float]:
     found = Findings(result)
     facts, = result["facts"]["workloads"].values()
     outages = [each["length"] for each in found.every("episode")
-               if each.get("shards", {}).get("without_leader") and each["times"] == 1]
-    outage = facts["outage"]["length"] or max(outages, default=0)
+               if "shards" in each and not each["shards"]["could_serve"]
+               and each["symptom"]["kind"] == "errors" and not each["symptom"]["outage"]]
+    outage = max([facts["outage"]["length"], *outages])
     sizes = {"lost_writes": lost_writes(result), "lost_updates": clients(result)["lost_updates"],
              "outage.longest": outage if outage > 1 else 0}
     return {metric: size for metric, size in sizes.items() if size}
