@@ -29,15 +29,10 @@ std::vector<summary::Cause> distinct_causes(const Episode& episode) {
   return causes;
 }
 
-/// A cause with its setting, shortened to fit into a row of a table.
-std::string row_title(summary::Cause cause) {
-  constexpr std::size_t max_length = 86;
-  const std::string ellipsis = " ...";
-  if (const std::size_t length = with_setting(cause).size(); length > max_length) {
-    const std::size_t room = cause.text.size() + max_length - length - ellipsis.size();
-    cause.text = cause.text.substr(0, cause.text.rfind(' ', room)) + ellipsis;
-  }
-  return with_setting(cause);
+summary::Cause largest_cause(const Episode& episode) {
+  return std::ranges::max(distinct_causes(episode), {}, [](const summary::Cause& each) {
+    return each.length.value_or(each.share);
+  });
 }
 
 }  // namespace
@@ -96,9 +91,7 @@ std::string reasons_text(const Episode& episode) {
 }
 
 std::string main_cause_text(const Episode& episode, const std::string& ending) {
-  const summary::Cause main =
-      std::ranges::max(distinct_causes(episode), {},
-                       [](const summary::Cause& each) { return each.length.value_or(each.share); });
+  const summary::Cause main = largest_cause(episode);
   if (main.share >= nearly_all) return "Cause: " + with_setting(main) + ending + ".";
   const std::string size =
       main.length > 0 ? wording::duration(main.length) : wording::whole_percent(main.share);
@@ -106,7 +99,7 @@ std::string main_cause_text(const Episode& episode, const std::string& ending) {
   return fmt::format("Largest cause ({}): {}.", size, with_setting(main));
 }
 
-std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& run) {
+Table causes_table(const Summary& run) {
   constexpr std::size_t max_named = 4;
   constexpr double min_share = 0.02;
   constexpr double min_failures = 10;
@@ -118,7 +111,7 @@ std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& 
     for (const summary::Cause& each : episode.causes) {
       in_episodes += weight * each.affected;
       if (each.reason == "unknown") continue;
-      counts[row_title(each)] += weight * each.affected;
+      counts[with_setting(each)] += weight * each.affected;
       explained += weight * each.affected;
     }
   }
@@ -138,12 +131,23 @@ std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& 
     others += size(causes.back());
     causes.pop_back();
   }
-  if (others > 0) causes.emplace_back("other causes", others);
+  if (others > 0) causes.emplace_back("smaller causes", others);
   if (failed - explained >= 0.5) causes.emplace_back("cause not found", failed - explained);
   cold_sort(causes, std::greater{}, size);
   if (failed < min_failures || causes.size() < 2 || size(causes[0]) >= nearly_all * failed)
     return {};
-  return causes;
+
+  const Episode& worst = run.diagnosis.episodes.front();
+  const std::string told = worst.reasons.empty() ? "" : with_setting(largest_cause(worst));
+  Table table{"causes", "why requests failed", {"requests", "share"}};
+  for (const auto& [cause, requests] : causes) {
+    table.rows.push_back(
+        {.title = cause,
+         .cells = {range_cell(requests, "none"),
+                   range_cell(requests / failed, "fraction", wording::whole_percent)},
+         .is_told = cause == told});
+  }
+  return table;
 }
 
 std::string stale_source_text(const summary::StaleSource& stale) {

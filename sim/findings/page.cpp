@@ -112,10 +112,8 @@ Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_detai
   const Summary& summary = run.summary;
   Page page{run.name, setup, findings_of_run(summary), {timeline_of(summary, "served")}};
   page.tables = {outcome_table(summary)};
-  Table causes{"causes", "why requests failed", {"requests"}};
-  for (const auto& [cause, requests] : causes_of_failures(summary))
-    causes.rows.push_back({cause, {range_cell(requests, "none")}});
-  if (!causes.rows.empty()) page.tables.push_back(causes);
+  if (Table causes = causes_table(summary); !causes.rows.empty())
+    page.tables.push_back(std::move(causes));
   page.remarks = closing_facts(summary);
   if (with_details) {
     page.details = phase_tables(summary);

@@ -138,7 +138,8 @@ class RunFindings {
   /// requests failed.
   void mark_details() {
     constexpr std::size_t max_length = 640;
-    std::size_t length = 0;
+    // A table of causes takes the room of a third finding.
+    std::size_t length = causes_table(run_).rows.empty() ? 0 : max_length;
     for (std::size_t i = 0; i < found_.size(); ++i) {
       Finding& each = found_[i];
       length += each.text().size();

@@ -26,6 +26,7 @@ struct Row {
   std::vector<Cell> cells{};  ///< A row without cells is the heading of the rows below it.
   std::string metric{};       ///< The path of its metric, if the whole row has one.
   bool in_fault = false;
+  bool is_told = false;        ///< The finding of the worst episode says the same.
   bool is_complement = false;  ///< The harm is one minus the share that a cell shows.
   FAULTLINE_FIELDS(title, cells, metric, in_fault)
 };

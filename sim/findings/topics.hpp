@@ -10,6 +10,7 @@
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/findings/clauses.hpp"
+#include "sim/findings/table.hpp"
 
 namespace faultline::findings {
 
@@ -70,7 +71,7 @@ std::string blocked_shards_text(const Episode& episode, const std::string& affec
 
 /// The causes of a run's failed requests with their numbers, the largest first. They add up to the
 /// requests that failed for any reason but a conflict. Empty unless several causes matter.
-std::vector<std::pair<std::string, Measured>> causes_of_failures(const Summary& run);
+Table causes_table(const Summary& run);
 
 /// Whether a finding with this text takes at most three lines of 100 columns.
 bool is_brief(const std::string& text);

@@ -28,6 +28,8 @@ EXAMPLES = [
              " --set /workloads/clients/timeout=5s"),
     ("4", "tidb etcd --crash leader@5s+20s --load 100/s --duration 30s"),
     ("4 6", f"{WRITE_BACK} cache --crash cache/0@8s+1s --load 500/s --duration 10s"),
+    ("6", "cassandra - --seed 47 --keys zipf --writes 50% --partition no-majority@5s+35s"
+          " --load 60/s --duration 50s"),
     ("5a", "load_balancer:rule=round_robin load_balancer:rule=least_requests --slow app/0"),
     ("5a 5b", "raft raft:heartbeat=90ms --load 100/s --duration 10s"),
     ("7a brief", "zookeeper - --crash zone@5s+25s --load 100/s --duration 35s"),
@@ -61,6 +63,9 @@ def draw(seed: int) -> tuple[str, str]:
             f" --duration 12s{spike}")
     fault = dice.choice(FAULTS + (LEADER_FAULTS if set(stores) <= set(WITH_LEADER) else []))
     length = dice.choice([10, 35])
+    if dice.random() < 0.25:  # Two different stores always differ clearly.
+        mark = "," if ":" in stores[0] else ":"
+        stores[1] = f"{stores[0]}{mark}work={dice.choice([100, 300])}us"
     return "1a 1b 3 4 5a 5b 6 7a brief", (
         f"{' '.join(stores)} {options} --{fault}@5s+{length}s --load 60/s"
         f" --duration {length + 15}s")

@@ -233,9 +233,15 @@ def no_difference(it: Case) -> Claims:
 
 @law("5b", "two seeds of one scenario have no winner")
 def no_winner(it: Case) -> Claims:
-    files = [write(f"seed-{more}.json", {**it.scenario, "seed": it.scenario["seed"] + more})
-             for more in (0, 1000)]
-    found = Findings(compare("seeds", *files))
+    # `compare` gives all sides one seed, so `report` compares two folders instead. The harm of a
+    # fault depends on the phases of timers, which only trials can tell from a real difference.
+    trials = "3" if it.result["faults"] else "1"
+    for more in (0, 1000):
+        output("run", "run/scenario.json", "--seed", str(it.scenario["seed"] + more), "--trials",
+               trials, "-j", "1", "--out", f"seeds/{more}", "--no-report", "--no-history")
+    write("seeds/comparison.json", {"folders": ["0", "1000"], "unmet": []}, indent=1)
+    call("report", "seeds", env={"PATH": ""}, status=None)
+    found = Findings(read_json("seeds/findings.json"))
     yield "trade_off" not in found, found.text
 
 

@@ -80,6 +80,7 @@ void WriteLedger::holds(Time at, EndpointId node, Key key, Value value) {
     overwrites_.push_back({now, before});
     overwritten = before;
   } else {
+    add(beaten_, before);
     drops_.push_back({at, value, before, node, first});
   }
   copy.write = now;
@@ -95,9 +96,11 @@ void WriteLedger::received(Time at, EndpointId node, Key key, Value value) {
     add(hinted_, write);
   } else if (copy.write != write) {
     add(held_, write);
-    if (at <= history_.operations[copy.write].completed) {
+    // A late copy of a write that has lost its conflict may meet a fresh write. It stays lost.
+    if (at <= history_.operations[copy.write].completed && !has(beaten_, write)) {
       overwrites_.push_back({copy.write, write});
     } else {
+      add(beaten_, write);
       drops_.push_back({at, Value{copy.write} + 1, write, node, false});
     }
   }

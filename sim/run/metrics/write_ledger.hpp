@@ -152,6 +152,7 @@ class WriteLedger {
   std::vector<NodeRecord> nodes_;  ///< by endpoint
   std::vector<bool> held_;
   std::vector<bool> hinted_;
+  std::vector<bool> beaten_;  ///< A node gave them up for a write that had already completed.
   std::vector<bool> merged_;
   std::vector<bool> abandoned_;
   std::vector<Overwrite> recent_overwrites_;

@@ -3,9 +3,34 @@
 #include <fmt/ranges.h>
 
 #include "tools/faultline/screens/timeline.hpp"
+#include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {
+namespace {
+
+/// The table of causes continues the finding of the worst episode, without the cause that it names.
+std::string findings_with_causes(const findings::Page& page) {
+  const findings::Findings& all = page.findings;
+  const auto causes = std::ranges::find(page.tables, "causes", &findings::Table::id);
+  if (causes == page.tables.end()) return findings_text(all, false);
+  auto rest = std::ranges::find_if(
+      all, [](const auto& each) { return each.id == "episode" && !each.is_detail; });
+  const bool follows =
+      rest != all.end() && std::ranges::any_of(causes->rows, &findings::Row::is_told);
+  if (rest != all.end())
+    rest = std::find_if(rest + 1, all.end(), [](const auto& each) { return each.id != "note"; });
+  std::string text = findings_text({all.begin(), rest}, false);
+  std::string lead = follows ? "  Other causes:" : "  All causes:";
+  for (const findings::Row& row : causes->rows) {
+    if (follows && row.is_told) continue;
+    text += terminal::paragraph(row.title, fmt::format("{} {:>4}  ", lead, row.cells[1].text));
+    lead.assign(lead.size(), ' ');
+  }
+  return text + findings_text({rest, all.end()}, false);
+}
+
+}  // namespace
 
 std::string findings_text(const findings::Findings& findings, bool verbose) {
   std::string text;
@@ -13,8 +38,9 @@ std::string findings_text(const findings::Findings& findings, bool verbose) {
     if (finding.is_detail && !verbose) continue;
     const auto tone =
         finding.tone == summary::Tone::bad ? terminal::Tone::bad : terminal::Tone::plain;
-    text +=
-        tinted(terminal::paragraph(finding.text() + (verbose ? finding.aside : ""), "- "), tone);
+    text += tinted(layout::wrap(finding.id == "note" ? "  " : "- ",
+                                finding.text() + (verbose ? finding.aside : ""), 2),
+                   tone);
   }
   return text;
 }
@@ -50,8 +76,8 @@ std::string page_text(const findings::Page& page) {
   const std::string setup = fmt::format("{}{}{}", page.title, page.title.empty() ? "" : ": ",
                                         fmt::join(page.setup.phrases, ", "));
   std::string text = setup.empty() ? "" : terminal::paragraph(setup, "") + "\n";
-  text += findings_text(page.findings, false) + "\n" + picture_text(page);
-  for (const findings::Table& each : page.tables) text += table_text(each) + "\n";
+  text += findings_with_causes(page) + "\n" + picture_text(page);
+  text += table_text(page.tables[0]) + "\n";
   if (page.remarks.empty()) return text;
   return text + terminal::paragraph(fmt::format("{}", fmt::join(page.remarks, " ")), "");
 }
