@@ -100,14 +100,22 @@ std::string failover_caveats(const Summary& run) {
   return text;
 }
 
-/// Whom an outage hit: "writes of 33 % of clients". It is empty if that was everyone.
-std::string extent_text(const summary::Outage& outage) {
-  const std::string kind = outage.kind.empty() ? "" : wording::operations_of_kind(outage.kind);
-  const std::string share = outage.keys < 1 ? wording::whole_percent(outage.keys) + " of keys"
-                            : outage.clients < 1
-                                ? wording::whole_percent(outage.clients) + " of clients"
-                                : "";
-  return kind.empty() ? share : kind + joined_by("of", share);
+/// What each outage hit. There is no row if all of them hit everything.
+std::optional<Row> extent_row(const std::vector<summary::Outage>& outages) {
+  const bool keys = std::ranges::any_of(outages, [](const auto& each) { return each.keys < 1; });
+  const bool clients =
+      std::ranges::any_of(outages, [](const auto& each) { return each.clients < 1; });
+  bool is_partial = keys || clients;
+  Row row{fmt::format("  {} affected", !keys ? "clients" : (clients ? "keys or clients" : "keys")),
+          {},
+          "outage.extent"};
+  for (const summary::Outage& each : outages) {
+    Cell& cell = row.cells.emplace_back(range_cell(each.length > 0 ? each.keys * each.clients : 0,
+                                                   "fraction", wording::whole_percent));
+    if (!each.kind.empty()) cell.text += " (" + wording::operations_of_kind(each.kind) + ")";
+    is_partial |= !each.kind.empty();
+  }
+  return is_partial ? std::optional(row) : std::nullopt;
 }
 
 /// Whether an outage hit at least as much as another, so that the longer one is the worse one.
@@ -266,16 +274,7 @@ class TradeOffs {
           !(each.always_shown && std::ranges::any_of(each.values, is_positive)))
         continue;
       rows.push_back(each.row());
-      Row extent{"  it hit", {}, "outage.extent"};
-      bool is_partial = false;
-      for (const summary::Outage& outage : each.outages) {
-        const std::string text = extent_text(outage);
-        is_partial |= !text.empty();
-        extent.cells.push_back(outage.length > 0 ? Cell{text.empty() ? "all requests" : text,
-                                                        outage.keys * outage.clients, "fraction"}
-                                                 : Cell{});
-      }
-      if (is_partial) rows.push_back(extent);
+      if (const auto extent = extent_row(each.outages)) rows.push_back(*extent);
     }
     return rows;
   }
@@ -351,10 +350,10 @@ class TradeOffs {
     if (standing.topic == "availability") value.swap(last);
     if (value != last) value += " to " + last;
     if (standing.topic == "outage" && is_price && side.size() == 1) {
-      summary::Outage outage = standing.outages[most];
-      outage.clients = 1;  // The sentence names their places instead.
-      value +=
-          joined_by("for", extent_text(outage)) + joined_by("in", wording::listed(outage.places));
+      const summary::Outage& outage = standing.outages[most];
+      if (!outage.kind.empty()) value += " for " + wording::operations_of_kind(outage.kind);
+      if (outage.keys < 1) value += " on " + wording::whole_percent(outage.keys) + " of keys";
+      value += joined_by("in", wording::listed(outage.places));
     }
     if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
       found.predicate.replace(at, 2, value);

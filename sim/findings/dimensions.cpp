@@ -371,7 +371,8 @@ class DimensionList {
       return;
     }
     Dimension& added = add("cost.monthly", "monthly cost", "cost",
-                           {[](const Summary& run) { return run.bill().monthly; }},
+                           {[](const Summary& run) { return run.bill().monthly; },
+                            first_.workloads.front().name, first_.billed_phase(), "cost.monthly"},
                            {"", "costs less ({} a month)", "costs {} a month"});
     added.format = [currency](double amount) { return wording::number(amount) + " " + currency; };
     added.always_shown = true;

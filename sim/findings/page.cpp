@@ -145,8 +145,10 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
 
   // Different systems differ in too many settings for a short screen.
   constexpr std::size_t three_lines = 280;
+  const bool models_differ = std::ranges::any_of(
+      settings, [](const auto& each) { return each.setting.ends_with(".model"); });
   if (const std::string text = settings_text(settings, runs[0].summary);
-      text.size() > three_lines) {
+      models_differ || text.size() > three_lines) {
     for (std::size_t i = 0; i < runs.size(); ++i) {
       Names own = setups[i].phrases;
       std::erase_if(own, is_shared);

@@ -97,7 +97,8 @@ void WriteLedger::received(Time at, EndpointId node, Key key, Value value) {
   } else if (copy.write != write) {
     add(held_, write);
     // A late copy of a write that has lost its conflict may meet a fresh write. It stays lost.
-    if (at <= history_.operations[copy.write].completed && !has(beaten_, write)) {
+    if (has(beaten_, write)) return;
+    if (at <= history_.operations[copy.write].completed) {
       overwrites_.push_back({copy.write, write});
     } else {
       add(beaten_, write);

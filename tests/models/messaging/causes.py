@@ -293,8 +293,7 @@ class Unfinished(Case):
         for words in [], ["--trials", "2"]:
             with self.subTest(words):
                 text = faultline("run", self.failing(0.1), "--verbose", *words).stdout
-                self.assertRegex(text, r"†10\d")
-                self.assertIn("† understated", text)
+                self.assertRegex(text, r"\n  steady .*at least 10\d")
 
 
 if __name__ == "__main__":

@@ -32,7 +32,8 @@ class Pages(ProgramCase):
         screen, first = shown(line)
         self.assertEqual(first["page"]["setup"]["command"].replace("'", ""), f"faultline {line}")
         for each in first["page"]["tables"][0]["rows"]:
-            self.assertIn(" ".join(cell["text"] for cell in each["cells"] if "text" in cell), screen)
+            texts = [cell["text"] for cell in each["cells"] if "text" in cell]
+            self.assertIn(" ".join(texts), screen)
         output("report", "out")
         self.assertEqual(read_json("out/findings.json"), first)
         self.assertRegex(Path("out/report.html").read_text(), "37 % writes.*faultline run etcd")
@@ -67,7 +68,7 @@ class Pages(ProgramCase):
     def test_an_outage_says_whose_writes_it_hit(self):
         _, found = shown("compare quorum:R=1,W=2 quorum:ap --regions 3 --load 90/s --duration 25s "
                          "--partition minority@5s+15s")
-        self.assertRegex(row(found["page"], "outage.extent")[0]["text"], r"writes of 3\d % of cli")
+        self.assertRegex(row(found["page"], "outage.extent")[0]["text"], r"3\d % \(writes\)")
 
     def test_long_names_give_short_labels(self):
         _, found = shown("compare load_balancer:rule=round_robin load_balancer:rule=least_requests "

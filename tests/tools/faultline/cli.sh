@@ -67,7 +67,7 @@ says "Expectations met: 1 of 1."
 expect 0 run small.json --verbose
 silent
 says "clients -> store"
-says "  reads p50 "
+says "  read p50 "
 says "linearizable"
 says " at the median and "
 says "met   availability of clients"
@@ -79,7 +79,7 @@ says "ended early"
 says "UNMET availability of clients: above 0.5: clients reached max_operations"
 expect 1 run small.json --set /expect/0/above=1 --verbose
 says "UNMET"
-says "no interval for availability, goodput/s, p50, p99"
+says "no interval for availability, p50, p99, goodput/s"
 expect 0 run small.json --set /duration=60s --no-report --out long --verbose
 says " ± "
 says "confidence interval within this run"
@@ -354,7 +354,7 @@ expect 0 reproduce unpaired
 expect_killed run small.json --set /duration=2000s --trials 3 --no-report --out lost \
   --set /workloads/clients/arrivals/poisson=20/s
 warns "small: trial 1 (seed 4) is lost: ended by signal 9 (Killed)"
-says "(2 trials, first seed "
+says "highest of 2 trials"
 node -e '
   const read = (file) => JSON.parse(require("fs").readFileSync("lost/" + file + ".json"));
   const { trials, seeds } = read("trials");
@@ -451,7 +451,7 @@ warns 'did you mean "read_quorum"?'
 
 # ---- compare, many trials ------------------------------------------------------------------------
 sed 's|200/s|205/s|' small.json > busier.json
-expect 0 compare small.json busier.json --trials 8 -j 2
+expect 0 compare small.json busier.json --trials 8 -j 2 --verbose
 silent
 says "differ significantly (*)"
 says "Holm"
@@ -484,10 +484,10 @@ fi
 # Without faults there is one phase, with a crash there are three: the whole run is in both.
 sed 's|"expect"|"faults": [{"at": "0.5s", "for": "1s", "crash": "here/1"}],\n  "expect"|' \
   small.json > crashing.json
-expect 0 compare small.json crashing.json --trials 3
-grep -q '^all' out || complain "nothing is compared: $(< out)"
+expect 0 compare small.json crashing.json --trials 3 --verbose
+grep -q 'difference in availability' out || complain "nothing is compared: $(< out)"
 says "of 7 metrics"
-expect 0 compare small.json small.json --trials 4
+expect 0 compare small.json small.json --trials 4 --verbose
 says "small (small-2): 0 of "
 says "same"
 sed 's|"clients"|"others"|' small.json > apart.json
@@ -500,7 +500,7 @@ says "small: precision reached: each confidence interval is within ± 5.0 % of i
 says "busier: precision reached"
 expect 0 compare small.json busier.json --precision 0.1% --metric throughput --max-trials 11 -j 2
 says "busier: 11 trials were not enough for 0.1 %"
-says "Paired differences of 11 trials"
+says "highest of 11 trials"
 expect 2 compare small.json
 warns "needs at least two scenarios"
 expect 2 compare small.json busier.json --trials 0 --out refused

@@ -85,14 +85,14 @@ says "Expectations met: 1 of 1."
 says "results cramped/result.json"
 kept result.json scenario.json timeseries.csv
 cramped run busy.json --trials 3 -j 2
-says "(3 trials, "
+says "highest of 3 trials"
 says "results cramped/trials.json"
 kept result.json scenario.json timeseries.csv trials.json trials_timeseries.csv
 cramped compare busy.json busy.json
 says "No clear difference"
 kept comparison.json busy/result.json busy-2/result.json
 cramped compare busy.json busy.json --trials 2
-says "Paired differences of 2 trials"
+says "highest of 2 trials"
 kept comparison.json busy/trials.json busy-2/trials.json
 
 # Where there is no more room for what trials measure, those that have ended are what counts.
@@ -107,7 +107,7 @@ wait "$running" || status=$?
 (( status == 2 )) || complain "no room for the third trial, and the exit status is $status"
 warns "/3: cannot be written: "
 warns "TMPDIR for temporary files"
-says "(2 trials, "
+says "highest of 2 trials"
 says "results stopped/trials.json"
 [[ -s stopped/result.json && -z $(ls temporary) ]] ||
   complain "no room for the third trial: $(ls -R stopped temporary)"

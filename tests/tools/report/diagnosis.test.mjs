@@ -87,5 +87,5 @@ test('every view lists declared metrics', () => {
   const undeclared = Object.values(views)
     .flat()
     .filter((path) => !(path in workload) && !(path in service));
-  assert.deepEqual([...new Set(undeclared)], ['lost_writes']); // models declare it
+  assert.deepEqual([...new Set(undeclared)], []);
 });

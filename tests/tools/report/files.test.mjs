@@ -99,7 +99,7 @@ test('a sweep leaves a page with its points and pictures', () =>
       const page = readFileSync(join(folder, 'sweep.html'), 'utf8');
       has(page, /<h1>made-up: a sweep<\/h1>\n<p>Made up<\/p>/);
       has(page, /read_quorum <span class="dim">\(\/services\/store\/read_quorum\)/);
-      has(page, /1 \*/);
+      has(page, /1 ★/);
       const files = readdirSync(folder);
       for (const name of ['pareto', 'lines-latency-p99', 'lines-stale-fraction']) {
         assert.ok(files.includes(`${name}.svg`) && files.includes(`${name}.vl.json`), name);
@@ -192,7 +192,7 @@ test('a comparison of trials has differences in its table and names the correcti
     decidedIn(folder);
     assert.deepEqual(run('--compare', folder, ...folders), {status: 0, stdout: '', stderr: ''});
     const page = readFileSync(join(folder, 'report.html'), 'utf8');
-    has(page, /\+73\u00a0ms ±\u00a06\u00a0★/);
+    has(page, /\+73\u00a0ms ±\u00a06\u00a0\*/);
     has(page, /other: 2 of 4 metrics differ significantly/);
     has(page, /by Holm&#39;s correction|by Holm's correction/);
     assert.ok(readdirSync(folder).includes('difference-latency-p99.svg'));

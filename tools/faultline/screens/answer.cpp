@@ -7,6 +7,7 @@
 #include "tools/faultline/screens/page_screen.hpp"
 #include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/screens/trial_summary.hpp"
+#include "tools/faultline/screens/warmups.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 
 namespace faultline {
@@ -49,11 +50,11 @@ std::string run_screen(const Json& result, const summary::Summary& run, const fi
     return text + (repeats ? trial_summary(result, run, page) + late_answer_lines(result, "")
                            : run_summary(result, run, page));
   const Json& scaled = member_at(result, {"extrapolation"});
-  text +=
-      page_text(page) + extrapolation_line(scaled) +
-      (repeats ? overload_line(scaled) + extrapolation_caveats(scaled) + trial_caveats(result, "")
-               : "") +
-      findings::open_guesses_text(run.guesses, false);
+  text += page_text(page) + extrapolation_line(scaled) +
+          (repeats ? warmup_found(result) + overload_line(scaled) + extrapolation_caveats(scaled) +
+                         trial_caveats(result, "")
+                   : "") +
+          findings::open_guesses_text(run.guesses, false);
   if (const std::size_t all = result["expectations"].size(); all > 0) {
     const Json unmet = repeats ? unmet_in_trials(Json::array({result})) : unmet_in({result});
     for (const Json& each : unmet) text += expectation_line(each["text"], false);

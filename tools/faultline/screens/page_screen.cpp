@@ -52,6 +52,7 @@ std::string table_text(const findings::Table& table) {
   for (const findings::Row& row : table.rows) {
     summary::Names texts{(row.cells.empty() ? "" : "  ") + row.title};
     for (const findings::Cell& cell : row.cells) texts.push_back(cell.text);
+    while (texts.size() > 2 && texts.back().empty()) texts.pop_back();
     drawn.add(texts, row.cells.empty() ? terminal::Tone::strong : terminal::Tone::plain);
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       if (row.cells[i].tone == summary::Tone::bad) drawn.tint(i + 1, terminal::Tone::bad);
