@@ -32,7 +32,8 @@ class Case(ProgramCase):
         result = played(scenario)
         self.service = result["services"]["db"]
         self.found = Findings(result)
-        self.said = self.found.text
+        causes = [row["title"] for table in result["page"]["tables"][1:] for row in table["rows"]]
+        self.said = " ".join([self.found.text, *causes])
         self.users = result["workloads"]["users"]["phases"]["all"]
         self.db = result["services"]["db"]["phases"]["all"]
         self.outage = self.users["outage"]["longest"]

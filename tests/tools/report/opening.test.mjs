@@ -72,7 +72,9 @@ test('a PACELC class is shown without codes', () => {
 
 test('a comparison shows the typed names, and its table after the main picture', () => {
   const out = resultsOf('compare etcd postgres --no-report');
-  const decided = {findings: [], names: ['a:1', 'b:2'], table: [{title: 'lost', cells: ['0', '<4']}]};
+  const names = ['a:1', 'b:2'];
+  const rows = [{title: 'lost', cells: [{text: '0'}, {text: '<4'}]}];
+  const decided = {findings: [], names, page: {tables: [{id: 'outcome', columns: names, rows}]}};
   writeFileSync(join(out, 'findings.json'), JSON.stringify(decided));
   succeed('node', [report, '--compare', out, join(out, 'etcd'), join(out, 'postgres')]);
   const [picture, next] = readFileSync(pageIn(out), 'utf8').split('</figure>');

@@ -9,6 +9,7 @@ import test from 'node:test';
 import {fileURLToPath} from 'node:url';
 
 import {noBrowser, startBrowser} from './browser.mjs';
+import {decided} from './decided.mjs';
 import {
   comparisonOf,
   madeUp,
@@ -46,7 +47,8 @@ function drawPages(folder) {
     write(folders[i], 'timeseries.csv', ['time,scope,name,metric,value', ...rows].join('\n'));
     write(folders[i], 'result.json', result);
     write(folders[i], 'architecture.json', architecture);
-    write(folders[i], 'findings.json', {findings, facts, facts_of_trials: facts});
+    const {page} = decided('result.json', result);
+    write(folders[i], 'findings.json', {findings, page, facts, facts_of_trials: facts});
   });
   write(folders[1], 'trials.json', trialsOf(names[1]));
   write(folders[1], 'trials_timeseries.csv', seriesOfTrials(names[1]));

@@ -98,7 +98,7 @@ test('a comparison draws and lists the declared metrics of all runs', () => {
   const {values} = named(charts, 'compare-metric-lag-store').layer.at(-1).data;
   assert.deepEqual([...new Set(values.map((/** @type {any} */ {series}) => series))], ['one', 'all']);
   const page = comparisonPage(runs, null, charts, [], ['a', 'b']);
-  assert.match(page, /<td>lost<\/td><td class="bad" data-of="one">7<\/td><td data-of="all">0</);
+  assert.match(page, />lost<\/td><td class="bad" data-of="one">7<\/td><td data-of="all">0</);
   assert.match(page, /delivery, measured<.*>lossy<.*>exactly-once</);
 });
 
