@@ -12,7 +12,7 @@ import {keyOf, slowMark} from './words.mjs';
  * @typedef {import('./words.mjs').Run} Run
  * @typedef {object} Outcome
  * @property {Record<string, any>} result  what `faultline run --json` prints
- * @property {string} digest  of that output, as tests/project/course.py computes it
+ * @property {string} [digest]  of that output, as tests/project/course.py computes it
  * @property {any} [folder]  the result folder as tools/report reads it, if it was asked for
  * @property {{time: number, name: string, metric: string, value: number}[]} series
  * @typedef {(run: Run) => Outcome} Outcomes
