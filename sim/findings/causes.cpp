@@ -104,6 +104,7 @@ Table causes_table(const Summary& run) {
   constexpr double min_share = 0.02;
   constexpr double min_failures = 10;
   summary::Keyed<double> counts;
+  summary::Keyed<Names> settings;  // Reads and writes may have one reason, and two settings.
   double explained = 0;
   double in_episodes = 0;
   for (const Episode& episode : run.diagnosis.episodes) {
@@ -111,7 +112,9 @@ Table causes_table(const Summary& run) {
     for (const summary::Cause& each : episode.causes) {
       in_episodes += weight * each.affected;
       if (each.reason == "unknown") continue;
-      counts[with_setting(each)] += weight * each.affected;
+      counts[each.text] += weight * each.affected;
+      if (!each.setting.empty() && std::ranges::count(settings(each.text), each.setting) == 0)
+        settings[each.text].push_back(each.setting);
       explained += weight * each.affected;
     }
   }
@@ -138,11 +141,13 @@ Table causes_table(const Summary& run) {
     return {};
 
   const Episode& worst = run.diagnosis.episodes.front();
-  const std::string told = worst.reasons.empty() ? "" : with_setting(largest_cause(worst));
+  const std::string told = worst.reasons.empty() ? "" : largest_cause(worst).text;
   Table table{"causes", "why requests failed", {"requests", "share"}};
   for (const auto& [cause, requests] : causes) {
     table.rows.push_back(
-        {.title = cause,
+        {.title = settings(cause).empty()
+                      ? cause
+                      : fmt::format("{} ({})", cause, fmt::join(settings(cause), ", ")),
          .cells = {range_cell(requests, "none"),
                    range_cell(requests / failed, "fraction", wording::whole_percent)},
          .is_told = cause == told});

@@ -70,6 +70,10 @@ class Pages(ProgramCase):
                          "--partition minority@5s+15s")
         self.assertRegex(row(found["page"], "outage.extent")[0]["text"], r"3\d % \(writes\)")
 
+    def test_one_cause_with_two_settings_needs_no_table(self):
+        _, found = shown("run cassandra:QUORUM --crash 2@10s+10s --duration 25s --load 100/s")
+        self.assertEqual([each["id"] for each in found["page"]["tables"]], ["outcome"])
+
     def test_long_names_give_short_labels(self):
         _, found = shown("compare load_balancer:rule=round_robin load_balancer:rule=least_requests "
                          "--duration 3s")

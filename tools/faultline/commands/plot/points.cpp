@@ -247,14 +247,23 @@ std::string phase_of(const PlotPoint& point, const std::string& start) {
 void add_loads(PlotPoint& point, Json& measured, const Json& result) {
   point.capacity_caveat =
       findings::no_cpu_clause(summary::read_summary(result).services_without_cpu());
+  bool is_upper_bound = false;
   for (Json& workload : measured["workloads"]) {
     for (auto& [phase, metrics] : workload["phases"].items()) {
       const Json& limits = member_at(result, {"bottlenecks", phase});
       // A system that already fails has another limit.
-      if (!limits.empty() && number_at(metrics, {"availability"}) >= 0.9)
-        metrics["capacity"] = member_at(limits[0], {"saturates_at"});
+      if (limits.empty() || !(number_at(metrics, {"availability"}) >= 0.9)) continue;
+      metrics["capacity"] = member_at(limits[0], {"saturates_at"});
+      const double bound = number_at(limits[0], {"load"}) / number_at(limits[0], {"utilisation"});
+      if (metrics["capacity"].is_null() && member_at(limits[0], {"saturated"}) != true &&
+          bound > 0) {
+        metrics["capacity"] = bound;
+        is_upper_bound = true;
+      }
     }
   }
+  if (is_upper_bound)
+    point.capacity_caveat += "; only an upper bound, since a hot row's lock may saturate first";
   for (const auto& [name, service] : member_at(result, {"services"}).items()) {
     for (const auto& [phase, rates] : member_at(service, {"request_rate_by_node"}).items()) {
       Json& metrics = measured["services"][name]["phases"][phase];
