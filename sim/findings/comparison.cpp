@@ -159,10 +159,12 @@ struct Standing : Dimension {
     });
   }
 
-  /// Whether two single runs lie within three standard errors. None against some is no noise.
+  /// Whether two single runs lie within three standard errors.
   bool is_noise(const ComparedRuns& runs, std::size_t low, std::size_t high) const {
-    const auto error = [&](std::size_t run) { return values[run] * noise(runs[run].summary); };
-    return noise && !runs[0].summary.trials.known() && values[low] > 0 &&
+    const auto error = [&](std::size_t run) {
+      return values[run] > 0 ? values[run] * noise(runs[run].summary) : 0;
+    };
+    return noise && !runs[0].summary.trials.known() && (values[low] > 0 || none_may_be_chance) &&
            values[high] - values[low] < 3 * std::hypot(error(low), error(high));
   }
 

@@ -35,6 +35,13 @@ class DimensionList {
     return std::ranges::any_of(runs_, holds, &ComparedRun::summary);
   }
 
+  /// Whether the settings of all runs allow stale reads, and for the same reason.
+  bool share_stale_risk() const {
+    const std::string risk = first_.risk("stale_reads");
+    return !risk.empty() &&
+           !any_run([&](const Summary& run) { return run.risk("stale_reads") != risk; });
+  }
+
   void for_each_workload(void (DimensionList::*add_own)()) {
     for (const Workload* each : ranking(
              first_.workloads, [](const Workload& w) { return w.all().operations.value_or(0); })) {
@@ -181,6 +188,7 @@ class DimensionList {
     all_.back().noise = [phase, name = workload_](const Summary& run) {
       return 1 / std::sqrt(run.workloads[name].phases[phase].stale_reads);
     };
+    all_.back().none_may_be_chance = share_stale_risk();
     if (is_during_or_after_fault(phase) && usual_ == "before")
       add("stale_fraction", "  without faults", "", metric_in(usual_, "stale_fraction"));
   }
@@ -201,11 +209,13 @@ class DimensionList {
         return check.violated() ? violated_level : (check.passed() ? 1 : Measured::unknown);
       };
       const std::string property = property_checked_by(model);
-      Dimension& added = add(
-          "checks", wording::in_words(name),
-          any_run([&](const Summary& run) { return level(run) == violated_level; }) ? "guarantee"
-                                                                                    : "",
-          {level}, {"is " + property, "stayed " + property, "was not " + property});
+      Dimension& added =
+          add("checks", wording::in_words(name),
+              !share_stale_risk() &&
+                      any_run([&](const Summary& run) { return level(run) == violated_level; })
+                  ? "guarantee"
+                  : "",
+              {level}, {"is " + property, "stayed " + property, "was not " + property});
       added.format = [](double value) {
         return value == 0 ? "guaranteed" : (value == 1 ? "not violated" : "violated");
       };
@@ -241,8 +251,11 @@ class DimensionList {
     added.id = "capacity";
     // Few requests give only a rough utilisation.
     double requests = 1;
+    const auto& busiest = first_.bottlenecks(first_.billed_phase());
+    const bool only_writes_count = !busiest.empty() && busiest[0].resource == "apply_threads";
     for (const Workload& each : first_.workloads)
-      requests += each.baseline().operations.value_or(0);
+      requests += each.baseline().operations.value_or(0) -
+                  (only_writes_count ? each.baseline().kinds["get"].operations.value_or(0) : 0);
     added.min_ratio = std::max(1.2, 1 + 5 / std::sqrt(requests));
     added.always_shown = !any_run([](const Summary& run) { return !run.capacity().known(); });
   }
@@ -307,7 +320,10 @@ class DimensionList {
       }
     }
     add("goodput", "goodput" + when(usual_), "load", metric_in(usual_, "goodput"),
-        {"", "had a higher goodput ({})", "had a goodput of only {}"});
+        {"", "had a higher goodput ({})", "had a goodput of only {}"})
+        .noise = [phase = usual_, name = workload_](const Summary& run) {
+      return 1 / std::sqrt(run.workloads[name].phases[phase].ok);
+    };
   }
 
   /// Whether some model found that count worth a warning.

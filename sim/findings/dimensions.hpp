@@ -34,6 +34,7 @@ struct Dimension {
   std::string unit{};
   /// The relative standard error of the value in a single run, where it is known.
   std::function<double(const Summary&)> noise{};
+  bool none_may_be_chance = false;  ///< Otherwise none against some is always a difference.
   /// It counts only if no earlier dimension has shown the difference.
   bool is_fallback = false;
   bool is_complement = false;  ///< Its value is the share not served, and tables show the rest.

@@ -9,7 +9,7 @@ class OutcomeTable {
  public:
   explicit OutcomeTable(const Summary& run) : run_(run) {}
 
-  Table table() {
+  Table table(const std::vector<Gauge>& gauges) {
     constexpr std::size_t max_workloads = 6;
     std::size_t shown = 0;
     for (const Workload* each : ranking(run_.workloads, [](const auto& workload) {
@@ -18,14 +18,20 @@ class OutcomeTable {
       if (++shown <= max_workloads) add_workload(*each);
     }
     add_metric("availability", "availability");
-    add_metric("goodput", "goodput");
+    // The parts of a chain need the room of what tells little.
+    const auto is_change = [](const summary::Fault& each) { return wording::is_change(each.kind); };
+    if (gauges.empty() || run_.faults.empty() || std::ranges::any_of(run_.faults, is_change))
+      add_metric("goodput", "goodput");
     add_metric("p50", "latency.p50");
     add_metric("p99", "latency.p99");
-    add_metric("stale reads", "stale_fraction");
+    if (gauges.empty() ||
+        std::ranges::any_of(rows_, [](const Requests* of) { return of->stale_fraction >= 0.001; }))
+      add_metric("stale reads", "stale_fraction");
     add_metric("missed own write", "missed_own_writes");
     add_metric("degraded", "degraded_fraction");
     if (run_.workloads.size() == 1)
       add_column("delivery p99", true, [&](const Requests& of) { return delivery_in(of.name); });
+    for (const Gauge& each : gauges) add_gauge(each);
     if (shown > max_workloads)
       table_.notes.push_back(fmt::format("and {} more", shown - max_workloads));
     if (std::ranges::any_of(
@@ -92,6 +98,13 @@ class OutcomeTable {
     });
   }
 
+  void add_gauge(const Gauge& gauge) {
+    std::vector<Cell> cells;
+    cells.reserve(rows_.size());
+    for (const Requests* each : rows_) cells.push_back(gauge_cell(run_, gauge, each->name));
+    if (is_telling(gauge, cells)) table_.add_column(gauge.title, cells, true);
+  }
+
   /// The p99 of the slowest consumer, from publishing to processing.
   Cell delivery_in(const std::string& phase) const {
     Cell slowest;
@@ -116,6 +129,8 @@ class OutcomeTable {
 
 }  // namespace
 
-Table outcome_table(const Summary& run) { return OutcomeTable(run).table(); }
+Table outcome_table(const Summary& run, const std::vector<Gauge>& gauges) {
+  return OutcomeTable(run).table(gauges);
+}
 
 }  // namespace faultline::findings

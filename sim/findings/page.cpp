@@ -111,7 +111,7 @@ Table settings_table(const std::vector<summary::DifferingSetting>& settings, con
 Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_details) {
   const Summary& summary = run.summary;
   Page page{run.name, setup, findings_of_run(summary), {timeline_of(summary, "served")}};
-  page.tables = {outcome_table(summary)};
+  page.tables = {outcome_table(summary, setup.gauges)};
   if (Table causes = causes_table(summary); !causes.rows.empty())
     page.tables.push_back(std::move(causes));
   page.remarks = closing_facts(summary);
@@ -136,6 +136,7 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
   Page page{"", setups[0], answer.findings};
   std::erase_if(page.setup.phrases, std::not_fn(is_shared));
   page.tables = {{"outcome", "", names, "", answer.table}};
+  add_gauge_rows(runs, setups, page.tables[0]);
   bool all_served = true;
   for (std::size_t i = 0; i < runs.size(); ++i) {
     page.timelines.push_back(timeline_of(runs[i].summary, names[i]));
@@ -155,8 +156,7 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
       if (!own.empty())
         page.remarks.push_back(fmt::format("{} has {}.", names[i], fmt::join(own, ", ")));
     }
-    page.remarks.push_back(
-        fmt::format("--verbose lists the {} settings that differ.", settings.size()));
+    page.remarks.emplace_back("--verbose lists the settings that differ.");
   } else if (!settings.empty()) {
     page.remarks.push_back(text);
   }

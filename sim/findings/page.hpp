@@ -11,10 +11,18 @@
 
 namespace faultline::findings {
 
+/// A metric of one part of a chain, which the short screen shows beside what clients saw.
+struct Gauge {
+  std::string service, metric;
+  std::string title;  ///< It names both, as in "redis hits".
+  FAULTLINE_FIELDS(service, metric, title)
+};
+
 struct PageSetup {
   Names phrases{};        ///< They describe the design, its load and its faults.
   std::string command{};  ///< It is empty if it was not recorded.
-  FAULTLINE_FIELDS(phrases, command)
+  std::vector<Gauge> gauges{};
+  FAULTLINE_FIELDS(phrases, command, gauges)
 };
 
 /// The share of requests that were served in equal steps of one run.

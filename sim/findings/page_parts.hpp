@@ -17,7 +17,12 @@ Timeline timeline_of(const Summary& run, const std::string& name);
 double missed(const Timeline::Line& line);
 
 /// What clients saw, by phase. Without faults it is by kind of request, or by region.
-Table outcome_table(const Summary& run);
+Table outcome_table(const Summary& run, const std::vector<Gauge>& gauges);
+Cell gauge_cell(const Summary& run, const Gauge& gauge, const std::string& phase);
+/// Whether any of the cells is large enough to explain something.
+bool is_telling(const Gauge& gauge, const std::vector<Cell>& cells);
+/// Appends the gauges of compared runs, as they stood during the first fault if there is one.
+void add_gauge_rows(const ComparedRuns& runs, const std::vector<PageSetup>& setups, Table& table);
 Table load_table(const Summary& run);
 /// All metrics by phase: of each workload, its kinds of requests, and each service.
 Tables phase_tables(const Summary& run);

@@ -296,8 +296,9 @@ int parse_and_run(int argc, char** argv) {
   InitOptions starting;
   CLI::App* init = add(writing, "init", "Write a scenario to start from, or list the choices");
   complete_with(
-      init->add_option("NAME", starting.name,
-                       "a preset, a design or a model; or NAME.py or NAME.cpp for a new model"),
+      init->add_option(
+          "NAME", starting.name,
+          "a preset, a design, a model or a chain; or NAME.py or NAME.cpp for a new model"),
       starter_names());
   init->add_option("--out", starting.out, "the file to create (default NAME.json)")
       ->type_name("FILE");
@@ -306,6 +307,7 @@ int parse_and_run(int argc, char** argv) {
       "A name alone writes an example. With options, or as NAME:default, the file is what run "
       "simulates.\n"
       "example: faultline init postgres\n"
+      "example: faultline init cdn+alb+app+memcached+dynamodb\n"
       "example: faultline init mine.py\n"
       "example: faultline init postgres --load 2000/s --crash leader --out mine.json");
   ImportOptions importing;
@@ -335,6 +337,7 @@ int parse_and_run(int argc, char** argv) {
   CLI::App* run = add(running, "run", "Run scenarios and report what their clients saw");
   run->footer(
       "example: faultline run postgres --load 2000/s --crash leader\n"
+      "example: faultline run app+kafka+worker+postgres --change load=5x@10s+10s\n"
       "example: faultline run mongodb:w:1 --partition minority@20s+1m\n"
       "example: faultline run postgres:read_from=followers,lag=1s --pattern read-your-writes\n"
       "example: faultline run cassandra:QUORUM --clock-skew 100ms --load 200/s\n"
@@ -347,12 +350,15 @@ int parse_and_run(int argc, char** argv) {
       "With trials, * marks a significant difference (95 %, Holm's correction).\n"
       "example: faultline compare quorum:cp quorum:ap --regions 3 --partition minority\n"
       "example: faultline compare postgres postgres:synchronous --set lag=100ms --crash leader\n"
+      "example: faultline compare app+postgres app+redis+postgres\n"
       "example: faultline compare raft:nodes=4 raft:nodes=5 --crash 2 --load 200/s\n"
       "example: faultline compare scenarios/cap/*.json --out comparison --open\n"
       "example: faultline compare scenarios/cap/*.json --trials 20 -j 2");
   for (CLI::App* command : {run, compare}) {
     add_run_options(*command, options);
+    command->option_defaults()->group("Trials");
     add_trial_options(*command, options);
+    command->option_defaults()->group("Output");
     add_output_options(*command, options);
   }
   run->add_flag("--stream", options.stream,
@@ -431,6 +437,7 @@ int parse_and_run(int argc, char** argv) {
        {run,        compare,      validate,      draw,     hunt,     reproduce,   sweep,
         sweep_task, sweep_worker, sweep_collect, frontier, capacity, explanation, cap,
         survey,     init,         models,        schema,   lab,      plots}) {
+    command->option_defaults()->group("Options");
     add_plugin_option(*command, named_plugins());
   }
   check_values(app);
@@ -444,7 +451,8 @@ int parse_and_run(int argc, char** argv) {
   }
   check_command_name(app, argv[1]);
   try {
-    app.parse(argc, argv);
+    const std::vector<std::string> words = with_bare_settings(app, options.typed);
+    app.parse(std::vector(words.rbegin(), words.rend()));
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? exit_ok : exit_bad_input;
   }

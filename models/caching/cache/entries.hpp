@@ -77,6 +77,12 @@ class Entries {
     if (!victims.empty()) entries_.prefetch(policy_->likely_victim());
     return victims;
   }
+  /// Makes an entry unfit to serve, even as a stale one, until put() renews it. That counts as a
+  /// use, and the key keeps its rank with the policy.
+  void supersede(Key key) {
+    constexpr std::chrono::hours century(100 * 365 * 24);
+    if (touch(key)) entries_[key]->expires = Time{} - century;
+  }
   /// Whether it was here.
   bool erase(Key key) { return policy_->erase(key) && drop(key); }
   void clear() {

@@ -133,10 +133,11 @@ void Cache::warm_up() {
 /// One request at a time before the run. Early in the replay entries are `of_any_age`, or the hot
 /// ones would all expire together.
 void Cache::replay(Key key, const Response& answer, bool writes, Time at, bool of_any_age) {
-  if (writes) {
+  if (writes && (parameters_.writes == Writes::around || parameters_.reads == Reads::aside)) {
     entries_.erase(key);
-    if (parameters_.writes == Writes::around || parameters_.reads == Reads::aside) return;
-  } else if (entries_.touch(key)) {
+    return;
+  }
+  if (entries_.touch(key) && !writes) {
     const bool may_expire = parameters_.ttl || parameters_.negative_ttl;
     if (!may_expire || at < entries_.find(key)->expires) return;
     // Shortening every lifetime of a key, and not only its first, favours early expiry.

@@ -24,7 +24,12 @@ Task<Response> Cache::write(Request request) {
 /// somebody has seen the new one there.
 Task<Response> Cache::write_to_store(Request request) {
   const Time asked = elapsed();
-  if (!flawed(Flaw::answers_during_writes)) entries_.erase(request.key);
+  if (!flawed(Flaw::answers_during_writes)) {
+    if (parameters_.writes == Writes::around)
+      entries_.erase(request.key);
+    else
+      entries_.supersede(request.key);
+  }
   flights_.begin_write(request.key);
   const Response answer = co_await store_->call(request);
   const bool alone = flights_.end_write(request.key) || flawed(Flaw::keeps_either_of_writes);
@@ -63,7 +68,8 @@ bool Cache::has_room_for(const Request& request) {
 
 /// Answers without the store, which will get the write later.
 Response Cache::take(const Request& request) {
-  forget(request.key);
+  flights_.overtake(request.key);
+  entries_.supersede(request.key);
   const bool first = !dirty_.contains(request.key);
   dirty_[request.key] = request;
   context_.received(request.key, request.value);

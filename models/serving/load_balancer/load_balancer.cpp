@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "models/serving/server_metrics.hpp"
 #include "sim/components/rpc/weights.hpp"
 
 namespace faultline::load_balancer {
@@ -40,6 +41,7 @@ void LoadBalancer::start() {
 }
 
 Task<Response> LoadBalancer::serve(Request request) {
+  emit(serving::request_received, request.key);
   Backend& backend = *backends_[parameters_.ways.choose(request)];
   if (parameters_.max_value_size && request.size > *parameters_.max_value_size) {
     return refuse_too_large();

@@ -7,6 +7,7 @@
 #include "models/serving/load_balancer/hashes.hpp"
 #include "models/serving/load_balancer/load_balancer.hpp"
 #include "models/serving/load_balancer/loads.hpp"
+#include "models/serving/server_metrics.hpp"
 #include "sim/components/rpc/weights.hpp"
 #include "sim/core/period.hpp"
 
@@ -290,8 +291,13 @@ void LoadBalancer::settle(Parameters& parameters, const ServiceView& service, Se
 }
 
 const Figures& LoadBalancer::figures() {
-  static const Figures all({&server_lost, &server_silent, &server_ejected, &server_returned,
-                            &session_moved, &endpoint_failed, &all_checks_failed, &failed_open});
+  static const Figures all(
+      {&server_lost, &server_silent, &server_ejected, &server_returned, &session_moved,
+       &endpoint_failed, &all_checks_failed, &failed_open, &serving::request_received},
+      {{"retries_per_request",
+        {&EventKind::call_retried},
+        {&serving::request_received},
+        MetricStyle{}}});
   return all;
 }
 

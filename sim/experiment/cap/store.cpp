@@ -9,76 +9,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/core/same_word.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/model/scripted_model.hpp"
 #include "sim/scenario/json/standardized.hpp"
-#include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
 namespace faultline::cap {
 namespace {
-
-bool is_store(const Model& model) {
-  const auto defaults = model.make_parameters();
-  return has_replicas(model, defaults.get()) &&
-         (model.serves(defaults.get(), OperationKind::put) ||
-          script_serves(model, OperationKind::add) ||
-          model.serves(defaults.get(), OperationKind::transaction));
-}
-
-std::vector<std::string> names_where(bool (*wanted)(const Model&), const Registry& registry) {
-  std::vector<std::string> models;
-  for (const Model* model : registry.models()) {
-    if (wanted(*model)) models.emplace_back(model->name());
-  }
-  std::vector<std::string> names;
-  for (const Preset& preset : presets()) {
-    if (std::ranges::count(models, preset.model) > 0) names.push_back(preset.name);
-  }
-  names.insert(names.end(), models.begin(), models.end());
-  return names;
-}
-
-std::string spelled_as(const std::string& word, const std::vector<std::string>& names,
-                       const char* problem) {
-  const auto found =
-      std::ranges::find_if(names, [&](const auto& name) { return same_word(word, name); });
-  if (found == names.end())
-    refuse(word, fmt::format("{} (choose from {})", problem, fmt::join(names, ", ")));
-  return *found;
-}
-
-/// Three, or as many in each region as the preset has replicas there.
-std::size_t usual_nodes(const Preset* preset, std::size_t regions) {
-  for (std::size_t i = 0; preset != nullptr && i < preset->defaults.size(); ++i) {
-    const Json& value = preset->defaults[i].value;
-    if (value.contains("per_region")) return regions * value["per_region"].get<std::size_t>();
-  }
-  return std::max<std::size_t>(regions, preset != nullptr && preset->nodes > 0 ? preset->nodes : 3);
-}
-
-/// The settings that "NAME:cp" or "NAME:ALL" stand for, by what follows the colon.
-Json configurations_of(const std::string& name, const ClusterShape& shape,
-                       const Registry& registry) {
-  const Preset* const preset = find_preset(name);
-  Json found = variants_of(name, shape).empty() ? Json::object() : preset->cap_variants;
-  const ParameterList& parameters =
-      (*std::ranges::find(registry.models(), preset != nullptr ? preset->model : name,
-                          &Model::name))
-          ->parameters();
-  if (preset == nullptr && parameters.find("on_partition") != nullptr &&
-      parameters.find("else") != nullptr) {
-    found["cp"] = {{"on_partition", "consistency"}, {"else", "consistency"}};
-    found["ap"] = {{"on_partition", "availability"}, {"else", "latency"}};
-  }
-  if (const ParameterInfo* const quorum = parameters.find("read_quorum")) {
-    for (const auto& level : quorum->choices)
-      found.emplace(level.name, Json{{"read_quorum", level.name}, {"write_quorum", level.name}});
-  }
-  return found;
-}
 
 /// Not so a lock store or a shard map.
 bool serves_clients(const Scenario& scenario, std::uint32_t position) {
@@ -215,20 +152,6 @@ std::set<std::size_t> home_sites(const Topology& topology, const WorkloadSetting
   return found;
 }
 
-Json direct_clients(const std::string& target, const Model& model, const void* parameters,
-                    bool spans_regions) {
-  if (is_broker(model)) return {{"target", target}, {"produce", Json::object()}};
-  Json clients = {{"target", target}, {"timeout", spans_regions ? "2s" : "1s"}};
-  if (!model.serves(parameters, OperationKind::put)) {
-    clients["mix"] = model.serves(parameters, OperationKind::add) ? Json{{"get", 1}, {"add", 1}}
-                                                                  : Json{{"transaction", 1}};
-  }
-  if (script_serves(model, OperationKind::compare_and_set))
-    clients["mix"] = {{"get", 2}, {"put", 1}, {"read_modify_write", 1}};
-  if (script_serves(model, OperationKind::remove)) clients["mix"]["remove"] = 1;
-  return clients;
-}
-
 /// Returns the store by itself: with clients at every site, and nothing but a router in front.
 TestedStore place_clients(const Scenario& scenario, std::uint32_t position, TestedStore& store) {
   const ServiceSettings& service = scenario.services[position];
@@ -263,55 +186,11 @@ std::uint32_t TestedStore::position() const {
       scenario.services.begin());
 }
 
-std::vector<std::string> store_names(const Registry& registry) {
-  return names_where(is_store, registry);
-}
-
-std::vector<std::string> variants_of(const std::string& name, const ClusterShape& shape) {
-  std::vector<std::string> names;
-  for (const Preset& preset : presets()) {
-    const bool is_another_system = preset.across_regions && shape.regions.size() > 1;
-    if (!same_word(name, preset.name) || is_another_system) continue;
-    for (const auto& [variant, settings] : preset.cap_variants.items())
-      names.push_back(preset.name + ":" + variant);
-  }
-  return names;
-}
-
 Document design_for(const std::string& name, const ClusterShape& shape, const Registry& registry) {
-  const std::size_t colon = name.find(':');
-  const auto is_tested = [](const Model& model) { return is_store(model) || is_broker(model); };
-  std::string title = spelled_as(name.substr(0, colon), names_where(is_tested, registry),
-                                 "is no scenario file, and no store or broker that cap knows");
-  const Preset* const preset = find_preset(title);
-  Json db = {{preset != nullptr ? "preset" : "model", title}};
-  if (colon != std::string::npos) {
-    const Json configurations = configurations_of(title, shape, registry);
-    std::vector<std::string> known{title};
-    for (const auto& each : configurations.items()) known.push_back(title + ":" + each.key());
-    title = spelled_as(name, known, "is no known configuration");
-    db.update(configurations.at(title.substr(title.find(':') + 1)));
-  }
+  Json design = named_store(name, shape, registry);
   // Without slow messages, all followers would be equally fresh.
-  Json topology = {{"between_zones", {{"latency", "mixture(0.97: 1ms, 0.03: 10ms)"}}}};
-  for (const std::string& region : shape.regions) topology["regions"][region] = {{"zones", 3}};
-  if (preset != nullptr && !preset->one_region.empty() && shape.regions.size() > 1)
-    refuse(name, preset->one_region);
-  if (shape.nodes || !shape.regions.empty() || (preset != nullptr && preset->nodes > 0)) {
-    const bool is_cluster = preset != nullptr && preset->sharding.shards > 0;
-    db[is_cluster ? "hosts" : "nodes"] =
-        shape.nodes.value_or(usual_nodes(preset, shape.regions.size()));
-  }
-  const Model& model = **std::ranges::find(
-      registry.models(), preset != nullptr ? preset->model : db.value("model", ""), &Model::name);
-  Json clients =
-      direct_clients("db", model, model.make_parameters().get(), shape.regions.size() > 1);
-  if (preset != nullptr && preset->driver) clients["client"] = "driver";
-  const Json design = {{"name", title},
-                       {"topology", topology},
-                       {"services", {{"db", db}}},
-                       {"workloads", {{"clients", clients}}}};
-  return Document::parse(design.dump(), title);
+  design["topology"]["between_zones"]["latency"] = "mixture(0.97: 1ms, 0.03: 10ms)";
+  return Document::parse(design.dump(), design["name"]);
 }
 
 TestedStore store_in(const Json& written, const Scenario& scenario,

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/experiment/stores/named_stores.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -35,21 +36,7 @@ struct TestedStore {
   std::uint32_t position() const;
 };
 
-struct ClusterShape {
-  std::vector<std::string> regions;  ///< none: three zones of one region
-  std::optional<std::size_t> nodes;
-};
-
-/// Only producers test a broker, which counts as consistent if it keeps what it has acknowledged.
-inline bool is_broker(const Model& model) { return implements(model, "broker"); }
-
-/// The presets, then the models, without brokers.
-std::vector<std::string> store_names(const Registry& registry);
-
-/// "mongodb:w:1" and the like, without the default. None for a model.
-std::vector<std::string> variants_of(const std::string& name, const ClusterShape& shape);
-
-/// A design with only the service "db" and the workload "clients". Throws BadInput.
+/// The named store, on a network that provokes anomalies. Throws BadInput.
 Document design_for(const std::string& name, const ClusterShape& shape, const Registry& registry);
 
 /// The store in each other named configuration that its cluster allows, under that name.

@@ -59,12 +59,19 @@ Json real_names_of(const Json& service) {
   if (!service.is_object()) return Json::object();
   const Preset* const preset = preset_of_service(service);
   const Json& by_model = names_in("settings");
-  Json names = by_model.value(
-      preset != nullptr ? preset->model : shown_value(service.value("model", Json())),
-      Json::object());
+  const std::string model =
+      preset != nullptr ? preset->model : shown_value(service.value("model", Json()));
+  Json names = Json::object();
+  for (const auto& [models, own] : by_model.items()) {
+    if (("|" + models + "|").find("|" + model + "|") != std::string::npos) names.update(own);
+  }
   if (service.contains("shards")) names.update(by_model.at("sharded"));
   if (preset != nullptr) names.update(preset->real_names);
   return names;
+}
+
+bool lists_value(const Json& entry, const std::string& value) {
+  return entry.is_object() && find_spelled(entry, value) != entry.end();
 }
 
 Json translate_setting(const std::string& name, const Json& entry, const Json& value) {
@@ -88,8 +95,11 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
   Json settings = *meaning;
   for (Json& each : settings) {
     const std::string pattern = shown_value(each);
-    if (pattern.starts_with('*'))
+    if (pattern == "*+1") {
+      each = value.is_number_unsigned() ? Json(value.get<std::uint64_t>() + 1) : value;
+    } else if (pattern.starts_with('*')) {
       each = pattern.size() > 1 && value.is_number() ? Json(text + pattern.substr(1)) : value;
+    }
   }
   return settings;
 }

@@ -22,6 +22,9 @@ const Preset* preset_of_service(const Json& service);
 /// The real settings that a service takes: those of its preset, its model and its router.
 Json real_names_of(const Json& service);
 
+/// Whether an entry in real_names spells this value out.
+bool lists_value(const Json& entry, const std::string& value);
+
 /// The keys and values that `name` = `value` stands for, by its entry in real_names. Throws
 /// BadValue if it has no equivalent, or several.
 Json translate_setting(const std::string& name, const Json& entry, const Json& value);

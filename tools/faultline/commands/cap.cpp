@@ -67,7 +67,8 @@ std::vector<TestedStore> read_stores(const CapOptions& options) {
   const ClusterShape shape = shape_of(options);
   std::vector<std::string> words;
   for (const std::string& word : options.run.scenarios) {
-    if (what_if::names_file(word) && (shape.nodes || !shape.regions.empty()))
+    if ((what_if::names_file(word) || what_if::names_chain(word)) &&
+        (shape.nodes || !shape.regions.empty()))
       refuse(word, "a scenario has its own cluster (use --set instead of --regions and --nodes)");
     words.push_back(word);
     if (options.variants && !what_if::names_file(word))
@@ -76,15 +77,18 @@ std::vector<TestedStore> read_stores(const CapOptions& options) {
   std::vector<TestedStore> stores;
   for (const std::string& word : words) {
     const bool is_file = what_if::names_file(word);
+    const bool is_chain = what_if::names_chain(word);
     try {
       Document design = is_file ? read_scenario_file(word)
-                                : design_for(what_if::store_meant(what_if::without_settings(word)),
-                                             shape, registry());
+                        : is_chain
+                            ? Document()
+                            : design_for(what_if::store_meant(what_if::without_settings(word)),
+                                         shape, registry());
       design = what_if::Question::for_cap(word, options.run.overrides, std::move(design));
       if (options.run.seed) design.set("/seed", std::to_string(*options.run.seed));
-      std::ranges::move(
-          stores_in(design, is_file, registry(), is_file ? folder_of_scenario(word) : "."),
-          std::back_inserter(stores));
+      std::ranges::move(stores_in(design, is_file || is_chain, registry(),
+                                  is_file ? folder_of_scenario(word) : "."),
+                        std::back_inserter(stores));
     } catch (const BadInput& error) {
       std::vector<Problem> problems = error.problems();
       for (Problem& each : problems) each.line = is_file ? each.line : 0;  // of no file

@@ -21,6 +21,7 @@
 
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/help/help.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
@@ -47,10 +48,10 @@ void list_starters() {
   std::vector<std::string_view> models;
   for (const Model* model : catalog()) models.push_back(model->name());
   fmt::print(
-      "{}{}\nfaultline init NAME.py or NAME.cpp writes a model of your own.\n"
+      "{}{}{}\nfaultline init NAME.py or NAME.cpp writes a model of your own.\n"
       "example: faultline init etcd\n",
       layout::heading("Models (faultline models describes them)"),
-      layout::wrap("  ", fmt::format("{}", fmt::join(models, ", ")), 2));
+      layout::wrap("  ", fmt::format("{}", fmt::join(models, ", ")), 2), chain_help());
 }
 
 /// Writes a new file. False if the path exists. Throws BadInput if it cannot be written.
@@ -150,7 +151,10 @@ int init_command(const InitOptions& options) {
   Json scenario = {{"$schema", fmt::format("./{}", schema_file)}};
   const std::string path =
       options.out.empty() ? what_if::stem_of(options.name) + ".json" : options.out;
-  const bool is_example = !has_options && options.name.find(':') == std::string::npos;
+  const bool is_example =
+      !has_options && options.name.find_first_of(":+") == std::string::npos &&
+      (!what_if::find_part(options.name) ||
+       std::ranges::count(starter_names(), what_if::store_meant(options.name)) > 0);
   if (!is_example) {
     const Document document = scenario_named(options.name, options.overrides, options.seed);
     read_scenario(document, registry(), folder_of_scenario(path));  // its files must be found there

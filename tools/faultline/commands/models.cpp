@@ -202,8 +202,12 @@ std::vector<std::string> documented_names() {
 }
 
 int models_command(const std::string& word) {
-  const std::string name =
-      std::ranges::count(documented_names(), word) > 0 ? word : what_if::store_meant(word);
+  const auto is_documented = [](const std::string& each) {
+    return std::ranges::count(documented_names(), each) > 0;
+  };
+  std::string name = is_documented(word) ? word : what_if::store_meant(word);
+  if (const auto part = what_if::find_part(name); part && !is_documented(name))
+    name = (*part)["service"].value("preset", std::string(part->model->name()));
   const auto model = std::ranges::find(catalog(), name, &Model::name);
   const auto type = std::ranges::find(registry().workloads(), name, &WorkloadType::name);
   if (name.empty()) {

@@ -206,7 +206,7 @@ std::vector<Subject> read_subjects(const RunOptions& run) {
   std::vector<Problem> problems;
   for (const std::string& path : run.scenarios) {
     try {
-      const Document document = scenario_named(path, run.overrides, seed);
+      const Document document = scenario_named(path, run.overrides, seed, "assumes", run.scenarios);
       subjects.push_back(read_subject(document, registry(), folder_of_scenario(path)));
       seed = subjects.front().scenario.seed;  // common random numbers
     } catch (const BadInput& error) {

@@ -45,10 +45,8 @@ class RunCommand {
  public:
   RunCommand(const RunOptions& options, bool comparing) : options_(options), comparing_(comparing) {
     drawing_.has_pages = true;
-    std::vector<summary::Names> outlines;
-    scenarios_ = read_all(options, true, &outlines);
-    for (const summary::Names& each : outlines)
-      setups_.push_back({each, command_text(options.typed)});
+    scenarios_ = read_all(options, true, &setups_);
+    for (findings::PageSetup& each : setups_) each.command = command_text(options.typed);
     if (comparing) tell_apart(scenarios_, folder_names(folders_for(options, "", true)));
     check_trial_options(options, scenarios_);
     check_out(options, scenarios_, comparing);
@@ -242,6 +240,7 @@ class RunCommand {
 int run_command(RunOptions options, bool comparing) {
   if (comparing && options.scenarios.size() < 2)
     refuse("compare", "needs at least two scenarios (name another to compare with the first)");
+  if (comparing) options.compared = options.scenarios;
   if (comparing && !options.seed) {
     // Common random numbers: all run with the seed of the first.
     RunOptions first = options;

@@ -38,17 +38,44 @@ void say_assumptions(const std::string& word, const std::vector<std::string>& as
   console().warn(fmt::format("{} {}: {}", word, verb, fmt::join(assumed, "; ")));
 }
 
+std::vector<std::string> with_bare_settings(const CLI::App& app,
+                                            const std::vector<std::string>& words) {
+  const auto commands = app.get_subcommands([&](const CLI::App* each) {
+    return each->check_name(words.front()) && each->get_option_no_throw("--set") != nullptr;
+  });
+  if (commands.empty()) return words;
+  std::vector<std::string> all;
+  const CLI::Option* taker = nullptr;  // The next word is a value of this option.
+  for (const std::string& word : words) {
+    const std::size_t mark = word.find_first_of("=:,+");
+    const bool is_value = taker != nullptr && taker->get_items_expected_max() > 0;
+    std::error_code error;
+    if (word.starts_with('-')) {
+      taker = commands[0]->get_option_no_throw(word);
+    } else if (is_value) {
+      if (!taker->get_allow_extra_args()) taker = nullptr;
+    } else if (mark != std::string::npos && word[mark] == '=' && !fs::exists(word, error) &&
+               !word.ends_with(".json")) {
+      all.emplace_back("--set");
+    }
+    all.push_back(word);
+  }
+  return all;
+}
+
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
                           std::optional<std::uint64_t>& seed) {
   command
       .add_option("--set", overrides,
-                  "override a setting: N=5 or RF=5 (replication factor), R=2, W=4, sloppy=true, "
+                  "override a setting, also without --set: app.nodes=4, N=5 or RF=5 (replication "
+                  "factor), R=2, W=4, sloppy=true, "
                   "versions=vector_clocks, acks=1, read_from=followers, lag=1s (of followers), "
                   "partitioner=range (or hash, modulo, consistent); a real system's own, such as "
                   "w=1, readPreference=secondary, CL=QUORUM, synchronous_commit=off or "
                   "min.insync.replicas=2; or a JSON pointer such as /duration=10s (repeatable; "
                   "faultline models NAME lists settings)")
       ->type_name("NAME=VALUE")
+      ->group("Design")
       ->take_all()
       ->allow_extra_args(false);
   for (const what_if::Shorthand& each : what_if::shorthands) {
@@ -60,6 +87,9 @@ void add_override_options(CLI::App& command, std::vector<std::string>& overrides
         .add_option_function<std::vector<std::string>>(std::string("--") + each.name, add,
                                                        each.help)
         ->type_name(each.value)
+        ->group(each.layer == what_if::Layer::workload   ? "Load"
+                : each.layer == what_if::Layer::incident ? "Faults"
+                                                         : "Design")
         ->allow_extra_args(false);
   }
   command.add_option("--seed", seed, "override the scenario's seed");
@@ -96,8 +126,9 @@ void remove_fault_options(CLI::App& command) {
 }
 
 Document scenario_named(const std::string& word, const std::vector<std::string>& overrides,
-                        const std::optional<std::uint64_t>& seed, const char* verb) {
-  what_if::Question question(word, overrides);
+                        const std::optional<std::uint64_t>& seed, const char* verb,
+                        const std::vector<std::string>& compared) {
+  what_if::Question question(word, overrides, compared);
   question.finish(question.timer(), seed);
   say_assumptions(word, question.assumptions(), verb);
   return question.document();
@@ -122,17 +153,19 @@ void check_jobs(std::int64_t jobs) {
 }
 
 std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
-                               std::vector<std::vector<std::string>>* outlines) {
+                               std::vector<findings::PageSetup>* outlines) {
   std::vector<Scenario> scenarios;
   std::vector<Problem> problems;
   std::vector<std::pair<std::string, what_if::Question>> questions;
   double timer = 0;
   for (const std::string& word : options.scenarios) {
     try {
-      questions.emplace_back(word, what_if::Question(word, options.overrides));
+      questions.emplace_back(word, what_if::Question(word, options.overrides, options.compared));
       timer = std::max(timer, questions.back().second.timer());
     } catch (const BadInput& error) {
-      problems.insert(problems.end(), error.problems().begin(), error.problems().end());
+      std::ranges::copy_if(
+          error.problems(), std::back_inserter(problems),
+          [&](const Problem& each) { return std::ranges::count(problems, each) == 0; });
     }
   }
   for (auto& [path, question] : questions) {

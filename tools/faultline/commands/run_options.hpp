@@ -11,6 +11,7 @@
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/trials/trials.hpp"
+#include "sim/findings/page.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace CLI {
@@ -21,6 +22,7 @@ namespace faultline {
 
 struct RunOptions {
   std::vector<std::string> scenarios;
+  std::vector<std::string> compared;  ///< These scenarios share their load.
   std::vector<std::string> overrides;
   std::optional<std::uint64_t> seed;
   std::string out;
@@ -59,8 +61,12 @@ struct RunOptions {
 inline constexpr const char* scenario_help =
     "a scenario file, a preset (postgres, cassandra, redis, kafka), a model (raft, quorum, "
     "multi_leader, atomic_commit for 2PC), a configuration (quorum:cp, quorum:ap, "
-    "cassandra:QUORUM, postgres:synchronous), or a name with settings (quorum:R=1,W=3); faultline "
-    "init lists the names";
+    "cassandra:QUORUM, postgres:synchronous), a name with settings (quorum:R=1,W=3), or a chain of "
+    "parts (lb+app:nodes=4+redis+postgres); faultline init lists the names";
+
+/// The words of a command line in which each bare NAME=VALUE has --set before it.
+std::vector<std::string> with_bare_settings(const CLI::App& app,
+                                            const std::vector<std::string>& words);
 
 /// --load, --crash and the like, --set, --seed and --scale.
 void add_override_options(CLI::App& command, std::vector<std::string>& overrides,
@@ -72,7 +78,8 @@ void say_assumptions(const std::string& word, const std::vector<std::string>& as
                      const char* verb);
 /// The scenario that a word and those options name. Says what it assumes. Throws BadInput.
 Document scenario_named(const std::string& word, const std::vector<std::string>& overrides,
-                        const std::optional<std::uint64_t>& seed, const char* verb = "assumes");
+                        const std::optional<std::uint64_t>& seed, const char* verb = "assumes",
+                        const std::vector<std::string>& compared = {});
 
 /// The cores that this process may use, as far as each can have 1 GiB of memory.
 std::int64_t default_jobs();
@@ -85,7 +92,7 @@ void check_range(const std::string& option, std::int64_t value, std::int64_t mos
 /// `to_run`: this includes a warm-up that cannot be detected.
 /// `outlines` gets what each assumes in brief. That is printed, unless a short screen will show it.
 std::vector<Scenario> read_all(const RunOptions& options, bool to_run = true,
-                               std::vector<std::vector<std::string>>* outlines = nullptr);
+                               std::vector<findings::PageSetup>* outlines = nullptr);
 
 /// The paths of what a command reads: a scenario's file, the files that it names, and plug-ins.
 std::vector<std::string> inputs_of(const std::string& path, const Scenario& scenario);

@@ -7,103 +7,36 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/model/scripted_model.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/summary/look_up.hpp"
+
+#include "tools/faultline/what_if/wiring.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr std::string_view starter_base = R"({
-  "duration": "20s",
-  "topology": {"regions": {"us-east-1": 3}},
-  "services": {},
-  "workloads": {
-    "clients": {"target": "", "arrivals": {"poisson": "200/s"}, "mix": {"get": 4, "put": 1}}
+/// The model by itself, as its part changes that. One that keeps no data gets a store by default.
+Json example_of(const Model& model) {
+  const std::string name(model.name());
+  Json scenario = what_if::catalogue()["example"];
+  Json& services = scenario["services"];
+  services[name]["model"] = name;
+  Json& clients = scenario["workloads"]["clients"];
+  clients["target"] = name;
+  if (model.keeps_data() &&
+      model.serves(model.make_parameters().get(), OperationKind::transaction)) {
+    clients["mix"] = {{"transaction", 1}};
+  } else if (script_serves(model, OperationKind::add)) {
+    clients["mix"] = {{"get", 4}, {"add", 1}};
   }
-})";
-
-constexpr std::string_view behind_store = R"({"store": {"model": "leader_follower"}})";
-constexpr std::string_view behind_servers = R"({"app": {"model": "microservice", "work": "5ms"}})";
-constexpr std::string_view behind_shards =
-    R"({"store": {"model": "raft", "copies": 4, "nodes": 3}})";
-
-constexpr std::string_view behind_queue = R"({"queue": {"model": "queue"}})";
-
-/// How a model's starter differs from the default, which is the model alone if it keeps data, and
-/// otherwise the model in front of a store.
-struct StarterVariant {
-  std::string_view model;
-  std::string_view upstream;      ///< the services behind it
-  std::string_view patch = "{}";  ///< a JSON merge patch of the whole scenario
-};
-constexpr StarterVariant starter_variants[] = {
-    {"api_gateway", behind_servers},
-    {"application", R"({"db": {"preset": "postgres", "work": "0.2ms"}})",
-     R"({"services": {"application": {"upstream": null, "endpoints": {
-           "view": [{"work": "2ms"},
-                    {"get": "redis", "on_miss": [{"get": "db"}, {"put": "redis"}]}],
-           "edit": [{"work": "5ms"}, {"put": "db"}, {"delete": "redis"}]}},
-                      "redis": {"model": "cache"}},
-         "workloads": {"clients": {"mix": {"get": null, "put": null, "view": 9, "edit": 1}}}})"},
-    {"autoscaler", behind_servers,
-     R"({"duration": "120s", "topology": {"regions": {"us-east-1": 6}, "host": {"cores": 1}},
-         "services": {"autoscaler": {"nodes": 1}},
-         "workloads": {"clients": {"target": "app", "arrivals": {"poisson": "150/s"}}}})"},
-    {"batch_job", R"({"kafka": {"preset": "kafka"}})",
-     R"({"duration": "45s",
-         "workloads": {"clients": {"target": "kafka", "mix": null, "produce": {"size": "1kB"}}}})"},
-    {"stream_processor", R"({"kafka": {"preset": "kafka"}})",
-     R"json({"duration": "45s",
-         "services": {"stream_processor": {"window": "5s", "event_delay": "exponential(500ms)"}},
-         "workloads": {"clients": {"target": "kafka", "mix": null, "produce": {"size": "1kB"}}}
-        })json"},
-    {"cache", behind_store, R"({"services": {"cache": {"warm": true}}})"},
-    {"causal", "{}", R"({"topology": {"regions": {"eu-west-1": 3}}})"},
-    {"dns", behind_servers},
-    {"inference", "{}",
-     R"json({"duration": "60s",
-         "services": {"inference": {"llm": "llama-3.1-8b", "accelerator": "h100",
-                                    "input_tokens": "lognormal(1000, 0.5)",
-                                    "output_tokens": "lognormal(200, 0.5)"}},
-         "workloads": {"clients": {"arrivals": {"poisson": "60/s"}, "mix": null, "timeout": "60s"}}
-        })json"},
-    {"load_balancer", behind_servers},
-    {"log", "{}",
-     R"({"services": {"worker": {"model": "worker", "upstream": "log"}},
-         "workloads": {"clients": {"mix": null, "produce": {"size": "1kB"}}}})"},
-    {"microservice", behind_store, R"({"services": {"microservice": {"work": "5ms"}}})"},
-    {"multi_leader", "{}", R"({"topology": {"regions": {"us-east-1": 1, "eu-west-1": 1}}})"},
-    {"notifier", "{}",
-     R"({"workloads": {
-           "clients": {"mix": {"get": null}, "keys": {"count": 100}},
-           "subscribers": {"target": "notifier", "sessions": 100, "keys": {"count": 100},
-                           "subscribe": {"by": "websocket"}}}})"},
-    {"object_store", "{}",
-     R"({"topology": {"regions": {"us-east-1": {"zones": {"a": 3, "b": 3, "c": 3}}}},
-         "services": {"object_store": {"erasure_code": "6+3"}},
-         "workloads": {"clients": {"value_size": "500kB"}}})"},
-    {"outbox", behind_store,
-     R"({"services": {"outbox": {"upstream": ["store", "queue"], "nodes": 1},
-                      "queue": {"model": "queue"},
-                      "worker": {"model": "worker", "upstream": "queue", "idempotent": true}},
-         "workloads": {"clients": {"target": "store"}}})"},
-    {"proxy", behind_servers},
-    {"queue", "{}",
-     R"({"services": {"worker": {"model": "worker", "upstream": "queue", "work": "5ms"}},
-         "workloads": {"clients": {"mix": null, "produce": {"size": "1kB"}}}})"},
-    {"rate_limiter", behind_servers},
-    {"search_index", "{}",
-     R"({"workloads": {"clients": {"mix": {"get": null, "scan": 4}, "scan_length": 10}}})"},
-    {"time_series", "{}",
-     R"({"workloads": {"clients": {"arrivals": {"poisson": "10/s"}, "value_size": "50kB",
-                                   "mix": {"get": 1, "put": 2}}}})"},
-    {"secondary_index", behind_shards,
-     R"({"topology": {"regions": {"us-east-1": 12}},
-         "workloads": {"clients": {"mix": {"get": null, "query": 1}}}})"},
-    {"service_discovery", behind_servers},
-    {"sharded", behind_shards, R"({"topology": {"regions": {"us-east-1": 12}}})"},
-    {"worker", behind_queue,
-     R"({"services": {"worker": {"work": "5ms"}},
-         "workloads": {"clients": {"target": "queue", "mix": null,
-                                   "produce": {"size": "1kB"}}}})"}};
+  if (const Json& patch = member_at(what_if::catalogue(), {"parts", name, "example"});
+      !patch.is_null()) {
+    scenario.merge_patch(patch);
+  } else if (!model.keeps_data()) {
+    services[name]["upstream"] = "store";
+    services["store"] = {{"model", "leader_follower"}, {"durability", "fsync"}};
+  }
+  return scenario;
+}
 
 std::string on_one_line(const Json& json) {
   if (!json.is_structured()) return json.dump();
@@ -134,26 +67,12 @@ std::string indented_json(const Json& json, std::size_t indent, std::size_t colu
 
 Json starter_of(const Model& model) {
   const std::string name(model.name());
-  StarterVariant variant{name, model.keeps_data() ? "{}" : behind_store};
-  for (const StarterVariant& special : starter_variants) {
-    if (special.model == name) variant = special;
-  }
+  const what_if::Chain chain = what_if::chain_of(name);
   Json scenario = {{"name", name}};
-  scenario.update(parse_strict(starter_base));
-  const Json upstream = parse_strict(variant.upstream);
-  scenario["services"][name]["model"] = name;
-  if (!upstream.empty()) scenario["services"][name]["upstream"] = upstream.begin().key();
-  scenario["services"].update(upstream);
-  Json& clients = scenario["workloads"]["clients"];
-  clients["target"] = name;
-  if (model.keeps_data() &&
-      model.serves(model.make_parameters().get(), OperationKind::transaction)) {
-    clients["mix"] = {{"transaction", 1}};
-  } else if (script_serves(model, OperationKind::add)) {
-    clients["mix"] = {{"get", 4}, {"add", 1}};
-  }
-  scenario.merge_patch(parse_strict(variant.patch));
-  const std::string victim = upstream.empty() ? name : upstream.begin().key();
+  scenario.update(chain.empty() ? example_of(model) : what_if::scenario_of(chain, chain, {}));
+  Json others = scenario["services"];
+  others.erase(name);
+  const std::string victim = model.keeps_data() || others.empty() ? name : others.begin().key();
   scenario["faults"].push_back({{"at", "10s"}, {"for", "5s"}, {"crash", victim + "/random"}});
   return scenario;
 }

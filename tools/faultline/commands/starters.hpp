@@ -18,6 +18,8 @@ struct StarterFile {
 /// scenarios/systems/NAME.json and scenarios/designs/NAME/NAME.json, embedded by the build.
 std::vector<StarterFile> system_starters();
 std::vector<StarterFile> design_starters();
+/// The text of tools/starters/parts.json.
+std::string_view part_catalogue();
 
 /// One service of this model, what it needs behind it, and clients.
 Json starter_of(const Model& model);

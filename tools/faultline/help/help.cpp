@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "tools/faultline/terminal/layout.hpp"
+#include "tools/faultline/what_if/parts.hpp"
 
 namespace faultline {
 namespace {
@@ -21,7 +22,10 @@ constexpr const char* first_questions =
     "    faultline run quorum --set N=5 --set R=2 --set W=4 --crash 2\n"
     "    faultline compare quorum:cp quorum:ap --regions 3 --partition minority\n"
     "    faultline run mongodb --shards 4 --change shards=6\n"
-    "    faultline plot quorum:ap --x R=1..3 --series W=1..3 --y stale_reads\n";
+    "    faultline run lb+app+redis+postgres --load 2x --crash redis\n"
+    "    faultline compare lb:round_robin+app lb:least_connections+app --slow app/0\n"
+    "    faultline plot quorum:ap --x R=1..3 --series W=1..3 --y stale_reads\n"
+    "  faultline run --help lists the parts of a chain, their settings and the faults.\n";
 
 OptionHelp help_of_option(const CLI::Option& option) {
   OptionHelp help;
@@ -37,6 +41,7 @@ OptionHelp help_of_option(const CLI::Option& option) {
   if (option.get_items_expected_max() > 0) {
     help.value = help.names.empty() ? option.get_name(true) : type;
   }
+  help.group = help.names.empty() ? "Arguments" : option.get_group();
   help.required = option.get_required();
   help.repeats = option.get_expected_max() > 1;
   std::vector<std::string> notes;
@@ -49,11 +54,20 @@ OptionHelp help_of_option(const CLI::Option& option) {
   return help;
 }
 
-std::string option_list(const char* title, const std::vector<OptionHelp>& options) {
+/// Groups come in the order of their first options.
+std::string option_list(const std::vector<OptionHelp>& options) {
   constexpr std::size_t column = 28;
-  std::string text = options.empty() ? "" : layout::heading(title);
+  std::vector<std::string> groups;
   for (const OptionHelp& option : options) {
-    text += layout::definition(option.term(), option.description, column);
+    if (std::ranges::count(groups, option.group) == 0) groups.push_back(option.group);
+  }
+  std::string text;
+  for (const std::string& group : groups) {
+    text += layout::heading(group);
+    for (const OptionHelp& option : options) {
+      if (option.group == group)
+        text += layout::definition(option.term(), option.description, column);
+    }
   }
   return text;
 }
@@ -69,11 +83,26 @@ std::string help_text(const CLI::App* app, const std::string& /*name*/,
     if (command.group != group) text += layout::heading(group = command.group);
     text += layout::definition(command.name, command.summary, column);
   }
-  return text + option_list("Arguments", help.arguments) + option_list("Options", help.options) +
-         "\n" + help.footer + "\n";
+  return text + option_list(help.arguments) + (help.name == "run" ? chain_help() : "") +
+         option_list(help.options) + "\n" + help.footer + "\n";
 }
 
 }  // namespace
+
+std::string chain_help() {
+  constexpr std::size_t column = 17;
+  std::string text = layout::heading(
+      "Parts of a chain, in the order of a request (each also takes nodes and cores)");
+  for (const auto& [name, remark] : what_if::catalogue()["help"].items()) {
+    const what_if::Part part = what_if::find_part(name).value_or(what_if::Part());
+    const auto main = part.entry.value("main", std::vector<std::string>());
+    text += layout::definition(name,
+                               fmt::format("{}{}{}", fmt::join(main, ", "),
+                                           main.empty() ? "" : "; ", remark.get<std::string>()),
+                               column);
+  }
+  return text;
+}
 
 std::string OptionHelp::term() const {
   return fmt::format("{}{}{}", fmt::join(names, ","), names.empty() || value.empty() ? "" : " ",

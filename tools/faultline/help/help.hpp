@@ -20,6 +20,7 @@ struct OptionHelp {
   std::string value;               ///< "N", "DIR", "SCENARIO"; empty for a flag
   std::vector<std::string> words;  ///< values to complete
   std::string description;         ///< with the default
+  std::string group;               ///< It is the heading above the option.
   bool required = false;
   bool repeats = false;
 
@@ -36,6 +37,9 @@ struct CommandHelp {
   std::vector<OptionHelp> options;
   std::string footer;  ///< preformatted
 };
+
+/// The parts of chains with their main settings, under a heading.
+std::string chain_help();
 
 CommandHelp help_of(const CLI::App& command);
 /// The subcommands of `app`, group by group.

@@ -12,6 +12,7 @@
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/presets/real_names.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
@@ -20,6 +21,16 @@ namespace faultline::what_if {
 namespace {
 
 using Targets = std::vector<std::string>;
+
+/// Returns "db/leader" for "postgres/leader". A region or an unknown name stays as it is.
+std::string with_service_name(const Json& scenario, const std::string& target) {
+  const std::string owner = target.substr(0, target.find('/'));
+  const std::string service = service_meant(scenario, owner);
+  if (service.empty() || member_at(scenario, {"topology", "regions"}).contains(owner) ||
+      member_at(scenario, {"workloads"}).contains(owner))
+    return target;
+  return service + target.substr(owner.size());
+}
 
 class IncidentReader {
  public:
@@ -32,6 +43,8 @@ class IncidentReader {
     std::size_t followers = 0;
     std::istringstream words(list + ",");
     for (std::string word; std::getline(words, word, ',');) {
+      if (!is_one_of(in_lower_case(word), {"consumer", "broker"}))
+        word = with_service_name(written_, word);
       if (word.find_first_of("/@") != std::string::npos ||
           written_["services"].contains(word.substr(0, word.find('.'))) ||
           std::ranges::count(scenario_.topology.regions, word) > 0) {
@@ -39,10 +52,13 @@ class IncidentReader {
         continue;
       }
       word = in_lower_case(word);
-      const auto consumers = std::ranges::find_if(
-          scenario_.services, [](const ServiceSettings& each) { return each.model->consumes(); });
-      if (word == "consumer" && consumers != scenario_.services.end()) {
-        found.push_back(consumers->node_name(0));
+      const auto messaging =
+          std::ranges::find_if(scenario_.services, [&](const ServiceSettings& each) {
+            return word == "consumer" ? each.model->consumes()
+                                      : word == "broker" && is_broker(*each.model);
+          });
+      if (messaging != scenario_.services.end()) {
+        found.push_back(messaging->node_name(0));
       } else if (const auto count =
                      list_position(is_one_of(word, {"node", "broker"}) ? "1" : word)) {
         add_nodes(*count, found);
@@ -81,9 +97,10 @@ class IncidentReader {
     const std::size_t slash = value.find('/');
     const std::string kind = value.substr(slash + 1);
     if (std::ranges::count(partition_kinds, kind) > 0) {
-      return partition_of(service(slash == std::string::npos ? main_service(written_, "{}/" + kind)
-                                                             : value.substr(0, slash)),
-                          kind);
+      return partition_of(
+          service(slash == std::string::npos ? main_service(written_, "{}/" + kind)
+                                             : with_service_name(written_, value.substr(0, slash))),
+          kind);
     }
     const Targets side = targets(value, fmt::format("{}, ", fmt::join(partition_kinds, ", ")));
     if (side.empty()) return {};
@@ -193,7 +210,8 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     return {{{"set", assignments_for(written, pointer, json_or_text(value.substr(equals + 1)))}},
             "change to " + value};
   }
-  if (option == "flush") return {{{"flush", value}}, "flush of " + value};
+  if (option == "flush")
+    return {{{"flush", with_service_name(written, value)}}, "flush of " + value};
   if (option == "loss") {
     const double loss = parse_quantity(value, Unit::fraction);
     const Json link = {{"between", std::vector(2, scenario.topology.regions)}, {"loss", loss}};

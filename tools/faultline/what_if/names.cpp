@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,6 +21,7 @@
 
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/chain.hpp"
 
 namespace faultline::what_if {
 namespace {
@@ -79,9 +81,11 @@ Keys service_keys(const Model& model, const Json& service = {}) {
   return keys;
 }
 
-Keys workload_keys() {
+Keys workload_keys(const Json& workload = {}) {
   Keys keys = keys_of(tables::workload(), {"from", "mix", "arrivals", "retry", "connection"});
   keys["attempts"] = "retry/attempts";
+  if (workload.contains("subscribe"))
+    keys.insert({{"transport", "subscribe/by"}, {"poll_interval", "subscribe/interval"}});
   return keys;
 }
 
@@ -102,6 +106,23 @@ double likeness(const std::string& word, const std::string& candidate) {
     shared += other.find(one.substr(i, 2)) != std::string::npos ? 1 : 0;
   return shared / static_cast<double>(one.size() + other.size()) +
          (nearest(word, std::span(&candidate, 1)) ? 1 : 0);
+}
+
+/// What to try instead of an unknown setting. Parts other than a lone store list their main ones.
+std::string advice_for(const Json& scenario, const std::string& name,
+                       const std::vector<std::string>& known) {
+  const Json& services = member_at(scenario, {"services"});
+  const std::string owner = name.substr(0, name.find('.'));
+  std::vector<std::string> lists;
+  for (const auto& [service, settings] : services.items()) {
+    const auto part = part_of(settings);
+    if (part && part->entry.contains("main") && (service == owner || !services.contains(owner)) &&
+        (services.size() > 1 || !part->model->keeps_data()))
+      lists.push_back(main_settings_text(service, *part));
+  }
+  constexpr std::size_t max_lists = 6;
+  if (lists.empty() || lists.size() > max_lists) return nearest_three(name, known);
+  return fmt::format("{}; faultline models NAME lists all", fmt::join(lists, "; "));
 }
 
 /// Once, although a plot opens its store for every point.
@@ -129,6 +150,49 @@ void announce_aliases(const Json& scenario) {
   }
 }
 
+std::vector<std::string> regions_named(const std::string& text) {
+  constexpr std::array usual{"us-east-1", "us-west-2", "eu-west-1", "ap-northeast-1", "sa-east-1"};
+  if (finite_number(text) || text.empty()) {
+    const std::size_t count = list_position(text).value_or(0);
+    if (count < 1 || count > usual.size()) refuse("--regions " + text, "must be from 1 to 5");
+    return {usual.begin(), usual.begin() + count};
+  }
+  std::vector<std::string> regions;
+  std::istringstream names(text);
+  for (std::string name; std::getline(names, name, ','); regions.push_back(name)) {
+    if (std::ranges::count(regions, name) > 0)
+      refuse("--regions " + text, "names a region twice (use --nodes for more nodes)");
+  }
+  return regions;
+}
+
+std::string service_meant(const Json& scenario, const std::string& word) {
+  const Json& services = member_at(scenario, {"services"});
+  if (services.contains(word)) return word;
+  const auto named = find_part(word);
+  std::vector<std::string> found;
+  for (const auto& [name, service] : services.items()) {
+    const auto part = part_of(service);
+    if (same_word(word, name)) return name;
+    if (part && (part->role == word ||
+                 (named && (named->name == part->name || named->name == part->model->name() ||
+                            (*named)["service"] == service))))
+      found.push_back(name);
+  }
+  return found.size() == 1 ? found[0] : "";
+}
+
+std::string main_settings_text(const std::string& service, const Part& part) {
+  std::string text = service + " takes nodes, cores";
+  for (const std::string each : part["main"]) text += ", " + each;
+  return text;
+}
+
+std::string counting_key(const Json& service, const std::string& key) {
+  const Preset* const preset = preset_of_service(service);
+  return key == "nodes" && preset != nullptr && preset->sharding.shards > 0 ? "hosts" : key;
+}
+
 std::string nearest_three(const std::string& word, std::vector<std::string> candidates) {
   std::set<std::pair<double, std::string>> ranked;
   for (const std::string& each : candidates) ranked.emplace(-likeness(word, each), each);
@@ -144,9 +208,14 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
   if (name == "nodes" || name == "shards") {
     const std::string store =
         (name == "nodes" ? counted_service : main_service)(scenario, "--set {}." + name + "=5");
-    const Preset* preset = preset_of_service(member_at(scenario, {"services", store}));
-    const bool counts_hosts = name == "nodes" && preset != nullptr && preset->sharding.shards > 0;
-    return pointer_of(scenario, store + "." + (counts_hosts ? "hosts" : name));
+    return pointer_of(scenario,
+                      store + "." + counting_key(member_at(scenario, {"services", store}), name));
+  }
+  if (const std::string owner = name.substr(0, name.find('.'));
+      owner != name && !member_at(scenario, {"workloads"}).contains(owner)) {
+    const std::string service = service_meant(scenario, owner);
+    if (!service.empty() && service != owner)
+      return pointer_of(scenario, service + name.substr(owner.size()));
   }
   std::vector<std::string> known;
   std::vector<std::string> matches;
@@ -160,17 +229,30 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
       return;
     }
   };
+  const std::string title = string_at(scenario, {"name"});
+  const bool is_chain = has_several_parts(title)
+                            ? link_of(title.substr(0, title.find('+'))).has_value()
+                            : member_at(scenario, {"services"}).size() == 1;
+  std::vector<std::string> preferred;  // It is a main setting of these services.
   for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
-    if (const Model* model = model_in(scenario, service))
-      search(owner + ".", pointer_to("/services", owner), service_keys(*model, service));
+    const Model* const model = model_in(scenario, service);
+    if (model == nullptr) continue;
+    Keys keys = service_keys(*model, service);
+    // The wiring of a chain turns it into steps.
+    if (is_chain && service.contains("endpoints")) keys.emplace("work", "work");
+    search(owner + ".", pointer_to("/services", owner), keys);
+    if (const auto part = part_of(service); is_chain && part && part->is_main(name))
+      preferred.push_back(owner);
   }
-  if (const std::string own = namesake(scenario) + "." + name;
+  if (const std::string own =
+          (preferred.size() == 1 ? preferred[0] : namesake(scenario)) + "." + name;
       matches.size() > 1 && std::ranges::count(matches, own) > 0) {
     pointer = pointer_of(scenario, own);
     matches = {own};
   }
   for (const auto& workload : member_at(scenario, {"workloads"}).items())
-    search(workload.key() + ".", pointer_to("/workloads", workload.key()), workload_keys());
+    search(workload.key() + ".", pointer_to("/workloads", workload.key()),
+           workload_keys(workload.value()));
   if (matches.empty()) search("", "", scenario_keys());
   // A real system's name never makes one of faultline's own ambiguous.
   const bool is_own = !matches.empty();
@@ -180,8 +262,9 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
       search(owner + ".", pointer_to("/services", owner), {{each.key(), each.key()}});
   }
   if (matches.size() == 1) return pointer;
-  throw BadValue(fmt::format("{} setting \"{}\" ({})", matches.empty() ? "unknown" : "ambiguous",
-                             name, nearest_three(name, matches.empty() ? known : matches)));
+  throw BadValue(fmt::format(
+      "{} setting \"{}\" ({})", matches.empty() ? "unknown" : "ambiguous", name,
+      matches.empty() ? advice_for(scenario, name, known) : nearest_three(name, matches)));
 }
 
 std::string main_service(const Json& scenario, const std::string& example) {

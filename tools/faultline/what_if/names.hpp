@@ -6,6 +6,8 @@
 
 #include "sim/scenario/json/document.hpp"
 
+#include "tools/faultline/what_if/parts.hpp"
+
 namespace faultline::what_if {
 
 /// "mysql:semisync" for "MariaDB:semisync", which it tells the user. An unknown name stays. Throws
@@ -14,12 +16,25 @@ std::string store_meant(const std::string& word);
 /// Tells the user what the aliases among the presets of a file stand for.
 void announce_aliases(const Json& scenario);
 
+/// The regions that --regions means. Throws BadInput.
+std::vector<std::string> regions_named(const std::string& text);
+
+/// The service of this name, or else the only one that the word describes: "postgres" or "store"
+/// for db. It is empty if there is none.
+std::string service_meant(const Json& scenario, const std::string& word);
+
+/// Returns "lb takes nodes, cores, rule, check_every".
+std::string main_settings_text(const std::string& service, const Part& part);
+
 /// "nearest: a, b, c".
 std::string nearest_three(const std::string& word, std::vector<std::string> candidates);
 
 /// The JSON pointer of a setting in a scenario with standard spellings, which need not be valid.
 /// A pointer stands for itself. Throws BadValue if the name is unknown or ambiguous.
 std::string pointer_of(const Json& scenario, const std::string& name);
+
+/// Returns "hosts" for the "nodes" of a sharded preset, and any other key unchanged.
+std::string counting_key(const Json& service, const std::string& key);
 
 /// The service that an option means if it names none: the only one, or else the only one that keeps
 /// data. Throws BadValue, whose remedy is `example` with a service's name for {}.

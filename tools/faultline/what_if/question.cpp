@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
-#include <sstream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,11 +13,9 @@
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/refuse.hpp"
-#include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
-#include "sim/scenario/topology/tails.hpp"
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
@@ -41,18 +38,6 @@ std::optional<double> take_time(std::string& text, char mark) {
   return time;
 }
 
-/// "R=2" and "W=2" for "quorum:R=2,W=2". A value may contain commas.
-std::vector<std::string> settings_in(std::string word) {
-  std::vector<std::string> settings;
-  const std::size_t start = names_file(word) ? word.size() : without_settings(word).size();
-  while (word.find('=', start) != std::string::npos) {
-    const std::size_t mark = word.find_last_of(":,", word.rfind('='));
-    settings.insert(settings.begin(), word.substr(mark + 1));
-    word.resize(mark);
-  }
-  return settings;
-}
-
 }  // namespace
 
 const Shorthand* find_shorthand(std::string name) {
@@ -63,23 +48,17 @@ const Shorthand* find_shorthand(std::string name) {
   return nullptr;
 }
 
-std::string without_settings(const std::string& word) {
-  const std::size_t equals = word.find('=');
-  const std::string name =
-      word.substr(0, equals == std::string::npos ? equals : word.find_last_of(":,", equals));
-  return name.ends_with(":default") ? name.substr(0, name.rfind(':')) : name;
-}
-
 bool names_file(const std::string& word) {
   if (without_settings(word).find_first_of("./") != std::string::npos || word == "-") return true;
   std::error_code error;
   // The results of `run etcd --out etcd` must not hide the preset.
   const std::string name = word.substr(0, word.find(':'));
   if (std::filesystem::is_directory(word, error))
-    return !word_meant(name, starter_names()) &&
-           find_other_store(name).value_or(OtherStore()).alias_of.empty();
+    return !word_meant(name, starter_names()) && !find_part(name.substr(0, name.find('+')));
   return std::filesystem::exists(word, error);
 }
+
+bool names_chain(const std::string& word) { return !names_file(word) && has_several_parts(word); }
 
 std::string stem_of(const std::string& word) {
   if (names_file(word)) return std::filesystem::path(word).stem();
@@ -89,30 +68,21 @@ std::string stem_of(const std::string& word) {
   return stem;
 }
 
-std::vector<std::string> regions_named(const std::string& text) {
-  constexpr std::array usual{"us-east-1", "us-west-2", "eu-west-1", "ap-northeast-1", "sa-east-1"};
-  if (finite_number(text) || text.empty()) {
-    const std::size_t count = list_position(text).value_or(0);
-    if (count < 1 || count > usual.size()) refuse("--regions " + text, "must be from 1 to 5");
-    return {usual.begin(), usual.begin() + count};
-  }
-  std::vector<std::string> regions;
-  std::istringstream names(text);
-  for (std::string name; std::getline(names, name, ','); regions.push_back(name)) {
-    if (std::ranges::count(regions, name) > 0)
-      refuse("--regions " + text, "names a region twice (use --nodes for more nodes)");
-  }
-  return regions;
-}
-
 void Question::parse(const std::vector<std::string>& overrides) {
-  const auto add = [&](const std::string& text, bool is_in_name) {
+  const auto add = [&](const std::string& text, bool is_in_name, const Link* link = nullptr) {
     const std::size_t equals = text.find('=');
     Given one{text.substr(0, equals), text.substr(equals + 1), Layer::setting,
-              is_in_name ? text : "--set " + text};
+              is_in_name ? text : "--set " + text, is_in_name};
     if (equals == std::string::npos)
       refuse(one.option, "has no value (for example --set /duration=10s)");
-    if (const Shorthand* shorthand = find_shorthand(one.name)) {
+    const Shorthand* const shorthand = find_shorthand(one.name);
+    // A lone part also takes the settings of what it brings along.
+    if (link != nullptr && !one.name.starts_with('/') &&
+        (one.name == "nodes" ||
+         (!has_several_parts(word_) ? link->part.is_main(one.name)
+                                    : shorthand == nullptr || one.name == "shards"))) {
+      one.name = link->service + "." + counting_key(link->part["service"], one.name);
+    } else if (shorthand != nullptr) {
       one.name = shorthand->name;
       one.layer = shorthand->layer;
       if (!is_in_name) one.option = fmt::format("--{} {}", one.name, one.value);
@@ -125,7 +95,13 @@ void Question::parse(const std::vector<std::string>& overrides) {
     given_.push_back(one);
     if (!is_in_name) pinned_.push_back(one.name + "=" + one.value);
   };
-  for (const std::string& each : settings_in(word_)) add(each, true);
+  for (const Link& link : chain_) {
+    for (const std::string& each : link.settings) add(each, true, &link);
+  }
+  if (chain_.empty() && !names_file(word_)) {
+    const auto link = link_of(word_);
+    for (const std::string& each : link ? link->settings : settings_in(word_)) add(each, true);
+  }
   for (const std::string& each : overrides) add(each, false);
   // A pattern and sequential keys turn the puts of --writes into other kinds.
   std::ranges::stable_partition(given_, [](const Given& each) { return each.name == "pattern"; });
@@ -136,10 +112,15 @@ Document Question::for_cap(std::string word, const std::vector<std::string>& ove
                            Document design) {
   announce_aliases(design.root());
   Question question;
-  question.is_store_ = !names_file(word) && !design.root()["services"]["db"].contains("nodes");
-  if (!settings_in(word).empty()) design.set("/name", Json(word).dump());
+  if (design.root().is_null() && !names_file(word)) {
+    question.chain_ = chain_of(word);
+  } else if (!names_file(word)) {
+    question.is_store_ = !design.root()["services"]["db"].contains("nodes");
+    if (!settings_in(word).empty()) design.set("/name", Json(word).dump());
+  }
   question.word_ = std::move(word);
   question.document_ = std::move(design);
+  if (!question.chain_.empty()) question.open_chain({});
   question.parse(overrides);
   for (Given& each : question.given_) {
     each.layer = Layer::setting;
@@ -153,12 +134,14 @@ Document Question::for_cap(std::string word, const std::vector<std::string>& ove
     }
     question.set_value(each);
   });
+  question.rewire();
   return question.document_;
 }
 
 Question::Question(std::string word, const std::vector<std::string>& overrides,
-                   std::optional<Document> content)
+                   const std::vector<std::string>& compared, std::optional<Document> content)
     : word_(std::move(word)), is_resumed_(content.has_value()) {
+  if (!names_file(word_)) chain_ = chain_of(word_, std::ranges::any_of(compared, names_chain));
   parse(overrides);
   for (Given& each : given_) {
     if (has(Layer::incident) && each.name.starts_with("/faults/"))
@@ -167,8 +150,8 @@ Question::Question(std::string word, const std::vector<std::string>& overrides,
   if (content) {
     document_ = std::move(*content);
   } else {
-    open();
-    if (!settings_in(word_).empty()) document_.set("/name", Json(word_).dump());
+    open(compared);
+    if (std::ranges::any_of(given_, &Given::is_in_name)) document_.set("/name", Json(word_).dump());
   }
   if (has(Layer::incident) && document_.root().contains("expect")) {
     document_.erase("", "expect");
@@ -177,16 +160,39 @@ Question::Question(std::string word, const std::vector<std::string>& overrides,
   apply(Layer::workload, [&](const Given& each) { set_workloads(each); });
   apply(Layer::cluster, [&](const Given& each) { set_cluster(each); });
   apply(Layer::setting, [&](const Given& each) { set_value(each); });
+  rewire();
   if (is_store_) dedicate_hosts(document_);
   if (std::ranges::all_of(given_, [](const Given& each) { return each.name.starts_with('/'); }))
     return;
   document_ = standardized(document_, registry(), folder_of_scenario(word_));
   const Scenario calm = read();
+  if (has(Layer::incident)) timer_ = longest_timer(calm);
+}
+
+double Question::longest_timer(const Scenario& calm) const {
+  const auto needs_no_failover = [&](const Given& each) {
+    if (each.layer != Layer::incident || each.value.starts_with("load=")) return true;
+    const std::string target =
+        service_meant(document_.root(), each.value.substr(0, each.value.find_first_of("/@+:")));
+    const auto link = std::ranges::find(chain_, target, &Link::service);
+    return link != chain_.end() && each.value.find(',') == std::string::npos &&
+           !link->part.model->keeps_data() && !link->part.model->consumes();
+  };
+  // A fault of a chain's stateless parts only has to outlast health checks, by about 10 s.
+  const bool is_brief = !chain_.empty() && std::ranges::all_of(given_, needs_no_failover);
+  double timer = 5;
   for (const ServiceSettings& service : calm.services) {
-    if (has(Layer::incident) && service.part_of.empty())
-      timer_ =
-          std::max(timer_, cap::longest_timer_of(cap::store_in(document_.root(), calm, service)));
+    if (!service.part_of.empty()) continue;
+    const Json& settings = calm.as_run["services"][service.name];
+    if (!is_brief) {
+      timer =
+          std::max(timer, cap::longest_timer_of(cap::store_in(document_.root(), calm, service)));
+    } else if (const std::string every = string_at(settings, {"check_every"}); !every.empty()) {
+      timer = std::max(
+          timer, std::ceil(seconds(parse_duration(every)) * settings.value("check_fall", 1.0) / 2));
+    }
   }
+  return timer;
 }
 
 const Question::Given* Question::given(const std::string& name) const {
@@ -196,84 +202,6 @@ const Question::Given* Question::given(const std::string& name) const {
 
 bool Question::has(Layer layer) const {
   return std::ranges::count(given_, layer, &Given::layer) > 0;
-}
-
-void Question::open() {
-  if (names_file(word_)) {
-    std::error_code error;
-    if (!std::filesystem::exists(word_, error) &&
-        std::filesystem::is_regular_file(without_settings(word_), error))
-      refuse(word_, "only a name takes settings after a colon (use --set for a file)");
-    document_ = read_scenario_file(word_);
-    announce_aliases(document_.root());
-    if (std::ranges::any_of(given_, [](const Given& each) { return !each.name.starts_with('/'); }))
-      document_ = standardized(document_, registry(), folder_of_scenario(word_));
-    return;
-  }
-  const std::string base = store_meant(without_settings(word_));
-  is_store_ = word_meant(base.substr(0, base.find(':')), cap::store_names(registry())).has_value();
-  if (is_store_) return open_store();
-  const auto name = word_meant(base, starter_names());
-  if (!name) {
-    refuse(word_, fmt::format("no such file, preset, model or design ({})",
-                              nearest_three(base, starter_names())));
-  }
-  Json starter = starter_named(*name);
-  for (const char* key : {"faults", "changes", "expect", "description"}) starter.erase(key);
-  starter["name"] = *name;
-  // A host for each node, in three zones, leaves room for --nodes and for the loss of a zone.
-  const Json topology = member_at(starter, {"topology"}).flatten();
-  const auto is_placed = [](const Json& service) { return service.contains("on"); };
-  if (topology.size() == 1 && topology.contains("/regions/us-east-1") &&
-      std::ranges::none_of(starter["services"], is_placed))
-    starter.erase("topology");
-  document_ = Document::parse(starter.dump(), *name);
-  // A zone of their own would keep replicated brokers out of every other zone and region.
-  const Scenario placed = read();
-  const ServiceSettings& target = placed.services[target_of(placed, 0)];
-  if (!cap::is_broker(*target.model) || target.hosts.size() < 2 ||
-      placed.topology.regions.size() > 1 || !is_placed(starter["services"][target.name]))
-    return;
-  starter.erase("topology");
-  for (const ServiceSettings& service : placed.services) {
-    starter["services"][service.name].erase("on");
-    starter["services"][service.name]["nodes"] = service.nodes_each();
-  }
-  document_ = Document::parse(starter.dump(), *name);
-}
-
-/// cap's cluster, with clients on every side of a partition and an everyday load.
-void Question::open_store() {
-  cap::ClusterShape shape;
-  if (const Given* regions = given("regions")) {
-    shape.regions = regions_named(regions->value);
-    options_["/topology"] = regions->option;
-  }
-  Json design = cap::design_for(store_meant(without_settings(word_)), shape, registry()).root();
-  design.update({{"duration", "30s"}, {"warmup", "2s"}});
-  // cap's rare slow messages, which are there to provoke anomalies, would decide every p99.
-  design["topology"]["between_zones"]["latency"] = tails::between_zones;
-  if (!design["services"]["db"].contains("preset")) {
-    design["topology"]["within"]["latency"] = tails::within_zone;
-    design["topology"]["host"]["disk"]["fsync"] = tails::fsync;
-  }
-  Json& clients = design["workloads"]["clients"];
-  if (shape.regions.size() < 2) {
-    const std::string region = shape.regions.empty() ? "us-east-1" : shape.regions.front();
-    clients["from"] = Json::array({region + "/a", region + "/b", region + "/c"});
-  } else {
-    design["topology"]["jitter"] = 0.02;
-    assumptions_.emplace_back("clients in every region");
-  }
-  clients["arrivals"] = {{"poisson", "1000/s"}};
-  // Few hot keys make stale reads show, but would unbalance shards and abort transactions.
-  const bool needs_many =
-      given("shards") != nullptr || member_at(clients, {"mix"}).contains("transaction");
-  clients["keys"] = {{"count", needs_many ? 100'000 : 1'000},
-                     {"hotspot", {{"keys", 0.1}, {"operations", 0.9}}}};
-  // With half of them writes, the median would jump between the latencies of reads and of writes.
-  clients.emplace("mix", Json{{"get", 3}, {"put", 1}});
-  document_ = Document::parse(design.dump(), word_);
 }
 
 void Question::apply(Layer layer, const std::function<void(const Given&)>& step) {
@@ -308,7 +236,7 @@ void Question::set_cluster(const Given& option) {
   if (option.name == "duration")
     return set_value({"/duration", option.value, option.layer, option.option});
   if (option.name == "regions") {
-    if (is_store_) return;
+    if (is_store_ || !chain_.empty()) return;
     const Json& own = member_at(root, {"topology", "regions"});
     Json regions;
     for (const std::string& name : regions_named(option.value))
@@ -349,7 +277,7 @@ void Question::set_value(const Given& setting) {
   if (pointer != setting.name && options_.contains(pointer))
     throw BadValue(fmt::format("contradicts {} (remove one)", options_[pointer]));
   document_.set(pointer, setting.value);
-  if (is_store_ && pointer == "/duration" && !options_.contains("/warmup") &&
+  if ((is_store_ || !chain_.empty()) && pointer == "/duration" && !options_.contains("/warmup") &&
       seconds(parse_duration(shown_value(document_.root()["duration"]))) < 5)
     document_.set("/warmup", "0s");
   options_[pointer] = setting.option;
@@ -448,14 +376,14 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (is_store_) spread_replica_reads();
   if (!is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
   const Scenario calm = read();
-  const std::vector<std::string> setup = setup_of(calm);
+  const std::vector<std::string> setup = setup_of(calm, false, !chain_.empty());
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
   setup_phrases_ = setup.size();
-  brief_setup_ = setup_of(calm, true);
+  brief_setup_ = setup_of(calm, true, !chain_.empty());
   for (const Given& each : given_) {
     const std::string text = each.name + "=" + each.value;
     if (each.layer == Layer::setting && !text.starts_with('/') &&
-        std::ranges::count(setup, text) == 0)
+        !(each.is_in_name && !chain_.empty()) && std::ranges::count(setup, text) == 0)
       assumptions_.push_back(text);
   }
   if (!calm.faults.empty()) assumptions_.emplace_back("the file's own faults");
@@ -474,12 +402,13 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   assumptions_.push_back(fmt::format("a run of {:g} s", duration));
 }
 
-std::vector<std::string> Question::outline(const Scenario& scenario) const {
+findings::PageSetup Question::outline(const Scenario& scenario) const {
   std::vector<std::string> phrases = brief_setup_.empty() ? setup_of(scenario, true) : brief_setup_;
   // The last is the length of the run, which a timeline shows.
   for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
     phrases.push_back(assumptions_[i]);
-  return phrases;
+  const bool has_parts = !is_store_ && !names_file(word_) && (!chain_.empty() || link_of(word_));
+  return {phrases, "", has_parts ? gauges_of(scenario) : std::vector<findings::Gauge>()};
 }
 
 /// A problem with what an option has set is reported as a problem with that option.

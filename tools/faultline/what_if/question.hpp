@@ -1,5 +1,5 @@
-// A scenario as the command line names it: a file, preset, model or design, with the options laid
-// over it. The result is an ordinary scenario document.
+// A scenario as the command line names it: a file, preset, model, design or chain, with the options
+// laid over it. The result is an ordinary scenario document.
 #pragma once
 
 #include <array>
@@ -9,8 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "sim/findings/page.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/scenario/scenario.hpp"
+
+#include "tools/faultline/what_if/chain.hpp"
 
 namespace faultline::what_if {
 
@@ -64,24 +67,24 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
 /// Null if there is none of that name.
 const Shorthand* find_shorthand(std::string name);
 
-/// "quorum:ap" for "quorum:ap,R=2,W=2".
-std::string without_settings(const std::string& word);
 /// Whether the word is a path, and not the name of a preset, a model or a design.
 bool names_file(const std::string& word);
+/// Whether the word is a chain of several parts.
+bool names_chain(const std::string& word);
 /// What to call the files that are made of it: "quorum-cp".
 std::string stem_of(const std::string& word);
-/// The regions that --regions means. Throws BadInput.
-std::vector<std::string> regions_named(const std::string& text);
 
 /// Made in two steps, so that scenarios that are compared can share a schedule. Both throw
 /// BadInput.
 class Question {
  public:
   /// Applies the overrides, each "NAME=VALUE", except for faults. `content` is the scenario of a
-  /// resumed sweep, which does not get a fault again that it has.
+  /// resumed sweep, which does not get a fault again that it has. Chains share their load with the
+  /// `compared` words.
   Question(std::string word, const std::vector<std::string>& overrides,
-           std::optional<Document> content = {});
-  /// Only applies settings, to a design whose load and schedule cap derives.
+           const std::vector<std::string>& compared = {}, std::optional<Document> content = {});
+  /// Only applies settings, to a design whose load and schedule cap derives. A chain needs no
+  /// design.
   static Document for_cap(std::string word, const std::vector<std::string>& overrides,
                           Document design);
   /// The longest timer that its faults must outlast, in seconds.
@@ -93,7 +96,7 @@ class Question {
   /// Phrases; none for a file with nothing but --set.
   const std::vector<std::string>& assumptions() const { return assumptions_; }
   /// The most important of them, for any scenario. `scenario` is read from document().
-  std::vector<std::string> outline(const Scenario& scenario) const;
+  findings::PageSetup outline(const Scenario& scenario) const;
   /// The overrides with the schedule written out, so that further settings cannot move it.
   const std::vector<std::string>& pinned_overrides() const { return pinned_; }
 
@@ -103,14 +106,20 @@ class Question {
     std::string value;
     Layer layer;
     std::string option;  ///< as the user wrote it
+    bool is_in_name = false;
   };
 
   Question() = default;
   void parse(const std::vector<std::string>& overrides);
   const Given* given(const std::string& name) const;
   bool has(Layer layer) const;
-  void open();
+  void open(const std::vector<std::string>& compared);
   void open_store();
+  void open_chain(const std::vector<std::string>& compared);
+  void open_example(const std::string& base);
+  std::vector<std::string> regions();
+  void rewire();
+  double longest_timer(const Scenario& calm) const;
   void spread_replica_reads();
   void apply(Layer layer, const std::function<void(const Given&)>& step);
   void set(const std::string& pointer, const Json& value);
@@ -127,6 +136,7 @@ class Question {
   bool is_resumed_ = false;
   std::vector<Given> given_;
   Document document_;
+  Chain chain_;            ///< It is empty for a file, a lone store or an example.
   bool is_store_ = false;  ///< its topology and its clients are generated
   double timer_ = 0;
   double end_ = 0;  ///< of the recovery from the last fault, in seconds

@@ -12,7 +12,44 @@
 #include "sim/scenario/workload/arrivals.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
+#include "tools/faultline/what_if/parts.hpp"
+
 namespace faultline::what_if {
+namespace {
+
+/// Fills in a part's phrase, such as "{name} on {nodes} nodes". A time is given by its mean. The
+/// phrase is empty if the service lacks a setting.
+std::string size_phrase(const ServiceSettings& service, Json settings) {
+  std::string text = part_of(settings)
+                         .value_or(Part{.name = "", .role = "", .entry = Json::object()})
+                         .entry.value("assumes", "");
+  settings["name"] = service.name;
+  for (std::size_t open = 0; (open = text.find('{')) != std::string::npos;) {
+    const std::string key = text.substr(open + 1, text.find('}') - open - 1);
+    if (!settings.contains(key)) return "";
+    const Json& value = settings[key];
+    text.replace(
+        open, key.size() + 2,
+        key == "name" ? service.name
+        : value.is_number()
+            ? wording::number(value)
+            : wording::duration(Distribution::parse(shown_value(value), Unit::duration).mean()));
+  }
+  return text;
+}
+
+}  // namespace
+
+std::vector<findings::Gauge> gauges_of(const Scenario& scenario) {
+  std::vector<findings::Gauge> gauges;
+  for (const auto& [name, settings] : scenario.as_run["services"].items()) {
+    const Part part = part_of(settings).value_or(Part());
+    for (const auto& [metric, title] : part["metrics"].items())
+      gauges.push_back({name, metric, name + " " + shown_value(title)});
+    gauges.push_back({name, "cpu_utilisation", name + " CPU"});
+  }
+  return gauges;
+}
 
 double total_load(const Scenario& scenario) {
   double load = 0;
@@ -24,11 +61,15 @@ double total_load(const Scenario& scenario) {
   return load / capacity::simulated_fraction(scenario);
 }
 
-std::vector<std::string> setup_of(const Scenario& scenario, bool brief) {
+std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_chain) {
   std::vector<std::string> phrases;
   const Json& services = scenario.as_run["services"];
   for (const ServiceSettings& service : scenario.services) {
-    if (!service.part_of.empty() || (services.size() > 2 && !service.model->keeps_data())) continue;
+    if (is_chain && service.part_of.empty())
+      phrases.push_back(size_phrase(service, services[service.name]));
+    if (is_chain || !service.part_of.empty() ||
+        (services.size() > 2 && !service.model->keeps_data()))
+      continue;
     if (brief && services.size() > 3) break;
     const Json& settings = services[service.name];
     const auto shards = settings.value("shards", service.copies);
@@ -57,6 +98,7 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief) {
     if (settings.value("write_versions", Json()) == "quorum")
       phrases.emplace_back("writes first ask for the latest version (write_versions)");
   }
+  std::erase(phrases, "");
   const Topology& topology = scenario.topology;
   phrases.push_back(topology.regions.size() > 1
                         ? (brief ? with_count(topology.regions.size(), "region")
@@ -66,7 +108,8 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief) {
     phrases.push_back(load < 10 ? fmt::format("{:.2g} requests/s", load)
                                 : wording::counted(std::round(load), "request") + "/s");
   const WorkloadSettings& clients = scenario.workloads.front();
-  if (scenario.workloads.size() > 1 || clients.type != nullptr || (brief && services.size() > 3))
+  if (scenario.workloads.size() > 1 || clients.type != nullptr ||
+      (brief && !is_chain && services.size() > 3))
     return phrases;
   const double reads = clients.mix[static_cast<std::size_t>(OperationKind::get)];
   const double inserts = clients.mix[static_cast<std::size_t>(OperationKind::insert)];

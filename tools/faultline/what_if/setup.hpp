@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/findings/page.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace faultline::what_if {
@@ -14,6 +15,11 @@ inline constexpr std::string_view no_cpu_time = "no CPU time (work)";
 double total_load(const Scenario& scenario);
 
 /// Phrases on its stores, its places and its load. `brief`: those that fit the top of a screen.
-std::vector<std::string> setup_of(const Scenario& scenario, bool brief = false);
+/// A chain is described by the sizes of its parts.
+std::vector<std::string> setup_of(const Scenario& scenario, bool brief = false,
+                                  bool is_chain = false);
+
+/// The own metrics and the CPU of each part.
+std::vector<findings::Gauge> gauges_of(const Scenario& scenario);
 
 }  // namespace faultline::what_if

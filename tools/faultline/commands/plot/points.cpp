@@ -100,7 +100,9 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
             word, {}, value, has_series ? series.name + " = " + shown_value(level) : ""};
         attempt([&] {
           timer = std::max(
-              timer, planned.emplace_back(what_if::Question(word, overrides), point).first.timer());
+              timer,
+              planned.emplace_back(what_if::Question(word, overrides, options.run.scenarios), point)
+                  .first.timer());
         });
       }
     }
@@ -116,6 +118,7 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
       seed = point.scenario.seed;  // common random numbers
       point.assumptions = question.assumptions();
       point.word = point.source;
+      point.compared = options.run.scenarios;
       point.overrides = question.pinned_overrides();
       points.x_pointer = x.name.empty() || what_if::find_shorthand(x.name) != nullptr
                              ? x.name
@@ -287,10 +290,11 @@ PlotPoint at_load(const PlotPoint& point, double load) {
                  .scenario = {},
                  .series = point.series,
                  .word = point.word,
-                 .overrides = point.overrides};
+                 .overrides = point.overrides,
+                 .compared = point.compared};
   std::erase_if(next.overrides, [](const auto& each) { return each.starts_with("load="); });
   next.overrides.push_back(fmt::format("load={:.0f}/s", std::ceil(load)));
-  what_if::Question question(next.word, next.overrides);
+  what_if::Question question(next.word, next.overrides, next.compared);
   question.finish(question.timer(), point.scenario.seed);
   next.scenario = read_scenario(question.document(), registry(), folder_of_scenario(next.word));
   next.assumptions = question.assumptions();

@@ -19,6 +19,7 @@ struct PlotPoint {
   std::string capacity_caveat{};
   std::string word{};                    ///< as on the command line, or the folder of a stored run
   std::vector<std::string> overrides{};  ///< of `word`, with the schedule of faults written out
+  std::vector<std::string> compared{};   ///< These words share their load with it.
   std::vector<Json> probed{};            ///< by trial: see probe.hpp
 };
 

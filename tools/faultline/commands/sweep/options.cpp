@@ -78,7 +78,9 @@ void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) 
   std::map<std::uint64_t, what_if::Question> questions;
   double timer = 0;
   for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    if (attempt(point, [&] { plan.scenario(point); })) continue;
+    // A setting of a chain may change its wiring.
+    if (!what_if::names_chain(options.scenario) && attempt(point, [&] { plan.scenario(point); }))
+      continue;
     attempt(point, [&] {
       what_if::Question question(options.scenario, overrides_at(point, plan, options));
       timer = std::max(timer, question.timer());
@@ -210,7 +212,7 @@ SweepPlan plan_as_begun(SweepOptions& options) {
   const SweepPlan begun = load_plan(options.out, registry());
   const Json file = begun.json();
   const std::string place = SweepFolder(options.out).plan_file();
-  what_if::Question question(place, options.overrides,
+  what_if::Question question(place, options.overrides, {},
                              Document::parse(file["scenario"].dump(), place));
   question.finish(question.timer(), options.seed);
   SweepPlan plan = plan_from(question.document(), file["folder"].get<std::string>(), options);

@@ -1,0 +1,197 @@
+#include "tools/faultline/what_if/chain.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/core/plain_text.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/summary/look_up.hpp"
+
+#include "tools/faultline/what_if/names.hpp"
+
+namespace faultline::what_if {
+namespace {
+
+std::string name_in(const std::string& text) { return text.substr(0, text.find_first_of(":,+")); }
+
+std::vector<std::string> split_parts(const std::string& word) {
+  std::vector<std::string> parts(1);
+  for (std::size_t i = 0; i < word.size(); ++i) {
+    const bool is_in_value = parts.back().find('=') != std::string::npos;
+    if (word[i] == '+' && (!is_in_value || find_part(name_in(word.substr(i + 1)))))
+      parts.emplace_back();
+    else
+      parts.back() += word[i];
+  }
+  return parts;
+}
+
+/// Reads what follows the name of a part.
+Link link_with(const Part& part, const std::string& typed) {
+  Link link{part, in_lower_case(name_in(typed)), typed};
+  const auto without_bare_values = [&](std::string text) {
+    for (std::size_t mark = 0; (mark = text.find_last_of(":,")) != std::string::npos;) {
+      const auto setting = part.setting_for(text.substr(mark + 1));
+      if (!setting || (part.role == "store" && part["values"].is_null())) break;
+      link.settings.push_back(*setting);
+      text.resize(mark);
+    }
+    return text;
+  };
+  const std::string head = without_bare_values(without_settings(typed));
+  link.configuration = head.substr(std::min(head.size(), name_in(head).size() + 1));
+  for (const std::string& each : settings_in(typed))
+    link.settings.push_back(without_bare_values(each));
+  return link;
+}
+
+/// A link of the part that a name from the catalogue stands for.
+Link usual_link(const std::string& name) { return link_of(name).value_or(Link()); }
+
+/// Whether a part of this role, or the "end", may come after the links of `chain`.
+bool may_follow(const Chain& chain, const std::string& role) {
+  std::vector<std::string> roles{"clients"};
+  for (const Link& each : chain) {
+    if (each.part.role != "controller") roles.push_back(each.part.role);
+  }
+  // An application reads its cache itself, and so can also publish.
+  if (role == "broker" && roles.back() == "cache" && roles[roles.size() - 2] == "application")
+    return true;
+  if (role == "end" && std::ranges::count(roles, "cache") > 0) return roles.back() == "store";
+  return std::ranges::count(catalogue()["roles"][roles.back()]["precedes"], Json(role)) > 0;
+}
+
+/// Says why a chain makes no sense, or nothing if it does.
+std::string flaw_of(const Chain& chain) {
+  Chain before;
+  for (std::size_t i = 0; i < chain.size(); ++i) {
+    const std::string name = name_in(chain[i].typed);
+    if (chain[i].part["chains"] == false)
+      return fmt::format("{0} runs only by itself, or in the file that init {0} starts", name);
+    if (chain[i].part.role == "controller") {
+      if (!scaled_by(chain, i)) return name + " must stand beside the app or worker that it scales";
+      continue;
+    }
+    if (!may_follow(before, chain[i].part.role))
+      return before.empty() ? name + " cannot come first"
+                            : fmt::format("a request does not go from {} to {}",
+                                          name_in(before.back().typed), name);
+    before.push_back(chain[i]);
+  }
+  return may_follow(before, "end") ? "" : "something must follow " + name_in(before.back().typed);
+}
+
+/// Puts the parts into the usual order, adds those that are missing, and drops those that cannot
+/// follow.
+Chain repaired(const Chain& given) {
+  Chain chain;
+  const auto make_room_for = [&](const std::string& role) {
+    for (const auto& [other, rules] : catalogue()["roles"].items()) {
+      if (may_follow(chain, role) || !rules.contains("usual") || !may_follow(chain, other))
+        continue;
+      chain.push_back(usual_link(rules["usual"]));
+      if (!may_follow(chain, role) && other != "consumer") chain.pop_back();
+    }
+    return may_follow(chain, role);
+  };
+  for (const auto& role : catalogue()["roles"].items()) {
+    for (const Link& each : given) {
+      if (each.part.role == role.key() && each.part["chains"] != false &&
+          role.key() != "controller" && make_room_for(role.key()))
+        chain.push_back(each);
+    }
+  }
+  make_room_for("end");
+  return chain;
+}
+
+std::string text_of(const Chain& chain) {
+  std::vector<std::string> words;
+  for (const Link& each : chain) words.push_back(each.typed);
+  return fmt::format("{}", fmt::join(words, "+"));
+}
+
+Chain typed_chain(const std::string& word) {
+  Chain chain;
+  const std::vector<std::string> texts = split_parts(word);
+  for (const std::string& text : texts) {
+    const auto part = find_part(name_in(text));
+    if (!part) {
+      store_meant(name_in(text));  // It refuses a well-known store with the nearest one.
+      refuse(word, text.empty() ? "a part is missing beside a + (as in lb+app+redis+postgres)"
+                                : fmt::format("unknown part \"{}\" ({})", name_in(text),
+                                              nearest_three(name_in(text), part_names())));
+    }
+    const bool is_cache = &text != &texts.back() && part->entry.contains("before_another");
+    const Json& other = (*part)[is_cache ? "before_another" : "in_chain"];
+    chain.push_back(link_with(other.is_null() ? *part : usual_link(other).part, text));
+  }
+  return chain;
+}
+
+void name_services(Chain& chain) {
+  for (auto link = chain.begin(); link != chain.end(); ++link) {
+    const std::string stem = link->part.role == "store" ? "db" : link->service;
+    link->service = stem;
+    for (int n = 2; std::ranges::count(chain.begin(), link, link->service, &Link::service) > 0; ++n)
+      link->service = stem + std::to_string(n);
+  }
+}
+
+}  // namespace
+
+std::string without_settings(const std::string& word) {
+  const std::size_t equals = word.find('=');
+  const std::string name =
+      word.substr(0, equals == std::string::npos ? equals : word.find_last_of(":,", equals));
+  return name.ends_with(":default") ? name.substr(0, name.rfind(':')) : name;
+}
+
+std::vector<std::string> settings_in(std::string word) {
+  std::vector<std::string> settings;
+  const std::size_t start = without_settings(word).size();
+  while (word.find('=', start) != std::string::npos) {
+    const std::size_t mark = word.find_last_of(":,", word.rfind('='));
+    settings.insert(settings.begin(), word.substr(mark + 1));
+    word.resize(mark);
+  }
+  return settings;
+}
+
+bool has_several_parts(const std::string& word) { return split_parts(word).size() > 1; }
+
+std::optional<Link> link_of(const std::string& word) {
+  const auto part = find_part(name_in(word));
+  return part ? std::optional(link_with(*part, word)) : std::nullopt;
+}
+
+Chain chain_of(const std::string& word, bool beside_chain) {
+  Chain chain;
+  if (has_several_parts(word)) {
+    chain = typed_chain(word);
+    if (const std::string flaw = flaw_of(chain); !flaw.empty())
+      refuse(word, fmt::format("{} (try {})", flaw, text_of(repaired(chain))));
+  } else if (const auto lone = link_of(word); lone && beside_chain) {
+    if (lone->part["chains"] != false && lone->part.role != "controller")
+      chain = repaired(typed_chain(word));
+  } else if (lone) {
+    for (const auto& [service, name] : lone->part["alone"].items()) {
+      chain.push_back(name == lone->part.name ? *lone : Link{usual_link(name).part, ""});
+      chain.back().service = service;
+    }
+    return chain;
+  }
+  name_services(chain);
+  return chain;
+}
+
+std::optional<std::size_t> scaled_by(const Chain& chain, std::size_t position) {
+  for (const std::size_t other : {position + 1, position - 1}) {
+    if (other < chain.size() && chain[other].part["scales"] == true) return other;
+  }
+  return std::nullopt;
+}
+
+}  // namespace faultline::what_if

@@ -1,0 +1,39 @@
+// Reads a chain such as "lb:least_connections+app:nodes=4+postgres": parts in the order in which a
+// request travels, each with its settings.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/faultline/what_if/parts.hpp"
+
+namespace faultline::what_if {
+
+struct Link {
+  Part part;
+  std::string service;                  ///< This is the name of its service.
+  std::string typed{};                  ///< It is empty for a part that a lone one has brought.
+  std::string configuration{};          ///< A store may have one, such as "synchronous".
+  std::vector<std::string> settings{};  ///< Each is "NAME=VALUE".
+};
+using Chain = std::vector<Link>;
+
+/// Returns "quorum:ap" for "quorum:ap,R=2,W=2".
+std::string without_settings(const std::string& word);
+/// Returns "R=2" and "W=2" for "quorum:R=2,W=2". A value may contain commas.
+std::vector<std::string> settings_in(std::string word);
+
+/// Whether the word has several parts. A "+" inside a value, as in "erasure_code=6+3", joins none.
+bool has_several_parts(const std::string& word);
+
+/// Reads one part with its settings. There is no link if the word names no part.
+std::optional<Link> link_of(const std::string& word);
+
+/// The chain that a word stands for, which is empty for a lone store, an example or an unknown
+/// name. A lone part that is compared `beside_chain` is a chain too. Throws BadInput.
+Chain chain_of(const std::string& word, bool beside_chain = false);
+
+/// The position of the link that the controller at `position` scales, if there is one beside it.
+std::optional<std::size_t> scaled_by(const Chain& chain, std::size_t position);
+
+}  // namespace faultline::what_if

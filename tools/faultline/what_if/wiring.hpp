@@ -1,0 +1,19 @@
+// Turns a chain into a scenario. The roles of its parts decide who calls whom.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/faultline/what_if/chain.hpp"
+
+namespace faultline::what_if {
+
+/// `compared` has the links of all chains that share its load, its own too. `regions` is empty
+/// unless the user has chosen some. Throws BadInput.
+Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::string> regions);
+
+/// Connects the services of a chain. Settings that decide the steps of an application, such as its
+/// work or the write policy of its cache, become those steps. Throws BadValue.
+Json wired(const Chain& chain, Json services);
+
+}  // namespace faultline::what_if
